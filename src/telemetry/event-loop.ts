@@ -10,7 +10,7 @@ const RESOLUTION_MS = 10;
  * Feeds distributed_event_loop_* with values since the last scrape. Returns a function that stops
  * it.
  */
-export function watchEventLoop(metrics: DistributedMetrics): () => void {
+export function watchEventLoop(metrics: Pick<DistributedMetrics, 'collect'>): () => void {
   const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   delay.enable();
   let utilization = performance.eventLoopUtilization();

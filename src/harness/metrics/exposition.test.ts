@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { DistributedMetrics } from '../../telemetry/metrics.ts';
-import { ExpositionError, formatFamilies, mergeFamilies, parseExposition, withLabel } from './exposition.ts';
+import { ExpositionError, ExpositionReader, formatFamilies, mergeFamilies, parseExposition, withLabel } from './exposition.ts';
 
 /** As etcd and others write it: another order, blanks, timestamps, escapes, no declarations. */
 const FOREIGN = `# HELP etcd_server_proposals_total Proposals, "all" of them\\nreally.
@@ -20,6 +20,17 @@ nodejs_eventloop_lag_mean_seconds Nan
 `;
 
 describe('reading', () => {
+  test('only what changed gives the same as reading everything', async () => {
+    const metrics = new DistributedMetrics();
+    const reader = new ExpositionReader('generator', '2');
+    expect(reader.read('')).toEqual([]);
+    for (const code of ['timeout', 'timeout', 'refused']) {
+      metrics.recordError(code);
+      const { text } = await metrics.expose();
+      expect(reader.read(text)).toEqual(withLabel(parseExposition(text), 'generator', '2'));
+    }
+  });
+
   test('what other programs write', () => {
     expect(parseExposition(FOREIGN)).toEqual([
       {

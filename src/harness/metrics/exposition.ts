@@ -29,6 +29,7 @@ export class ExpositionError extends Error {
 const COMMENT = /^# (HELP|TYPE) ([a-zA-Z_:][\w:]*) ?(.*)$/;
 // name {labels} value timestamp # exemplar. Labels may contain braces, blanks and escaped quotes.
 const SAMPLE = /^([a-zA-Z_:][\w:]*)(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\})? +(\S+)(?: +-?[\d.eE+-]+)?(?: # (\{.*))?$/;
+const NEXT_FAMILY = '\n# HELP ';
 const SUFFIX = /_(?:total|created|bucket|count|sum)$/;
 
 /** @throws ExpositionError */
@@ -53,6 +54,31 @@ export function parseExposition(text: string): Family[] {
     family.samples.push({ name, labels, value, exemplar });
   }
   return [...families.values()];
+}
+
+/**
+ * Reads the expositions of one of our registries, and parses only the families that changed since
+ * the last one. Each family must begin with its HELP line.
+ */
+export class ExpositionReader {
+  readonly #label: readonly [name: string, value: string];
+  #blocks: readonly { readonly text: string; readonly families: readonly Family[] }[] = [];
+
+  /** @param label to put in front of those of every sample */
+  constructor(...label: readonly [name: string, value: string]) {
+    this.#label = label;
+  }
+
+  /** @throws ExpositionError */
+  read(exposition: string): Family[] {
+    this.#blocks = exposition.split(NEXT_FAMILY).map((text, at) => {
+      const before = this.#blocks[at];
+      if (before?.text === text) return before;
+      const families = parseExposition(at === 0 ? text : NEXT_FAMILY + text);
+      return { text, families: withLabel(families, ...this.#label) };
+    });
+    return this.#blocks.flatMap(({ families }) => families);
+  }
 }
 
 /** A sample belongs to the family of its whole name, or of its name without a suffix. */
@@ -94,6 +120,10 @@ export function withLabel(families: readonly Family[], name: string, value: stri
 
 export function labelText(name: string, value: string): string {
   return `${name}="${value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')}"`;
+}
+
+export function labelsText(labels: Readonly<Record<string, string>>): string {
+  return joinLabels(...Object.entries(labels).map(([name, value]) => labelText(name, value)));
 }
 
 export function joinLabels(...parts: readonly string[]): string {

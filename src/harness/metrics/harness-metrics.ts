@@ -1,18 +1,19 @@
 // The harness's metrics of a running scenario, for Prometheus: offered and achieved load, phases,
 // faults, links and generators.
 
+import { Registry } from 'prom-client';
 import { known } from '../../runtime/assert.ts';
-import { SHARED_METRICS } from '../../telemetry/catalogue.ts';
 import { watchEventLoop } from '../../telemetry/event-loop.ts';
 import { HARNESS_METRICS } from '../../telemetry/harness-metrics.ts';
-import { DistributedMetrics, type Exposition } from '../../telemetry/metrics.ts';
+import type { Exposition } from '../../telemetry/metrics.ts';
 import { prefersOpenMetrics } from '../../telemetry/negotiation.ts';
 import { directionKey, type DirectionCounters } from '../links/rule.ts';
 import type { Ended } from '../load/ended.ts';
 import type { Listener } from '../load/recorder.ts';
 import type { Outcome, Phase } from '../result/schema.ts';
-import { type Family, formatFamilies, mergeFamilies, parseExposition, withLabel } from './exposition.ts';
+import { ExpositionReader, type Family, formatFamilies, mergeFamilies } from './exposition.ts';
 import { type Series, SeriesHistogram } from './series-histogram.ts';
+import { SeriesReaders } from './series-readers.ts';
 
 export interface HarnessMetricsOptions {
   readonly loads: Readonly<Record<string, readonly string[]>>;
@@ -42,13 +43,7 @@ interface OperationMeter {
 
 export class HarnessMetrics implements Listener {
   readonly #options: HarnessMetricsOptions;
-  // prom-client is too slow for the histograms: see SeriesHistogram.
-  readonly #registry = new DistributedMetrics({
-    metrics: {
-      ...Object.fromEntries(Object.entries(HARNESS_METRICS).filter(([, { type }]) => type !== 'histogram')),
-      ...SHARED_METRICS,
-    },
-  });
+  readonly #registry = new SeriesReaders();
   readonly #responseTime = new SeriesHistogram('distributed_load_response_time_seconds');
   readonly #serviceTime = new SeriesHistogram('distributed_load_service_time_seconds');
   readonly #lag = new SeriesHistogram('distributed_load_lag_seconds');
@@ -57,6 +52,8 @@ export class HarnessMetrics implements Listener {
   readonly #stops: (() => void)[] = [];
   readonly #lasting = new Map<string, number>();
   readonly #directions = new Map<string, DirectionCounters>();
+  readonly #dropped = new Map<string, number>();
+  readonly #generatorReaders: ExpositionReader[] = [];
   #offered = 0;
   #started = 0;
   #ended = 0;
@@ -66,10 +63,12 @@ export class HarnessMetrics implements Listener {
     this.#options = options;
     const registry = this.#registry;
     for (const [load, operations] of Object.entries(options.loads)) {
-      registry.show('distributed_load_dropped_total', { load });
+      registry.collect('distributed_load_dropped_total', { load }, () => this.#dropped.get(load) ?? 0);
       for (const operation of operations) this.#meterOf(load, operation);
     }
-    for (const { kind, target } of options.faults) registry.set('distributed_fault_active', { kind, target }, 0);
+    for (const fault of options.faults) this.#countFault(fault, 0);
+    for (const phase of PHASE.values)
+      registry.collect('distributed_load_phase', { phase }, () => (options.phaseAt(options.elapsedMs()) === phase ? 1 : 0));
     this.#stops.push(
       watchEventLoop(registry),
       registry.collect('distributed_load_offered_total', {}, () => this.#offered),
@@ -83,7 +82,7 @@ export class HarnessMetrics implements Listener {
   }
 
   dropped(load: string): void {
-    this.#registry.inc('distributed_load_dropped_total', { load });
+    this.#dropped.set(load, (this.#dropped.get(load) ?? 0) + 1);
   }
 
   started(scheduledMs: number, sentMs: number): void {
@@ -111,30 +110,26 @@ export class HarnessMetrics implements Listener {
 
   /** Like DistributedMetrics.expose, but includes the generators, with the label `generator`. */
   async expose(accept?: string): Promise<Exposition> {
-    const { contentType, families } = await this.#read(accept);
-    return { contentType, text: formatFamilies(families, prefersOpenMetrics(accept)) };
+    const isOpen = prefersOpenMetrics(accept);
+    const contentType = isOpen ? Registry.OPENMETRICS_CONTENT_TYPE : Registry.PROMETHEUS_CONTENT_TYPE;
+    return { contentType, text: formatFamilies(mergeFamilies([await this.families()]), isOpen) };
   }
 
+  /** A family comes once for each thread that has it. */
   async families(): Promise<readonly Family[]> {
-    return (await this.#read()).families;
+    if (!this.#isClosed) await this.#readLinks();
+    const readerOf = (at: number) => (this.#generatorReaders[at] ??= new ExpositionReader('generator', String(at + 1)));
+    return [
+      ...this.#registry.families(),
+      ...[this.#responseTime, this.#serviceTime, this.#lag].map((histogram) => histogram.family()),
+      ...this.#options.generators().flatMap((text, at) => readerOf(at).read(text)),
+    ];
   }
 
   /** Stops reading sources, and keeps the counts. */
   close(): void {
     this.#isClosed = true;
     for (const stop of this.#stops.splice(0)) stop();
-  }
-
-  async #read(accept?: string) {
-    if (!this.#isClosed) await this.#readLinks();
-    this.#registry.setState('distributed_load_phase', {}, this.#options.phaseAt(this.#options.elapsedMs()));
-    const { contentType, text } = await this.#registry.expose(accept);
-    const families = mergeFamilies([
-      parseExposition(text),
-      [this.#responseTime, this.#serviceTime, this.#lag].map((histogram) => histogram.family()),
-      ...this.#options.generators().map((text, at) => withLabel(parseExposition(text), 'generator', String(at + 1))),
-    ]);
-    return { contentType, families };
   }
 
   #meterOf(load: string, operation: string): OperationMeter {
@@ -158,11 +153,11 @@ export class HarnessMetrics implements Listener {
   }
 
   /** Faults of the same name may overlap. */
-  #countFault({ kind, target }: FaultName, by: 1 | -1): void {
+  #countFault({ kind, target }: FaultName, by: 1 | 0 | -1): void {
     const key = JSON.stringify([kind, target]);
-    const lasting = (this.#lasting.get(key) ?? 0) + by;
-    this.#lasting.set(key, lasting);
-    this.#registry.set('distributed_fault_active', { kind, target }, lasting > 0 ? 1 : 0);
+    if (!this.#lasting.has(key))
+      this.#registry.collect('distributed_fault_active', { kind, target }, () => ((this.#lasting.get(key) ?? 0) > 0 ? 1 : 0));
+    this.#lasting.set(key, (this.#lasting.get(key) ?? 0) + by);
   }
 
   async #readLinks(): Promise<void> {

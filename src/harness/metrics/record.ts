@@ -4,7 +4,7 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { known } from '../../runtime/assert.ts';
-import type { Family } from './exposition.ts';
+import type { Family, Sample } from './exposition.ts';
 
 export const METRICS_FILE = 'metrics.jsonl';
 
@@ -41,12 +41,26 @@ export class MetricsRecordError extends Error {
   override readonly name = 'MetricsRecordError';
 }
 
+interface TargetState {
+  atMs: number;
+  /** The series of the last scrape, in its order. */
+  order: SeriesState[];
+  /** The same by their position in the file. */
+  readonly present: Map<number, SeriesState>;
+}
+
+interface SeriesState extends Pick<Sample, 'name' | 'labels'> {
+  readonly series: number;
+  value: string | undefined;
+  /** Time of the last scrape that had it. */
+  atMs: number;
+}
+
 export class MetricsRecorder {
   readonly #stream: WriteStream;
   readonly #families = new Map<string, number>();
   readonly #series = new Map<string, number>();
-  /** For each target, the last time and the last values of its series. */
-  readonly #targets: { atMs: number; readonly values: Map<number, string> }[] = [];
+  readonly #targets: TargetState[] = [];
   #problem: Error | undefined;
 
   constructor(path: string) {
@@ -58,7 +72,7 @@ export class MetricsRecorder {
   /** Returns the position of the target, for `scraped`. */
   addTarget(target: TargetName): number {
     this.#write({ target });
-    return this.#targets.push({ atMs: 0, values: new Map() }) - 1;
+    return this.#targets.push({ atMs: 0, order: [], present: new Map() }) - 1;
   }
 
   /** @param answer undefined if the target did not answer */
@@ -70,32 +84,43 @@ export class MetricsRecorder {
     const state = known(this.#targets[target], 'a target that was added');
     // A series has one value per instant, and the wall clock may have been set back.
     const at = (state.atMs = Math.max(Math.round(atMs), state.atMs + 1));
-    const last = state.values;
+    const before = state.order;
+    state.order = [];
     if (answer === undefined) {
-      last.clear();
+      state.present.clear();
       this.#write({ at, of: target });
       return;
     }
-    const missing = new Set(last.keys());
     const changed: [number, number | string, string?][] = [];
     for (const family of answer.families) {
       for (const { name, labels, value, exemplar } of family.samples) {
-        const series = this.#seriesOf(family, name, labels);
-        missing.delete(series);
-        if (last.get(series) === value) continue;
-        last.set(series, value);
-        changed.push(exemplar === undefined ? [series, compact(value)] : [series, compact(value), exemplar]);
+        // A series mostly keeps its place, which spares the look-up.
+        let last = before[state.order.length];
+        if (last?.name !== name || last.labels !== labels) last = this.#stateOf(state, family, name, labels);
+        state.order.push(last);
+        last.atMs = at;
+        if (last.value === value) continue;
+        last.value = value;
+        changed.push(exemplar === undefined ? [last.series, compact(value)] : [last.series, compact(value), exemplar]);
       }
     }
-    for (const series of missing) last.delete(series);
+    const gone = before.filter((last) => last.atMs !== at).map(({ series }) => series);
+    for (const series of gone) state.present.delete(series);
     const took = Math.round(answer.tookMs * 1_000) / 1_000;
-    this.#write({ at, of: target, took, changed, ...(missing.size > 0 && { gone: [...missing] }) });
+    this.#write({ at, of: target, took, changed, ...(gone.length > 0 && { gone }) });
   }
 
   /** Resolves when everything is on disk. @throws the error of a failed write */
   async close(): Promise<void> {
     await new Promise<void>((resolve) => this.#stream.end(resolve));
     if (this.#problem) throw this.#problem;
+  }
+
+  #stateOf({ present }: TargetState, family: Family, name: string, labels: string): SeriesState {
+    const series = this.#seriesOf(family, name, labels);
+    let state = present.get(series);
+    if (state === undefined) present.set(series, (state = { series, name, labels, value: undefined, atMs: 0 }));
+    return state;
   }
 
   #seriesOf(family: Family, name: string, labels: string): number {
@@ -124,7 +149,8 @@ export class MetricsRecorder {
 
 /** A number, if JSON writes it exactly as in the text. */
 function compact(value: string): number | string {
-  return String(Number(value)) === value && Number.isFinite(Number(value)) ? Number(value) : value;
+  const number = Number(value);
+  return Number.isFinite(number) && String(number) === value ? number : value;
 }
 
 export interface MetricsRecord {

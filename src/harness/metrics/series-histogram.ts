@@ -3,28 +3,45 @@
 
 import { HARNESS_METRICS } from '../../telemetry/harness-metrics.ts';
 import { LabelGuard } from '../../telemetry/label-guard.ts';
-import { type Family, joinLabels, labelText, type Sample } from './exposition.ts';
+import { type Family, joinLabels, labelsText, labelText, type Sample } from './exposition.ts';
 
 type Name = {
   [K in keyof typeof HARNESS_METRICS]: (typeof HARNESS_METRICS)[K]['type'] extends 'histogram' ? K : never;
 }[keyof typeof HARNESS_METRICS];
 
 export class Series {
-  readonly #bounds: readonly number[];
+  readonly #bounds: Float64Array;
   /** The last count is for values above all bounds. */
-  readonly counts: Float64Array;
-  sum = 0;
+  readonly #counts: Float64Array;
+  /** Names and labels of the buckets, the sum and the count. */
+  readonly #heads: readonly Pick<Sample, 'name' | 'labels'>[];
+  #sum = 0;
 
-  constructor(bounds: readonly number[]) {
-    this.#bounds = bounds;
-    this.counts = new Float64Array(bounds.length + 1);
+  constructor(name: string, labels: string, bounds: readonly number[]) {
+    this.#bounds = Float64Array.from([...bounds, Number.POSITIVE_INFINITY]);
+    this.#counts = new Float64Array(bounds.length + 1);
+    this.#heads = [
+      ...[...bounds, '+Inf'].map((le) => ({ name: `${name}_bucket`, labels: joinLabels(labelText('le', String(le)), labels) })),
+      { name: `${name}_sum`, labels },
+      { name: `${name}_count`, labels },
+    ];
   }
 
   observe(value: number): void {
+    const bounds = this.#bounds;
     let at = 0;
-    while (at < this.#bounds.length && value > (this.#bounds[at] as number)) at++;
-    this.counts[at] = (this.counts[at] as number) + 1;
-    this.sum += value;
+    while (value > (bounds[at] as number)) at++;
+    (this.#counts[at] as number)++;
+    this.#sum += value;
+  }
+
+  /** As Prometheus has them: each bucket includes those below it. */
+  samples(): Sample[] {
+    let count = 0;
+    return this.#heads.map(({ name, labels }, at) => {
+      count += this.#counts[at] ?? 0;
+      return { name, labels, value: String(at === this.#counts.length ? this.#sum : count), exemplar: undefined };
+    });
   }
 }
 
@@ -43,28 +60,15 @@ export class SeriesHistogram {
 
   /** Keep the series if you write it often. Labels beyond their bounds share one. */
   series(labels: Readonly<Record<string, string>>): Series {
-    const text = joinLabels(...Object.entries(this.#guard.fold(labels)).map(([name, value]) => labelText(name, value)));
+    const text = labelsText(this.#guard.fold(labels));
     let series = this.#series.get(text);
-    if (series === undefined) this.#series.set(text, (series = new Series(this.#bounds)));
+    if (series === undefined) this.#series.set(text, (series = new Series(this.#name, text, this.#bounds)));
     return series;
   }
 
-  /** As Prometheus has it: each bucket includes those below it. */
   family(): Family {
     const name = this.#name;
-    const samples = [...this.#series].flatMap(([labels, { counts, sum }]): Sample[] => {
-      let count = 0;
-      const buckets = Array.from(counts, (own, at) => {
-        count += own;
-        const le = labelText('le', String(this.#bounds[at] ?? '+Inf'));
-        return { name: `${name}_bucket`, labels: joinLabels(le, labels), value: String(count), exemplar: undefined };
-      });
-      return [
-        ...buckets,
-        { name: `${name}_sum`, labels, value: String(sum), exemplar: undefined },
-        { name: `${name}_count`, labels, value: String(count), exemplar: undefined },
-      ];
-    });
+    const samples = [...this.#series.values()].flatMap((series) => series.samples());
     return { name, type: 'histogram', help: HARNESS_METRICS[name].help, samples };
   }
 }
