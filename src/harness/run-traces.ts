@@ -65,9 +65,37 @@ const ABORTED_TIMEOUT_MS = 2_000;
 const MOST_WAITING = 200_000;
 
 /** An operation that has ended, with the data for its own spans. */
-interface OfferedOperation extends EndedOperation {
+class OfferedOperation implements EndedOperation {
+  readonly load: string;
+  readonly operation: string;
+  readonly outcome: Ended['outcome'];
+  readonly phase: Phase;
+  readonly startMs: number;
+  readonly responseMs: number;
+  readonly serviceMs: number;
   readonly event: Ended;
   readonly trace: OperationTrace;
+
+  constructor(event: Ended, trace: OperationTrace, phase: Phase) {
+    this.load = event.load;
+    this.operation = event.operation;
+    this.outcome = event.outcome;
+    this.phase = phase;
+    this.startMs = event.scheduledMs;
+    this.responseMs = event.atMs - event.scheduledMs;
+    this.serviceMs = event.atMs - event.sentMs;
+    this.event = event;
+    this.trace = trace;
+  }
+
+  /** Made on demand, because few operations become candidates. */
+  get traceId(): string {
+    return this.trace.ids.traceIdOf(this.trace.number);
+  }
+
+  get isSampled(): boolean {
+    return this.trace.ids.isSampled(this.trace.number);
+  }
 }
 
 export class RunTraces {
@@ -119,11 +147,9 @@ export class RunTraces {
   }
 
   ended(event: Ended, trace: OperationTrace, phase: Phase): void {
-    const { load, operation, outcome, scheduledMs, sentMs, atMs } = event;
-    const times = { startMs: scheduledMs, responseMs: atMs - scheduledMs, serviceMs: atMs - sentMs };
-    const offered: OfferedOperation = { traceId: trace.traceId, load, operation, outcome, phase, ...times, event, trace };
+    const offered = new OfferedOperation(event, trace, phase);
     this.#collection.offer(offered);
-    if (trace.sampled) this.#export?.addReadable(readableSpans(this.#spansOf(offered)));
+    if (offered.isSampled) this.#export?.addReadable(readableSpans(this.#spansOf(offered)));
   }
 
   /** Chooses and collects the traces to keep. Processes that hold spans must still run. */
@@ -137,7 +163,7 @@ export class RunTraces {
       scenario: scenario.name,
       ownSpans: (operation) => {
         const offered = operation as OfferedOperation;
-        if (offered.trace.sampled) sampled.add(offered.traceId);
+        if (offered.isSampled) sampled.add(offered.traceId);
         return this.#spansOf(offered);
       },
       // Sampled traces were exported already.
@@ -170,10 +196,10 @@ export class RunTraces {
     await Promise.all([this.#collection.close(), this.#export?.close(0)]);
   }
 
-  #spansOf({ event, trace, phase }: OfferedOperation): ReceivedSpan[] {
+  #spansOf({ traceId, event, trace, phase }: OfferedOperation): ReceivedSpan[] {
     const { folder, scenario, resource: harness } = this.#options;
     const { startedWallMs = 0, faults } = this.#surroundings ?? {};
-    const spans = operationSpans(trace.traceId, event, {
+    const spans = operationSpans(traceId, event, {
       run: basename(folder),
       scenario: scenario.name,
       startedWallMs,

@@ -31,7 +31,9 @@ const ENDED = 3;
 const EXCHANGED = 4;
 /** A step of the operation that ended just before. */
 const STEP = 5;
-const LONGEST = 18;
+/** Numbers that an event of each kind takes, the kind included. */
+const LENGTHS = [2, 3, 3, 7, 18, 4];
+const LONGEST = Math.max(...LENGTHS);
 
 /** Stands for the number of a missing trace. */
 const NO_TRACE = 0;
@@ -203,75 +205,70 @@ export class EventBatchReader {
 
   read({ values, loads, labels, lines }: EventBatch): void {
     this.#loads.push(...loads);
-    this.#labels.push(...labels);
-    const receiver = this.#receiver;
-    let at = 0;
-    const next = () => known(values[at++], 'a batch holds whole events');
-    while (at < values.length) {
-      const kind = next();
-      switch (kind) {
-        case SCHEDULED:
-          receiver.scheduled(next());
-          break;
-        case DROPPED:
-          receiver.dropped(known(this.#loads[next()], 'a load of the batch is known'), next());
-          break;
-        case STARTED:
-          receiver.started(next(), next());
-          break;
-        case ENDED:
-        case EXCHANGED: {
-          const { load, operation, isRead, outcome, code, message, stack } = known(
-            this.#labels[next()],
-            'a label of the batch is known',
-          );
-          // Reads the numbers in this order. There are hundreds of thousands of events per second.
-          receiver.ended({
-            load,
-            operation,
-            isRead,
-            outcome,
-            code,
-            message,
-            stack,
-            scheduledMs: next(),
-            sentMs: next(),
-            atMs: next(),
-            pausedMs: next(),
-            trace: next() || undefined,
-            exchange: kind === ENDED ? undefined : exchangeOf(next, lines),
-          });
-          break;
-        }
-        case STEP: {
-          const label = known(this.#labels[next()], 'a label of the batch is known');
-          const scheduledMs = next();
-          receiver.stepEnded({ ...label, scheduledMs, sentMs: scheduledMs, atMs: next() });
-          break;
-        }
-        default:
-          assert(false, `no kind of event is ${kind}`);
-      }
+    for (const label of labels) {
+      const [load, operation, outcome] = [interned(label.load), interned(label.operation), interned(label.outcome)];
+      this.#labels.push({ ...label, load, operation, outcome });
     }
+    for (let at = 0; at < values.length;) {
+      const next = at + known(LENGTHS[values[at] as number], 'the kind of an event is known');
+      assert(next <= values.length, 'a batch holds whole events');
+      this.#readEvent(values, at, lines);
+      at = next;
+    }
+  }
+
+  #readEvent(values: Float64Array, at: number, lines: readonly RequestLine[]): void {
+    const receiver = this.#receiver;
+    const kind = values[at];
+    const first = values[at + 1] as number;
+    if (kind === SCHEDULED) return receiver.scheduled(first);
+    const second = values[at + 2] as number;
+    if (kind === STARTED) return receiver.started(first, second);
+    if (kind === DROPPED) return receiver.dropped(known(this.#loads[first], 'a load of the batch is known'), second);
+    const label = known(this.#labels[first], 'a label of the batch is known');
+    const third = values[at + 3] as number;
+    if (kind === STEP) return receiver.stepEnded({ ...label, scheduledMs: second, sentMs: second, atMs: third });
+    // To spread the label would take longer than to count the operation.
+    receiver.ended({
+      load: label.load,
+      operation: label.operation,
+      isRead: label.isRead,
+      outcome: label.outcome,
+      code: label.code,
+      message: label.message,
+      stack: label.stack,
+      scheduledMs: second,
+      sentMs: third,
+      atMs: values[at + 4] as number,
+      pausedMs: values[at + 5],
+      trace: values[at + 6] || undefined,
+      exchange: kind === ENDED ? undefined : exchangeOf(values, at + 7, lines),
+    });
   }
 }
 
-function exchangeOf(next: () => number, lines: readonly RequestLine[]): Exchange {
-  const part = () => {
-    const value = next();
-    return value === ABSENT ? undefined : value;
-  };
+/** V8 keeps one copy of each property name, and compares such strings by their address. */
+function interned<Word extends string>(word: Word): Word {
+  return Object.keys({ [word]: true })[0] as Word;
+}
+
+function exchangeOf(values: Float64Array, at: number, lines: readonly RequestLine[]): Exchange {
+  const line = present(values[at + 10]);
   return {
-    waitMs: part(),
-    connectMs: part(),
-    tlsMs: part(),
-    firstByteMs: part(),
-    bodyMs: part(),
-    bytesSent: part(),
-    bytesReceived: part(),
-    resent: part(),
-    status: part(),
-    loopMs: part(),
-    line: lines[next()],
+    waitMs: present(values[at]),
+    connectMs: present(values[at + 1]),
+    tlsMs: present(values[at + 2]),
+    firstByteMs: present(values[at + 3]),
+    bodyMs: present(values[at + 4]),
+    bytesSent: present(values[at + 5]),
+    bytesReceived: present(values[at + 6]),
+    resent: present(values[at + 7]),
+    status: present(values[at + 8]),
+    loopMs: present(values[at + 9]),
+    line: line === undefined ? undefined : lines[line],
   };
+}
+
+function present(value: number | undefined): number | undefined {
+  return value === ABSENT ? undefined : value;
 }

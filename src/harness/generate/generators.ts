@@ -48,8 +48,9 @@ export interface GeneratorsOptions {
 }
 
 export interface OperationTrace {
-  readonly traceId: string;
-  readonly sampled: boolean;
+  readonly ids: OperationIds;
+  /** Number of the trace among `ids`. */
+  readonly number: number;
   /** Index of the generator, from 0. */
   readonly generator: number;
 }
@@ -272,8 +273,7 @@ class GenerateRun {
           recorder.ended(event);
           const { trace } = event;
           const { ids } = thread;
-          if (trace !== undefined && ids !== undefined)
-            options.onTrace?.(event, { traceId: ids.traceIdOf(trace), sampled: ids.isSampled(trace), generator: at });
+          if (trace !== undefined && ids !== undefined) options.onTrace?.(event, { ids, number: trace, generator: at });
         },
       });
       return { thread, watch, reader, untilMs: 0 };
@@ -325,8 +325,8 @@ class GenerateRun {
   }
 
   #finishSeconds(): void {
-    const untilMs = Math.min(...this.#running.map((each) => each.untilMs), this.#lastMs);
-    while ((this.#finishedSeconds + 1) * 1_000 <= untilMs) this.#finishSecond();
+    const isOver = (endMs: number) => endMs <= this.#lastMs && this.#running.every(({ untilMs }) => endMs <= untilMs);
+    while (isOver((this.#finishedSeconds + 1) * 1_000)) this.#finishSecond();
   }
 
   #finishSecond(): void {

@@ -27,7 +27,8 @@ test('medians of windows; empty ones are left out, and what is late counts in th
     windows.add(atMs, value);
   expect(seen).toEqual([
     [2, 500],
-    [8, 1_000],
+    // The lower of two, as exact as its bucket.
+    [7.003, 1_000],
     [5, 3_000],
   ]);
 });

@@ -2,6 +2,7 @@
 // and fill caches, so response times fall for some seconds.
 
 import { medianOfSorted } from '../compare/signed-rank.ts';
+import { LatencyHistogram } from '../result/histogram.ts';
 
 /** Smallest relative decrease that counts as falling. */
 const IMPROVEMENT = 0.1;
@@ -18,15 +19,15 @@ export function isFalling(medians: readonly number[], look: number): boolean {
 }
 
 function medianOf(values: readonly number[]): number {
-  // A typed array sorts without a comparing function. There may be hundreds of thousands of values.
-  return medianOfSorted(Float64Array.from(values).sort());
+  return medianOfSorted(values.toSorted((a, b) => a - b));
 }
 
+/** Medians of times in milliseconds, to three digits. */
 export class WindowedMedian {
   readonly #windowMs: number;
   readonly #onWindow: (median: number, endMs: number) => void;
   #endMs: number;
-  #values: number[] = [];
+  #times = new LatencyHistogram();
 
   /** @param onWindow called for each window with values, when a later value arrives */
   constructor(startMs: number, windowMs: number, onWindow: (median: number, endMs: number) => void) {
@@ -36,12 +37,12 @@ export class WindowedMedian {
   }
 
   /** @param atMs may rarely be earlier than before; a late value counts in the current window */
-  add(atMs: number, value: number): void {
+  add(atMs: number, valueMs: number): void {
     if (atMs >= this.#endMs) {
-      if (this.#values.length > 0) this.#onWindow(medianOf(this.#values), this.#endMs);
-      this.#values = [];
+      if (this.#times.count > 0) this.#onWindow(this.#times.median / 1_000, this.#endMs);
+      this.#times = new LatencyHistogram();
       this.#endMs += (Math.floor((atMs - this.#endMs) / this.#windowMs) + 1) * this.#windowMs;
     }
-    this.#values.push(value);
+    this.#times.record(valueMs * 1_000);
   }
 }

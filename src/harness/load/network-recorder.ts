@@ -2,20 +2,13 @@
 
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { NetworkResult, Phase } from '../result/schema.ts';
-import type { Exchange } from './operation.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
 
-const PARTS = [
-  ['wait', 'waitMs'],
-  ['connect', 'connectMs'],
-  ['tls', 'tlsMs'],
-  ['firstByte', 'firstByteMs'],
-  ['body', 'bodyMs'],
-] as const satisfies readonly (readonly [keyof NetworkResult, keyof Exchange])[];
+const PARTS = ['wait', 'connect', 'tls', 'firstByte', 'body'] as const satisfies readonly (keyof NetworkResult)[];
 
 interface LoadNetwork {
-  readonly times: readonly LatencyHistogram[];
+  readonly times: Readonly<Record<(typeof PARTS)[number], LatencyHistogram>>;
   connections: number;
   resent: number;
   bytesSent: number;
@@ -35,7 +28,7 @@ export class NetworkRecorder implements Listener {
     if (exchange === undefined || this.#phaseAt(scheduledMs) === 'warmup') return;
     let network = this.#loads.get(load);
     if (network === undefined) {
-      const times = PARTS.map(() => new LatencyHistogram());
+      const times = Object.fromEntries(PARTS.map((part) => [part, new LatencyHistogram()])) as LoadNetwork['times'];
       this.#loads.set(load, (network = { times, connections: 0, resent: 0, bytesSent: 0, bytesReceived: 0 }));
     }
     if (exchange.connectMs !== undefined) network.connections++;
@@ -44,10 +37,12 @@ export class NetworkRecorder implements Listener {
     network.bytesReceived += exchange.bytesReceived ?? 0;
     // Only successes are timed: a failure is no fast answer.
     if (outcome !== 'ok') return;
-    for (let at = 0; at < PARTS.length; at++) {
-      const partMs = exchange[(PARTS[at] as (typeof PARTS)[number])[1]];
-      if (partMs !== undefined) (network.times[at] as LatencyHistogram).record(partMs * 1_000);
-    }
+    const { times } = network;
+    if (exchange.waitMs !== undefined) times.wait.record(exchange.waitMs * 1_000);
+    if (exchange.connectMs !== undefined) times.connect.record(exchange.connectMs * 1_000);
+    if (exchange.tlsMs !== undefined) times.tls.record(exchange.tlsMs * 1_000);
+    if (exchange.firstByteMs !== undefined) times.firstByte.record(exchange.firstByteMs * 1_000);
+    if (exchange.bodyMs !== undefined) times.body.record(exchange.bodyMs * 1_000);
   }
 
   dropped(): void {}
@@ -57,13 +52,13 @@ export class NetworkRecorder implements Listener {
     return [...this.#loads].map(([load, { times, ...counts }]) => ({
       load,
       ...counts,
-      ...Object.fromEntries(PARTS.flatMap(([part], at) => timesOf(part, times[at]))),
+      ...Object.fromEntries(PARTS.flatMap((part) => timesOf(part, times[part]))),
     }));
   }
 }
 
-function timesOf(part: string, times: LatencyHistogram | undefined) {
-  if (times === undefined || times.count === 0) return [];
+function timesOf(part: string, times: LatencyHistogram) {
+  if (times.count === 0) return [];
   const [p50, p99] = [times.percentile(50), times.percentile(99)];
   const summary = {
     ...(p50 !== undefined && { p50: p50 / 1_000 }),

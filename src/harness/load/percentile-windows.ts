@@ -38,13 +38,25 @@ export class PercentileWindows {
     this.#chunkSize = LatencyHistogram.samplesFor(percentile) / CHUNKS;
   }
 
-  /** Adds the next second, and returns its window. @param times undefined if nothing succeeded */
+  /**
+   * Adds the next second, and returns its window.
+   * @param times undefined if nothing succeeded; must not change afterwards
+   */
   add(second: number, phase: Phase, times: LatencyHistogram | undefined): PercentileWindow | undefined {
     if (phase !== this.#phase) {
       this.#phase = phase;
       this.#fromS = second;
       this.#chunks = [];
     }
+    // A second with enough samples is a window by itself, and nothing has to be copied.
+    const us = this.#fromS === second ? times?.percentile(this.#percentile) : undefined;
+    if (times === undefined || us === undefined) return this.#gather(second, times);
+    this.#chunks = [{ fromS: second, times }];
+    this.#fromS = second + 1;
+    return { fromS: second, toS: second + 1, us, seconds: 1 };
+  }
+
+  #gather(second: number, times: LatencyHistogram | undefined): PercentileWindow | undefined {
     if (times !== undefined) this.#chunkAt(second).times.merge(times);
     const all = new LatencyHistogram();
     let first = this.#chunks.length;

@@ -1,6 +1,7 @@
 // Records what was scheduled, and how every operation ended. Its memory does not depend on the
 // rate, nor on the duration, apart from a few numbers per second.
 
+import { assert } from '../../runtime/assert.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import { latencyOf } from '../result/latency.ts';
 import { PHASES } from '../result/schema.ts';
@@ -19,8 +20,6 @@ import { SuccessTimes } from './success-times.ts';
 import { Timeline } from './timeline.ts';
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const satisfies readonly Outcome[];
-const OUTCOME_INDEX = indexOf(OUTCOMES);
-const PHASE_INDEX = indexOf(PHASES);
 
 export interface Dropped {
   readonly load: string;
@@ -49,17 +48,25 @@ export interface Listener {
 type Errors = ScenarioResult['errors'];
 type Totals = ScenarioResult['totals'];
 
+type Cell = { -readonly [K in keyof Measured]: Measured[K] };
+
+/** The operations of one load that have the same name and outcome. */
+interface Group {
+  /** In the order of PHASES. */
+  readonly cells: (Cell | undefined)[];
+  /** By error code. */
+  readonly failures: Map<string, Failure[]>;
+  /** The shortest response time. */
+  shortestMs: number;
+}
+
 export class Recorder {
   readonly #phaseAt: (ms: number) => Phase;
   readonly #timeline: Timeline;
-  /** Index of each load's operations among the cells. */
-  readonly #places = new Map<string, Map<string, number>>();
-  #placesTaken = 0;
-  readonly #cells: ({ -readonly [K in keyof Measured]: Measured[K] } | undefined)[] = [];
+  /** By load and operation, in the order of OUTCOMES. */
+  readonly #groups = new Map<string, Map<string, readonly Group[]>>();
   readonly #dropped: { load: string; phase: Phase; count: number }[] = [];
-  readonly #failures = new Map<string, Failure>();
-  /** Shortest response time of each place and outcome, in milliseconds. */
-  readonly #shortest: number[] = [];
+  readonly #failures: Failure[] = [];
   readonly #times: LoadTimes | undefined;
   readonly #flow: FlowRecorder;
   readonly #outcomes: Record<Outcome, number> = { ok: 0, fail: 0, info: 0 };
@@ -134,11 +141,12 @@ export class Recorder {
   }
 
   ended(event: Ended): void {
-    const { load, operation, isRead, outcome, code, message, stack, scheduledMs, sentMs, atMs } = event;
+    const { load, isRead, outcome, code, scheduledMs, sentMs, atMs } = event;
     const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
     for (const listener of this.#listeners) listener.ended(event, phase);
-    const cell = this.#cell(load, operation, outcome, phase);
-    this.#complete(event);
+    const group = this.#groupOf(event);
+    const cell = cellOf(group, event, phase);
+    this.#complete(group, event);
     this.arrivals.due(load, scheduledMs);
     const responseUs = (atMs - scheduledMs) * 1_000;
     const serviceUs = (atMs - sentMs) * 1_000;
@@ -151,10 +159,7 @@ export class Recorder {
     if (outcome === 'ok') {
       if (!isRead) this.writes.record(sentMs, atMs);
       if (code !== undefined) this.#conditionNotMet++;
-    } else {
-      const failure = { load, operation, code: code ?? 'unknown', outcome, phase, ...(message !== undefined && { message }) };
-      this.#fail(failure, stack);
-    }
+    } else this.#fail(group, event, phase);
     const isError = outcome !== 'ok';
     this.faults.count(scheduledMs, isError);
     if (phase !== 'warmup') this.silences.ended(load, sentMs, atMs, isError);
@@ -168,43 +173,38 @@ export class Recorder {
     return this.#hasWrites;
   }
 
-  #complete({ load, operation, outcome, scheduledMs, sentMs, atMs }: Ended): void {
-    const at = this.#placeOf(load, operation) * OUTCOMES.length + OUTCOME_INDEX[outcome];
-    const shortestMs = Math.min(this.#shortest[at] ?? Number.POSITIVE_INFINITY, atMs - scheduledMs);
-    this.#shortest[at] = shortestMs;
-    const doneMs = atMs - shortestMs;
+  #complete(group: Group, event: Ended): void {
+    const { load, scheduledMs, sentMs, atMs } = event;
+    group.shortestMs = Math.min(group.shortestMs, atMs - scheduledMs);
+    const doneMs = atMs - group.shortestMs;
     if (this.#times?.isRunning(load, doneMs) === false) return;
-    this.#times?.busy(load, sentMs + shortestMs);
-    this.#cell(load, operation, outcome, this.#phaseAt(doneMs)).completed++;
+    this.#times?.busy(load, sentMs + group.shortestMs);
+    cellOf(group, event, this.#phaseAt(doneMs)).completed++;
   }
 
-  #cell(load: string, operation: string, outcome: Outcome, phase: Phase) {
-    const at = (this.#placeOf(load, operation) * OUTCOMES.length + OUTCOME_INDEX[outcome]) * PHASES.length + PHASE_INDEX[phase];
-    return (this.#cells[at] ??= {
-      load,
-      operation,
-      outcome,
-      phase,
-      count: 0,
-      completed: 0,
-      responseTime: new LatencyHistogram(),
-      serviceTime: new LatencyHistogram(),
-    });
+  #groupOf({ load, operation, outcome }: Ended): Group {
+    let operations = this.#groups.get(load);
+    if (operations === undefined) this.#groups.set(load, (operations = new Map<string, readonly Group[]>()));
+    let groups = operations.get(operation);
+    if (groups === undefined) {
+      groups = OUTCOMES.map(() => ({ cells: [], failures: new Map(), shortestMs: Number.POSITIVE_INFINITY }));
+      operations.set(operation, groups);
+    }
+    return groups[OUTCOMES.indexOf(outcome)] as Group;
   }
 
-  #placeOf(load: string, operation: string): number {
-    let operations = this.#places.get(load);
-    if (operations === undefined) this.#places.set(load, (operations = new Map<string, number>()));
-    let place = operations.get(operation);
-    if (place === undefined) operations.set(operation, (place = this.#placesTaken++));
-    return place;
-  }
-
-  #fail(failure: Omit<Failure, 'count'>, stack: string | undefined): void {
-    const key = JSON.stringify(failure);
-    const same = this.#failures.get(key);
-    if (same === undefined) this.#failures.set(key, { ...failure, count: 1, ...(stack !== undefined && { stack }) });
-    else same.count++;
+  #fail({ failures }: Group, { load, operation, outcome, code = 'unknown', message, stack }: Ended, phase: Phase): void {
+    let ofCode = failures.get(code);
+    if (ofCode === undefined) failures.set(code, (ofCode = []));
+    let same = ofCode.find((failure) => failure.phase === phase && failure.message === message);
+    if (same === undefined) {
+      assert(outcome !== 'ok', 'a success is no failure');
+      const words = { ...(message !== undefined && { message }), ...(stack !== undefined && { stack }) };
+      same = { load, operation, code, outcome, phase, count: 0, ...words };
+      ofCode.push(same);
+      this.#failures.push(same);
+    }
+    same.count++;
   }
 
   /** Closes and returns the next second of the timeline. */
@@ -218,11 +218,10 @@ export class Recorder {
 
   /** By load, in order of appearance, and by operation name. Live: do not change. */
   measured(): Measured[] {
-    const places = [...this.#places.values()].flatMap((operations) =>
-      [...operations].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, place]) => place),
-    );
-    const size = OUTCOMES.length * PHASES.length;
-    return places.flatMap((place) => this.#cells.slice(place * size, (place + 1) * size)).filter((cell) => cell !== undefined);
+    return [...this.#groups.values()]
+      .flatMap((operations) => [...operations].sort(([a], [b]) => (a < b ? -1 : 1)))
+      .flatMap(([, groups]) => groups.flatMap(({ cells }) => cells))
+      .filter((cell) => cell !== undefined);
   }
 
   /** Steps of user flows. `operation` is the step's name, and both times are the same. */
@@ -249,7 +248,7 @@ export class Recorder {
   /** @param durationMs how long the loads ran, for `okPerSecond` */
   totals(durationMs: number): Totals {
     const { ok, fail, info } = this.#outcomes;
-    const completed = this.#cells.reduce((sum, cell) => sum + (cell?.outcome === 'ok' ? cell.completed : 0), 0);
+    const completed = this.measured().reduce((sum, cell) => sum + (cell.outcome === 'ok' ? cell.completed : 0), 0);
     const okPerSecond = durationMs > 0 ? (completed * 1_000) / durationMs : 0;
     return {
       scheduled: this.#scheduled,
@@ -265,13 +264,13 @@ export class Recorder {
 
   /** Failed operations, the most frequent first. */
   failures(): Failure[] {
-    return [...this.#failures.values()].sort(byFrequency);
+    return this.#failures.toSorted(byFrequency);
   }
 
   /** Number of each error code, the most frequent first. */
   errors(): Errors {
     const sums = new Map<string, Errors[number]>();
-    for (const { code, outcome, count } of this.#failures.values()) {
+    for (const { code, outcome, count } of this.#failures) {
       const key = `${outcome} ${code}`;
       const sum = sums.get(key);
       if (sum === undefined) sums.set(key, { code, outcome, count });
@@ -294,6 +293,19 @@ export class Recorder {
   }
 }
 
+function cellOf({ cells }: Group, { load, operation, outcome }: Ended, phase: Phase): Cell {
+  return (cells[PHASES.indexOf(phase)] ??= {
+    load,
+    operation,
+    outcome,
+    phase,
+    count: 0,
+    completed: 0,
+    responseTime: new LatencyHistogram(),
+    serviceTime: new LatencyHistogram(),
+  });
+}
+
 function statisticOf({ load, operation, outcome, phase, count, responseTime, serviceTime }: Measured): Statistic {
   const times = { responseTime: latencyOf(responseTime), serviceTime: latencyOf(serviceTime) };
   return { load, operation, outcome, phase, count, ...times };
@@ -301,8 +313,4 @@ function statisticOf({ load, operation, outcome, phase, count, responseTime, ser
 
 function byFrequency(a: { count: number; code: string }, b: { count: number; code: string }): number {
   return b.count - a.count || (a.code < b.code ? -1 : 1);
-}
-
-function indexOf<T extends string>(names: readonly T[]): Readonly<Record<T, number>> {
-  return Object.fromEntries(names.map((name, at) => [name, at])) as Record<T, number>;
 }

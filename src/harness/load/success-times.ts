@@ -29,14 +29,7 @@ export class SuccessTimes {
    * one sent in the first millisecond may be overlooked, then in the first two, and so on.
    */
   firstSentAfter(ms: number): number | undefined {
-    let low = 0;
-    let high = this.#sentMs.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#sentMs[middle] as number) < ms) low = middle + 1;
-      else high = middle;
-    }
-    return this.#endedMs[low];
+    return this.#endedMs[firstIndex(this.#sentMs, (sentMs) => sentMs >= ms)];
   }
 
   /** Longest time within [fromMs, toMs] without a success, to the millisecond. */
@@ -61,8 +54,7 @@ export class SuccessTimes {
   }
 
   #keepIfApart(sentMs: number, endedMs: number): void {
-    let at = this.#endedMs.length;
-    while (at > 0 && (this.#endedMs[at - 1] as number) > endedMs) at--;
+    const at = firstIndex(this.#endedMs, (ms) => ms > endedMs);
     const before = this.#sentMs[at - 1];
     if (before !== undefined && (sentMs <= before || sentMs < before + this.#resolutionMs)) return;
     // Successes that ended later but were not sent later are no longer needed.
@@ -76,4 +68,20 @@ export class SuccessTimes {
       this.#endedMs.splice(at, next - at, endedMs);
     }
   }
+}
+
+/** Index of the first instant that is late, or the length. Searches from the end, where most are. */
+function firstIndex(ascending: readonly number[], isLate: (ms: number) => boolean): number {
+  let low = ascending.length;
+  let high = low;
+  for (let step = 1; low > 0 && isLate(ascending[low - 1] as number); step *= 4) {
+    high = low - 1;
+    low = Math.max(0, low - step);
+  }
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isLate(ascending[middle] as number)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }

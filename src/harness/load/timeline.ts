@@ -1,4 +1,4 @@
-import { assert } from '../../runtime/assert.ts';
+import { AssertionError } from '../../runtime/assert.ts';
 import { Distribution } from '../result/distribution.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import { PERCENTILES } from '../result/latency.ts';
@@ -51,7 +51,8 @@ export class Timeline {
 
   ended(atMs: number, outcome: Outcome, responseUs: number): void {
     const second = this.#at(atMs);
-    assert(second.latencies === undefined, `an operation ended at ${atMs} ms, in a second that was already over`);
+    if (second.latencies !== undefined)
+      throw new AssertionError(`an operation ended at ${atMs} ms, in a second that was already over`);
     second[outcome]++;
     // A refusal within a millisecond must not look like speed.
     if (outcome !== 'ok') return;

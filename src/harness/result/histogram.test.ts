@@ -1,3 +1,4 @@
+import * as hdr from 'hdr-histogram-js';
 import { describe, expect, test } from 'vitest';
 import { AssertionError } from '../../runtime/assert.ts';
 import { Random } from '../../runtime/random.ts';
@@ -24,6 +25,29 @@ describe('latency histogram', () => {
     }
     expect(histogram.count).toBe(20_000);
     expect(Math.abs(histogram.mean - samples.reduce((sum, us) => sum + us, 0) / 20_000)).toBeLessThan(40);
+  });
+
+  test.each([3, 11, 12, 21, 31.7])('equals the library of HdrHistogram for samples up to 2^%d us', (bits) => {
+    const random = new Random(5);
+    const edges = upTo(Math.floor(bits)).flatMap((bit) => [2 ** bit - 1, 2 ** bit - 0.5, 2 ** bit + 1]);
+    const samples = [...edges, ...Array.from({ length: 12_345 }, () => 2 ** ((random.integer(0, 1e6) / 1e6) * bits) - 1)];
+    const theirs = hdr.build({ highestTrackableValue: 2_000_000 });
+    for (const us of samples) theirs.recordValue(Math.round(us));
+    const ours = histogramOf(...samples.slice(0, 5));
+    for (const part of [[], samples.slice(5)]) ours.merge(histogramOf(...part));
+
+    for (const p of [...upTo(99), 99.9]) expect(ours.percentile(p)).toBe(theirs.getValueAtPercentile(p));
+    expect([ours.min, ours.median]).toEqual([theirs.getValueAtPercentile(0), theirs.getValueAtPercentile(50)]);
+    expect([ours.count, ours.mean, ours.max]).toEqual([theirs.totalCount, theirs.mean, theirs.maxValue]);
+    expect(ours.encode()).toBe(hdr.encodeIntoCompressedBase64(theirs));
+    expect(LatencyHistogram.decode(ours.encode()).encode()).toBe(ours.encode());
+  });
+
+  test('a bucket holds more than 2^32 samples', () => {
+    const histogram = histogramOf(7, 7, 9);
+    for (let doubling = 0; doubling < 33; doubling++) histogram.merge(histogram);
+    const decoded = LatencyHistogram.decode(histogram.encode());
+    expect([decoded.count, decoded.percentile(66), decoded.percentile(67)]).toEqual([3 * 2 ** 33, 7, 9]);
   });
 
   test('a percentile with fewer than 10 samples above it is absent', () => {

@@ -1,8 +1,9 @@
 // Latencies in fixed memory, which can be merged: HdrHistogram (Gil Tene). Results store them as
-// base64 of its V2 encoding, which every HDR tool reads.
+// base64 of its V2 encoding, which every HDR tool reads. The library only encodes and decodes: it
+// takes a logarithm and two powers for each sample, and visits every bucket to merge.
 
 import * as hdr from 'hdr-histogram-js';
-import { assert } from '../../runtime/assert.ts';
+import { AssertionError } from '../../runtime/assert.ts';
 import { quantileRanks95 } from './quantile-ranks.ts';
 
 /** An hour. Longer latencies are recorded as this, and counted in `clipped`. */
@@ -11,32 +12,56 @@ const HIGHEST_US = 3_600_000_000;
 /** With fewer samples above it, a percentile is the accident of one sample. */
 const SAMPLES_ABOVE = 10;
 
+/** Each doubling of the latency has 2^10 buckets. Below 2^11 us, each microsecond has its own. */
+const BITS = 10;
+
+/** @param us a whole number below 2^32 */
+function bucketOf(us: number): number {
+  const shift = Math.max(0, 31 - BITS - Math.clz32(us));
+  return (shift << BITS) + (us >>> shift);
+}
+
+/** The lowest latency of a bucket, in microseconds. */
+function startOf(bucket: number): number {
+  const shift = Math.max(0, (bucket >> BITS) - 1);
+  return (bucket - (shift << BITS)) * (1 << shift);
+}
+
 /** In microseconds, from 1 us to 1 h, with 3 significant digits. */
 export class LatencyHistogram {
-  readonly #histogram: hdr.Histogram;
+  /** Grows with the maximum. 32 bits would overflow within hours. */
+  #counts = new Float64Array(0);
+  /** The first bucket with a sample, if there is any. */
+  #first = bucketOf(HIGHEST_US);
+  #count = 0;
+  #max = 0;
   #clipped = 0;
-
-  constructor(histogram?: hdr.Histogram) {
-    this.#histogram =
-      histogram ??
-      hdr.build({
-        bitBucketSize: 32,
-        autoResize: true,
-        lowestDiscernibleValue: 1,
-        highestTrackableValue: 2_000_000,
-        numberOfSignificantValueDigits: 3,
-      });
-  }
 
   /** @param us a latency in microseconds, >= 0 */
   record(us: number): void {
-    assert(us >= 0, `a latency is not negative: ${us} us`);
+    // With `assert`, each sample would pay for the message.
+    if (!(us >= 0)) throw new AssertionError(`a latency is not negative: ${us} us`);
     if (us > HIGHEST_US) this.#clipped++;
-    this.#histogram.recordValue(Math.min(HIGHEST_US, Math.round(us)));
+    this.#add(Math.min(HIGHEST_US, us + 0.5) >>> 0, 1);
+  }
+
+  #add(us: number, count: number): void {
+    const bucket = bucketOf(us);
+    if (bucket >= this.#counts.length) this.#grow(bucket);
+    (this.#counts[bucket] as number) += count;
+    this.#count += count;
+    if (bucket < this.#first) this.#first = bucket;
+    if (us > this.#max) this.#max = us;
+  }
+
+  #grow(bucket: number): void {
+    const grown = new Float64Array(bucket + (2 << BITS));
+    grown.set(this.#counts);
+    this.#counts = grown;
   }
 
   get count(): number {
-    return this.#histogram.totalCount;
+    return this.#count;
   }
 
   /** Number of latencies above an hour, which are recorded as an hour. */
@@ -46,24 +71,31 @@ export class LatencyHistogram {
 
   /** Microseconds; 0 when empty. */
   get min(): number {
-    return this.count === 0 ? 0 : this.#histogram.getValueAtPercentile(0);
+    return this.count === 0 ? 0 : startOf(this.#first);
   }
 
   /** Microseconds; 0 when empty. */
   get max(): number {
-    return this.#histogram.maxValue;
+    return this.#max;
   }
 
   /** Microseconds; 0 when empty. */
   get mean(): number {
-    return this.count === 0 ? 0 : this.#histogram.mean;
+    let sum = 0;
+    this.#eachBucket((middleUs, count) => (sum += middleUs * count));
+    return this.count === 0 ? 0 : sum / this.count;
+  }
+
+  /** Microseconds, however few samples there are. Needs at least one. */
+  get median(): number {
+    return Math.min(this.#max, this.#ofRank(this.count / 2));
   }
 
   /** Microseconds at percentile `p` (0 to 100); undefined if fewer than 10 samples lie above it. */
   percentile(p: number): number | undefined {
     // 10 of 10,000 samples lie above p99.9, but 10,000 x (1 - 0.999) is 9.99... in binary.
     const above = Math.round(this.count * (100 - p) * 1e6) / 1e8;
-    return above >= SAMPLES_ABOVE ? this.#histogram.getValueAtPercentile(p) : undefined;
+    return above >= SAMPLES_ABOVE ? this.#ofRank(this.count - above) : undefined;
   }
 
   /** Number of samples that percentile `p` (0 to below 100) needs. */
@@ -82,28 +114,52 @@ export class LatencyHistogram {
     return [this.#ofRank(low), this.#ofRank(high)];
   }
 
-  /** The sample of this rank, from 1, as exact as its bucket. */
+  /** The end of the bucket with the sample of this rank, from 1. A fraction is rounded up. */
   #ofRank(rank: number): number {
-    return this.#histogram.getValueAtPercentile((100 * rank) / this.count);
+    const [counts, last] = [this.#counts, bucketOf(this.#max)];
+    let bucket = this.#first;
+    for (let seen = 0; bucket < last; bucket++) {
+      seen += counts[bucket] as number;
+      if (seen >= rank) break;
+    }
+    return startOf(bucket + 1) - 1;
+  }
+
+  #eachBucket(visit: (middleUs: number, count: number) => void): void {
+    for (let bucket = this.#first; bucket < this.#counts.length; bucket++) {
+      const count = this.#counts[bucket] as number;
+      if (count > 0) visit(Math.floor((startOf(bucket) + startOf(bucket + 1)) / 2), count);
+    }
   }
 
   merge(other: LatencyHistogram): void {
-    this.#histogram.add(other.#histogram);
+    const last = bucketOf(other.#max);
+    if (last >= this.#counts.length) this.#grow(last);
+    const [ours, theirs] = [this.#counts, other.#counts];
+    for (let bucket = other.#first; bucket <= last; bucket++) (ours[bucket] as number) += theirs[bucket] as number;
+    this.#first = Math.min(this.#first, other.#first);
+    this.#max = Math.max(this.#max, other.#max);
+    this.#count += other.#count;
     this.#clipped += other.#clipped;
   }
 
   /** Base64 of HdrHistogram's compressed V2 encoding. */
   encode(): string {
-    return hdr.encodeIntoCompressedBase64(this.#histogram);
+    const histogram = hdr.build({ bitBucketSize: 64, highestTrackableValue: 2_000_000, numberOfSignificantValueDigits: 3 });
+    this.#eachBucket((middleUs, count) => histogram.recordValueWithCount(middleUs, count));
+    return hdr.encodeIntoCompressedBase64(histogram);
   }
 
   /** Reverses `encode`; the maximum is exact to three digits only. @throws Error for other text */
   static decode(text: string): LatencyHistogram {
     try {
-      const histogram = hdr.decodeFromCompressedBase64(text);
-      // Without this, it would refuse to merge anything larger than its own maximum.
-      histogram.autoResize = true;
-      return new LatencyHistogram(histogram);
+      const decoded = hdr.decodeFromCompressedBase64(text, 64) as hdr.JsHistogram;
+      const histogram = new LatencyHistogram();
+      for (let bucket = 0; bucket < decoded.countsArrayLength; bucket++) {
+        const count = decoded.getCountAtIndex(bucket);
+        if (count > 0) histogram.#add(decoded.highestEquivalentValue(decoded.valueFromIndex(bucket)), count);
+      }
+      return histogram;
     } catch (error) {
       throw new Error(`not a histogram in HdrHistogram's compressed V2 encoding: '${text.slice(0, 40)}'`, { cause: error });
     }

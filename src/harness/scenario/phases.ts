@@ -42,15 +42,10 @@ export function phasesOf(lengths: PhaseLengths, faults: readonly FaultInterval[]
 export function phaseOfOperation(phaseAt: (ms: number) => PhaseName, dueMs: number, endedMs: number): PhaseName {
   const due = phaseAt(dueMs);
   if (due === 'warmup' || due === 'fault') return due;
-  return WITHOUT_FAULT[due].includes(phaseAt(endedMs)) ? due : 'fault';
+  const ended = phaseAt(endedMs);
+  // Only `after` follows another phase without a fault in between.
+  return ended === due || (due === 'recovery' && ended === 'after') ? due : 'fault';
 }
-
-/** Phases that can follow without a fault in between. */
-const WITHOUT_FAULT: Record<'baseline' | 'recovery' | 'after', readonly PhaseName[]> = {
-  baseline: ['baseline'],
-  recovery: ['recovery', 'after'],
-  after: ['after'],
-};
 
 export class PhaseTracker {
   #lengths: PhaseLengths;

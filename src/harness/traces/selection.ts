@@ -9,6 +9,7 @@ import type { PhasePercentiles } from './percentiles.ts';
 
 /** An ended operation with a trace. Times are in milliseconds. */
 export interface EndedOperation {
+  /** May be a getter, which only candidates should pay for. */
   readonly traceId: string;
   readonly load: string;
   readonly operation: string;
@@ -127,7 +128,7 @@ export class TraceSelection {
           for (const operation of items) keep(operation, operation.outcome as 'fail' | 'info');
       }
     }
-    return [...chosen.values()].map(({ operation, keptFor }) => ({ ...operation, keptFor, offered: operation }));
+    return [...chosen].map(([traceId, { operation, keptFor }]) => ({ ...operation, traceId, keptFor, offered: operation }));
   }
 
   #nearest({ slowest, bands }: Stratum, ms: number): EndedOperation[] {
