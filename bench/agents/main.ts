@@ -4,20 +4,21 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { rmSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
 import { formatBytes, formatCount, formatShare } from '../../src/harness/report/numbers.ts';
 import { table } from '../../src/harness/report/text.ts';
+import { captureEnvironment } from '../../src/harness/result/environment.ts';
 import { runScenario } from '../../src/harness/run.ts';
 import { external } from '../../src/harness/scenario/scenario.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 import { garbageCollector } from '../../src/runtime/garbage-collector.ts';
-import { known } from '../../src/runtime/assert.ts';
+import { assert, known } from '../../src/runtime/assert.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
 
 const HELP = `Measures how many operations a second one run can take from its agents, which make them up.
@@ -26,11 +27,13 @@ Usage: npm run bench:agents -- [options]
 
 Options:
   --agents N       how many (default: 50)
-  --rates N,N      operations a second of all agents together (default: 50000,100000,200000,300000,400000,500000)
+  --rates N,N      operations a second of all agents together (default: 100000,500000,1000000)
   --seconds N      how long each rate lasts (default: 20)
+  --rounds N       how often each rate is measured (default: 3)
+  --results DIR    where the result is written (default: results/agents)
   --processes N    that the agents share (default: one less than there are cores)
 
-Ends after the first rate that is too much. The machine should do nothing else meanwhile.
+A round ends after the first rate that is too much. The machine should do nothing else meanwhile.
 `;
 
 const VERSION = 'synthetic';
@@ -38,8 +41,10 @@ const VERSION = 'synthetic';
 const { values } = parseArgs({
   options: {
     agents: { type: 'string', default: '50' },
-    rates: { type: 'string', default: '50000,100000,200000,300000,400000,500000' },
+    rates: { type: 'string', default: '100000,500000,1000000' },
     seconds: { type: 'string', default: '20' },
+    rounds: { type: 'string', default: '3' },
+    results: { type: 'string', default: join('results', 'agents') },
     processes: { type: 'string', default: String(Math.max(1, availableParallelism() - 1)) },
     help: { type: 'boolean', short: 'h' },
   },
@@ -78,24 +83,24 @@ async function startAgents(count: number): Promise<AgentsProcess> {
 interface Step {
   readonly rate: number;
   readonly counted: number;
-  /** How far counting was behind at the end of the load. Up to a second is normal. */
+  /** How far counting was behind the schedule at its end. The agents hold back 100 ms. */
   readonly behindMs: number;
   /** Busy shares of the event loops of the run, and of the busiest process of agents. */
   readonly busy: number;
   readonly agentsBusy: number;
   /** Processor time of the run's process for a million operations. */
   readonly cpuSeconds: number;
-  /** Memory that a million operations leave in use. */
-  readonly heapBytes: number;
+  /** Memory that the statistics of all counted operations keep in use. */
+  readonly keptBytes: number;
   /** The most memory that the run had. */
   readonly residentBytes: number;
 }
 
 /** Beyond this, a run falls further and further behind its agents. */
-const MOST_BEHIND_MS = 2_000;
+const MOST_BEHIND_MS = 500;
 const BUSY = 0.95;
 
-async function measure(rate: number, seconds: number, processes: readonly AgentsProcess[]): Promise<Step> {
+function scenarioOf(rate: number, seconds: number) {
   const load = {
     executor: 'constant-arrival-rate',
     rate,
@@ -105,51 +110,56 @@ async function measure(rate: number, seconds: number, processes: readonly Agents
     workload: { kind: 'http', url: 'http://127.0.0.1:9/' },
   } as const;
   const description = 'Operations that agents make up.';
-  const scenario = validateScenario(
-    { name: 'made-up', description, system: external(), loads: { load }, warmup: '0s' },
-    'made-up',
-  );
+  return validateScenario({ name: 'made-up', description, system: external(), loads: { load }, warmup: '0s' }, 'made-up');
+}
+
+function bytesInUse(): number {
+  const collect = garbageCollector();
+  // The second collection waits until the first has freed its buffers.
+  collect();
+  collect();
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return heapUsed + arrayBuffers;
+}
+
+/** Returns a function that tells what has been used since this call. */
+function watchUse(processes: readonly AgentsProcess[]) {
+  const [bytes, cpu, loop] = [bytesInUse(), process.cpuUsage(), performance.eventLoopUtilization()];
+  for (const each of processes) void each.busy();
+  return async () => {
+    const { user, system } = process.cpuUsage(cpu);
+    const busy = performance.eventLoopUtilization(loop).utilization;
+    const shares = Promise.all(processes.map((each) => each.busy()));
+    return { cpuUs: user + system, busy, keptBytes: bytesInUse() - bytes, agentsBusy: Math.max(...(await shares)) };
+  };
+}
+
+async function measure(rate: number, seconds: number, processes: readonly AgentsProcess[]): Promise<Step> {
   const addresses = processes.flatMap(({ ports }) => ports.map((port) => ({ endpoint: `127.0.0.1:${port}`, access: {} })));
   const folder = makeTemporaryFolder('agents');
-  const collect = garbageCollector();
-  const now = () => ({ cpu: process.cpuUsage(), loop: performance.eventLoopUtilization(), heap: process.memoryUsage().heapUsed });
-  let before = now();
+  let usedSoFar: ReturnType<typeof watchUse> | undefined;
+  let usedByLoad: ReturnType<ReturnType<typeof watchUse>> | undefined;
   let behindMs = 0;
   let residentBytes = 0;
   try {
-    const result = await runScenario(scenario, {
+    const { totals } = await runScenario(scenarioOf(rate, seconds), {
       folder,
       seed: 1,
       clock: systemClock,
       signal: new AbortController().signal,
       agents: { addresses, version: VERSION },
       onStep(step) {
-        if (step !== 'load') return;
-        collect();
-        before = now();
-        for (const each of processes) void each.busy();
+        if (step === 'load') usedSoFar = watchUse(processes);
+        else usedByLoad ??= usedSoFar?.();
       },
-      onProgress({ elapsedMs, snapshot: { second } }) {
+      onProgress({ elapsedMs, snapshot: { ok } }) {
         residentBytes = Math.max(residentBytes, process.memoryUsage.rss());
-        if (elapsedMs < seconds * 1_000) behindMs = elapsedMs - (second === undefined ? 0 : second.atMs + 1_000);
+        behindMs = elapsedMs - (ok * 1_000) / rate;
       },
     });
-    const { utilization } = performance.eventLoopUtilization(before.loop);
-    const { user, system } = process.cpuUsage(before.cpu);
-    const agentsBusy = Math.max(...(await Promise.all(processes.map((each) => each.busy()))));
-    collect();
-    const counted = result.totals.ok;
-    const millions = counted / 1e6;
-    return {
-      rate,
-      counted,
-      behindMs,
-      busy: utilization,
-      agentsBusy,
-      cpuSeconds: (user + system) / 1e6 / millions,
-      heapBytes: (now().heap - before.heap) / millions,
-      residentBytes,
-    };
+    assert(totals.ok === rate * seconds, `all ${rate * seconds} operations are counted, not ${totals.ok}`);
+    const { cpuUs, ...used } = await known(usedByLoad, 'another step follows the load');
+    return { rate, counted: totals.ok, behindMs, cpuSeconds: cpuUs / totals.ok, ...used, residentBytes };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -162,37 +172,54 @@ function limitOf({ behindMs, busy, agentsBusy }: Step): string | undefined {
   return agentsBusy >= BUSY ? 'the made-up agents: more --processes' : 'the cores of this machine';
 }
 
-async function main(): Promise<void> {
-  const [agents, seconds] = [wholeNumber('agents', values.agents), wholeNumber('seconds', values.seconds)];
-  const processes: AgentsProcess[] = [];
+async function measureRounds(agents: number, seconds: number): Promise<Step[]> {
+  const rates = values.rates.split(',').map((each) => wholeNumber('rates', each));
+  const rounds = wholeNumber('rounds', values.rounds);
   const count = Math.min(agents, wholeNumber('processes', values.processes));
+  const processes: AgentsProcess[] = [];
+  const steps: Step[] = [];
   try {
     for (let at = 0; at < count; at++) processes.push(await startAgents(Math.ceil((agents - at) / count)));
-    const steps: Step[] = [];
-    for (const rate of values.rates.split(',').map((each) => wholeNumber('rates', each))) {
-      const step = await measure(rate, seconds, processes);
-      steps.push(step);
-      process.stderr.write(`${formatCount(rate)}/s: ${limitOf(step) ?? 'kept up'}\n`);
-      if (limitOf(step) !== undefined) break;
+    for (let round = 0; round < rounds; round++) {
+      for (const rate of rates) {
+        const step = await measure(rate, seconds, processes);
+        steps.push(step);
+        process.stderr.write(`${formatCount(rate)}/s: ${limitOf(step) ?? 'kept up'}\n`);
+        if (limitOf(step) !== undefined) break;
+      }
     }
-    const rows = steps.map((step) => [
-      `${formatCount(step.rate)}/s`,
-      formatCount(step.counted),
-      formatDuration(step.behindMs),
-      formatShare(step.busy),
-      formatShare(step.agentsBusy),
-      `${step.cpuSeconds.toFixed(2)} s`,
-      formatBytes(step.heapBytes),
-      formatBytes(step.residentBytes),
-      limitOf(step) ?? '',
-    ]);
-    const heads = ['rate', 'counted', 'behind', 'run busy', 'agents busy', 'CPU/million', 'heap/million', 'memory', 'limited by'];
-    process.stdout.write(
-      `${agents} agents\n${table([heads, ...rows], { align: 'rrrrrrrrl', indent: 0, width: 200 }).join('\n')}\n`,
-    );
+    return steps;
   } finally {
     for (const { child } of processes) child.kill();
   }
+}
+
+function tableOf(steps: readonly Step[]): string {
+  const rows = steps.map((step) => [
+    `${formatCount(step.rate)}/s`,
+    formatCount(step.counted),
+    formatDuration(step.behindMs),
+    formatShare(step.busy),
+    formatShare(step.agentsBusy),
+    `${step.cpuSeconds.toFixed(2)} s`,
+    formatBytes(step.keptBytes),
+    formatBytes(step.residentBytes),
+    limitOf(step) ?? '',
+  ]);
+  const heads = ['rate', 'counted', 'behind', 'run busy', 'agents busy', 'CPU/million', 'kept', 'memory', 'limited by'];
+  return table([heads, ...rows], { align: 'rrrrrrrrl', indent: 0, width: 200 }).join('\n');
+}
+
+async function main(): Promise<void> {
+  const [agents, seconds] = [wholeNumber('agents', values.agents), wholeNumber('seconds', values.seconds)];
+  const { cpuModel, cores, platform, nodeVersion, git } = await captureEnvironment(systemClock);
+  const startedAt = new Date(systemClock.wallTime()).toISOString();
+  const steps = (await measureRounds(agents, seconds)).map((step) => ({ ...step, limitedBy: limitOf(step) }));
+  const result = { startedAt, commit: git?.commit, machine: { cpuModel, cores, platform, nodeVersion }, agents, seconds, steps };
+  mkdirSync(values.results, { recursive: true });
+  const file = join(values.results, `${startedAt.replaceAll(/[-:]|\.\d+/g, '')}.json`);
+  writeFileSync(file, `${JSON.stringify(result, null, 2)}\n`);
+  process.stdout.write(`${agents} agents\n${tableOf(steps)}\nresult  ${file}\n`);
 }
 
 if (values.help === true) process.stdout.write(HELP);

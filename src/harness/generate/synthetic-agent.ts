@@ -6,6 +6,9 @@ import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-j
 import { assert } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, machineTimeMs } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
+import { CLIENT_METRICS, SHARED_METRICS } from '../../telemetry/catalogue.ts';
+import { watchEventLoop } from '../../telemetry/event-loop.ts';
+import { DistributedMetrics } from '../../telemetry/metrics.ts';
 import type { Share } from '../executors/share.ts';
 import { executorOf } from '../executors/registry.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
@@ -17,6 +20,9 @@ const BATCH_EVERY_MS = 20;
 /** Limit for the duration of an operation. What was due earlier has ended. */
 const LONGEST_MS = 100;
 const MEAN_MS = 5;
+/** Share of the response time that passes before an operation is sent. */
+const LAG_SHARE = 0.02;
+const METRICS_EVERY_MS = 1_000;
 
 /** Times are milliseconds since the start of the scenario. */
 export interface MadeUpOperation {
@@ -80,6 +86,9 @@ class MadeUpGenerator {
   readonly #say: (message: FromGenerator) => void;
   readonly #writer = new EventBatchWriter();
   #cancel: Cancel = () => {};
+  readonly #metrics = new DistributedMetrics({ metrics: { ...CLIENT_METRICS, ...SHARED_METRICS } });
+  readonly #endWatch = watchEventLoop(this.#metrics);
+  #nextMetricsMs = 0;
   #stopped = false;
 
   constructor({ scenario, share, seed }: GeneratorData, clock: Clock, say: (message: FromGenerator) => void) {
@@ -100,6 +109,12 @@ class MadeUpGenerator {
 
   end(): void {
     this.#cancel();
+    this.#endWatch();
+  }
+
+  async #sendMetrics(): Promise<void> {
+    this.#nextMetricsMs += METRICS_EVERY_MS;
+    this.#say({ type: 'metrics', text: (await this.#metrics.expose()).text });
   }
 
   #run(sharedOriginMs: number): void {
@@ -116,13 +131,24 @@ class MadeUpGenerator {
       const toldMs = Math.min(load.durationMs, machineTimeMs() - sharedOriginMs - LONGEST_MS);
       for (; due.scheduledMs < toldMs; due = next()) {
         const { scheduledMs, atMs } = due;
+        const sentMs = scheduledMs + (atMs - scheduledMs) * LAG_SHARE;
         this.#writer.scheduled(scheduledMs);
-        this.#writer.record({ type: 'invoke', process, scheduledMs, atMs: scheduledMs, operation });
-        const common = { process, scheduledMs, sentMs: scheduledMs, atMs, operation, value: undefined, code: undefined };
-        const exchange = { firstByteMs: atMs - scheduledMs, bodyMs: 0, bytesSent: 100, bytesReceived: 100, status: 200 };
-        this.#writer.record({ type: 'ok', ...common, exchange });
+        this.#writer.record({ type: 'invoke', process, scheduledMs, atMs: sentMs, operation });
+        const exchange = { firstByteMs: atMs - sentMs, bodyMs: 0.01, bytesSent: 100, bytesReceived: 100, status: 200 };
+        this.#writer.record({
+          type: 'ok',
+          process,
+          scheduledMs,
+          sentMs,
+          atMs,
+          operation,
+          value: null,
+          code: undefined,
+          exchange,
+        });
       }
       this.#say({ type: 'batch', untilMs: Math.max(0, toldMs), events: this.#writer.take() });
+      if (toldMs >= this.#nextMetricsMs) void this.#sendMetrics();
       if (toldMs >= load.durationMs || this.#stopped) return this.#say({ type: 'loaded', durationMs: toldMs, finalReads: [] });
       this.#cancel = this.#clock.schedule(BATCH_EVERY_MS, batch);
     };
