@@ -298,7 +298,7 @@ class Measurement {
       instrument: instrumentOf(this.#recorder.lag, load.generators),
       invalid: [
         // Beyond the saturation point everything is late. There, each step is judged on its own.
-        ...(saturation ? [] : generatorProblems(load.generators, scenario)),
+        ...(saturation ? [] : generatorProblems(load.generators, scenario, this.#parts.generators.names)),
         ...this.#problems(load, { faults, skipped }),
       ],
     };

@@ -3,6 +3,7 @@
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { type ClientDuplexStream, makeClientConstructor, type ServiceError, status } from '@grpc/grpc-js';
+import { known } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, every, machineTimeMs } from '../../runtime/clock.ts';
 import { type ClientAccess, metadataOf, secureChannel } from '../../system/rpc/access.ts';
 import type { AgentResult } from '../result/schema.ts';
@@ -24,6 +25,8 @@ export interface AgentAddress {
 const READINGS = 30;
 const READ_EVERY_MS = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
+/** Bytes on their way from an agent. HTTP/2's 64 KiB allow only 350 operations per round trip. */
+const WINDOW_BYTES = 1 << 20;
 
 const AgentClient = makeClientConstructor(agentService, 'Agent');
 
@@ -41,7 +44,8 @@ export class Agent {
   /** Files that are being received, by their path at the agent. */
   readonly #files = new Map<string, { readonly part: (content: Uint8Array) => void; readonly fail: (error: Error) => void }>();
   #facts: AgentFacts | undefined;
-  #askedMs = 0;
+  /** When the unanswered questions for the time were asked. Answers may wait behind batches. */
+  readonly #askedMs: number[] = [];
   #heardTime = () => {};
   #first: ClockOffset | undefined;
   #latest: ClockOffset | undefined;
@@ -57,6 +61,7 @@ export class Agent {
     this.#client = new AgentClient(endpoint, credentials, {
       ...options,
       ...KEEPALIVE,
+      'grpc-node.flow_control_window': WINDOW_BYTES,
       'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
       'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
     });
@@ -195,12 +200,13 @@ export class Agent {
   }
 
   #askTime(): void {
-    this.#askedMs = machineTimeMs();
+    this.#askedMs.push(machineTimeMs());
     this.#tell({ type: 'time?' });
   }
 
   #hearTime(theirMs: number): void {
-    this.#latest = offsetOf({ askedMs: this.#askedMs, theirMs, heardMs: machineTimeMs() });
+    const askedMs = known(this.#askedMs.shift(), 'an agent tells the time when it is asked');
+    this.#latest = offsetOf({ askedMs, theirMs, heardMs: machineTimeMs() });
     if (this.#first !== undefined) this.#driftMs = Math.max(this.#driftMs, driftBetween(this.#first, this.#latest));
     this.#heardTime();
   }

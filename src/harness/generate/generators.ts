@@ -134,6 +134,11 @@ export class Generators {
     }
   }
 
+  /** Names for messages, such as 'generator 2 (10.0.0.5:7480)'. */
+  get names(): readonly string[] {
+    return this.#threads.map(({ name }) => name);
+  }
+
   get failures(): readonly string[] {
     return this.#threads.flatMap(({ failure }) => failure?.message ?? []);
   }

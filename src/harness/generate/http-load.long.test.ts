@@ -81,7 +81,7 @@ async function generate(
   return {
     totals: recorder.totals(report.durationMs),
     lag: recorder.lag,
-    problems: generatorProblems(report.generators, scenario),
+    problems: generatorProblems(report.generators, scenario, generators.names),
     percentile: (p: number, ...of: Parameters<typeof histogram>) =>
       (histogram(...of).percentile(p) ?? histogram(...of).max) / 1_000,
     count: (load: string, ...phases: Phase[]) => histogram('serviceTime', load, ...phases).count,

@@ -48,11 +48,11 @@ test('the instrument of a run is the lag of all operations, and the worst genera
 });
 
 test('one generator that was late is enough; it is named, and when, the warm-up left out', () => {
-  expect(generatorProblems([good], scenario)).toEqual([]);
-  expect(generatorProblems([good, late], scenario)).toEqual([
-    'generator 2 started operations late: schedule lag p99 120ms, limit 50.0ms, worst at 1.0s',
+  expect(generatorProblems([good], scenario, ['the generator'])).toEqual([]);
+  expect(generatorProblems([good, late], scenario, ['generator 1 (a:1)', 'generator 2 (b:1)'])).toEqual([
+    'generator 2 (b:1) started operations late: schedule lag p99 120ms, limit 50.0ms, worst at 1.0s',
   ]);
-  expect(generatorProblems([late], scenario)[0]).toMatch(/^the generator started operations late/);
+  expect(generatorProblems([late], scenario, ['the generator'])[0]).toMatch(/^the generator started operations late/);
 });
 
 test('a closed loop that kept its generator busy was limited by it, unless it only failed', () => {
@@ -67,9 +67,11 @@ test('a closed loop that kept its generator busy was limited by it, unless it on
 });
 
 test('the cause is named: other work on the machine, or the functions that run in it', () => {
-  expect(generatorProblems([{ ...late, cpu: 0.06 }], scenario)[1]).toBe(
-    'the generator used 0.06 of a core: other work on this machine kept it waiting',
+  expect(generatorProblems([{ ...late, cpu: 0.06 }], scenario, ['the generator'])[1]).toBe(
+    'the generator used 0.06 of a core: other work on its machine kept it waiting',
   );
-  expect(generatorProblems([late], withFunction)[1]).toMatch(/^the generator also runs the functions of sums:/);
-  expect(generatorProblems([good], withFunction)).toEqual([]);
+  expect(generatorProblems([late], withFunction, ['the generator'])[1]).toMatch(
+    /^the generator also runs the functions of sums:/,
+  );
+  expect(generatorProblems([good], withFunction, ['the generator'])).toEqual([]);
 });

@@ -1,5 +1,6 @@
 // Judges whether the generators were good enough for the run's numbers to count.
 
+import { known } from '../../runtime/assert.ts';
 import type { LatencyHistogram } from '../result/histogram.ts';
 import type { GeneratorInstrument, Instrument } from '../result/schema.ts';
 import type { Measured } from '../load/ended.ts';
@@ -58,18 +59,22 @@ export function limitedLoads(
 const IDLE_CPU = 0.5;
 
 /** Reasons why the run's numbers must not be used. One bad generator is enough. */
-export function generatorProblems(generators: readonly GeneratorInstrument[], scenario: ValidScenario): string[] {
+export function generatorProblems(
+  generators: readonly GeneratorInstrument[],
+  scenario: ValidScenario,
+  names: readonly string[],
+): string[] {
   const functions = Object.entries(scenario.loads).flatMap(([name, { workload }]) =>
     workload.kind === 'function' ? [name] : [],
   );
-  return generators.flatMap((each) => {
-    const who = generators.length === 1 ? 'the generator' : `generator ${each.generator}`;
+  return generators.flatMap((each, at) => {
+    const who = known(names[at], 'every generator has a name');
     const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);
     const problems = instrumentProblems({ ...each, moments }, scenario, defaultLimits(scenario), who);
     if (problems.length === 0) return [];
     const causes: string[] = [];
     if (each.cpu < IDLE_CPU)
-      causes.push(`${who} used ${each.cpu.toFixed(2)} of a core: other work on this machine kept it waiting`);
+      causes.push(`${who} used ${each.cpu.toFixed(2)} of a core: other work on its machine kept it waiting`);
     if (functions.length > 0)
       causes.push(
         `${who} also runs the functions of ${functions.join(', ')}: while one computes, nothing else is issued or answered`,
