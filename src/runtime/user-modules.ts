@@ -11,6 +11,7 @@ import { compileTypeScript } from './typescript.ts';
 
 /** Windtunnel's own modules, in the sources and as built. Node loads these without help. */
 const OURS = new URL('..', import.meta.url).href;
+export const OUR_FOLDER = fileURLToPath(OURS);
 
 const TYPESCRIPT = /\.[cm]?ts$/;
 
@@ -21,10 +22,16 @@ const NOT_FOUND = new Set(['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND', 'ERR_UNSU
 
 let isHooked = false;
 const loaded = new Set<string>();
+const aliases = new Map<string, Readonly<Record<string, string>>>();
 
 /** Paths of all users' modules that this process has loaded, without those in node_modules. */
 export function loadedUserModules(): readonly string[] {
   return [...loaded];
+}
+
+/** Files that were found through a tsconfig.json, by the importer's folder and the specifier. */
+export function usedAliases(): ReadonlyMap<string, Readonly<Record<string, string>>> {
+  return aliases;
 }
 
 /** Imports a module in any format, without JSX and decorators. Rejects with what it throws. */
@@ -53,6 +60,10 @@ const resolve: Hooks['resolve'] = (specifier, context, next) => {
       : [...aliased(specifier, fileURLToPath(parent)), ...ownExport(specifier)];
     const found = paths.flatMap((path) => [path, sourceOf(path) ?? path, ...ENDINGS.map((ending) => path + ending)]).find(isFile);
     if (found === undefined) throw error;
+    if (!isPath(specifier) && isOfUser(pathToFileURL(found).href)) {
+      const folder = dirname(fileURLToPath(parent));
+      aliases.set(folder, { ...aliases.get(folder), [specifier]: found });
+    }
     return take(found);
   }
 };

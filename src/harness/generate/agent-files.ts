@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { findPackageJSON } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadedUserModules } from '../../runtime/user-modules.ts';
+import { loadedUserModules, OUR_FOLDER, usedAliases } from '../../runtime/user-modules.ts';
 import { protoFiles } from '../scenario/protobuf-files.ts';
 import type { ValidScenario, ValidTls, ValidWorkload } from '../scenario/valid-scenario.ts';
 import type { ShippedFile } from './agent-protocol.ts';
@@ -29,14 +29,35 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   const below = (path: string) => relative(root, resolve(path)).split(sep).join('/');
   const there = (path: string) => RUN_FOLDER + below(path);
   const loads = Object.entries(scenario.loads).map(([name, load]) => [name, { ...load, workload: moved(load.workload, there) }]);
+  const files = [
+    ...paths.map((path) => ({ path, content: readFileSync(path) })),
+    ...(modules.length === 0 ? [] : [...aliasFiles(), ...linkToUs(root, paths)]),
+  ];
   return {
-    files: paths.map((path) => ({ path: below(path), content: readFileSync(path) })),
+    files: files.map(({ path, content }) => ({ path: below(path), content })),
     scenario: {
       ...scenario,
       ...(scenario.module !== undefined && { module: there(scenario.module) }),
       loads: Object.fromEntries(loads) as ValidScenario['loads'],
     },
   };
+}
+
+/** A tsconfig.json for each folder that uses aliases. The user's own may extend any other file. */
+function aliasFiles(): ShippedFile[] {
+  return [...usedAliases()].map(([folder, found]) => {
+    const paths = Object.entries(found).map(([specifier, path]) => [specifier, [`./${relative(folder, path)}`]] as const);
+    const content = Buffer.from(JSON.stringify({ compilerOptions: { paths: Object.fromEntries(paths) } }));
+    return { path: join(folder, 'tsconfig.json'), content };
+  });
+}
+
+/** Scenarios in a checkout of Windtunnel import its modules by their path. */
+function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
+  const way = relative(root, OUR_FOLDER).split(sep);
+  // The agent links its packages already, and no file may be written through a link.
+  if (way.includes('..') || way.includes('node_modules') || paths.some((path) => path.startsWith(OUR_FOLDER))) return [];
+  return [{ path: OUR_FOLDER, content: 'windtunnel' }];
 }
 
 /** Replaces the paths in `data` by those that the files have in `folder`. */

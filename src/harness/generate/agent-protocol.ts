@@ -9,7 +9,8 @@ import type { FromGenerator, GeneratorData, ToGenerator } from './protocol.ts';
 /** A file that generators need. Its path is relative to the folder of the run. */
 export interface ShippedFile {
   readonly path: string;
-  readonly content: Uint8Array;
+  /** 'windtunnel' stands for the folder of Windtunnel's own modules, which the agent has. */
+  readonly content: Uint8Array | 'windtunnel';
 }
 
 export type ToAgent =

@@ -8,6 +8,7 @@ import { Server, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { assert, known } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, machineTimeMs } from '../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { OUR_FOLDER } from '../../runtime/user-modules.ts';
 import { mayCall, serverCredentials, type ServerTls } from '../../system/rpc/access.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
 import { located } from './agent-files.ts';
@@ -133,7 +134,8 @@ class AgentRun {
         for (const { path, content } of message.files) {
           const file = this.#inFolder(path);
           await mkdir(dirname(file), { recursive: true });
-          await writeFile(file, content, { mode: 0o600 });
+          if (content === 'windtunnel') await symlink(OUR_FOLDER, file, 'junction');
+          else await writeFile(file, content, { mode: 0o600 });
         }
         return;
       case 'start':
