@@ -71,7 +71,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'system/raft/replication',
     change: [
       `for (const [id, other] of leader.followers) {
-        if (id !== to && other.answeredRound < round) return {};
+        if (id !== to && (other.answeredRound < round || other.matchIndex < upTo)) return {};
       }`,
       `let confirmed = 1;
       for (const [id, other] of leader.followers) if (id !== to && other.answeredRound >= round) confirmed++;

@@ -37,8 +37,8 @@ export class Progress {
   /** The follower's disk that this is about; see recovery.ts. */
   readonly incarnation: number;
   /**
-   * Set while the follower recovers. All others must answer broadcast `round`. `upTo` is the end of
-   * the log when it was sent.
+   * Set while the follower recovers. All others must answer broadcast `round`, and store the entry
+   * at `upTo`, which the leader appended right after it.
    */
   recovery: { readonly round: number; readonly upTo: number } | undefined;
 

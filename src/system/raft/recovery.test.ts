@@ -188,11 +188,21 @@ describe('the leader of a node that recovers', () => {
     answer(node, 'e', 3, round - 1);
     expect(toB(heartbeat(node))).not.toHaveProperty('recovery');
     answer(node, 'e', 3, round);
-    // The end of the log when the leader heard of the loss. A later one would move away for ever.
-    expect(toB(heartbeat(node))).toMatchObject({ recovery: { incarnation: INCARNATION, upTo: 2 } });
+    // The entry that the leader appended for the loss. The end of the log would move away for ever.
+    expect(toB(heartbeat(node))).toMatchObject({ recovery: { incarnation: INCARNATION, upTo: 3 } });
     for (const message of heartbeat(node)) if (message.to !== 'b') expect(message).not.toHaveProperty('recovery');
     answer(node, 'b', 3, round, RECOVERED);
     expect(toB(heartbeat(node))).not.toHaveProperty('recovery');
+  });
+
+  test('names no goal while another node could still vote for a removed one', () => {
+    const node = leader(['a', 'b', 'c']);
+    const round = roundOf(sent(answer(node, 'b', 0, 0, RECOVERING)));
+    // A removed node may have entry 1 and the vote of the former b. With that of c it would win.
+    answer(node, 'c', 1, round);
+    expect(toB(heartbeat(node))).not.toHaveProperty('recovery');
+    answer(node, 'c', 2, round);
+    expect(toB(heartbeat(node))).toMatchObject({ recovery: { upTo: 2 } });
   });
 
   test('brings back two that recover at once, when each has heard of the loss of the other', () => {
@@ -200,13 +210,13 @@ describe('the leader of a node that recovers', () => {
     const first = roundOf(sent(answer(node, 'b', 0, 0, RECOVERING)));
     const second = roundOf(sent(answer(node, 'c', 0, 0, RECOVERING)));
     expect(second).toBeGreaterThan(first);
-    for (const from of ['d', 'e']) answer(node, from, 1, second);
+    for (const from of ['d', 'e']) answer(node, from, 3, second);
     // The former c may have known more than the new one has said so far.
     expect(toB(heartbeat(node))).not.toHaveProperty('recovery');
-    for (const from of ['b', 'c']) answer(node, from, 1, second, RECOVERING);
+    for (const from of ['b', 'c']) answer(node, from, 3, second, RECOVERING);
     for (const message of heartbeat(node))
       if (message.to === 'b' || message.to === 'c')
-        expect(message).toMatchObject({ recovery: { incarnation: INCARNATION, upTo: 1 } });
+        expect(message).toMatchObject({ recovery: { incarnation: INCARNATION, upTo: message.to === 'b' ? 2 : 3 } });
   });
 
   test('does not count it: not for a commit, not for a read, not for its own leadership', () => {

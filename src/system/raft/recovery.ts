@@ -5,8 +5,9 @@
 // Replication Revisited" (2012), 4.3.
 //
 // Call the node X, and "the former X" what it was before the loss. The recovery ends when:
-// - a leader L of term T has heard of it, and after that *every* other node has answered L in T;
-// - X has on disk L's log, up to its end when L heard of the loss, and term T with a vote for L.
+// - a leader L of term T has heard of it, and has then appended an empty entry E;
+// - *every* other node has answered L in T since, and has E on disk;
+// - X has on disk L's log up to E, and term T with a vote for L.
 //
 // Why this is enough:
 // 1. Votes. Suppose the former X voted for a candidate Z in term V. Z has had V on disk ever since.
@@ -34,6 +35,9 @@
 //    voters. The entry that removed Z needed one too, so some node took part in both. If it stored
 //    the entry first, it refuses to vote for Z, whose log lacks the entry. If it is the former X
 //    and voted first, V is not above the term of that entry, which L has.
+// 6. Z may have the entry that removed it, and stand because it has not heard of the commit. If Z
+//    received E, it was still in T after the loss, so V <= T. If not, every node that has E refuses
+//    to vote for Z, and none of them had voted above T before it stored E.
 //
 // If a majority has lost its disks, committed entries may be gone, and no leader can be elected any
 // more. One that was elected before can still bring the others back. `incarnation` separates the
@@ -41,7 +45,7 @@
 
 import { assert } from '../../runtime/assert.ts';
 import { Progress } from './progress.ts';
-import { broadcastHeartbeat } from './replication.ts';
+import { appendAsLeader, broadcastHeartbeat } from './replication.ts';
 import type { Message } from './protocol.ts';
 import type { Follower, Leader, State } from './state.ts';
 
@@ -62,6 +66,7 @@ export function progressOf(state: State, leader: Leader, { from, recovery, round
     leader.followers.set(from, anew);
     if (recovery?.over === false) {
       broadcastHeartbeat(state, leader);
+      appendAsLeader(state, leader, 'noop', [new Uint8Array()]);
       anew.recovery = { round: leader.round, upTo: state.log.lastIndex };
     }
     return anew;

@@ -175,7 +175,7 @@ function recoveryGoal(leader: Leader, to: NodeId): Pick<AppendRequest, 'recovery
   if (progress?.recovery === undefined) return {};
   const { round, upTo } = progress.recovery;
   for (const [id, other] of leader.followers) {
-    if (id !== to && other.answeredRound < round) return {};
+    if (id !== to && (other.answeredRound < round || other.matchIndex < upTo)) return {};
   }
   return { recovery: { incarnation: progress.incarnation, upTo } };
 }

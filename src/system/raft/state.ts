@@ -138,7 +138,18 @@ export class State {
   }
 
   get mayStand(): boolean {
-    return isVoter(this.configuration, this.settings.id) && this.recovery?.over !== false && !this.lacksState;
+    return this.#mayBeNeeded && this.recovery?.over !== false && !this.lacksState;
+  }
+
+  /**
+   * Whether this node is a voter, or does not know yet that its removal is committed. Nodes that
+   * lack the removal still need its vote, and can't get it with their shorter logs. So it must
+   * stand itself, although its own vote does not count (dissertation 4.2.2).
+   */
+  get #mayBeNeeded(): boolean {
+    const { log, settings } = this;
+    if (isVoter(log.configuration, settings.id)) return true;
+    return log.configurationIndex > this.commitIndex && isVoter(log.configurationAt(log.configurationIndex - 1), settings.id);
   }
 
   get leader(): NodeId | undefined {
