@@ -22,9 +22,12 @@ export interface Clock {
   scheduleImmediate(callback: () => void): Cancel;
 }
 
+/** Read once, because the getter costs as much as reading the clock. */
+const { timeOrigin } = performance;
+
 export const systemClock: Clock = {
   now: () => performance.now(),
-  wallTime: () => performance.timeOrigin + performance.now(),
+  wallTime: () => timeOrigin + performance.now(),
   // Node cuts off fractions of a millisecond, and a timer must not fire early.
   schedule(delayMs, callback) {
     const timer = setTimeout(callback, Math.ceil(delayMs));

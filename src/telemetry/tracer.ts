@@ -93,7 +93,7 @@ export class Drawing {
       random,
       startMs: startUs / 1_000,
       endMs: endUs / 1_000,
-      attributes: withoutAbsent({ ...attributes, ...(error !== undefined && { 'error.type': error }) }),
+      attributes: attributesOf(attributes, error),
       events,
       error,
     });
@@ -101,8 +101,16 @@ export class Drawing {
   }
 }
 
-function withoutAbsent(attributes: Readonly<Record<string, AttributeValue | undefined>>): Record<string, AttributeValue> {
-  return Object.fromEntries(
-    Object.entries(attributes).filter((entry): entry is [string, AttributeValue] => entry[1] !== undefined),
-  );
+/** Leaves out absent attributes, and adds the error. */
+function attributesOf(
+  given: Readonly<Record<string, AttributeValue | undefined>>,
+  error: string | undefined,
+): Span['attributes'] {
+  const attributes: Record<string, AttributeValue> = {};
+  for (const key in given) {
+    const value = given[key];
+    if (value !== undefined) attributes[key] = value;
+  }
+  if (error !== undefined) attributes['error.type'] = error;
+  return attributes;
 }
