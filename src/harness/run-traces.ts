@@ -3,13 +3,12 @@
 import { basename } from 'node:path';
 import { type Cancel, type Clock, every } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
-import { SPANS_IN_DATAGRAM } from '../telemetry/jaeger-exporter.ts';
 import type { ResourceAttributes } from '../telemetry/readable-span.ts';
 import { generatorResource } from '../telemetry/resource.ts';
 import { SpanExport } from '../telemetry/span-export.ts';
 import { createExporter, formatTraceDestination, type TraceDestination } from '../telemetry/trace-destination.ts';
 import type { TraceCounts } from '../telemetry/tracing.ts';
-import { droppedDatagrams } from '../telemetry/udp-drops.ts';
+import { droppedDatagrams, SPANS_IN_DATAGRAM } from '../telemetry/udp-drops.ts';
 import type { OperationTrace } from './generate/generators.ts';
 import type { Ended } from './load/ended.ts';
 import { type MetFault, operationSpans } from './load/operation-spans.ts';

@@ -1,11 +1,10 @@
 // Checks before a run that traces reach their destination. Afterwards is too late.
 
-import type { ExportResult } from './readable-span.ts';
+import { exportSpans } from './readable-span.ts';
 import { createExporter, formatTraceDestination, type TraceDestination, TraceDestinationError } from './trace-destination.ts';
 
 /** Enough for OpenTelemetry's exporter to try twice. */
 const TIMEOUT_MS = 1_500;
-const SUCCESS: ExportResult['code'] = 0;
 
 /**
  * Sends a message without spans.
@@ -23,9 +22,8 @@ export async function checkDestination(destination: TraceDestination): Promise<v
 async function problemOf(destination: TraceDestination): Promise<string | undefined> {
   try {
     const exporter = await createExporter(destination, TIMEOUT_MS);
-    const { code, error } = await new Promise<ExportResult>((resolve) => exporter.export([], resolve));
-    await exporter.shutdown();
-    return code === SUCCESS ? undefined : reasonOf(error);
+    await exportSpans(exporter, []).finally(() => exporter.shutdown());
+    return undefined;
   } catch (error) {
     return reasonOf(error);
   }

@@ -19,10 +19,48 @@ const STATUS_ERROR = 2;
 /** OpenTelemetry's instrumentation scope of our own spans. */
 export const OWN_SCOPE = 'windtunnel';
 
-/** Call once per process, because exporters send the spans of each resource separately. */
+const SUCCESS: ExportResult['code'] = 0;
+const FAILED: ExportResult['code'] = 1;
+
+export function exporterOf(send: (spans: ReadableSpan[]) => Promise<void>, shutdown = () => Promise.resolve()): SpanExporter {
+  return {
+    export(spans, done) {
+      send(spans).then(
+        () => done({ code: SUCCESS }),
+        (error: Error) => done({ code: FAILED, error }),
+      );
+    },
+    shutdown,
+  };
+}
+
+/** Rejects if the exporter fails. */
+export function exportSpans(exporter: SpanExporter, spans: ReadableSpan[]): Promise<void> {
+  return new Promise((resolve, reject) => {
+    exporter.export(spans, ({ code, error }) =>
+      code === SUCCESS ? resolve() : reject(error ?? new Error('the exporter failed and does not say why')),
+    );
+  });
+}
+
+// Exporters group spans by the identity of resource and scope, and encode both for every group.
+// There is a resource for each process of a run, and a scope for each library that makes spans.
+const resources = new Map<string, Resource>();
+const scopes = new Map<string, ReadableSpan['instrumentationScope']>();
+
+/** Returns the same object for equal attributes. */
 export function resourceOf(attributes: ResourceAttributes): Resource {
-  const resource: Resource = { attributes, merge: (other) => other ?? resource } as Resource;
+  const key = JSON.stringify(attributes);
+  const resource: Resource = resources.get(key) ?? ({ attributes, merge: (other) => other ?? resource } as Resource);
+  resources.set(key, resource);
   return resource;
+}
+
+function scopeOf(name: string): ReadableSpan['instrumentationScope'] {
+  let scope = scopes.get(name);
+  // Without a version, Jaeger's exporter would send the word 'undefined'.
+  if (scope === undefined) scopes.set(name, (scope = { name, version: '' }));
+  return scope;
 }
 
 /** @param scope see OWN_SCOPE */
@@ -34,7 +72,6 @@ export function readableSpan(span: Span, resource: Resource, scope: string = OWN
     name,
     kind: KINDS[kind],
     spanContext: () => ({ traceId, spanId, traceFlags }),
-    ...(parentSpanId !== undefined && { parentSpanContext: { traceId, spanId: parentSpanId, traceFlags } }),
     startTime: hrTime(startUs),
     endTime: hrTime(endUs),
     duration: hrTime(endUs - startUs),
@@ -48,10 +85,11 @@ export function readableSpan(span: Span, resource: Resource, scope: string = OWN
     })),
     ended: true,
     resource,
-    instrumentationScope: { name: scope },
+    instrumentationScope: scopeOf(scope),
     droppedAttributesCount: 0,
     droppedEventsCount: 0,
     droppedLinksCount: 0,
+    ...(parentSpanId !== undefined && { parentSpanContext: { traceId, spanId: parentSpanId, traceFlags } }),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { type Cancel, type Clock, sleep, systemClock } from '../runtime/clock.ts';
 import {
-  type ExportResult,
+  exportSpans,
   type ReadableSpan,
   readableSpan,
   type Resource,
@@ -34,8 +34,6 @@ export interface ExportCounts {
   /** Reason for the latest drop. */
   readonly problem?: string;
 }
-
-const SUCCESS: ExportResult['code'] = 0;
 
 export class SpanExport {
   readonly #exporter: SpanExporter;
@@ -130,20 +128,12 @@ export class SpanExport {
   async #sendRepeatedly(batch: ReadableSpan[]): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.#send(batch);
+        return await exportSpans(this.#exporter, batch);
       } catch (error) {
         if (attempt === this.#attempts) throw error;
         await sleep(this.#clock, this.#everyMs);
       }
     }
-  }
-
-  #send(batch: ReadableSpan[]): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#exporter.export(batch, ({ code, error }) =>
-        code === SUCCESS ? resolve() : reject(error ?? new Error('the exporter failed and does not say why')),
-      );
-    });
   }
 
   #note(error: unknown): string {

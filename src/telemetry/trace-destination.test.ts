@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { SpanExport } from './span-export.ts';
+import { exportSpans, readableSpan, resourceOf } from './readable-span.ts';
 import type { Span } from './span.ts';
 import { openCollector } from './testing/collector.ts';
 import { spanIdOf, spanOf, traceIdOf } from './testing/spans.ts';
@@ -154,13 +155,30 @@ test('a whole trace as Thrift over UDP, as a Jaeger agent takes it', async () =>
   agent.bind(0, '127.0.0.1');
   await once(agent, 'listening');
   await deliver(parseTraceDestination(`jaeger=udp://127.0.0.1:${agent.address().port}`, {}));
-  while (packets.length === 0) await once(agent, 'message');
+  while (packets.length < 2) await once(agent, 'message');
   const batches = packets.map((packet) => {
     const { name, arguments: words } = new ThriftReader(packet).message();
     expect(name).toBe('emitBatch');
     return words.get(1) as ThriftStruct;
   });
+  // The last one only tests whether anybody listens.
+  expect(batches.pop()?.get(2)).toEqual([]);
   expectWholeTrace(batches);
+});
+
+test('Jaeger gets the spans of each service under its own name', async () => {
+  const { bodies, origin } = await openCollector(200);
+  const exporter = await createExporter(parseTraceDestination(`jaeger=${origin}`, {}));
+  const spans = ['api', 'db', 'api'].map((service) => readableSpan(spanOf({}), resourceOf({ 'service.name': service })));
+  await exportSpans(exporter, spans);
+  await exportSpans(exporter, []);
+  await exporter.shutdown();
+  const batches = bodies.map((body) => new ThriftReader(body).struct());
+  const counts = batches.map((batch) => [
+    (batch.get(1) as ThriftStruct).get(1),
+    (batch.get(2) as readonly ThriftStruct[]).length,
+  ]);
+  expect(Object.fromEntries(counts)).toEqual({ api: 2, db: 1, windtunnel: 0 });
 });
 
 test('what a collector refuses is counted as dropped', async () => {
@@ -191,7 +209,7 @@ test('over UDP, spans for which nobody listens are lost, and so is one that is t
   expect(sender.counts).toEqual({ exported: 20, dropped: 0 });
   sender.add([spanOf({ attributes: { text: 'x'.repeat(70_000) } })]);
   await sender.flush();
-  expect(sender.counts).toMatchObject({ exported: 20, dropped: 1, problem: /too large for a datagram/ });
+  expect(sender.counts).toMatchObject({ exported: 20, dropped: 1, problem: expect.stringContaining('is larger than') });
   agent.close();
   await once(agent, 'close');
   sender.add(many);

@@ -2,8 +2,7 @@
 
 import { appendFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { jaegerOverHttp, jaegerOverUdp } from './jaeger-exporter.ts';
-import type { SpanExporter } from './readable-span.ts';
+import { exporterOf, type SpanExporter } from './readable-span.ts';
 
 export type TraceDestination =
   /** OTLP over HTTP, as protobuf. */
@@ -90,33 +89,18 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
       return new OTLPTraceExporter({ url: destination.url, timeoutMillis: timeoutMs });
     }
     case 'jaeger':
-      return jaegerOverHttp(destination.url, jaegerAuthorization(process.env), timeoutMs);
+      return (await import('./jaeger-exporter.ts')).jaegerOverHttp(destination.url, timeoutMs);
     case 'jaeger-udp':
-      return jaegerOverUdp(destination.host, destination.port);
+      return (await import('./jaeger-exporter.ts')).jaegerOverUdp(destination.host, destination.port, timeoutMs);
     case 'file': {
       const { JsonTraceSerializer } = await import('@opentelemetry/otlp-transformer');
-      return fileExporter(destination.path, (spans) => Buffer.from(JsonTraceSerializer.serializeRequest(spans) ?? []));
+      return exporterOf((spans) => {
+        const line = JsonTraceSerializer.serializeRequest(spans) ?? new Uint8Array();
+        // One append per line, so that lines of several processes do not mix.
+        return appendFile(destination.path, Buffer.concat([line, Buffer.from('\n')]));
+      });
     }
   }
-}
-
-function jaegerAuthorization(environment: NodeJS.ProcessEnv): string | undefined {
-  const [user, password] = [environment['OTEL_EXPORTER_JAEGER_USER'], environment['OTEL_EXPORTER_JAEGER_PASSWORD']];
-  if (user === undefined || password === undefined) return undefined;
-  return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
-}
-
-function fileExporter(path: string, encode: (spans: Parameters<SpanExporter['export']>[0]) => Uint8Array): SpanExporter {
-  return {
-    export(spans, done) {
-      // One append per line, so that lines of several processes do not mix.
-      appendFile(path, Buffer.concat([encode(spans), Buffer.from('\n')])).then(
-        () => done({ code: 0 }),
-        (error: Error) => done({ code: 1, error }),
-      );
-    },
-    shutdown: () => Promise.resolve(),
-  };
 }
 
 function otlpUrl(text: string, where: string | undefined, environment: NodeJS.ProcessEnv): string {

@@ -3,6 +3,9 @@
 
 import { readFile } from 'node:fs/promises';
 
+/** Limits how many spans are lost with one datagram. */
+export const SPANS_IN_DATAGRAM = 8;
+
 const TABLES = ['/proc/net/udp', '/proc/net/udp6'];
 
 /** Drops since the listener at `port` started. 0 if there is none, or not on Linux. */

@@ -1,7 +1,7 @@
 // OTLP as JSON, as senders post it, and as lines of a trace file that collectors and Jaeger read.
 
 import { JsonTraceSerializer } from '@opentelemetry/otlp-transformer';
-import { type ReadableSpan, readableSpan, type Resource, resourceOf } from '../../telemetry/readable-span.ts';
+import { type ReadableSpan, readableSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import { OtlpError } from './otlp-error.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -20,12 +20,5 @@ export function encodeJson(spans: readonly ReceivedSpan[]): string {
 }
 
 export function readableSpans(spans: readonly ReceivedSpan[]): ReadableSpan[] {
-  // Exporters compare resources by identity, but each message brought its own object.
-  const resources = new Map<string, Resource>();
-  return spans.map((span) => {
-    const key = JSON.stringify(span.resource);
-    let resource = resources.get(key);
-    if (resource === undefined) resources.set(key, (resource = resourceOf(span.resource)));
-    return readableSpan(span, resource, span.scope);
-  });
+  return spans.map((span) => readableSpan(span, resourceOf(span.resource), span.scope));
 }
