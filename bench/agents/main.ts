@@ -27,7 +27,7 @@ Usage: npm run bench:agents -- [options]
 
 Options:
   --agents N       how many (default: 50)
-  --rates N,N      operations a second of all agents together (default: 100000,500000,1000000)
+  --rates N,N      operations a second of all agents together (default: 100000,500000,700000)
   --seconds N      how long each rate lasts (default: 20)
   --rounds N       how often each rate is measured (default: 3)
   --results DIR    where the result is written (default: results/agents)
@@ -41,7 +41,7 @@ const VERSION = 'synthetic';
 const { values } = parseArgs({
   options: {
     agents: { type: 'string', default: '50' },
-    rates: { type: 'string', default: '100000,500000,1000000' },
+    rates: { type: 'string', default: '100000,500000,700000' },
     seconds: { type: 'string', default: '20' },
     rounds: { type: 'string', default: '3' },
     results: { type: 'string', default: join('results', 'agents') },
@@ -202,7 +202,7 @@ function tableOf(steps: readonly Step[]): string {
     formatShare(step.busy),
     formatShare(step.agentsBusy),
     `${step.cpuSeconds.toFixed(2)} s`,
-    formatBytes(step.keptBytes),
+    formatBytes(Math.max(0, step.keptBytes)),
     formatBytes(step.residentBytes),
     limitOf(step) ?? '',
   ]);

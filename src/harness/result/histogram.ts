@@ -17,7 +17,7 @@ const BITS = 10;
 
 /** @param us a whole number below 2^32 */
 function bucketOf(us: number): number {
-  const shift = Math.max(0, 31 - BITS - Math.clz32(us));
+  const shift = 31 - BITS - Math.clz32(us | (1 << BITS));
   return (shift << BITS) + (us >>> shift);
 }
 
