@@ -20,6 +20,7 @@ import { RpcError } from '../../system/rpc/errors.ts';
 import { startFakeNode } from '../../system/rpc/testing/fake-node.ts';
 import { type Family, parseExposition } from './exposition.ts';
 import { HarnessMetrics } from './harness-metrics.ts';
+import { SeriesReaders } from './series-readers.ts';
 
 let folder: string;
 const cleanup = new AsyncDisposableStack();
@@ -30,7 +31,8 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Starts to collect the metrics that are written, unless only with 0. */
 function watchWriters(): () => ReadonlySet<string> {
-  const written: (() => string[])[] = [];
+  const collect = vi.spyOn(SeriesReaders.prototype, 'collect');
+  const written: (() => string[])[] = [() => collect.mock.calls.map(([name]) => name)];
   for (const method of ['inc', 'add', 'set', 'setState', 'observe', 'collect'] as const) {
     const spy = vi.spyOn(DistributedMetrics.prototype, method);
     written.push(() => spy.mock.calls.flatMap(([name, , value]: readonly unknown[]) => (value === 0 ? [] : [name as string])));
