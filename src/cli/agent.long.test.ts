@@ -65,7 +65,7 @@ function run(duration: string, thresholds = ''): Running {
     const workload = { kind: 'function', run: work };
     export default defineScenario({
       name: 'two', description: 'For a test.', system: external(), warmup: '0s', generators: 1,
-      loads: { load: { executor: 'constant-arrival-rate', rate: 100, duration: '${duration}', preAllocatedVUs: 800, workload } },
+      loads: { load: { executor: 'constant-arrival-rate', rate: 200, duration: '${duration}', preAllocatedVUs: 800, workload } },
       thresholds: { operations_failed: ['rate<1'], ${thresholds} },
     });`;
   writeFileSync(join(folder, 'two.scenario.ts'), scenario);
@@ -103,10 +103,10 @@ test('one stands still for a while: the run goes on, is INVALID, and names it', 
   const running = run('8s');
   await running.printed(UNDER_LOAD);
   second.child.kill('SIGSTOP');
-  await running.printed(/ [56]\.\ds\/8/);
+  await running.printed(/ [4-7]\.\ds\/8/);
   second.child.kill('SIGCONT');
   const result = await resultOf(running);
-  expect(result).toMatchObject({ code: EXIT.invalid, status: 'complete', totals: { scheduled: 800 } });
+  expect(result).toMatchObject({ code: EXIT.invalid, status: 'complete', totals: { scheduled: 1_600 } });
   expect(result.invalid.join()).toContain(`generator 2 (${second.endpoint}) started operations late`);
   expect(result.invalid.join()).not.toContain('the clock of');
 });

@@ -277,6 +277,7 @@ class Measurement {
     const steps = this.#steps?.measured(load.durationMs);
     const saturation =
       steps && scenario.saturation && saturationOf(scenario.saturation, steps, load.generators, defaultLimits(scenario));
+    const instrument = instrumentOf(this.#recorder.lag, load.generators);
     return {
       originMs: this.#originMs,
       startedWallMs: this.#startedWallMs,
@@ -295,10 +296,10 @@ class Measurement {
       skippedFaults: skipped,
       saturation,
       figures: this.#figures(load.durationMs),
-      instrument: instrumentOf(this.#recorder.lag, load.generators),
+      instrument,
       invalid: [
         // Beyond the saturation point everything is late. There, each step is judged on its own.
-        ...(saturation ? [] : generatorProblems(load.generators, scenario, this.#parts.generators.names)),
+        ...(saturation ? [] : generatorProblems(load.generators, scenario, this.#parts.generators.names, instrument.lag.p99)),
         ...this.#problems(load, { faults, skipped }),
       ],
     };

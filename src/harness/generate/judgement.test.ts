@@ -55,6 +55,12 @@ test('one generator that was late is enough; it is named, and when, the warm-up 
   expect(generatorProblems([late], scenario, ['the generator'])[0]).toMatch(/^the generator started operations late/);
 });
 
+test('generators with too few operations for a p99 are judged by that of all operations', () => {
+  const few = [9, 3_000].map((max) => ({ ...late, lag: { p50: 1, max } }));
+  expect(generatorProblems(few, scenario, ['a', 'b'], 2_900)).toEqual([expect.stringMatching(/^b started operations late/)]);
+  expect(generatorProblems(few, scenario, ['a', 'b'], 5)).toEqual([]);
+});
+
 test('a closed loop that kept its generator busy was limited by it, unless it only failed', () => {
   const closed = scenarioOf({ users: closedLoop(5, '3s') });
   const busy = { ...good, moments: good.moments.map((each) => ({ ...each, utilization: 0.99 })) };

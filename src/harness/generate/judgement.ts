@@ -58,11 +58,16 @@ export function limitedLoads(
 /** Share of a core below which a late generator was not busy, but kept waiting. */
 const IDLE_CPU = 0.5;
 
-/** Reasons why the run's numbers must not be used. One bad generator is enough. */
+/**
+ * Reasons why the run's numbers must not be used. One bad generator is enough.
+ * @param wholeP99Ms lag of all operations. It counts for generators that reached it and have too
+ *   few operations for a p99, so that a run does not become valid by having more of them.
+ */
 export function generatorProblems(
   generators: readonly GeneratorInstrument[],
   scenario: ValidScenario,
   names: readonly string[],
+  wholeP99Ms = Number.POSITIVE_INFINITY,
 ): string[] {
   const functions = Object.entries(scenario.loads).flatMap(([name, { workload }]) =>
     workload.kind === 'function' ? [name] : [],
@@ -70,7 +75,9 @@ export function generatorProblems(
   return generators.flatMap((each, at) => {
     const who = known(names[at], 'every generator has a name');
     const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);
-    const problems = instrumentProblems({ ...each, moments }, scenario, defaultLimits(scenario), who);
+    // A percentile is the end of its bucket, up to a thousandth above its sample.
+    const lag = each.lag.max * 1.001 >= wholeP99Ms ? { p99: wholeP99Ms, ...each.lag } : each.lag;
+    const problems = instrumentProblems({ ...each, lag, moments }, scenario, defaultLimits(scenario), who);
     if (problems.length === 0) return [];
     const causes: string[] = [];
     if (each.cpu < IDLE_CPU)
