@@ -40,6 +40,12 @@ Examples:
 `);
 });
 
+test('a paragraph after a table starts on its own line', () => {
+  expect(helpOf({ ...command, notes: 'Coats:\n  one  thin\nLet it\ndry\nwell.' }, 60)).toContain(
+    'Coats:\n  one  thin\nLet it dry well.\n',
+  );
+});
+
 test.each([60, 100, 160])('no command needs more than %i columns, but for the words that it cannot break', async (width) => {
   for (const each of await publicCommands())
     for (const line of helpOf(each, width).split('\n'))

@@ -38,6 +38,6 @@ function row(option: [string, OptionSpec], left: number, width: number): string[
 
 /** Wraps paragraphs. Indented lines (examples and tables) stay as they are. */
 function notesOf(notes: string, width: number): string[] {
-  const paragraphs = notes.replaceAll(/(\S)\n(?=\S)/g, '$1 ').split('\n');
+  const paragraphs = notes.replaceAll(/(?<=^\S.*)\n(?=\S)/gm, ' ').split('\n');
   return paragraphs.flatMap((line) => (line === '' || line.startsWith(' ') ? fold(line, width) : wrap(line, width)));
 }
