@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Benchmark, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { Pool } from '../src/system/pool/pool.ts';
 import { tcpManager } from '../src/system/pool/tcp-manager.ts';
 
@@ -42,38 +42,7 @@ async function prepare(): Promise<PreparedSuite> {
 
   return {
     benchmarks: [
-      {
-        name: 'acquire-release',
-        kind: 'async',
-        operation: async () => {
-          const lease = await fast.acquire();
-          lease.value.uses++;
-          lease.release();
-          return lease;
-        },
-      },
-      {
-        name: 'acquire-recycle-release',
-        kind: 'async',
-        operation: async () => {
-          const lease = await checked.acquire();
-          lease.value.uses++;
-          lease.release();
-          return lease;
-        },
-      },
-      {
-        name: 'try-acquire-release',
-        kind: 'sync',
-        operation: () => {
-          const lease = fast.tryAcquire();
-          if (lease === undefined) throw new Error('no idle resource');
-          const uses = ++lease.value.uses;
-          lease.release();
-          return uses;
-        },
-      },
-      { name: 'with', kind: 'async', operation: () => fast.with((counter) => ++counter.uses) },
+      ...idleBenchmarks(fast, checked),
       {
         name: 'hand-over-to-waiter',
         kind: 'async',
@@ -96,6 +65,44 @@ async function prepare(): Promise<PreparedSuite> {
       await new Promise((resolve) => server.close(resolve));
     },
   };
+}
+
+/** Lending when a resource is idle. `checked` recycles it each time. */
+function idleBenchmarks(fast: Pool<Counter>, checked: Pool<Counter>): Benchmark[] {
+  return [
+    {
+      name: 'acquire-release',
+      kind: 'async',
+      operation: async () => {
+        const lease = await fast.acquire();
+        lease.value.uses++;
+        lease.release();
+        return lease;
+      },
+    },
+    {
+      name: 'acquire-recycle-release',
+      kind: 'async',
+      operation: async () => {
+        const lease = await checked.acquire();
+        lease.value.uses++;
+        lease.release();
+        return lease;
+      },
+    },
+    {
+      name: 'try-acquire-release',
+      kind: 'sync',
+      operation: () => {
+        const lease = fast.tryAcquire();
+        if (lease === undefined) throw new Error('no idle resource');
+        const uses = ++lease.value.uses;
+        lease.release();
+        return uses;
+      },
+    },
+    { name: 'with', kind: 'async', operation: () => fast.with((counter) => ++counter.uses) },
+  ];
 }
 
 export default { name: 'pool', prepare } satisfies Suite;

@@ -52,25 +52,30 @@ async function countFrames(): Promise<Counts> {
   return { operations: times * CONCURRENT, counted: { frames } };
 }
 
+/** Starts a server that gives every query the same answer. */
+function startServer() {
+  const answer = { results: [{ columns: ['value'], rows: [[7]], rowsAffected: 0 }], executionTimeMs: 0.1, nodeId: 'n1' };
+  return startRpcServer({
+    address: '127.0.0.1:0',
+    query: { execute: async () => answer, health: () => ({}) },
+    peer: {
+      clusterId: 'bench',
+      nodeId: 'n1',
+      peers: [],
+      secret: undefined,
+      receive: () => {},
+      introduce: () => {},
+      compare: () => {},
+      transfer: () => {},
+    },
+    clock: systemClock,
+  });
+}
+
 export default {
   name: 'rpc',
   async prepare() {
-    const answer = { results: [{ columns: ['value'], rows: [[7]], rowsAffected: 0 }], executionTimeMs: 0.1, nodeId: 'n1' };
-    const server = await startRpcServer({
-      address: '127.0.0.1:0',
-      query: { execute: async () => answer, health: () => ({}) },
-      peer: {
-        clusterId: 'bench',
-        nodeId: 'n1',
-        peers: [],
-        secret: undefined,
-        receive: () => {},
-        introduce: () => {},
-        compare: () => {},
-        transfer: () => {},
-      },
-      clock: systemClock,
-    });
+    const server = await startServer();
     const endpoint = `127.0.0.1:${server.port}`;
     const client = new Client(endpoint, credentials.createInsecure());
     const session = await openSession(endpoint, { clock: systemClock, timeoutMs: 5_000 });

@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Suite } from '../src/harness/micro/benchmark.ts';
+import type { Benchmark, Suite } from '../src/harness/micro/benchmark.ts';
 import { assert } from '../src/runtime/assert.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';
 import { decodeCommand, encodeCommand } from '../src/system/store/command.ts';
@@ -43,6 +43,26 @@ function demandOk(outcomes: readonly StatementOutcome[]): number {
   return outcomes.length;
 }
 
+function encodingBenchmarks(): Benchmark[] {
+  const command: Command = {
+    clientId: 'client-1',
+    sequence: 12_345,
+    oldestPending: 12_300,
+    sql: UPSERT,
+    params: ['key-17', VALUE],
+  };
+  const encoded = encodeCommand(command);
+  return [
+    {
+      name: 'encode-command',
+      kind: 'sync',
+      operation: () => encodeCommand(command).byteLength,
+      count: () => ({ operations: 1, counted: { bytes: encodeCommand(command).byteLength } }),
+    },
+    { name: 'decode-command', kind: 'sync', operation: () => decodeCommand(encoded).sequence },
+  ];
+}
+
 export default {
   name: 'store',
   async prepare() {
@@ -60,24 +80,10 @@ export default {
     demandOk(await store.apply(storeBatch(KEYS)));
     const reader = await store.readers.create();
 
-    const command: Command = {
-      clientId: 'client-1',
-      sequence: 12_345,
-      oldestPending: 12_300,
-      sql: UPSERT,
-      params: ['key-17', VALUE],
-    };
-    const encoded = encodeCommand(command);
     let key = 0;
     return {
       benchmarks: [
-        {
-          name: 'encode-command',
-          kind: 'sync',
-          operation: () => encodeCommand(command).byteLength,
-          count: () => ({ operations: 1, counted: { bytes: encodeCommand(command).byteLength } }),
-        },
-        { name: 'decode-command', kind: 'sync', operation: () => decodeCommand(encoded).sequence },
+        ...encodingBenchmarks(),
         { name: 'apply-1', kind: 'sync', operation: () => demandOk(withSession.apply(sessionBatch(1))) },
         { name: 'apply-16', kind: 'sync', operationsPerCall: 16, operation: () => demandOk(withSession.apply(sessionBatch(16))) },
         {

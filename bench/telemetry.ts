@@ -1,7 +1,7 @@
 // What it costs to carry a context across and through processes, and to count.
 
 import { Metadata } from '@grpc/grpc-js';
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Benchmark, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { DistributedContext } from '../src/telemetry/context.ts';
 import { currentContext, withContext } from '../src/telemetry/current-context.ts';
 import { watchEventLoop } from '../src/telemetry/event-loop.ts';
@@ -20,7 +20,6 @@ function prepare(): PreparedSuite {
   injectIntoHeaders(context, headers);
   const metrics = new DistributedMetrics();
   const stopWatching = watchEventLoop(metrics);
-  let count = 0;
 
   return {
     benchmarks: [
@@ -37,38 +36,41 @@ function prepare(): PreparedSuite {
       { name: 'extract-metadata', kind: 'sync', operation: () => extractFromMetadata(incoming).context },
       { name: 'extract-headers', kind: 'sync', operation: () => extractFromHeaders(headers).context },
       { name: 'with-context', kind: 'sync', operation: () => withContext(context, currentContext) },
-      {
-        name: 'counter-inc',
-        kind: 'sync',
-        operation: () => {
-          metrics.inc('distributed_requests_total', { method: 'ExecuteQuery', outcome: 'ok' });
-          return ++count;
-        },
-      },
-      {
-        name: 'histogram-observe',
-        kind: 'sync',
-        operation: () => {
-          metrics.observe(
-            'distributed_request_duration_seconds',
-            { method: 'ExecuteQuery', outcome: 'ok' },
-            (count % 100) / 1_000,
-          );
-          return ++count;
-        },
-      },
-      {
-        name: 'record-request-with-exemplar',
-        kind: 'sync',
-        operation: () => {
-          withContext(context, () => metrics.recordRequest('write', 'ok', (count % 100) / 1_000));
-          return ++count;
-        },
-      },
-      { name: 'expose', kind: 'async', operation: () => metrics.expose() },
+      ...metricBenchmarks(metrics, context),
     ],
     close: stopWatching,
   };
+}
+
+function metricBenchmarks(metrics: DistributedMetrics, context: DistributedContext): Benchmark[] {
+  let count = 0;
+  return [
+    {
+      name: 'counter-inc',
+      kind: 'sync',
+      operation: () => {
+        metrics.inc('distributed_requests_total', { method: 'ExecuteQuery', outcome: 'ok' });
+        return ++count;
+      },
+    },
+    {
+      name: 'histogram-observe',
+      kind: 'sync',
+      operation: () => {
+        metrics.observe('distributed_request_duration_seconds', { method: 'ExecuteQuery', outcome: 'ok' }, (count % 100) / 1_000);
+        return ++count;
+      },
+    },
+    {
+      name: 'record-request-with-exemplar',
+      kind: 'sync',
+      operation: () => {
+        withContext(context, () => metrics.recordRequest('write', 'ok', (count % 100) / 1_000));
+        return ++count;
+      },
+    },
+    { name: 'expose', kind: 'async', operation: () => metrics.expose() },
+  ];
 }
 
 export default { name: 'telemetry', prepare } satisfies Suite;

@@ -149,14 +149,7 @@ Examples:
     const budgetMs = budget === undefined ? undefined : parseDuration(budget);
     if (budgetMs === 0) throw new UsageError('--budget takes a time in which something can be measured, not 0');
     const injection = injectionOf(invocation);
-    const patterns = patternsOf(invocation);
-    const isOff = patterns?.includes('off') === true;
-    if (isOff) {
-      for (const name of ['filter', 'inject'])
-        if (text(invocation, name) !== undefined) throw new UsageError(`--${name} goes with benchmarks, which are off`);
-    }
-    const scenarios = await scenariosOf(invocation);
-    if (isOff && scenarios.length === 0) throw new UsageError('--benchmarks off needs --scenarios: nothing else is left');
+    const { patterns, scenarios } = await subjectsOf(invocation);
     const results = text(invocation, 'results') ?? resultsFolder();
     const progress = gateProgress();
     const interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
@@ -167,7 +160,7 @@ Examples:
         base,
         head: text(invocation, 'head'),
         filter: text(invocation, 'filter'),
-        patterns: isOff ? [] : patterns,
+        patterns,
         prepare: text(invocation, 'prepare'),
         scenarios,
         headEnvironment: canaryEnvironment,
@@ -200,6 +193,19 @@ Examples:
     return written.exit.code;
   },
 };
+
+/** The benchmarks and scenarios to measure. @throws UsageError or ScenarioError */
+async function subjectsOf(invocation: Invocation) {
+  const patterns = patternsOf(invocation);
+  const isOff = patterns?.includes('off') === true;
+  if (isOff) {
+    for (const name of ['filter', 'inject'])
+      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} goes with benchmarks, which are off`);
+  }
+  const scenarios = await scenariosOf(invocation);
+  if (isOff && scenarios.length === 0) throw new UsageError('--benchmarks off needs --scenarios: nothing else is left');
+  return { patterns: isOff ? [] : patterns, scenarios };
+}
 
 /** @throws UsageError or ScenarioError */
 async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {

@@ -86,24 +86,9 @@ export const node: Command = {
       await running?.stop();
       running = await startNode(options);
     };
-    const startAgain = async () => {
-      try {
-        await start();
-      } catch {
-        end(EXIT.error);
-      }
-    };
     const options: NodeOptions = {
       id,
-      clusterId: required(invocation, 'cluster'),
-      listen: address(required(invocation, 'listen'), 'listen'),
-      http: address(required(invocation, 'http'), 'http'),
-      dataFolder: required(invocation, 'data'),
-      peers: peersOf(invocation),
-      founders: text(invocation, 'founders')?.split(','),
-      ...(await accessOf(invocation)),
-      advertised: new Map(addressesOf(invocation, 'advertise')),
-      keptLogBytes: wholeNumber(invocation, 'kept-log', 0, 2 ** 40),
+      ...(await settingsOf(invocation)),
       clock: injections?.clock ?? systemClock,
       random: new Random(freshSeed()),
       canaries: canariesOf(process.env),
@@ -111,7 +96,7 @@ export const node: Command = {
       ...traced?.options,
       onEvent: say,
       onFatal(error) {
-        if (error instanceof DamagedStoreError) restart = startAgain();
+        if (error instanceof DamagedStoreError) restart = start().catch(() => end(EXIT.error));
         else end(EXIT.error);
       },
     };
@@ -140,15 +125,27 @@ export const node: Command = {
     if (endsAlone) await running?.handOver();
     await running?.stop();
     cancelKill();
-    if (traced !== undefined) {
-      const { tracing } = traced;
-      await tracing.close(TRACES_TIMEOUT_MS);
-      say({ event: 'traces', ...tracing.counts });
-    }
+    await traced?.tracing.close(TRACES_TIMEOUT_MS);
+    if (traced !== undefined) say({ event: 'traces', ...traced.tracing.counts });
     process.stdin.destroy();
     return code;
   },
 };
+
+/** The options of a node that come straight from its flags. */
+async function settingsOf(invocation: Invocation) {
+  return {
+    clusterId: required(invocation, 'cluster'),
+    listen: address(required(invocation, 'listen'), 'listen'),
+    http: address(required(invocation, 'http'), 'http'),
+    dataFolder: required(invocation, 'data'),
+    peers: peersOf(invocation),
+    founders: text(invocation, 'founders')?.split(','),
+    ...(await accessOf(invocation)),
+    advertised: new Map(addressesOf(invocation, 'advertise')),
+    keptLogBytes: wholeNumber(invocation, 'kept-log', 0, 2 ** 40),
+  } satisfies Partial<NodeOptions>;
+}
 
 async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secret' | 'tls' | 'token'>> {
   const [cert, key, ca] = ['tls-cert', 'tls-key', 'tls-ca'].map((name) => text(invocation, name));

@@ -88,34 +88,17 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const phases = tracker.windows(durationMs);
   const lost = operationsLost(checks);
   const network = parts.network.results();
-  const findings = {
-    faults: parts.figures,
-    operationsLost: lost,
-    knee: saturation && kneeOf(saturation),
-    members: figuresOf(parts.memberSeries, phases),
-  };
   const metrics = memberMetrics(parts.memberSeries, scenario.thresholds);
-  const own = evaluateThresholds(scenario.thresholds, recorder, times.during(phases), findings, parts.live.aborted);
+  const { own, thresholds } = judgeThresholds(scenario, parts, phases);
   const invalid = [...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
-  const { failure } = parts;
   const checked = checkedOperations(scenario, recorder);
   const nodes = nodesVerdict(checks);
-  const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;
-  const defaults = defaultThresholds(scenario, onlyInWarmup(recorder));
-  const all = [...own, ...defaultResults(defaults, own, recorder, times.during(phases), isWhole)];
-  // An interrupted run never reached some thresholds. They have not failed.
-  const thresholds = parts.interrupted ? all.filter(({ observed }) => observed !== undefined) : all;
-  const ending = own.filter(({ aborted }) => aborted).map(({ metric, threshold }) => `${metric} ${threshold}`);
   const variables = scenario.module === undefined ? [] : variablesReadBy(scenario.module, process.env);
-  const status = failure !== undefined ? 'failed' : parts.interrupted ? 'interrupted' : parts.aborted ? 'aborted' : 'complete';
   return {
     name: scenario.name,
     description: scenario.description,
     target: factsOf(scenario.system).name,
-    status,
-    ...(parts.interrupted && { statusReason: 'interrupted by the user' }),
-    ...(parts.aborted && { statusReason: `${ending.join(', ')} did not hold, and ends the run` }),
-    ...(failure !== undefined && { statusReason: failure }),
+    ...statusOf(parts, own),
     seed: parts.seed,
     ...(variables.length > 0 && { variables }),
     nodes: [...parts.nodes],
@@ -156,6 +139,35 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     historyFiles: [...parts.historyFiles],
     metricsFile: parts.metricsFile,
   };
+}
+
+/** `own` has the results of the scenario's thresholds. `thresholds` adds those of the defaults. */
+function judgeThresholds(scenario: ValidScenario, parts: ResultParts, phases: ScenarioResult['phases']) {
+  const { recorder, times, saturation, checks, failure } = parts;
+  const findings = {
+    faults: parts.figures,
+    operationsLost: operationsLost(checks),
+    knee: saturation && kneeOf(saturation),
+    members: figuresOf(parts.memberSeries, phases),
+  };
+  const own = evaluateThresholds(scenario.thresholds, recorder, times.during(phases), findings, parts.live.aborted);
+  const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;
+  const defaults = defaultThresholds(scenario, onlyInWarmup(recorder));
+  const all = [...own, ...defaultResults(defaults, own, recorder, times.during(phases), isWhole)];
+  // An interrupted run never reached some thresholds. They have not failed.
+  const thresholds = parts.interrupted ? all.filter(({ observed }) => observed !== undefined) : all;
+  return { own, thresholds };
+}
+
+function statusOf(
+  { failure, interrupted, aborted }: ResultParts,
+  own: readonly ThresholdResult[],
+): Pick<ScenarioResult, 'status' | 'statusReason'> {
+  if (failure !== undefined) return { status: 'failed', statusReason: failure };
+  if (interrupted) return { status: 'interrupted', statusReason: 'interrupted by the user' };
+  if (!aborted) return { status: 'complete' };
+  const ending = own.filter(({ aborted }) => aborted).map(({ metric, threshold }) => `${metric} ${threshold}`);
+  return { status: 'aborted', statusReason: `${ending.join(', ')} did not hold, and ends the run` };
 }
 
 function checkedOperations({ loads }: ValidScenario, recorder: Recorder): CheckedOperations {

@@ -101,6 +101,21 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   await cluster.stop();
 
   onStep('checking the history');
+  return judge(scenario, options, { ...launched, agents, generators, traces, kept, histories, measured });
+}
+
+interface EndedRun extends StartedSystem {
+  readonly agents: readonly Agent[];
+  readonly generators: Generators;
+  readonly traces: RunTraces | undefined;
+  readonly kept: Awaited<ReturnType<RunTraces['finish']>> | undefined;
+  readonly histories: Histories;
+  readonly measured: Measured;
+}
+
+/** Checks what a run left behind, and makes its result. */
+async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: EndedRun): Promise<ScenarioResult> {
+  const { cluster, metrics, watch, agents, generators, traces, kept, histories, measured } = run;
   const { failures } = generators;
   measured.invalid.push(...failures, ...agentProblems(agents));
   const traceCounts = [
@@ -116,7 +131,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     nodes: cluster.nodes.map((node) => node.id),
     watch,
     checks: await checkAnswers(scenario, options, { histories, historyFiles, cluster, measured }),
-    interrupted: signal.aborted,
+    interrupted: options.signal.aborted,
     ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
     ...(allTraces && { traces: allTraces }),
     ...(failures.length > 0 && { failure: failures.join('; ') }),

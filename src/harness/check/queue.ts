@@ -18,30 +18,7 @@ interface Item {
  * @throws HistoryStructureError for other functions
  */
 export function checkQueue(operations: readonly Operation[]): CheckerVerdict {
-  const items = new Map<unknown, Item>();
-  const itemOf = (value: unknown) => {
-    const item = items.get(keyOf(value)) ?? { value, enqueues: [], dequeues: [] };
-    items.set(keyOf(value), item);
-    return item;
-  };
-  const empties: Operation[] = [];
-  let uncertain = 0;
-  for (const operation of operations) {
-    const { f, index, input, output, outcome } = operation;
-    if (f === 'enqueue') {
-      if (outcome !== 'fail') itemOf(input).enqueues.push(operation);
-    } else if (f !== 'dequeue' && f !== 'drain') {
-      throw new HistoryStructureError(index, `a queue has enqueue, dequeue and drain, not ${f}`);
-    } else if (outcome === 'unknown') {
-      // It may have removed a value that nobody will see again.
-      uncertain++;
-    } else if (outcome === 'ok') {
-      const taken = f === 'drain' ? (elementsOf(output) ?? []) : output === null ? [] : [output];
-      for (const value of taken) itemOf(value).dequeues.push(operation);
-      if (f === 'drain' || output === null) empties.push(operation);
-    }
-  }
-  const all = [...items.values()];
+  const { all, empties, uncertain } = groupByItem(operations);
   const counts = {
     enqueued: all.reduce((sum, { enqueues }) => sum + enqueues.filter(({ outcome }) => outcome === 'ok').length, 0),
     dequeued: all.reduce((sum, { dequeues }) => sum + dequeues.length, 0),
@@ -78,6 +55,34 @@ export function checkQueue(operations: readonly Operation[]): CheckerVerdict {
   if (counts.dequeued + counts.empty === 0)
     return { checker: 'queue', counts, verdict: 'unknown', reason: 'nothing was taken out' };
   return { checker: 'queue', counts, verdict: 'valid' };
+}
+
+/** Also collects the answers "empty", and counts the removals whose outcome is unknown. */
+function groupByItem(operations: readonly Operation[]): { all: Item[]; empties: Operation[]; uncertain: number } {
+  const items = new Map<unknown, Item>();
+  const itemOf = (value: unknown) => {
+    const item = items.get(keyOf(value)) ?? { value, enqueues: [], dequeues: [] };
+    items.set(keyOf(value), item);
+    return item;
+  };
+  const empties: Operation[] = [];
+  let uncertain = 0;
+  for (const operation of operations) {
+    const { f, index, input, output, outcome } = operation;
+    if (f === 'enqueue') {
+      if (outcome !== 'fail') itemOf(input).enqueues.push(operation);
+    } else if (f !== 'dequeue' && f !== 'drain') {
+      throw new HistoryStructureError(index, `a queue has enqueue, dequeue and drain, not ${f}`);
+    } else if (outcome === 'unknown') {
+      // It may have removed a value that nobody will see again.
+      uncertain++;
+    } else if (outcome === 'ok') {
+      const taken = f === 'drain' ? (elementsOf(output) ?? []) : output === null ? [] : [output];
+      for (const value of taken) itemOf(value).dequeues.push(operation);
+      if (f === 'drain' || output === null) empties.push(operation);
+    }
+  }
+  return { all: [...items.values()], empties, uncertain };
 }
 
 /**

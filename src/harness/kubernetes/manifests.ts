@@ -1,6 +1,6 @@
 // The manifests of a run's agents: a job with one pod for each, and a secret with their token.
 
-import type { V1Job, V1Secret } from '@kubernetes/client-node';
+import type { V1Container, V1Job, V1Secret } from '@kubernetes/client-node';
 
 export interface AgentJob {
   /** Name of the job and of everything that belongs to it. */
@@ -41,9 +41,9 @@ function labelsOf(name: string) {
   return { 'app.kubernetes.io/name': 'windtunnel-agent', 'app.kubernetes.io/instance': name };
 }
 
-export function jobOf({ name, namespace, image, agents, cpu, memory, nodeSelector, activeDeadlineSeconds }: AgentJob): V1Job {
+export function jobOf(job: AgentJob): V1Job {
+  const { name, namespace, agents, nodeSelector, activeDeadlineSeconds } = job;
   const labels = labelsOf(name);
-  const resources = { cpu, memory };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -79,37 +79,40 @@ export function jobOf({ name, namespace, image, agents, cpu, memory, nodeSelecto
               labelSelector: { matchLabels: labels },
             },
           ],
-          containers: [
-            {
-              name: 'agent',
-              image,
-              args: [
-                'agent',
-                '--listen',
-                `127.0.0.1:${AGENT_PORT}`,
-                '--token-file',
-                `${TOKEN_FOLDER}/token`,
-                '--idle-limit',
-                `${IDLE_LIMIT_MS / 1_000}s`,
-              ],
-              // Equal, so that no agent is faster because its neighbours are idle.
-              resources: { requests: resources, limits: resources },
-              startupProbe: {
-                exec: { command: ['node', '-e', PROBE] },
-                periodSeconds: 1,
-                timeoutSeconds: 5,
-                failureThreshold: 60,
-              },
-              // Adds the last lines of output to the status of a failed agent.
-              terminationMessagePolicy: 'FallbackToLogsOnError',
-              securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-              volumeMounts: [{ name: 'token', mountPath: TOKEN_FOLDER, readOnly: true }],
-            },
-          ],
+          containers: [containerOf(job)],
           volumes: [{ name: 'token', secret: { secretName: name, defaultMode: 0o440 } }],
         },
       },
     },
+  };
+}
+
+function containerOf({ image, cpu, memory }: AgentJob): V1Container {
+  const resources = { cpu, memory };
+  return {
+    name: 'agent',
+    image,
+    args: [
+      'agent',
+      '--listen',
+      `127.0.0.1:${AGENT_PORT}`,
+      '--token-file',
+      `${TOKEN_FOLDER}/token`,
+      '--idle-limit',
+      `${IDLE_LIMIT_MS / 1_000}s`,
+    ],
+    // Equal, so that no agent is faster because its neighbours are idle.
+    resources: { requests: resources, limits: resources },
+    startupProbe: {
+      exec: { command: ['node', '-e', PROBE] },
+      periodSeconds: 1,
+      timeoutSeconds: 5,
+      failureThreshold: 60,
+    },
+    // Adds the last lines of output to the status of a failed agent.
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+    volumeMounts: [{ name: 'token', mountPath: TOKEN_FOLDER, readOnly: true }],
   };
 }
 
