@@ -54,7 +54,7 @@ export const TARGET = 'job, instance, scenario, run';
 const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
 const TAG = 'windtunnel';
 
-export interface Query {
+interface Query {
   readonly expr: string;
   /** Name of each series, such as '{{instance}}'. */
   readonly legend: string;

@@ -1,5 +1,5 @@
-// Checks the code against the floors in ARCHITECTURE.md. Imports go only downwards and form no
-// cycle, every file is used, and only runtime/ accesses time, timers and chance.
+// Checks the code against the floors in ARCHITECTURE.md. Imports go only downwards, every file is
+// used, and only runtime/ accesses time, timers and chance. The linter looks for import cycles.
 
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -116,22 +116,6 @@ describe('floors', () => {
           .map((target) => `${file} imports ${target}`),
       );
     expect(wrong).toEqual([]);
-  });
-
-  test('files import one another without cycles', () => {
-    const done = new Set<string>();
-    const cycles: string[] = [];
-    const visit = (file: string, path: readonly string[]) => {
-      if (path.includes(file)) {
-        cycles.push([...path.slice(path.indexOf(file)), file].join(' -> '));
-        return;
-      }
-      if (done.has(file) || !sources.has(file)) return;
-      for (const target of importsOf(file)) visit(target, [...path, file]);
-      done.add(file);
-    };
-    for (const file of files) visit(file, []);
-    expect(cycles).toEqual([]);
   });
 
   test('every file is reached from the command line, a package export, a benchmark or a scenario', () => {

@@ -1,5 +1,6 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
+import { errorMessage } from '../runtime/error-message.ts';
 import { EXIT } from '../harness/report/exit.ts';
 import { formatBytes } from '../harness/report/numbers.ts';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -158,9 +159,7 @@ async function serve(
       void running
         .restart(event.node)
         .then(() => print(`${event.node} is back`))
-        .catch((error: unknown) =>
-          print(`${event.node} does not start: ${error instanceof Error ? error.message : String(error)}`),
-        )
+        .catch((error: unknown) => print(`${event.node} does not start: ${errorMessage(error)}`))
         .finally(() => restarting.delete(event.node));
     }
   });

@@ -6,6 +6,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock } from '../runtime/clock.ts';
 import { formatDuration } from '../runtime/duration.ts';
+import { medianOf } from '../runtime/median.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
 import { abandonedFolders, makeTemporaryFolder } from '../runtime/temporary-folder.ts';
 import { freePorts } from '../harness/systems/free-ports.ts';
@@ -173,7 +174,7 @@ function spinNoise(): number {
   })
     .slice(200)
     .sort((a, b) => a - b);
-  return (durations[Math.floor(durations.length * 0.99)] as number) / (durations[Math.floor(durations.length / 2)] as number);
+  return (durations[Math.floor(durations.length * 0.99)] as number) / medianOf(durations);
 }
 
 function medianFsyncMs(): number {
@@ -186,8 +187,8 @@ function medianFsyncMs(): number {
       writeSync(file, block);
       fdatasyncSync(file);
       return systemClock.now() - start;
-    }).sort((a, b) => a - b);
-    return durations[25] as number;
+    });
+    return medianOf(durations);
   } finally {
     closeSync(file);
     rmSync(folder, { recursive: true, force: true });

@@ -42,9 +42,9 @@ describe('gate --validate --from', () => {
   test('what is no validation is named', async () => {
     const path = join(folder, 'd.json');
     writeFileSync(path, '{"schema":');
-    expect((await judge(path)).err).toMatch(/d\.json is not JSON/);
+    expect((await judge(path)).err).toMatch(/d\.json is cut off/);
     write('d.json', { seed: -1 });
-    expect((await judge(path)).err).toMatch(/d\.json is no validation of this version: seed: /);
+    expect((await judge(path)).err).toMatch(/d\.json is not a valid recorded validation: seed: /);
     expect((await judge(join(folder, 'nowhere'))).err).toMatch(/no recorded validation at .*nowhere/);
   });
 });

@@ -1,6 +1,7 @@
 // Shared by `bench`, `run` and `micro`: measures, saves and prints everything, sets the exit code.
 
 import { systemClock } from '../runtime/clock.ts';
+import { errorMessage } from '../runtime/error-message.ts';
 import { discoverSuites, whereBenchmarksAre } from '../harness/micro/discover.ts';
 import { failed } from '../harness/micro/measure.ts';
 import { OwnTime } from '../harness/micro/own-time.ts';
@@ -253,6 +254,6 @@ async function runOne(
   } catch (error) {
     // A failed scenario must not lose the others or earlier results.
     progress.end();
-    return failedResult(scenario, plan.seed, startedWallMs, error instanceof Error ? error.message : String(error));
+    return failedResult(scenario, plan.seed, startedWallMs, errorMessage(error));
   }
 }

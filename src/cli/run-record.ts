@@ -2,6 +2,7 @@
 
 import { rmdir } from 'node:fs/promises';
 import type { Clock } from '../runtime/clock.ts';
+import { errorMessage } from '../runtime/error-message.ts';
 import { writePage } from '../harness/page/write-page.ts';
 import { exitOf } from '../harness/report/exit.ts';
 import { captureEnvironment } from '../harness/result/environment.ts';
@@ -88,7 +89,7 @@ async function pageOf(run: Run, folder: string): Promise<string | undefined> {
   try {
     return await writePage(run, folder);
   } catch (error) {
-    process.stderr.write(`windtunnel: no page: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`windtunnel: no page: ${errorMessage(error)}\n`);
     return undefined;
   }
 }

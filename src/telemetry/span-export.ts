@@ -1,6 +1,7 @@
 // Sends spans in batches and counts lost ones, which OpenTelemetry's exporters only log.
 
 import { type Cancel, type Clock, sleep, systemClock } from '../runtime/clock.ts';
+import { errorMessage } from '../runtime/error-message.ts';
 import {
   type ExportResult,
   type ReadableSpan,
@@ -147,7 +148,7 @@ export class SpanExport {
   }
 
   #note(error: unknown): string {
-    return (this.#problem = error instanceof Error ? error.message : String(error));
+    return (this.#problem = errorMessage(error));
   }
 
   #drop(count: number, problem: string): void {

@@ -2,6 +2,7 @@
 // their context through asynchronous code and hands over finished spans.
 
 import { context as apiContext, isSpanContextValid, ROOT_CONTEXT, SpanStatusCode, trace, TraceFlags } from '@opentelemetry/api';
+import { errorMessage } from '../runtime/error-message.ts';
 import { DistributedContext } from './context.ts';
 import { currentContext, withContext } from './current-context.ts';
 import type { ReadableSpan } from './readable-span.ts';
@@ -72,7 +73,7 @@ export function inUserSpan<R>(name: string, run: () => R | Promise<R>): Promise<
     try {
       return await run();
     } catch (error) {
-      span.setStatus({ code: SpanStatusCode.ERROR, message: error instanceof Error ? error.message : String(error) });
+      span.setStatus({ code: SpanStatusCode.ERROR, message: errorMessage(error) });
       throw error;
     } finally {
       span.end();

@@ -15,7 +15,7 @@ export function jaegerMissing(): string | undefined {
   return spawnSync('jaeger', ['version']).status === 0 ? undefined : 'there is no jaeger (version 2) on PATH';
 }
 
-export interface StoredSpan extends JaegerSpan {
+interface StoredSpan extends JaegerSpan {
   readonly name: string;
   readonly service: string;
   readonly tags: Readonly<Record<string, unknown>>;
@@ -23,7 +23,7 @@ export interface StoredSpan extends JaegerSpan {
   readonly warnings: readonly string[];
 }
 
-export interface StoredTrace {
+interface StoredTrace {
   readonly traceId: string;
   readonly spans: readonly StoredSpan[];
 }

@@ -28,7 +28,7 @@ export interface ScenarioFolder {
   resultOf(results: string): Promise<Run>;
 }
 
-export interface ScenarioText {
+interface ScenarioText {
   /** Duration of every load. Default '4s'. */
   readonly duration?: string;
   /** Default '500ms'. */

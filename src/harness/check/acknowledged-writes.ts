@@ -6,7 +6,7 @@ import type { Operation } from './operation.ts';
 import { HistoryStructureError } from './operation.ts';
 import { lineOf } from './operation-line.ts';
 
-export interface AcknowledgedWritesCounts {
+interface AcknowledgedWritesCounts {
   readonly attempted: number;
   readonly acknowledged: number;
   readonly unknown: number;
@@ -21,7 +21,7 @@ export interface AcknowledgedWritesCounts {
   readonly duplicated: number;
 }
 
-export interface AcknowledgedWritesSamples {
+interface AcknowledgedWritesSamples {
   readonly lost: readonly unknown[];
   readonly phantom: readonly unknown[];
   readonly unexpected: readonly unknown[];

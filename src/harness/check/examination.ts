@@ -2,7 +2,7 @@ import type { Examination, Question } from './checkers/checker.ts';
 import { CHECKERS } from './checkers/registry.ts';
 
 /** Thrown when operations of a model cannot be checked for a consistency model. */
-export class UnsupportedConsistencyError extends Error {
+class UnsupportedConsistencyError extends Error {
   override readonly name = 'UnsupportedConsistencyError';
 }
 

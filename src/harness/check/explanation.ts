@@ -14,7 +14,7 @@ export interface ExplainedOperation {
   readonly required: boolean;
 }
 
-export interface LinearizablePrefix {
+interface LinearizablePrefix {
   readonly length: number;
   /** The last operations that changed the state, in the order that was found. */
   readonly tail: readonly ExplainedOperation[];

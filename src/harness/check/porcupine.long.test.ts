@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import { checkLinearizability } from './linearizability.ts';
@@ -67,8 +68,7 @@ describe.skipIf(skipped !== undefined)(`Porcupine ${VERSION}${skipped === undefi
         times.push({ ours: systemClock.now() - begin, theirs: result.ms });
         theirs = result.verdict;
       }
-      const median = (all: readonly number[]) => all.toSorted((x, y) => x - y)[all.length >>> 1] as number;
-      const [ms, theirMs] = [median(times.map((time) => time.ours)), median(times.map((time) => time.theirs))];
+      const [ms, theirMs] = [medianOf(times.map((time) => time.ours)), medianOf(times.map((time) => time.theirs))];
       process.stderr.write(`${name}, ${verdict}: ${ms.toFixed(1)} ms, Porcupine ${theirMs.toFixed(1)} ms (${theirs})\n`);
       expect(ours).toBe(verdict);
       // Porcupine may give up. Then there is nothing to compare.

@@ -181,7 +181,7 @@ function percent(logarithm: number): string {
 }
 
 /** Confidence of the interval at a look, for both directions of a change together. */
-export function confidenceAt({ share }: Look): number {
+function confidenceAt({ share }: Look): number {
   return 1 - 2 * CHANGE_LEVEL * share;
 }
 

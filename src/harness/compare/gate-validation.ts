@@ -2,6 +2,7 @@
 // would have been right on the same data.
 
 import { known } from '../../runtime/assert.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
 import type {
   Control,
@@ -15,7 +16,6 @@ import type {
 } from '../result/gate-validation.ts';
 import { CHANGE_LEVEL, CLOSELY, conclude, type GateWord, judgeRounds, LEAST_CHANGE, LOOKS, SAME_LEVEL } from './gate-rule.ts';
 import { mannWhitney } from './mann-whitney.ts';
-import { medianOfSorted } from './signed-rank.ts';
 import { alarmsWithSwappedSides } from './swapped-sides.ts';
 
 export const RULE: Validation['rule'] = {
@@ -128,7 +128,7 @@ function isCalled(control: Control, rounds: readonly ValidationRound[], eitherWa
   const first = rounds.slice(0, LOOKS[0]?.rounds ?? 0);
   const [one] = first;
   if (one === undefined) return false;
-  const isChange = (base: readonly number[], head: readonly number[]) => eitherWay || median(head) > median(base);
+  const isChange = (base: readonly number[], head: readonly number[]) => eitherWay || medianOf(head) > medianOf(base);
   if (control === 'single ratio over 5 %') {
     const ratio = logRatio(one);
     return ratio > Math.log(1.05) || (eitherWay && ratio < -Math.log(1.05));
@@ -140,15 +140,12 @@ function isCalled(control: Control, rounds: readonly ValidationRound[], eitherWa
   // benchstat measures BASE first and then HEAD, so this compares the two halves of the rounds.
   const half = first.length >>> 1;
   if (half === 0) return false;
-  const base = first.slice(0, half).map((round) => median(round.base));
-  const head = first.slice(half).map((round) => median(round.head));
+  const base = first.slice(0, half).map((round) => medianOf(round.base));
+  const head = first.slice(half).map((round) => medianOf(round.head));
   return mannWhitney(base, head) <= BENCHSTAT_LEVEL && isChange(base, head);
 }
 
-function logRatio({ base, head }: ValidationRound): number {
-  return Math.log(median(head) / median(base));
-}
-
-function median(numbers: readonly number[]): number {
-  return medianOfSorted(numbers.toSorted((a, b) => a - b));
+/** ln(HEAD / BASE) of the medians of a round. */
+export function logRatio({ base, head }: Readonly<Record<'base' | 'head', readonly number[]>>): number {
+  return Math.log(medianOf(head) / medianOf(base));
 }

@@ -4,8 +4,8 @@
 // their whole interval, with the yardstick's correction and without; the largest was 2.3. Hence the
 // factor: a verdict that is often wrong is worth nothing.
 
+import { medianOf } from '../../runtime/median.ts';
 import type { Measurement, Quantity, VerdictWord } from '../result/comparison.ts';
-import { medianOfSorted } from './signed-rank.ts';
 
 /** 'slower' and 'faster' need the whole interval beyond this factor. */
 const CLEARLY = 2.5;
@@ -43,7 +43,7 @@ function divide(head: Quantity, base: Quantity): [number, number] | undefined {
 export function driftOf(measurements: readonly Measurement[]): { ratio: number; measurements: number } | undefined {
   const logarithms = measurements.flatMap(({ ratio }) => (ratio === undefined ? [] : [Math.log(ratio)]));
   if (logarithms.length < LEAST_FOR_DRIFT) return undefined;
-  return { ratio: Math.exp(medianOfSorted(logarithms.sort((a, b) => a - b))), measurements: logarithms.length };
+  return { ratio: Math.exp(medianOf(logarithms)), measurements: logarithms.length };
 }
 
 export interface MachineSpeed {

@@ -2,8 +2,8 @@
 // slope of P. Sen, 1968. Neither minds single outliers, nor how the noise is distributed.
 
 import { assert } from '../../runtime/assert.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { upperTail } from './mann-whitney.ts';
-import { medianOfSorted } from './signed-rank.ts';
 
 export interface Trend {
   /** Two-sided probability of so much order without a trend, by the normal approximation. */
@@ -27,6 +27,6 @@ export function trendOf(series: readonly number[]): Trend {
   const deviation = Math.sqrt((n * (n - 1) * (2 * n + 5)) / 18);
   return {
     probability: Math.min(1, 2 * upperTail(Math.max(0, Math.abs(order) - 1) / deviation)),
-    change: medianOfSorted(slopes.sort((a, b) => a - b)) * (n - 1),
+    change: medianOf(slopes) * (n - 1),
   };
 }

@@ -3,6 +3,7 @@
 // Methods", sections 3.2 and 3.3).
 
 import { assert, known } from '../../runtime/assert.ts';
+import { medianOf } from '../../runtime/median.ts';
 
 export interface PairedEstimate {
   /** Median of the means of any two differences, including each with itself. */
@@ -28,7 +29,7 @@ export function estimateDifference(differences: readonly number[], confidence: n
   const means = walshAverages(differences);
   const { rank, achieved } = rankOf(n, confidence);
   return {
-    estimate: medianOfSorted(means),
+    estimate: medianOf(means),
     low: known(means[rank - 1], 'the rank is within the means'),
     high: known(means[means.length - rank], 'the rank is within the means'),
     confidence: achieved,
@@ -40,13 +41,6 @@ function walshAverages(differences: readonly number[]): Float64Array {
   let count = 0;
   for (const [at, a] of differences.entries()) for (const b of differences.slice(at)) means[count++] = (a + b) / 2;
   return means.sort();
-}
-
-/** @param numbers one or more, ascending */
-export function medianOfSorted(numbers: ArrayLike<number>): number {
-  const middle = numbers.length / 2;
-  const [low, high] = [numbers[Math.ceil(middle) - 1], numbers[Math.floor(middle)]];
-  return (known(low, 'there are numbers') + known(high, 'there are numbers')) / 2;
 }
 
 /** Rank of the mean that ends the interval, from 1, and the confidence that this gives. */

@@ -1,6 +1,7 @@
 // Turns results into series, one for each figure: how it moved, within which band, and where its
 // level seems to have changed. This is information, never a gate.
 
+import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
 import type { Gate } from '../result/gate.ts';
 import type { Run, ScenarioResult, Speed } from '../result/schema.ts';
@@ -9,7 +10,6 @@ import { changePoints, FALSE_RATE, LEAST_POINTS } from './change-points.ts';
 import { loadOf } from './configurations.ts';
 import { fingerprintOf } from './environments.ts';
 import { speedRatio } from './machine-speed.ts';
-import { medianOfSorted } from './signed-rank.ts';
 
 /** Fewer points give no useful deviation. */
 const LEAST_FOR_BAND = 5;
@@ -160,7 +160,7 @@ function finish({ points: all, ...series }: Growing): Trend {
   const unscaled = (value: number) => (hasLogarithm ? Math.exp(value) : Math.max(0, value));
   const found = changePoints(scaled, new Random(SEED).fork(`${series.metric} ${series.machine} ${series.variant}`));
   const ends = [0, ...found.map(({ at }) => at), points.length];
-  const level = (stretch: number) => median(scaled.slice(ends[stretch], ends[stretch + 1]));
+  const level = (stretch: number) => medianOf(scaled.slice(ends[stretch], ends[stretch + 1]));
   const last = scaled.slice(ends.at(-2));
   const band = bandOf(last);
   return {
@@ -186,11 +186,7 @@ function ratioOf(after: number, before: number): number {
 
 function bandOf(values: readonly number[]): { low: number; middle: number; high: number } | undefined {
   if (values.length < LEAST_FOR_BAND) return undefined;
-  const middle = median(values);
-  const deviation = MAD_TO_DEVIATION * median(values.map((value) => Math.abs(value - middle)));
+  const middle = medianOf(values);
+  const deviation = MAD_TO_DEVIATION * medianOf(values.map((value) => Math.abs(value - middle)));
   return { low: middle - DEVIATIONS * deviation, middle, high: middle + DEVIATIONS * deviation };
-}
-
-function median(values: readonly number[]): number {
-  return medianOfSorted(values.toSorted((a, b) => a - b));
 }

@@ -11,7 +11,7 @@ import { EtcdError, etcdErrorOf } from './etcd-errors.ts';
 type WireInteger = string;
 
 /** Fields that are absent on the wire have their default value (proto3). */
-export interface Header {
+interface Header {
   readonly memberId?: WireInteger;
   readonly revision?: WireInteger;
 }

@@ -14,7 +14,7 @@ export interface LoadData {
 }
 
 /** The highest demand of a load. */
-export interface Demand {
+interface Demand {
   /** Concurrent operations, >= 1. */
   readonly users: number;
   /** Only for an open loop, which starts operations on schedule. */

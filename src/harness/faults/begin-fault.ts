@@ -1,4 +1,5 @@
 import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import type { BegunFault, FaultKind, UntimedFault } from './fault-kind.ts';
 import { leadersBefore } from './leaders.ts';
@@ -7,7 +8,7 @@ import { chooseMembers, leaderMeant, meansLeader } from './selector.ts';
 import type { FaultSurroundings } from './system-control.ts';
 import { type LinkScope, type Traffic, trafficBetween, trafficOf } from './traffic.ts';
 
-export interface FaultProof {
+interface FaultProof {
   readonly proven: boolean;
   /** Sentences that say what was observed. */
   readonly observations: readonly string[];
@@ -66,7 +67,7 @@ async function effectOf(begun: BegunFault): Promise<readonly Evidence[]> {
     const found = await begun.proof();
     return found.length > 0 ? found : [{ holds: false, text: 'its proof is empty: it does not say what it did' }];
   } catch (error) {
-    return [{ holds: false, text: `its proof failed: ${reasonOf(error)}` }];
+    return [{ holds: false, text: `its proof failed: ${errorMessage(error)}` }];
   }
 }
 
@@ -90,8 +91,4 @@ export function lacksLeader(fault: UntimedFault, surroundings: FaultSurroundings
   const victims = [...(fault.target === undefined ? [] : [fault.target]), ...(fault.between ?? [])];
   const selectors = faultKind(fault.kind).selectors?.(fault) ?? victims;
   return selectors.some((selector) => meansLeader(selector) && leaderMeant(selector, surroundings) === undefined);
-}
-
-export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,6 +1,7 @@
 import { type Clock, sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { FaultWindow, SkippedFault } from '../result/schema.ts';
-import { type ActiveFault, beginFault, lacksLeader, reasonOf, subjectOf } from './begin-fault.ts';
+import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from './fault-kind.ts';
 import { faultKind } from './registry.ts';
 import type { FaultSurroundings } from './system-control.ts';
@@ -104,12 +105,12 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
     options.onCarriedOut(clock.now() - originMs, scheduled);
     await waitUntil(fault.atMs + fault.durationMs, options);
   } catch (error) {
-    problem = `the fault could not be carried out: ${reasonOf(error)}`;
+    problem = `the fault could not be carried out: ${errorMessage(error)}`;
   }
   try {
     await active?.end();
   } catch (error) {
-    problem = `the fault could not be undone: ${reasonOf(error)}`;
+    problem = `the fault could not be undone: ${errorMessage(error)}`;
   }
   const endMs = clock.now() - originMs;
   options.onEnd(endMs, scheduled);

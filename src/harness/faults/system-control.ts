@@ -119,7 +119,7 @@ export interface SystemControl {
 }
 
 /** What the run sees during a fault. */
-export interface FaultWitness {
+interface FaultWitness {
   operationsSucceeded(): number;
   /** The highest term in which a member said that it leads, or 0. */
   highestLeaderTerm(): number;

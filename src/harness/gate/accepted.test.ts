@@ -49,12 +49,17 @@ describe('the file', () => {
   });
 
   test.each([
-    ['not JSON', '[', /accepted\.json is not JSON/],
-    ['no list', '{}', /accepted\.json: the whole: /],
-    ['without a reason', JSON.stringify([ENTRY, { ...ENTRY, reason: '' }]), /accepted\.json: \[1\]\.reason: /],
-    ['of a ratio in words', JSON.stringify([{ ...ENTRY, ratio: '20%' }]), /accepted\.json: \[0\]\.ratio: /],
+    ['not JSON', '[,]', /accepted\.json is not JSON/],
+    ['half a file', '[', /accepted\.json is cut off/],
+    ['no list', '{}', /accepted\.json is not a valid list: the whole: /],
+    [
+      'without a reason',
+      JSON.stringify([ENTRY, { ...ENTRY, reason: '' }]),
+      /accepted\.json is not a valid list: \[1\]\.reason: /,
+    ],
+    ['of a ratio in words', JSON.stringify([{ ...ENTRY, ratio: '20%' }]), /accepted\.json is not a valid list: \[0\]\.ratio: /],
     ['of a branch', JSON.stringify([{ ...ENTRY, commit: 'main' }]), /\[0\]\.commit: a commit is 7 to 40 hexadecimal digits/],
-    ['with a field too many', JSON.stringify([{ ...ENTRY, until: 'May' }]), /accepted\.json: \[0\]: .*until/],
+    ['with a field too many', JSON.stringify([{ ...ENTRY, until: 'May' }]), /accepted\.json is not a valid list: \[0\]: .*until/],
   ])('that is %s is refused, the place named', async (_, text, message) => {
     await expect(read(text)).rejects.toThrow(message);
   });
@@ -234,5 +239,5 @@ test('a threshold names benchmarks by id or glob, and the first one counts', asy
   const of = (id: string) => Math.round(100 * Math.expm1(leastChangeFor(id, thresholds) ?? 0));
   expect(['a/b', 'a/c', 'b/c'].map(of)).toEqual([10, 25, 0]);
   writeFileSync(path, JSON.stringify([{ benchmark: 'a/b', change: 10 }]));
-  await expect(readThresholds(path)).rejects.toThrow(/thresholds\.json: \[0\]\.change: /);
+  await expect(readThresholds(path)).rejects.toThrow(/thresholds\.json is not a valid list: \[0\]\.change: /);
 });

@@ -1,44 +1,33 @@
 // results/accepted.json lists slowdowns that were wanted, reviewed like code. Each holds for gates
 // whose HEAD contains the commit that it names and whose BASE does not.
 
-import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import type { Clock } from '../../runtime/clock.ts';
 import { LEAST_CHANGE } from '../compare/gate-rule.ts';
+import { readChecked } from '../result/checked-json.ts';
 import { git } from '../result/environment.ts';
+import { ResultError } from '../result/error.ts';
 import { type Acceptance, acceptanceSchema, type GateSubject } from '../result/gate.ts';
 import type { Tree } from './trees.ts';
 
-/** A file of acceptances or thresholds that cannot be used. The message names the field. */
-export class AcceptanceError extends Error {
+/** The gate cannot find out whether an acceptance holds. */
+class AcceptanceError extends Error {
   override readonly name = 'AcceptanceError';
 }
 
-/** Reads accepted.json. A missing file is an empty list. @throws AcceptanceError */
+/** Reads accepted.json. A missing file is an empty list. @throws ResultError */
 export function readAccepted(path: string): Promise<Acceptance[]> {
   return readReviewed(path, acceptanceSchema);
 }
 
-/** Reads a JSON list that people write. A missing file is an empty list. @throws AcceptanceError */
+/** Reads a JSON list that people write. A missing file is an empty list. @throws ResultError */
 export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promise<T[]> {
-  let text: string;
   try {
-    text = await readFile(path, 'utf8');
+    return await readChecked(path, z.array(schema), 'list');
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw new AcceptanceError(`${path} cannot be read: ${(error as Error).message}`, { cause: error });
+    if (error instanceof ResultError && error.code === 'missing') return [];
+    throw error;
   }
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw new AcceptanceError(`${path} is not JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`, { cause: error });
-  }
-  const checked = z.array(schema).safeParse(value);
-  if (checked.success) return checked.data;
-  const [issue] = checked.error.issues;
-  const place = issue?.path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`)).join('') ?? '';
-  throw new AcceptanceError(`${path}: ${place.replace(/^\./, '') || 'the whole'}: ${issue?.message ?? 'does not fit'}`);
 }
 
 /** Those whose commit only HEAD has. @throws AcceptanceError when a shallow clone cannot tell */

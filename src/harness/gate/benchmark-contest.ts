@@ -1,11 +1,12 @@
 // A microbenchmark as a contest of the gate. Each round is a duet.
 
 import { assert } from '../../runtime/assert.ts';
+import { medianOf } from '../../runtime/median.ts';
 import type { CountComparison } from '../result/comparison.ts';
 import { compareCounts } from '../compare/microbenchmarks.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
 import type { Contest, Metric, Pair, RoundKind, Surroundings } from './contest.ts';
-import { COUNTS_ALLOCATION, type DuetRound, type DuetSamples, meanOf, medianOf, playDuet, type Projects } from './duet.ts';
+import { COUNTS_ALLOCATION, type DuetRound, type DuetSamples, meanOf, playDuet, type Projects } from './duet.ts';
 import type { Injection } from './injection.ts';
 import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 

@@ -7,13 +7,15 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
+import { logRatio } from '../compare/gate-validation.ts';
 import { processesNaming } from '../systems/testing/processes.ts';
 import { IdleError } from './contest.ts';
 import { listBenchmarks, prepareBenchmark } from './benchmarks.ts';
 import { coresOf, moveToCore, pinnableCores, pinned } from './cores.ts';
 import { DuetProcess } from './duet-process.ts';
-import { medianOf, playDuet, roundOf } from './duet.ts';
+import { playDuet } from './duet.ts';
 import { GatedRepository } from './testing/gated-repository.ts';
 
 const BROKEN = { empty: 'return 1', broken: "throw new Error('out of order')", hung: 'process.exit(3)' };
@@ -45,7 +47,7 @@ test('a round of a benchmark that does three times the work says so, whatever el
     const { samples, memory } = await playDuet(duet, { ...around, random: new Random(round), ...(round > 0 && { spareCore }) });
     expect(Math.min(samples.base.length, samples.head.length)).toBeGreaterThanOrEqual(8);
     expect(memory.base.preparedBytes).toBeGreaterThan(1_000_000);
-    rounds.push(roundOf(samples));
+    rounds.push(logRatio(samples));
   }
   expect(Math.exp(medianOf(rounds))).toBeGreaterThan(1.5);
   expect(Math.exp(medianOf(rounds))).toBeLessThan(6);
@@ -71,7 +73,7 @@ test('what is injected into HEAD is in its samples, and not in those of BASE', a
   for (const kind of ['work', 'allocation'] as const) {
     const { duet } = await prepareBenchmark(benchmark('loop'), projects, { kind, share: 1 }, surroundings());
     const rounds: number[] = [];
-    for (let round = 0; round < 3; round++) rounds.push(roundOf((await playDuet(duet, surroundings())).samples));
+    for (let round = 0; round < 3; round++) rounds.push(logRatio((await playDuet(duet, surroundings())).samples));
     // Twice as slow, as far as a busy machine allows.
     expect(Math.exp(medianOf(rounds))).toBeGreaterThan(1.1);
     expect(Math.exp(medianOf(rounds))).toBeLessThan(4);

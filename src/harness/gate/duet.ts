@@ -3,7 +3,6 @@
 
 import { getHeapStatistics } from 'node:v8';
 import { known } from '../../runtime/assert.ts';
-import { medianOfSorted } from '../compare/signed-rank.ts';
 import type { Surroundings } from './contest.ts';
 import { DuetProcess } from './duet-process.ts';
 import type { Injected, Memory, Sample } from './duet-protocol.ts';
@@ -55,7 +54,7 @@ export interface DuetRound {
 /** Node counts allocated bytes from version 26 on. */
 export const COUNTS_ALLOCATION = 'total_allocated_bytes' in getHeapStatistics();
 
-export interface MemoryUse {
+interface MemoryUse {
   /** Per operation, or the least that can be told from nothing. NaN if Node does not count it. */
   readonly allocatedBytes: number;
   /** In use once the suite is prepared, Node included. */
@@ -147,15 +146,6 @@ function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: n
   const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < LEAST_UNDISTURBED * wanted);
   const of = (side: Side) => (keepsAll ? samples[side] : undisturbed(samples[side])).map(({ nanoseconds }) => nanoseconds);
   return { base: of('base'), head: of('head') };
-}
-
-/** What a round says: ln(HEAD / BASE) of the medians. */
-export function roundOf({ base, head }: DuetSamples): number {
-  return Math.log(medianOf(head) / medianOf(base));
-}
-
-export function medianOf(samples: readonly number[]): number {
-  return medianOfSorted(samples.toSorted((a, b) => a - b));
 }
 
 export function meanOf(samples: readonly number[]): number {

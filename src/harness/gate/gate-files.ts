@@ -1,10 +1,10 @@
 // The folder results/<UTC>-<commit>-gate: gate.json, gate.md and CPU profiles of what got slower.
 
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../runtime/assert.ts';
 import { renderGateMarkdown } from '../report/gate-markdown.ts';
-import { ResultError } from '../result/error.ts';
+import { readChecked } from '../result/checked-json.ts';
 import { createResultFolder } from '../result/files.ts';
 import { type Gate, GATE_FILE, gateSchema } from '../result/gate.ts';
 import { layOut } from '../result/layout.ts';
@@ -36,18 +36,6 @@ export async function listGates(results: string): Promise<string[]> {
 }
 
 /** @throws ResultError naming the file and the field that does not fit */
-export async function readGate(path: string): Promise<Gate> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    throw new ResultError('missing', `no gate at ${path}`, { cause: error });
-  });
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw new ResultError('not-json', `${path} is not JSON: ${(error as Error).message}`, { cause: error });
-  }
-  const checked = gateSchema.safeParse(value);
-  if (checked.success) return checked.data;
-  const [issue] = checked.error.issues;
-  throw new ResultError('invalid', `${path} is no gate of this version: ${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`);
+export function readGate(path: string): Promise<Gate> {
+  return readChecked(path, gateSchema, 'gate');
 }

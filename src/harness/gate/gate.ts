@@ -1,6 +1,7 @@
 // Runs a gate: both trees, the rounds, the verdicts, the acceptances, the exit code.
 
 import type { Profiler } from 'node:inspector';
+import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
 import { conclude, type CutShort, isHarmless, type Judgement, LOOKS } from '../compare/gate-rule.ts';
 import { known } from '../../runtime/assert.ts';
@@ -13,7 +14,7 @@ import { resultId } from '../result/files.ts';
 import { type Gate, GATE_VERSION, type GateRatios, type GateSubject } from '../result/gate.ts';
 import { accept, acceptancesBetween, readAccepted } from './accepted.ts';
 import { pinnableCores } from './cores.ts';
-import { medianOf, SIDES } from './duet.ts';
+import { SIDES } from './duet.ts';
 import { BenchmarkContest } from './benchmark-contest.ts';
 import { DuetError } from './duet-process.ts';
 import { whereBenchmarksAre } from '../micro/discover.ts';
@@ -88,8 +89,8 @@ export interface GateOutcome {
 
 /**
  * No process and no checkout is left when the promise settles.
- * @throws TreeError, DuetError or AcceptanceError when the gate cannot start, and the signal's
- * reason when it is aborted before the first round
+ * @throws TreeError, DuetError, ResultError or AcceptanceError when the gate cannot start, and the
+ * signal's reason when it is aborted before the first round
  */
 export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const { clock, seed, signal, onProgress } = options;

@@ -4,7 +4,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 
 export const INJECTION_KINDS = ['work', 'allocation', 'tail'] as const;
-export type InjectionKind = (typeof INJECTION_KINDS)[number];
+type InjectionKind = (typeof INJECTION_KINDS)[number];
 
 export interface Injection {
   /**

@@ -14,7 +14,7 @@ const thresholdSchema = z.strictObject({
 });
 export type Threshold = z.infer<typeof thresholdSchema>;
 
-/** A missing file is an empty list. @throws AcceptanceError naming the invalid field */
+/** A missing file is an empty list. @throws ResultError naming the invalid field */
 export function readThresholds(path: string): Promise<Threshold[]> {
   return readReviewed(path, thresholdSchema);
 }

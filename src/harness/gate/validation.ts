@@ -3,7 +3,7 @@
 // down.
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
@@ -12,6 +12,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { Random } from '../../runtime/random.ts';
 import { RULE } from '../compare/gate-validation.ts';
+import { readChecked } from '../result/checked-json.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { ResultError } from '../result/error.ts';
 import {
@@ -30,13 +31,13 @@ import { playRounds } from './play-rounds.ts';
 import type { Injection } from './injection.ts';
 import { prepareTrees } from './trees.ts';
 
-export interface Condition {
+interface Condition {
   readonly name: string;
   readonly injection?: Injection;
   readonly neighbour?: true;
 }
 
-export const CONDITIONS: readonly Condition[] = [
+const CONDITIONS: readonly Condition[] = [
   { name: 'quiet' },
   { name: 'busy', neighbour: true },
   ...[0.02, 0.03, 0.05, 0.1, 0.2].map((share): Condition => {
@@ -211,23 +212,6 @@ export async function readValidations(path: string): Promise<Pick<Validation, 'r
   return { rule: first.rule, gates: read.flatMap(({ gates }) => gates) };
 }
 
-async function readValidation(path: string): Promise<Validation> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    throw new ResultError('missing', `no recorded validation at ${path}`, { cause: error });
-  });
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch (error) {
-    throw new ResultError('not-json', `${path} is not JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`, {
-      cause: error,
-    });
-  }
-  const checked = validationSchema.safeParse(value);
-  if (checked.success) return checked.data;
-  const issue = known(checked.error.issues[0], 'there is an issue when it does not fit');
-  throw new ResultError(
-    'invalid',
-    `${path} is no validation of this version: ${issue.path.map(String).join('.')}: ${issue.message}`,
-  );
+function readValidation(path: string): Promise<Validation> {
+  return readChecked(path, validationSchema, 'recorded validation');
 }

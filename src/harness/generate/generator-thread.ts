@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { entryPoint } from '../../runtime/entry-point.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { GeneratorWire } from './generator.ts';
 import type { FromGenerator, GeneratorData } from './protocol.ts';
 
@@ -13,7 +14,7 @@ export function generatorThread(data: GeneratorData): GeneratorWire {
   return {
     listen({ message, ended }) {
       worker.on('message', (each: FromGenerator) => message(each));
-      worker.on('error', (error) => ended(`crashed: ${error instanceof Error ? error.message : String(error)}`, error));
+      worker.on('error', (error) => ended(`crashed: ${errorMessage(error)}`, error));
       worker.on('exit', (code) => {
         ended(`ended by itself, with code ${code}`);
         exited.resolve();

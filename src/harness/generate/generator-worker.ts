@@ -5,6 +5,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { known } from '../../runtime/assert.ts';
 import { Alarms } from '../../runtime/alarms.ts';
 import { type Cancel, sharedTimeOffsetMs, sleep, systemClock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { Random } from '../../runtime/random.ts';
 import { generatorResource } from '../../telemetry/resource.ts';
 import { Tracing } from '../../telemetry/tracing.ts';
@@ -268,7 +269,7 @@ async function main(): Promise<void> {
     try {
       await work();
     } catch (error) {
-      post({ type: 'failed', reason: error instanceof Error ? error.message : String(error) });
+      post({ type: 'failed', reason: errorMessage(error) });
     }
   };
   await attempt(async () => {

@@ -1,7 +1,7 @@
 // Detects whether a system has warmed up. At first, programs compile their code, make connections
 // and fill caches, so response times fall for some seconds.
 
-import { medianOfSorted } from '../compare/signed-rank.ts';
+import { medianOf } from '../../runtime/median.ts';
 
 /** Smallest relative decrease that counts as falling. */
 const IMPROVEMENT = 0.1;
@@ -15,11 +15,6 @@ export function isFalling(medians: readonly number[], look: number): boolean {
   if (medians.length < 2 * look) return true;
   const [before, last] = [medians.slice(-2 * look, -look), medians.slice(-look)].map(medianOf) as [number, number];
   return last < before * (1 - IMPROVEMENT);
-}
-
-function medianOf(values: readonly number[]): number {
-  // A typed array sorts without a comparing function. There may be hundreds of thousands of values.
-  return medianOfSorted(Float64Array.from(values).sort());
 }
 
 export class WindowedMedian {

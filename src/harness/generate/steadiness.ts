@@ -2,8 +2,8 @@
 // something else than the system at work, such as its compiler, a filling cache or a growing queue.
 
 import { known } from '../../runtime/assert.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { trendOf } from '../compare/mann-kendall.ts';
-import { medianOfSorted } from '../compare/signed-rank.ts';
 import type { Ended } from '../load/ended.ts';
 import type { Listener } from '../load/recorder.ts';
 import type { Steadiness } from '../result/schema.ts';
@@ -70,7 +70,7 @@ export function judge(series: readonly number[]): Omit<Steadiness, 'load'> {
   const count = Math.min(MOST_STRETCHES, series.length);
   const stretches = Array.from({ length: count }, (_, at) => {
     const [from, to] = [at, at + 1].map((edge) => Math.floor((edge * series.length) / count));
-    return medianOfSorted(series.slice(from, to).sort((a, b) => a - b));
+    return medianOf(series.slice(from, to));
   });
   // Compares ratios, because a fall from 300 to 6 ms is no straight line. 0 has no ratio.
   const { probability, change } = trendOf(stretches.map((ms) => Math.log(Math.max(ms, 0.001))));

@@ -1,5 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { EdnError, EdnReader, parseEdn } from './edn.ts';
+import { EdnError, EdnReader } from './edn.ts';
+
+/** The single value of a text. @throws EdnError */
+function parseEdn(text: string): unknown {
+  const reader = new EdnReader(text);
+  const value = reader.read();
+  const more = reader.next();
+  if (more !== undefined) throw new EdnError('more than one value', more);
+  return value;
+}
 
 describe('EDN', () => {
   test.each<[string, unknown]>([

@@ -368,12 +368,3 @@ function numberOf(token: string, offset: number): number | string {
   if (ratio !== null && Number(ratio[2]) !== 0) return Number(ratio[1]) / Number(ratio[2]);
   throw new EdnError(`'${token}' is not a number`, offset);
 }
-
-/** The single value of a text. @throws EdnError */
-export function parseEdn(text: string): unknown {
-  const reader = new EdnReader(text);
-  const value = reader.read();
-  const more = reader.next();
-  if (more !== undefined) throw new EdnError('more than one value', more);
-  return value;
-}

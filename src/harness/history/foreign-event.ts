@@ -5,7 +5,7 @@ import type { EventType, HistoryEvent } from './event.ts';
 import { largeNumberIn, nameOf } from './value.ts';
 
 /** Process of an event that names none, which is valid only in a history without any invocation. */
-export const NO_PROCESS = Number.NaN;
+const NO_PROCESS = Number.NaN;
 
 /** Function of an event that names none. The steps of a transaction already say what it does. */
 export const NO_FUNCTION = '';

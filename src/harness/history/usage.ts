@@ -29,7 +29,7 @@ export function isPair(value: unknown): value is readonly [unknown, unknown] {
   return Array.isArray(value) && value.length === 2 && !(Array.isArray(value[0]) && isSteps(value));
 }
 
-export function shapeOf(value: unknown): Shape {
+function shapeOf(value: unknown): Shape {
   if (value === null || value === undefined) return 'nil';
   if (typeof value === 'number') return 'number';
   if (typeof value !== 'object') return 'text';

@@ -1,6 +1,6 @@
 // The names that recorders give to functions: 'read', 'kv-get' and 'readValue' all read.
 
-export const VERBS = {
+const VERBS = {
   read: 'read get r fetch load lookup query select scan list find',
   write: 'write put set w store save update assign',
   add: 'add insert write append broadcast put',

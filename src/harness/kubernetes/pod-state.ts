@@ -42,7 +42,7 @@ type Terminated = NonNullable<
 >;
 
 /** 'OOMKilled, exit code 137', followed by the last output of a failed program. */
-export function endingOf({ reason, exitCode, message }: Terminated): string {
+function endingOf({ reason, exitCode, message }: Terminated): string {
   const why = reason === undefined || reason === 'Error' || reason === 'Completed' ? '' : `${reason}, `;
   return `${why}exit code ${exitCode}${message === undefined ? '' : `\n${message.trimEnd()}`}`;
 }

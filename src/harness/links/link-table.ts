@@ -1,4 +1,5 @@
 import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { Address, Way } from './connection.ts';
 import { DirectionState } from './direction-state.ts';
@@ -97,7 +98,7 @@ export class LinkTable {
       this.#links.push(link);
       return `${listen.host}:${port}`;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       const name = 'routes' in plan ? `links of ${plan.from}` : `link ${directionKey(plan)}`;
       throw new LinkError(`the ${name} cannot listen on ${plan.listen}: ${reason}`, { cause: error });
     }

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { unreachable } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { LinkTable } from './link-table.ts';
 import type { LinkRequest, LinkResponse } from './protocol.ts';
 
@@ -19,7 +20,7 @@ async function answer(table: LinkTable, line: string, output: Writable): Promise
     id = request.id;
     response = { id, answer: await carryOut(table, request) };
   } catch (error) {
-    response = { id, error: error instanceof Error ? error.message : String(error) };
+    response = { id, error: errorMessage(error) };
   }
   output.write(`${JSON.stringify(response)}\n`);
 }

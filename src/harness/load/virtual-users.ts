@@ -1,6 +1,7 @@
 // Virtual users. Each carries out one operation at a time and records its end.
 
 import { assert, known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { withContext } from '../../telemetry/current-context.ts';
 import type { User, Users } from '../executors/executor.ts';
 import { isRefusal } from './operation.ts';
@@ -201,7 +202,7 @@ export class VirtualUser implements User, Caller {
 
   /** Nobody knows what happened to the operation, and a bug must not stop the run that shows it. */
   readonly onRejection = (error: unknown): void =>
-    this.answered({ outcome: 'info', code: codeOf(error), message: error instanceof Error ? error.message : String(error) });
+    this.answered({ outcome: 'info', code: codeOf(error), message: errorMessage(error) });
 }
 
 function codeOf(error: unknown): string {

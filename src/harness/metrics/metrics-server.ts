@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
 
 export type MetricsSource = (accept: string | undefined) => Promise<Exposition>;
@@ -35,7 +36,7 @@ export async function serveMetrics({ host, port }: ListenAddress): Promise<Metri
     const nothing: Exposition = { contentType: 'text/plain; version=0.0.4; charset=utf-8', text: '' };
     (state.source?.(request.headers.accept) ?? Promise.resolve(nothing)).then(
       ({ contentType, text }) => response.writeHead(200, { 'content-type': contentType }).end(text),
-      (error: unknown) => response.writeHead(500).end(`${error instanceof Error ? error.message : String(error)}\n`),
+      (error: unknown) => response.writeHead(500).end(`${errorMessage(error)}\n`),
     );
   });
   const at = (actual: number) => `${host.includes(':') ? `[${host}]` : host}:${actual}`;

@@ -2,6 +2,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { medianOf } from '../../runtime/median.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
 /** Reading the clock costs about 50 ns, and a timer interrupt a few us. 2 ms outweigh both. */
@@ -65,7 +66,7 @@ export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): n
     const empty = known(EMPTY_OPERATIONS[at % EMPTY_OPERATIONS.length], 'within them');
     return msOf(operation) / msOf(empty);
   });
-  return known(ratios.sort((a, b) => a - b)[COMPARISONS >>> 1], 'there is a middle');
+  return medianOf(ratios);
 }
 
 /**

@@ -3,6 +3,7 @@
 
 import { glob, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, sep } from 'node:path';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { importUserModule } from '../../runtime/user-modules.ts';
 import type { Suite } from './benchmark.ts';
 import { collect, isEmpty, prepareCollected, slugOf } from './collector.ts';
@@ -68,7 +69,7 @@ export async function loadSuite(project: string, path: string, forbidden?: strin
     () => importUserModule(file),
     () => usesTinybench(file),
   ).catch((error: unknown) => {
-    throw new SuiteError(path, `cannot be loaded: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new SuiteError(path, `cannot be loaded: ${errorMessage(error)}`, { cause: error });
   });
   const exported = exportedBy(module);
   if (isSuiteLike(exported)) return { ...checked(path, exported), name: nameFor(path, exported.name) };

@@ -142,6 +142,6 @@ function selected(
   });
 }
 
-export function idOf(suite: Suite, benchmark: Benchmark): string {
+function idOf(suite: Suite, benchmark: Benchmark): string {
   return `${suite.name}/${benchmark.name}`;
 }

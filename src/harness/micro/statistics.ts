@@ -2,6 +2,7 @@
 // assume no distribution, and one garbage collection moves only the maximum.
 
 import { assert } from '../../runtime/assert.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { quantileRanks95 } from '../result/quantile-ranks.ts';
 import type { Microbenchmark } from '../result/schema.ts';
 
@@ -13,7 +14,7 @@ export function summarise(samples: readonly number[]): NonNullable<Microbenchmar
   assert(samples.length > 0, 'no samples to summarise');
   const sorted = samples.toSorted((a, b) => a - b);
   const median = medianOf(sorted);
-  const deviations = sorted.map((sample) => Math.abs(sample - median)).sort((a, b) => a - b);
+  const deviations = sorted.map((sample) => Math.abs(sample - median));
   const hasP99 = Math.round(sorted.length * 0.01) >= SAMPLES_ABOVE;
   return {
     median,
@@ -25,12 +26,6 @@ export function summarise(samples: readonly number[]): NonNullable<Microbenchmar
     mad: medianOf(deviations),
     interval95: medianInterval95(sorted),
   };
-}
-
-function medianOf(sorted: readonly number[]): number {
-  const middle = sorted.length >>> 1;
-  const upper = sorted[middle] as number;
-  return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] as number) + upper) / 2;
 }
 
 /** Nearest rank: the smallest sample that at least `p` percent of the samples do not exceed. */

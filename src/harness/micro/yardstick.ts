@@ -5,11 +5,12 @@ import { closeSync, fdatasyncSync, fstatSync, openSync, rmSync, writeSync } from
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { once } from 'node:events';
+import { medianOf } from '../../runtime/median.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import type { Speed, Yardstick } from '../result/schema.ts';
 
 /** Raise it when any of the work below changes: only equal versions are compared. */
-export const YARDSTICK_VERSION = 1;
+const YARDSTICK_VERSION = 1;
 
 /** Runs of each kernel, of which the median counts. */
 const REPETITIONS = 5;
@@ -97,16 +98,13 @@ export class MachineSpeed {
   /** Medians so far, with disk and network as they are now. Takes some tens of milliseconds. */
   async summary(): Promise<Yardstick> {
     if (this.#seen.length === 0) this.now();
-    const medianOf = (kernel: keyof Speed) => {
-      const all = this.#seen.map((speed) => speed[kernel]).sort((a, b) => a - b);
-      return all[all.length >>> 1] as number;
-    };
+    const typical = (kernel: keyof Speed) => medianOf(this.#seen.map((speed) => speed[kernel]));
     return {
       version: YARDSTICK_VERSION,
-      arithmetic: medianOf('arithmetic'),
-      allocation: medianOf('allocation'),
-      memory: medianOf('memory'),
-      systemCall: medianOf('systemCall'),
+      arithmetic: typical('arithmetic'),
+      allocation: typical('allocation'),
+      memory: typical('memory'),
+      systemCall: typical('systemCall'),
       fsync: this.#fsync(),
       loopback: await roundTrips(this.#now),
     };

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Run } from '../result/schema.ts';
 import type { LiveEvent } from './client/chart-data.ts';
 import type { LiveState } from './live-part.ts';
@@ -150,7 +151,7 @@ export class LiveServer {
     try {
       if (nowMs - this.#page.madeAtMs >= PERIOD_MS) this.#page = { text: renderPage(...optionsOf(look())), madeAtMs: nowMs };
     } catch (error) {
-      refuse(response, 500, `the page cannot be made: ${error instanceof Error ? error.message : String(error)}`);
+      refuse(response, 500, `the page cannot be made: ${errorMessage(error)}`);
       return;
     }
     response.writeHead(200, { ...HEADERS, 'content-type': 'text/html; charset=utf-8' });

@@ -1,6 +1,6 @@
 // history.html: plots each series over the results, with its levels and noise band.
 
-import { medianOfSorted } from '../compare/signed-rank.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { ratioText } from '../report/comparison-words.ts';
 import { plainDeep } from '../report/text.ts';
 import { trendName, trendValueText } from '../report/trend-words.ts';
@@ -65,7 +65,7 @@ function chartOf(trend: Trend): ChartData {
   const ends = [0, ...changes.map(({ at }) => at), points.length];
   const levels = ends.slice(1).map((end, stretch) => {
     const values = points.slice(ends[stretch], end).map(({ value }) => value);
-    return medianOfSorted(values.sort((a, b) => a - b));
+    return medianOf(values);
   });
   const levelAt = (at: number) => levels[ends.findLastIndex((begin) => begin <= at)] ?? null;
   const lastLevel = (value: number) => points.map((_, at) => (at >= (ends.at(-2) ?? 0) ? value : null));

@@ -1,10 +1,9 @@
 // Latencies of successful operations, by phase, load and operation.
 
-import { stripVTControlCharacters } from 'node:util';
 import { LatencyHistogram } from '../result/histogram.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../result/schema.ts';
 import { formatCount, formatLatency } from './numbers.ts';
-import { type Cell, type Style, table, wrap } from './text.ts';
+import { type Cell, shownLength, type Style, table, wrap } from './text.ts';
 
 export const COLUMNS = [
   ['p50', 50],
@@ -148,8 +147,4 @@ export function numbers({ statistics, isLowerBound }: Group, time: Time): string
 
 export function countOf(statistics: readonly Statistic[]): number {
   return statistics.reduce((sum, { count }) => sum + count, 0);
-}
-
-function shownLength(line: string): number {
-  return stripVTControlCharacters(line).length;
 }

@@ -1,6 +1,6 @@
 // Table of the cost of tracing, compared with no tracing.
 
-import { known } from '../../runtime/assert.ts';
+import { medianOf } from '../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../result/schema.ts';
 import { formatCount, formatLatency } from './numbers.ts';
 import { rule } from './scenario-sections.ts';
@@ -35,9 +35,4 @@ function changeText(estimate: RatioEstimate | undefined): string {
     return `${ratio < 1 ? '-' : '+'}${size.toFixed(size < 9.95 ? 1 : 0)}`;
   };
   return `${percent(estimate.ratio)}% (${percent(estimate.low)} to ${percent(estimate.high)})`;
-}
-
-function medianOf(numbers: readonly number[]): number {
-  const sorted = numbers.toSorted((a, b) => a - b);
-  return known(sorted[Math.floor((sorted.length - 1) / 2)], 'at least one round was measured');
 }

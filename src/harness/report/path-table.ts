@@ -1,6 +1,5 @@
 // Table of where requests spent their time, by phase and percentile.
 
-import { stripVTControlCharacters } from 'node:util';
 import {
   type CriticalPath,
   type PathBucket,
@@ -11,7 +10,7 @@ import {
 } from '../result/schema.ts';
 import { partsOf } from '../result/path-parts.ts';
 import { formatCount, formatLatency } from './numbers.ts';
-import { type Cell, type Style, table, wrapFacts } from './text.ts';
+import { type Cell, shownLength, type Style, table, wrapFacts } from './text.ts';
 
 /** The page also shows the other phases and p99.9. */
 const PHASES_SHOWN: readonly Phase[] = ['baseline', 'fault'];
@@ -84,10 +83,6 @@ function phaseBlock(columns: readonly CriticalPath[], parts: readonly PathPart[]
 function joined(left: readonly string[], right: readonly string[]): string[] {
   const leftWidth = Math.max(...left.map(shownLength));
   return left.map((line, at) => `${line}${' '.repeat(leftWidth - shownLength(line))}    ${right[at] ?? ''}`.trimEnd());
-}
-
-function shownLength(line: string): number {
-  return stripVTControlCharacters(line).length;
 }
 
 export function shareOf({ shares }: CriticalPath, part: PathPart): number {

@@ -16,7 +16,7 @@ const SHORTEST_BAR = 6;
 const CLEAR_LINE = '\r\u001b[2K';
 
 /** Output of the progress. process.stderr fits. */
-export interface ProgressStream {
+interface ProgressStream {
   readonly isTTY?: boolean | undefined;
   readonly columns?: number | undefined;
   write(text: string): unknown;

@@ -154,3 +154,8 @@ export function table(
     return `${' '.repeat(indent)}${parts.join('  ')}`.trimEnd();
   });
 }
+
+/** Length of a line without its colour codes. */
+export function shownLength(line: string): number {
+  return stripVTControlCharacters(line).length;
+}

@@ -8,7 +8,7 @@ import { hang, type Paint, type Style } from './text.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
 type Verdict = NonNullable<Verdicts[keyof Verdicts]>;
-export type Mood = 'good' | 'bad' | 'doubtful' | 'faint';
+type Mood = 'good' | 'bad' | 'doubtful' | 'faint';
 
 export interface ShownVerdict {
   readonly question: 'fast?' | 'correct?' | 'nodes?' | 'explained?' | 'changed?';

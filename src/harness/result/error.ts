@@ -1,5 +1,6 @@
 export type ResultErrorCode =
   | 'missing'
+  | 'unreadable'
   | 'ambiguous'
   | 'empty'
   | 'truncated'

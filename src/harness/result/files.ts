@@ -2,7 +2,7 @@
 
 import { mkdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { z } from 'zod';
+import { parseJson, problems } from './checked-json.ts';
 import { ResultError } from './error.ts';
 import { layOut } from './layout.ts';
 import { type Environment, type Run, runSchema, SCHEMA_VERSION } from './schema.ts';
@@ -60,7 +60,7 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
  */
 export async function readRun(path: string): Promise<Run> {
   const file = await runFile(path);
-  const value = parse(await readFile(file, 'utf8'), file);
+  const value = parseJson(await readFile(file, 'utf8'), file);
   const { schema, schemaVersion: version } = (value ?? {}) as { schema?: unknown; schemaVersion?: unknown };
   if (typeof value !== 'object' || Array.isArray(value) || schema !== 'windtunnel-run') {
     throw new ResultError('not-a-result', `${file} is not a result of Windtunnel: it lacks "schema": "windtunnel-run"`);
@@ -93,39 +93,6 @@ async function runFile(path: string): Promise<string> {
   if (inside === undefined)
     throw new ResultError('missing', `no ${RUN_FILE} in the folder ${path}: the run may not have finished`);
   return file;
-}
-
-function parse(text: string, file: string): unknown {
-  if (text.trim() === '') throw new ResultError('empty', `${file} is empty`);
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    const reason = (error as SyntaxError).message.replaceAll(/\s+/g, ' ');
-    if (isCutOff(text.trimEnd(), reason)) {
-      throw new ResultError('truncated', `${file} is cut off after ${Buffer.byteLength(text)} bytes (${reason})`, {
-        cause: error,
-      });
-    }
-    throw new ResultError('not-json', `${file} is not JSON: ${reason}`, { cause: error });
-  }
-}
-
-/** Whether V8 complains about the end of the text, not about something in it. */
-function isCutOff(text: string, reason: string): boolean {
-  const position = /at position (\d+)/.exec(reason)?.[1];
-  return /Unexpected end|Unterminated/.test(reason) || Number(position) >= text.length || !text.endsWith('}');
-}
-
-/** Such as 'scenarios[0].totals.ok: ...', for the first few. */
-function problems(error: z.ZodError): string {
-  const shown = error.issues.slice(0, 3).map(({ path, message }) => `${pathText(path)}: ${message}`);
-  const more = error.issues.length - shown.length;
-  return shown.join('; ') + (more > 0 ? `; and ${more} more` : '');
-}
-
-function pathText(path: readonly PropertyKey[]): string {
-  const text = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`)).join('');
-  return text.replace(/^\./, '') || 'the whole';
 }
 
 function codeOf(error: unknown): string | undefined {

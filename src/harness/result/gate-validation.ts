@@ -49,7 +49,7 @@ export const validationSchema = z.strictObject({
 });
 export type Validation = z.infer<typeof validationSchema>;
 
-export type ValidationWord = 'slower' | 'faster' | 'same' | 'undecided';
+type ValidationWord = 'slower' | 'faster' | 'same' | 'undecided';
 
 /** Other methods, which decide from the first rounds. */
 export const CONTROLS = ['single ratio over 5 %', 'Mann-Whitney on raw samples', 'like benchstat'] as const;

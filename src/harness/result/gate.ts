@@ -14,7 +14,7 @@ export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed'
 export type GateWordShown = (typeof GATE_WORDS)[number];
 
 /** The first is always shown, the others if they changed. */
-export const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained'] as const;
+const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained'] as const;
 
 const tree = z.strictObject({
   ref: z.string().optional().describe('As it was asked for. Absent: the working tree'),

@@ -5,7 +5,7 @@ import { z } from 'zod';
 /** Raise it when a reader of the old shape would misread the new one. */
 export const TRENDS_VERSION = 1;
 
-export const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation'] as const;
+const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation'] as const;
 export type TrendUnit = (typeof TREND_UNITS)[number];
 
 const point = z.strictObject({
@@ -21,7 +21,6 @@ const change = z.strictObject({
   ratio: z.number().positive().describe('Of the medians behind and before it, as far as the neighbouring changes'),
   p: z.number().min(0).max(1).describe('The share of random orders of the points that look as much like a change'),
 });
-export type TrendChange = z.infer<typeof change>;
 
 const series = z.strictObject({
   metric: z.string().describe('Such as actor/ask median, or steady registers read baseline p99'),

@@ -2,7 +2,7 @@
 const MAX_DISTANCE_SHARE = 0.4;
 
 /** Returns the most similar candidate, or undefined if none is similar. Ignores case. */
-export function closest(word: string, candidates: readonly string[]): string | undefined {
+function closest(word: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined;
   let bestDistance = Number.POSITIVE_INFINITY;
   for (const candidate of candidates) {

@@ -35,7 +35,7 @@ export function oneOf<const T extends readonly [string, ...string[]]>(...values:
 }
 
 /** Objects that one of their options distinguishes. `what` describes them to users. */
-export function variants<const T extends readonly [z.core.$ZodTypeDiscriminable, ...z.core.$ZodTypeDiscriminable[]]>(
+function variants<const T extends readonly [z.core.$ZodTypeDiscriminable, ...z.core.$ZodTypeDiscriminable[]]>(
   option: string,
   kinds: readonly string[],
   schemas: T,

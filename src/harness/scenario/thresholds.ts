@@ -16,7 +16,7 @@ export type Aggregation =
   | { readonly kind: 'avg' | 'min' | 'max' | 'med' | 'count' | 'rate' | 'value' };
 
 const OPERATORS = ['<', '<=', '>', '>=', '==', '!='] as const;
-export type ThresholdOperator = (typeof OPERATORS)[number];
+type ThresholdOperator = (typeof OPERATORS)[number];
 
 export interface ThresholdExpression {
   readonly aggregation: Aggregation;

@@ -5,7 +5,7 @@ import { CLIENT } from '../links/rule.ts';
 import type { LinkPlan } from '../links/link-table.ts';
 
 /** host:port each. */
-export interface Addresses {
+interface Addresses {
   readonly grpc: string;
   readonly http: string;
 }

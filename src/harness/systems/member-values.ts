@@ -1,6 +1,7 @@
 // Checks what a service's functions return for a member, which only a run can show.
 
 import type { z } from 'zod';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { problemsOf } from '../scenario/options.ts';
 import type { ForMember, Member } from './services.ts';
 import { LaunchError } from './cluster.ts';
@@ -13,7 +14,7 @@ export function valueFor<T, M extends Member>(option: string, schema: z.ZodType<
     return checked(origin, schema, (given as (member: M) => T)(member));
   } catch (error) {
     if (error instanceof LaunchError) throw error;
-    throw new LaunchError(`${origin} failed: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new LaunchError(`${origin} failed: ${errorMessage(error)}`, { cause: error });
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { connect } from 'node:net';
 import { type Clock, sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { CommonDefinition, Member } from './services.ts';
 
 const ASK_AGAIN_MS = 50;
@@ -38,7 +39,7 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
         await this.#ask(signal);
         return;
       } catch (error) {
-        this.missing = error instanceof Error ? error.message : String(error);
+        this.missing = errorMessage(error);
         await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
       }
     }

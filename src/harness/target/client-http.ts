@@ -17,7 +17,7 @@ import { HttpExchange } from './http-exchange.ts';
 import { Outgoing } from './http-outgoing.ts';
 import { inTurn } from './http-request.ts';
 
-export class HttpRequestError extends Error {
+class HttpRequestError extends Error {
   override readonly name = 'HttpRequestError';
   /** Such as 'HTTP_503' or 'ECONNREFUSED'. */
   readonly code: string;

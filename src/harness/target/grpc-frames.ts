@@ -6,7 +6,7 @@ import { gunzipSync, inflateSync } from 'node:zlib';
 const PREFIX_BYTES = 5;
 
 /** Limit for a message, compressed or not. The default of gRPC's own clients. */
-export const MAX_MESSAGE_BYTES = 4 << 20;
+const MAX_MESSAGE_BYTES = 4 << 20;
 
 export class FrameError extends Error {
   override readonly name = 'FrameError';

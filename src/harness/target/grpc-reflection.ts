@@ -17,7 +17,7 @@ import type { GrpcChannel } from './grpc-channel.ts';
 import { frameOf } from './grpc-frames.ts';
 
 /** The server does not describe its services. */
-export class ReflectionError extends Error {
+class ReflectionError extends Error {
   override readonly name = 'ReflectionError';
 }
 

@@ -4,6 +4,7 @@ import type { OutgoingHttpHeaders } from 'node:http2';
 import { status as grpcStatus } from '@grpc/grpc-js';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Random } from '../../runtime/random.ts';
 import { currentContext } from '../../telemetry/current-context.ts';
 import { injectIntoHeaders } from '../../telemetry/propagation.ts';
@@ -20,7 +21,7 @@ import { callGrpc, type GrpcResult } from './grpc-call.ts';
 import { GrpcChannel } from './grpc-channel.ts';
 import { frameOf } from './grpc-frames.ts';
 import { describeService, listServices } from './grpc-reflection.ts';
-import { complaintOf, messageOf } from './http-check.ts';
+import { complaintOf } from './http-check.ts';
 import { type HttpServers, inTurn, serversOf } from './http-request.ts';
 import { tlsOptionsOf } from './tls.ts';
 
@@ -180,7 +181,7 @@ async function call(
   try {
     frames = framesOf(operation);
   } catch (error) {
-    return { outcome: 'fail', code: REQUEST_FAILED, message: messageOf(error) };
+    return { outcome: 'fail', code: REQUEST_FAILED, message: errorMessage(error) };
   }
   const messages: Buffer[] = [];
   let replies = 0;
@@ -232,6 +233,6 @@ async function problemOf(
     const replies = messages.map((message) => decodeMessage(message, reply));
     return complaintOf(await check(replyStream ? replies : replies[0]));
   } catch (error) {
-    return messageOf(error);
+    return errorMessage(error);
   }
 }

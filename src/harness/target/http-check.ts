@@ -1,5 +1,6 @@
 // Runs the scenario's own check of an answer.
 
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Answer } from '../load/operation.ts';
 import { CHECK_FAILED } from '../result/evidence.ts';
 import type { HttpWorkload } from '../scenario/workloads.ts';
@@ -24,10 +25,10 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
     };
     try {
       const verdict = check({ ...received, json: () => JSON.parse(received.body.toString()) as unknown });
-      if (isThenable(verdict)) Promise.resolve(verdict).then(judge, (error: unknown) => wrong(messageOf(error)));
+      if (isThenable(verdict)) Promise.resolve(verdict).then(judge, (error: unknown) => wrong(errorMessage(error)));
       else judge(verdict);
     } catch (error) {
-      wrong(messageOf(error));
+      wrong(errorMessage(error));
     }
   };
 }
@@ -35,13 +36,9 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
 /** What a check reports as wrong, if anything. Returned errors count like thrown ones. */
 export function complaintOf(verdict: unknown): string | undefined {
   if (verdict === false) return 'the check returned false';
-  return typeof verdict === 'string' || verdict instanceof Error ? messageOf(verdict) : undefined;
+  return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : undefined;
 }
 
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

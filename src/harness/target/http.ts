@@ -3,6 +3,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Random } from '../../runtime/random.ts';
 import { currentContext } from '../../telemetry/current-context.ts';
 import { formatTraceparent } from '../../telemetry/trace-context.ts';
@@ -12,7 +13,7 @@ import type { Answer, Caller, HttpOperation, Send } from '../load/operation.ts';
 import type { ValidHttp, ValidScenario } from '../scenario/valid-scenario.ts';
 import type { HttpWorkload, Workload } from '../scenario/workloads.ts';
 import { CANCELLED, unanswered } from './http-answer.ts';
-import { httpCheck, messageOf } from './http-check.ts';
+import { httpCheck } from './http-check.ts';
 import { HttpConnections } from './http-connections.ts';
 import { type ExchangeContext, HttpExchange } from './http-exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './http-outgoing.ts';
@@ -36,7 +37,7 @@ export interface HttpTarget {
 }
 
 /** Error code if the scenario's function returned no valid request. */
-export const REQUEST_FAILED = 'REQUEST_FAILED';
+const REQUEST_FAILED = 'REQUEST_FAILED';
 
 /** Connections are made on demand. @throws ScenarioError */
 export function prepareHttp(options: HttpTargetOptions): HttpTarget {
@@ -103,7 +104,7 @@ class HttpLoad {
     try {
       if (this.#make !== undefined) outgoing = madeRequest(this.#workload, url, this.#make(this.#contextOf(operation)));
     } catch (error) {
-      answerLater(caller, { outcome: 'fail', code: REQUEST_FAILED, message: messageOf(error) });
+      answerLater(caller, { outcome: 'fail', code: REQUEST_FAILED, message: errorMessage(error) });
       return;
     }
     if (caller.signal.aborted) {

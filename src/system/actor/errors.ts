@@ -1,3 +1,5 @@
+import { errorMessage } from '../../runtime/error-message.ts';
+
 export abstract class ActorError extends Error {
   abstract readonly code: string;
   /** Whether a handler may have acted on the message. If false, sending it again is safe. */
@@ -56,7 +58,7 @@ export class AskFailedError extends ActorError {
   readonly mayHaveHappened = true;
 
   constructor(actorId: string, cause: unknown) {
-    super(actorId, `actor '${actorId}' failed before it replied: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    super(actorId, `actor '${actorId}' failed before it replied: ${errorMessage(cause)}`, {
       cause,
     });
   }

@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { assert } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { Configurations } from '../raft/configuration.ts';
 import type { Base, Configuration, Entry, HardState } from '../raft/protocol.ts';
 import { ByteWriter } from '../store/bytes.ts';
@@ -28,7 +29,7 @@ export class LogWriteError extends Error {
   constructor(cause: unknown) {
     const systemCode = (cause as NodeJS.ErrnoException | undefined)?.code;
     const full = systemCode === 'ENOSPC' || systemCode === 'EDQUOT';
-    const detail = cause instanceof Error ? cause.message : String(cause);
+    const detail = errorMessage(cause);
     super(full ? `the disk is full: cannot write the log (${detail})` : `cannot write the log: ${detail}`, { cause });
     this.code = full ? 'disk-full' : 'log-write-failed';
   }

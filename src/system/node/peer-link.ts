@@ -3,6 +3,7 @@
 
 import { type Client, type ClientDuplexStream, Metadata } from '@grpc/grpc-js';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Message, NodeId } from '../raft/protocol.ts';
 import type { ClientAccess } from '../rpc/access.ts';
 import { HEADERS, type PeerFrame, peerService } from '../rpc/contract.ts';
@@ -150,7 +151,7 @@ export class PeerLink {
       this.#backoffMs = FIRST_BACKOFF_MS;
       this.#options.onChange?.(undefined);
     } catch (error) {
-      this.#retry(error instanceof Error ? error.message : String(error));
+      this.#retry(errorMessage(error));
     }
   }
 

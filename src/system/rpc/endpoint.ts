@@ -1,6 +1,7 @@
 // One node as the client sees it: a pool of sessions behind a circuit breaker.
 
 import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { BreakerOpenError } from '../breaker/errors.ts';
 import { CircuitBreaker } from '../breaker/circuit-breaker.ts';
 import type { Lease } from '../pool/lease.ts';
@@ -123,7 +124,7 @@ export class Endpoint {
       return lease.value;
     } catch (error) {
       if (error instanceof PoolCreateError && error.cause instanceof RpcError) throw error.cause;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       throw new RpcError(signal.aborted ? 'cancelled' : 'pool-exhausted', message, { cause: error, maybeApplied: false });
     }
   }

@@ -2,6 +2,7 @@
 // been applied and whether a retry can help.
 
 import { status } from '@grpc/grpc-js';
+import { errorMessage } from '../../runtime/error-message.ts';
 
 interface ErrorKind {
   readonly status: status;
@@ -110,7 +111,7 @@ export class RpcError extends Error {
 /** Wraps errors of other classes as `internal`. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
-  return new RpcError('internal', error instanceof Error ? error.message : String(error), { cause: error });
+  return new RpcError('internal', errorMessage(error), { cause: error });
 }
 
 /** Marks a read's failure as definite, because reads change nothing. */

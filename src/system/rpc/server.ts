@@ -14,6 +14,7 @@ import {
 } from '@grpc/grpc-js';
 import { HealthImplementation } from 'grpc-health-check';
 import { type Clock, sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Message, NodeId } from '../raft/protocol.ts';
 import { mayCall, NO_TOKEN, serverCredentials, type ServerTls } from './access.ts';
 import type { ClusterBackend, QueryBackend } from './backend.ts';
@@ -293,7 +294,7 @@ function receiveFromPeer(call: ServerDuplexStream<PeerFrame, PeerFrame>, peer: P
       if (frame.spanRequests) peer.requestSpans?.(readSpanRequests(frame.spanRequests));
       peer.receive((frame.messages ?? []).map((message) => readMessage(message, from, peer.nodeId)));
     } catch (error) {
-      refuse(error instanceof Error ? error.message : String(error));
+      refuse(errorMessage(error));
     }
   });
   call.on('end', () => call.end());

@@ -3,6 +3,7 @@
 
 import { DatabaseSync } from 'node:sqlite';
 import type { SQLInputValue, StatementSync } from 'node:sqlite';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { SqlValue } from './bytes.ts';
 import { MAX_PARAMS, MAX_SQL_BYTES } from './command.ts';
 import type { OutcomeCode, ResultSet } from './outcome.ts';
@@ -215,7 +216,7 @@ export function guard<T>(what: string, action: () => T): T {
     return action();
   } catch (error) {
     if (error instanceof StoreFailedError) throw error;
-    throw new StoreFailedError(`${what}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new StoreFailedError(`${what}: ${errorMessage(error)}`, { cause: error });
   }
 }
 

@@ -3,6 +3,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Applied } from './applied.ts';
 import { ByteReader } from './bytes.ts';
 import { SqlConnection } from './connection.ts';
@@ -88,7 +89,7 @@ function attempt(work: () => WriterAnswer | undefined): void {
     const answer = work();
     if (answer !== undefined) post(answer);
   } catch (error) {
-    post({ type: 'failed', message: error instanceof Error ? error.message : String(error) });
+    post({ type: 'failed', message: errorMessage(error) });
   }
 }
 

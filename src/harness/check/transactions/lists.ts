@@ -450,7 +450,7 @@ export class ListTransactions implements TransactionData {
   }
 }
 
-export function describeList(list: readonly unknown[]): string {
+function describeList(list: readonly unknown[]): string {
   if (list.length <= 8) return describeValue(list);
   return `${describeValue(list.slice(-6)).replace('[', '[..., ')} (${list.length} elements)`;
 }

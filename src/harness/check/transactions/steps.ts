@@ -5,7 +5,7 @@ import { describeValue } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 
-export type StepName = 'append' | 'r' | 'w';
+type StepName = 'append' | 'r' | 'w';
 export type Step = readonly [f: StepName, key: unknown, value: unknown];
 
 const NAMES: Readonly<Record<string, StepName>> = {

@@ -14,7 +14,7 @@ import { momentText } from './moments.ts';
 import { chartTable, heatMapTable, spreadOf } from './numbers-table.ts';
 import { positionText, rangeText, valueText } from './values.ts';
 
-export type Range = { readonly min: number; readonly max: number };
+type Range = { readonly min: number; readonly max: number };
 
 export interface Figure {
   readonly plot: Plot;

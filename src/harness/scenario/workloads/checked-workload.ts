@@ -17,7 +17,7 @@ export interface CheckedData {
   readonly without?: readonly string[];
 }
 
-export type PlannedCall = Pick<Call, 'operation' | 'key' | 'value'>;
+type PlannedCall = Pick<Call, 'operation' | 'key' | 'value'>;
 type Options<Shape extends z.ZodRawShape> = z.output<z.ZodObject<Shape>>;
 
 export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawShape, Client> {

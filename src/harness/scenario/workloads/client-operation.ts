@@ -2,7 +2,7 @@ import type { HistoryHeader } from '../../history/event.ts';
 import type { Check } from '../checks.ts';
 import type { KeyValueStore, SqlSupport } from './databases.ts';
 
-export interface CallArguments<Value> {
+interface CallArguments<Value> {
   /** Name of the object in the system. */
   readonly key: string;
   readonly value: Value;
@@ -32,7 +32,7 @@ export function functionsOf({ usage }: Pick<ClientOperation<never>, 'usage'>): s
 
 /** Codes of a `fail` that is not an error. The last one is for users' own workloads. */
 export const REFUSALS = ['cas-mismatch', 'insufficient-funds', 'condition-not-met'] as const;
-export type Refusal = (typeof REFUSALS)[number];
+type Refusal = (typeof REFUSALS)[number];
 
 /** Creates the objects that the operations need, with an optional function of the client. */
 export type Preparation<Client, Options> = (

@@ -62,7 +62,3 @@ export function factsOf(system: SystemData): SystemFacts {
   return systemKind(system).facts(system);
 }
 
-/** Why a system lacks a capability, to complete 'faults[0] (wipe) ...'. Undefined if it has it. */
-export function lacks(system: SystemData, capability: Capability): string | undefined {
-  return factsOf(system).lacks[capability];
-}
