@@ -18,7 +18,7 @@ Usage: npm run bench:peers -- [generators] [stores] [options]
   (default: both)
 
 Options:
-  --rounds N         how often each is measured (default: 3)
+  --rounds N         number of rounds (default: 3)
   --seconds N        how long each time, after a warm-up (default: 6)
   --connections N    generators: of the closed loop (default: 32)
   --rates N,N        generators: requests a second of the open loops (default: 5000,12000)

@@ -11,7 +11,7 @@ export const AGENT_OPTIONS = grouped('Load from other machines', {
   agents: {
     type: 'string',
     placeholder: 'HOST:PORT,...',
-    description: 'machines that issue the load, on each of which `windtunnel agent` runs; with --on their number',
+    description: 'machines that run `windtunnel agent` and issue the load; with --on, the number of agents',
     defaultText: 'this one',
   },
   'agent-token-file': {

@@ -17,7 +17,7 @@ export const agent: Command = {
   summary: 'Issue load for runs that another machine controls',
   arguments: '',
   options: {
-    listen: { type: 'string', placeholder: 'HOST:PORT', description: 'where runs reach it', defaultText: LISTEN },
+    listen: { type: 'string', placeholder: 'HOST:PORT', description: 'address to listen on', defaultText: LISTEN },
     'token-file': {
       type: 'string',
       placeholder: 'FILE',
@@ -25,11 +25,11 @@ export const agent: Command = {
       defaultText: 'the one that this user has on this machine',
     },
     'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate (PEM); turns TLS on' },
-    'tls-key': { type: 'string', placeholder: 'FILE', description: 'its key' },
+    'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
     'idle-limit': {
       type: 'string',
       placeholder: 'D',
-      description: "end after so long without a run: '10m'",
+      description: "exit after this long without a run: '10m'",
       defaultText: 'never',
     },
     insecure: { type: 'boolean', description: 'listen on any address without TLS; for closed networks' },

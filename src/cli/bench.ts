@@ -48,12 +48,12 @@ export const bench: Command = {
     generators: GENERATORS_OPTION,
     'observer-cost': {
       type: 'boolean',
-      description: 'measure what tracing costs instead: the same load without, with 1 % and with 100 %, in turns; minutes',
+      description: 'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; takes minutes',
     },
     rounds: {
       type: 'string',
       placeholder: 'N',
-      description: 'with --observer-cost: how often each is measured, 3 to 50',
+      description: 'with --observer-cost: number of rounds, 3 to 50',
       defaultText: String(OBSERVER_ROUNDS),
     },
     ...TRACE_OPTIONS,

@@ -21,7 +21,7 @@ const DEFAULT_PORT = 7_401;
 
 export const cluster: Command = {
   name: 'cluster',
-  summary: 'Start a cluster to poke at, and keep it until Ctrl-C; change who leads and who votes',
+  summary: 'Run a local cluster until Ctrl-C, or change its leader and members',
   arguments: 'up | transfer [NODE] | add NODE | promote NODE | remove NODE',
   options: {
     nodes: { type: 'string', short: 'n', placeholder: 'N', description: 'how many nodes, 1 to 9', defaultText: '3' },
@@ -45,10 +45,10 @@ export const cluster: Command = {
       description: 'gRPC port of the first node; the other nodes and then their HTTP ports follow it',
       defaultText: String(DEFAULT_PORT),
     },
-    tls: { type: 'boolean', description: 'encrypt everything, and let only clients in that have a token' },
+    tls: { type: 'boolean', description: 'encrypt everything, and require a token from clients' },
     ...ACCESS_OPTIONS,
   },
-  notes: `'up' starts the cluster. The other words change one that runs:
+  notes: `'up' starts the cluster. The other actions change a running cluster:
   transfer [NODE]  NODE leads from now on, or whichever node is best prepared: no write waits for an election timeout
   add NODE         NODE gets the data, and does not vote
   promote NODE     NODE votes from now on; waits until it has caught up

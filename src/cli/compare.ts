@@ -38,16 +38,16 @@ export const compare: Command = {
       description: 'write a page that draws the ratios',
       defaultText: 'comparison.html beside the results',
     },
-    results: { type: 'string', placeholder: 'DIR', description: 'where results are looked for', defaultText: 'results' },
+    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
   },
   notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'.
 
 Times of two recordings are reported, never gated. Every run times a yardstick, a few fixed pieces of work, beside what it measures: "corrected" is
-the ratio without what the machine was slower or faster by. The words:
-  slower, faster  the whole interval of the ratio lies beyond a factor of 2.5, corrected and not; of 3 without a yardstick or on another processor
+the ratio after allowing for the speed of the machine. The verdicts:
+  slower, faster  the whole interval of the ratio lies beyond a factor of 2.5, with and without correction; the factor is 3 without a yardstick or on another processor
   same            the corrected interval lies within a factor of 1.25
   inconclusive    neither
-  incomparable    another load, or a run that failed: the reason is named
+  incomparable    the loads differ, or a run failed; the report names the reason
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly, and so are the verdicts on correctness.
 
 The schema of the JSON is results/comparison.schema.json. Exit codes: 0, 95 when answers became wrong, 94 when a deterministic count rose.

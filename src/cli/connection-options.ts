@@ -10,7 +10,7 @@ export const CONNECTION_OPTIONS = grouped('Connection', {
     description: 'most connections at a time; requests wait for one',
     defaultText: 'as many as it takes',
   },
-  insecure: { type: 'boolean', short: 'k', description: "accept any certificate of the server's" },
+  insecure: { type: 'boolean', short: 'k', description: 'accept any server certificate' },
   cacert: {
     type: 'string',
     placeholder: 'FILE',

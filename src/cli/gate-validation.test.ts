@@ -32,7 +32,7 @@ describe('gate --validate --from', () => {
     write('c.json', { rule: { ...recorded.rule, changeLevel: 0.5 } });
     expect(await judge(join(folder, 'c.json'))).toMatchObject({
       code: 0,
-      err: expect.stringContaining('c.json was recorded under another rule; it is judged by the one of today') as string,
+      err: expect.stringContaining('c.json was recorded under another rule; the current rule judges it') as string,
     });
     const mixed = await judge(folder);
     expect([mixed.code, mixed.out]).toEqual([1, '']);

@@ -26,7 +26,7 @@ export async function runValidation(invocation: Invocation): Promise<number> {
   if (from !== undefined) {
     const recorded = await readValidations(from);
     if (!isDeepStrictEqual(recorded.rule, RULE))
-      process.stderr.write(`windtunnel: ${from} was recorded under another rule; it is judged by the one of today\n`);
+      process.stderr.write(`windtunnel: ${from} was recorded under another rule; the current rule judges it\n`);
     process.stdout.write(renderValidation(summariseValidation(recorded)));
     return EXIT.passed;
   }

@@ -37,7 +37,7 @@ export const gate: Command = {
     head: {
       type: 'string',
       placeholder: 'REF',
-      description: 'what is to be judged',
+      description: 'the commit, branch or tag to judge',
       defaultText: 'the working tree, uncommitted changes included',
     },
     filter: { type: 'string', placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
@@ -53,7 +53,7 @@ export const gate: Command = {
     },
     profile: {
       type: 'boolean',
-      description: 'name the functions that take more time, for what got slower, and keep CPU profiles',
+      description: 'profile the benchmarks that got slower, and name the functions that take more time',
     },
     prepare: {
       type: 'string',
@@ -70,14 +70,14 @@ export const gate: Command = {
     window: {
       type: 'string',
       placeholder: 'DURATION',
-      description: 'how long each load of a scenario lasts, of which a round has one for either side',
+      description: 'how long the load of a scenario lasts, for each side in each round',
       defaultText: "the scenario's",
     },
     budget: {
       type: 'string',
       placeholder: 'DURATION',
-      description: 'how long it may measure; it ends before when all is judged',
-      defaultText: 'what there is to measure needs, at least 10m; with --validate 10m',
+      description: 'time limit for measuring; the gate ends earlier when everything is decided',
+      defaultText: 'as long as the measurements need, at least 10m; with --validate 10m',
     },
     format: {
       type: 'string',
@@ -85,46 +85,61 @@ export const gate: Command = {
       description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
       defaultText: 'text',
     },
-    strict: { type: 'boolean', description: 'exit with 96 also for what is undecided, but not slower by more than 20%' },
-    seed: { type: 'string', placeholder: 'N', description: 'of the order of rounds and samples', defaultText: 'a fresh one' },
+    strict: { type: 'boolean', description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
+    seed: {
+      type: 'string',
+      placeholder: 'N',
+      description: 'seed for the order of rounds and samples',
+      defaultText: 'a fresh one',
+    },
     accepted: {
       type: 'string',
       placeholder: 'FILE',
-      description: 'the slowdowns that are wanted',
+      description: 'file that lists accepted slowdowns',
       defaultText: 'results/accepted.json of the working tree',
     },
     inject: {
       type: 'string',
       placeholder: '[KIND:]SHARE',
-      description: `makes HEAD slower on purpose, to prove the gate: 20%, or ${INJECTION_KINDS.join(', ')}:20%`,
+      description: `make HEAD slower on purpose, to test the gate: 20%, or ${INJECTION_KINDS.join(', ')}:20%`,
     },
-    validate: { type: 'boolean', description: 'measures how often the gate is right: HEAD against itself, and made slower' },
-    gates: { type: 'string', placeholder: 'N', description: 'with --validate: how many under each condition', defaultText: '10' },
+    validate: {
+      type: 'boolean',
+      description: 'measure how often the gate is right: compare HEAD with itself, and with a slowed copy',
+    },
+    gates: {
+      type: 'string',
+      placeholder: 'N',
+      description: 'with --validate: number of gates for each condition',
+      defaultText: '10',
+    },
     from: {
       type: 'string',
       placeholder: 'PATH',
-      description: 'with --validate: judges recorded validations again, a file or all of a folder together',
+      description: 'with --validate: judge recorded validations again, from a file or a whole folder',
     },
     results: RESULTS_OPTION,
   },
   notes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
-side, both on one core, whose samples alternate. The words, after 10, 20 and 30 rounds, and for huge changes after 4:
+side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     the signed-rank test says so at 0.5% over all benchmarks and looks, by more than 3%, and a fresh rerun confirms it
-  faster     the same on the other side
+  faster     the same rule, in the other direction
   same       the interval lies within 5%
-  undecided  none of them
-The mean of the times and the memory that a benchmark takes are judged too, and listed when they changed.
-A round of a scenario is a fresh cluster of either side, one after the other, with the same load, seed and faults; judged are p50 and p99 (or as far
-as there are operations for) of the response time apart from faults, the throughput where all load is a closed loop, and the time from each fault to the next write.
+  undecided  none of the above
+
+The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.
+
+A round of a scenario starts a fresh cluster for each side in turn, with the same load, seed and faults. The gate judges p50 and p99 of the response time
+outside faults (a lower percentile if there are few operations), the throughput if every load is a closed loop, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
-results/accepted.json lists the slowdowns that are wanted: [{ "benchmark", "ratio", "reason", "commit" }]. One holds while the commit is in
-HEAD and not in BASE, for an estimate that is beyond the ratio by at most 3%, whatever its interval.
+results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason", "commit" }]. An entry applies while its commit is in
+HEAD and not in BASE. It covers an estimate of up to 3% above its ratio, whatever the interval.
 
 results/thresholds.json lists benchmarks that must change by more than usual: [{ "benchmark": "orders/*", "change": "10%" }].
 
---validate records every sample under results/gate-validation/, and prints how often gate and others were right: the same code, quiet and beside
-a busy neighbour; and work, allocations and a slow tail added to half of the benchmarks.
+--validate records every sample under results/gate-validation/, and prints how often the gate and other rules were right. It compares the same code on a quiet
+and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks.
 
 Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
 than 20%; 1 when something cannot be measured; 105 interrupted.

@@ -18,7 +18,7 @@ export const grpc: Command = {
       type: 'string',
       placeholder: 'FILE',
       description: 'the .proto file that describes the method',
-      defaultText: 'the server says it, by reflection',
+      defaultText: 'ask the server, by reflection',
     },
     'import-path': {
       type: 'string',
@@ -40,7 +40,7 @@ export const grpc: Command = {
       placeholder: "'NAME: VALUE'",
       description: 'metadata; may be repeated',
     },
-    tls: { type: 'boolean', description: 'encrypt; so do --insecure, --cacert and --cert' },
+    tls: { type: 'boolean', description: 'use TLS; --insecure, --cacert and --cert imply it' },
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
   },

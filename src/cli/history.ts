@@ -27,7 +27,7 @@ export const history: Command = {
       type: 'string',
       short: 'm',
       placeholder: 'M',
-      description: "only what has this in its name: 'raft/', 'p99', 'leader-crash'",
+      description: "only series whose name contains this text: 'raft/', 'p99', 'leader-crash'",
       defaultText: 'all',
     },
     format: { type: 'string', placeholder: 'FORMAT', description: `one of ${FORMATS.join(', ')}`, defaultText: 'text' },
@@ -39,11 +39,11 @@ export const history: Command = {
       defaultText: `${HISTORY_PAGE} beside the results`,
     },
     open: { type: 'boolean', description: 'write the page and show it in a browser' },
-    results: { type: 'string', placeholder: 'DIR', description: 'where results are looked for', defaultText: 'results' },
+    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
   },
   notes: `Results are those of runs and of gates. Medians are corrected by the yardstick of the run, for how fast the machine was. Results of
 different machines, and scenarios of different configurations, are different series. Change points are found by E-divisive with a permutation
-test: of series that only scatter, at most 1 % show one. Information, not a gate: the exit code is 0.
+test: of series that only scatter, at most 1 % show one. This is not a gate: the exit code is 0.
 The schema of the JSON is results/history.schema.json.
 
 Examples:

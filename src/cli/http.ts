@@ -36,7 +36,7 @@ export const http: Command = {
       type: 'string',
       short: 'd',
       placeholder: 'BODY',
-      description: "the body: JSON, or else a form, unless -H says; '@FILE' reads a file, '@-' standard input",
+      description: "the body: JSON or a form, unless -H sets a Content-Type; '@FILE' reads a file, '@-' standard input",
     },
     user: { type: 'string', short: 'u', placeholder: 'NAME:PASSWORD', description: 'basic authentication' },
     'expect-status': {

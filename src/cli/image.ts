@@ -9,7 +9,7 @@ export const image: Command = {
   summary: 'Build the container image of this checkout when it is not there, and print its name',
   arguments: '',
   options: {},
-  notes: `Its base is what the Dockerfile says, or what WINDTUNNEL_BASE_IMAGE names. --target docker builds it by itself.
+  notes: `WINDTUNNEL_BASE_IMAGE overrides the base image of the Dockerfile. --target docker builds the image automatically.
 
 Example:
   docker run --rm "$(windtunnel image)" run --list`,

@@ -14,18 +14,18 @@ export const init: Command = {
   summary: 'Write a commented scenario to begin with',
   arguments: '[FILE]',
   options: {
-    http: { type: 'string', placeholder: 'URL', description: 'load on an HTTP service that runs already' },
+    http: { type: 'string', placeholder: 'URL', description: 'load a running HTTP service' },
     grpc: {
       type: 'string',
       placeholder: 'HOST:PORT',
-      description: 'load on a gRPC service that runs already; the method follows: package.Service/Method',
+      description: 'load a running gRPC service; the method follows: package.Service/Method',
     },
     reference: { type: 'boolean', description: "load on three nodes of Windtunnel's own store, with a crash of their leader" },
     proto: {
       type: 'string',
       placeholder: 'FILE',
       description: 'with --grpc: the .proto file that describes the method',
-      defaultText: 'the server says it, by reflection',
+      defaultText: 'ask the server, by reflection',
     },
   },
   notes: `FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without --http, --grpc and

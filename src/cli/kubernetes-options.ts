@@ -19,7 +19,12 @@ export const KUBERNETES_OPTIONS = {
     placeholder: 'IMAGE',
     description: 'with --on: image of this Windtunnel; see `windtunnel image`',
   },
-  namespace: { type: 'string', placeholder: 'NAME', description: 'with --on: where', defaultText: "the context's" },
+  namespace: {
+    type: 'string',
+    placeholder: 'NAME',
+    description: 'with --on: namespace of the agents',
+    defaultText: "the context's",
+  },
   'agent-cpu': { type: 'string', placeholder: 'N', description: "with --on: cores of each agent: '500m'", defaultText: '1' },
   'agent-memory': { type: 'string', placeholder: 'SIZE', description: 'with --on: memory of each agent', defaultText: '512Mi' },
   'node-selector': {

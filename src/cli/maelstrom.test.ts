@@ -38,7 +38,7 @@ test('a program that does not speak the protocol is named, with its last words',
   const program = join(folder, 'talks.cjs');
   writeFileSync(program, `console.log('listening on port 80')\nprocess.stdin.resume()`);
   await expect(run('talks', '--', process.execPath, program)).rejects.toThrow(
-    /^n\d printed a line that is no message: listening on port 80$/,
+    /^n\d printed a line that is not a message: listening on port 80$/,
   );
   writeFileSync(program, `console.error('no disk'); process.exit(3)`);
   await expect(run('ends', '--', process.execPath, program)).rejects.toThrow(/^n\d ended during the test: exit code 3\nno disk$/);

@@ -21,10 +21,16 @@ export const maelstrom: Command = {
   summary: "Test programs that speak Maelstrom's protocol",
   arguments: '[-- PROGRAM...]',
   options: {
-    nodes: { type: 'string', short: 'n', placeholder: 'N', description: 'how often the program is started', defaultText: '3' },
+    nodes: {
+      type: 'string',
+      short: 'n',
+      placeholder: 'N',
+      description: 'number of nodes, each a process of the program',
+      defaultText: '3',
+    },
     duration: { type: 'string', short: 'd', placeholder: 'D', description: 'how long clients work', defaultText: '20s' },
     rate: { type: 'string', placeholder: 'N', description: 'operations a second, of all clients', defaultText: '100' },
-    clients: { type: 'string', placeholder: 'N', description: 'how many there are', defaultText: '10' },
+    clients: { type: 'string', placeholder: 'N', description: 'number of clients', defaultText: '10' },
     keys: { type: 'string', placeholder: 'N', description: 'how many keys they share', defaultText: '10' },
     latency: { type: 'string', placeholder: 'D', description: 'mean delay of a message between nodes', defaultText: '5ms' },
     loss: { type: 'string', placeholder: 'PERCENT', description: 'messages between nodes that are lost', defaultText: '0' },

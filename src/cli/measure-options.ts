@@ -22,7 +22,7 @@ export const RESULTS_OPTION: OptionSpec = {
   group: 'Result',
   type: 'string',
   placeholder: 'DIR',
-  description: 'where the result folder is made',
+  description: 'where to create the result folder',
   defaultText: 'results',
 };
 export const REQUESTS_OPTION: OptionSpec = {
@@ -37,7 +37,7 @@ export const UI_OPTION: OptionSpec = {
   placeholder: 'PORT',
   valueIfMatches: /^\d+$/,
   description: 'show the page of the run while it is under way, on this machine only',
-  defaultText: 'not shown; without PORT at one that is free',
+  defaultText: 'not shown; without PORT, a free port',
 };
 
 /** @throws UsageError */

@@ -77,7 +77,7 @@ export async function measure(plan: Plan): Promise<number> {
   const stream = process.stderr;
   const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream) });
   const interruption = catchInterrupts(() =>
-    progress.note('interrupted: stopping, and keeping what has been measured (once more ends at once)'),
+    progress.note('interrupted: stopping, and keeping what has been measured (press Ctrl-C again to exit at once)'),
   );
   const { signal } = interruption;
   if (metrics) progress.note(`the harness's own metrics: ${metrics.url}`);

@@ -24,7 +24,7 @@ export const query: Command = {
     json: { type: 'boolean', description: 'print JSON' },
     timeout: { type: 'string', placeholder: 'D', description: 'how long to try', defaultText: '5s' },
   },
-  notes: `A parameter that reads as a number is one; anything else is text.
+  notes: `A parameter that looks like a number is sent as a number. All others are sent as text.
 
 Examples:
   windtunnel query "create table t (k text primary key, v)"

@@ -35,7 +35,7 @@ export const report: Command = {
     },
     open: { type: 'boolean', description: 'write the page and show it in a browser' },
     json: { type: 'boolean', description: 'print the result itself' },
-    results: { type: 'string', placeholder: 'DIR', description: 'where results are looked for', defaultText: 'results' },
+    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
   },
   notes: `RESULT is a path, a commit or ref (its newest result), 'latest' (the default) or 'baseline'.
 

@@ -66,7 +66,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
     warmup: {
       type: 'string',
       placeholder: 'D',
-      description: "measure the first part of the load apart; '0s' measures a cold start",
+      description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
       defaultText: 'until response times stop falling',
     },
     threshold: {

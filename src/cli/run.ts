@@ -62,7 +62,7 @@ export const run: Command = {
       warmup: {
         type: 'string',
         placeholder: 'D',
-        description: "how long the first part of the load is measured apart; '0s' measures a cold start",
+        description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
         defaultText: "the scenario's",
       },
     }),

@@ -21,7 +21,7 @@ export const simulate: Command = {
     from: {
       type: 'string',
       placeholder: 'SEED',
-      description: "the first seed, or 'new' for one that nobody tried",
+      description: "the first seed, or 'new' for a random one",
       defaultText: '1',
     },
     nodes: { type: 'string', placeholder: 'N', description: 'size of the cluster', defaultText: '1 to 7, as the seed says' },

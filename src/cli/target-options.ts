@@ -16,20 +16,25 @@ export const TARGET_OPTIONS = grouped('System', {
     short: 't',
     placeholder: 'KIND',
     description:
-      "what is put under load: 'process' (our nodes), 'docker' (our nodes in containers), 'compose' or 'compose=PROJECT' (what docker compose up has started), 'etcd' or 'etcd=PATH', 'external'",
+      "the system under test: 'process' (our nodes), 'docker' (our nodes in containers), 'compose' or 'compose=PROJECT' (what docker compose up has started), 'etcd' or 'etcd=PATH', 'external'",
     defaultText: "the scenario's",
   },
-  image: { type: 'string', placeholder: 'NAME', description: 'of the containers', defaultText: 'built from this checkout' },
+  image: {
+    type: 'string',
+    placeholder: 'NAME',
+    description: 'container image of the nodes',
+    defaultText: 'built from this checkout',
+  },
   cpus: {
     type: 'string',
     placeholder: 'N',
-    description: 'the most of a core that each container of a node gets: 0.5',
+    description: 'limit of cores for each container of a node: 0.5',
     defaultText: 'no limit',
   },
   memory: {
     type: 'string',
     placeholder: 'SIZE',
-    description: "the most memory that each container of a node gets: '512MiB'",
+    description: "limit of memory for each container of a node: '512MiB'",
     defaultText: 'no limit',
   },
   'net-admin': { type: 'boolean', description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },
@@ -48,7 +53,7 @@ export const TARGET_OPTIONS = grouped('System', {
   protocol: {
     type: 'string',
     placeholder: 'windtunnel|etcd',
-    description: 'what an external target speaks',
+    description: 'protocol of an external target',
     defaultText: 'windtunnel',
   },
   ca: {
@@ -56,7 +61,7 @@ export const TARGET_OPTIONS = grouped('System', {
     placeholder: 'FILE',
     description: 'authority (PEM) that signed the certificates of an external target that speaks windtunnel; turns TLS on',
   },
-  'token-file': { type: 'string', placeholder: 'FILE', description: 'token that such a target asks for' },
+  'token-file': { type: 'string', placeholder: 'FILE', description: 'file with the token for an external target' },
 });
 
 /** Undefined: use the scenario's system. @throws UsageError */

@@ -12,20 +12,19 @@ export const TRACE_OPTIONS = grouped('Observation', {
     type: 'string',
     placeholder: 'WHERE',
     description:
-      "where traces go, sampled ones and those of the slowest requests: 'otlp=URL', 'jaeger=URL', 'jaeger=udp://HOST:PORT', 'file=PATH'; 'off' traces nothing",
+      "where to send sampled traces and those of the slowest requests: 'otlp=URL', 'jaeger=URL', 'jaeger=udp://HOST:PORT', 'file=PATH'; 'off' traces nothing",
     defaultText: 'OTEL_TRACES_EXPORTER; those of the slowest requests are kept in the result anyway',
   },
   sample: {
     type: 'string',
     placeholder: 'SHARE',
-    description: 'which share of the requests is sampled for --traces, above 0 to 1',
+    description: 'share of the requests to sample for --traces, above 0 and at most 1',
     defaultText: String(DEFAULT_SAMPLE),
   },
   'trace-page': {
     type: 'string',
     placeholder: 'URL',
-    description:
-      "where one opens a trace in a browser, for the links of the report: 'https://jaeger.example.com/trace/{traceId}'",
+    description: "URL of a trace, for the links in the report: 'https://jaeger.example.com/trace/{traceId}'",
     defaultText: "Jaeger's own page, if it answers on port 16686 of the machine to which --traces go",
   },
 });
@@ -44,7 +43,7 @@ export function tracesOf(invocation: Invocation, environment: NodeJS.ProcessEnv)
     throw new UsageError('--sample goes with --traces: it says which share of the requests is sent there');
   const page = text(invocation, 'trace-page');
   if (page !== undefined && !isSent)
-    throw new UsageError('--trace-page goes with --traces: it says where one sees what is sent there');
+    throw new UsageError('--trace-page goes with --traces: it names the page that shows those traces');
   if (page !== undefined && !/^https?:\/\/.*\{traceId\}/.test(page))
     throw new UsageError(`--trace-page takes a URL with {traceId} in it, not '${page}'`);
   if (destination === 'off') return undefined;

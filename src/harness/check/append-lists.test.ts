@@ -53,7 +53,7 @@ describe('append-only lists', () => {
     [
       'appends in the wrong order',
       `${twoAppends.replace(/^/, '1 invoke read \n ')} \n 1 ok [2, 1]`,
-      '1 had been appended before the append of 2 began, and comes behind it in the list',
+      '1 had been appended before the append of 2 began, and comes after it in the list',
       3,
     ],
     [

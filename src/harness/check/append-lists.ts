@@ -239,7 +239,7 @@ function contradictionOf(
   const note =
     position === undefined
       ? `${other} had been appended before the append of ${element} began, and the list has only ${element}`
-      : `${other} had been appended before the append of ${element} began, and comes behind it in the list`;
+      : `${other} had been appended before the append of ${element} began, and comes after it in the list`;
   return { witness: [...pair, read], stuck: read, note };
 }
 

@@ -24,7 +24,7 @@ export function linksOf({ links }: SystemControl): LinkControl {
 
 /** Applies rules to links. Resolves when they take effect. */
 export async function disturb(system: SystemControl, rules: readonly DirectedRule[]): Promise<Disturbance> {
-  assert(rules.length > 0, 'a fault of the network befalls at least one direction');
+  assert(rules.length > 0, 'a fault of the network affects at least one direction');
   const links = linksOf(system);
   const read = async () => {
     const all = await links.counters();

@@ -47,7 +47,7 @@ export const partition = defineFault({
     if (between !== undefined) {
       const others = { shape, service, target, clients: clients || undefined };
       const without = Object.entries(others).flatMap(([option, value]) =>
-        value === undefined ? [] : [`${path}.${option} has no meaning beside \`between\`, which says by itself who is cut off`],
+        value === undefined ? [] : [`${path}.${option} has no meaning beside \`between\`, which already decides who is cut off`],
       );
       return [...without, ...sideProblems(`${path}.between`, between, everybody)];
     }

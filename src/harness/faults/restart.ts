@@ -6,7 +6,7 @@ import { without } from './leaders.ts';
 
 export const restart = defineFault({
   kind: 'restart',
-  summary: 'a planned one: SIGTERM, an end in good order, and a start on the same data when the fault is over',
+  summary: 'a planned restart: SIGTERM, a clean shutdown, and a start on the same data when the fault is over',
   provenBy: 'how the process ended, and its return',
   befalls: 'members',
   needs: ['process-control'],

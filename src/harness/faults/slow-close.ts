@@ -7,7 +7,7 @@ import { defineFault } from './fault-kind.ts';
 /** Until then, the accepting side has a half-open connection, and talks to nobody. */
 export const slowClose = defineFault({
   kind: 'slow-close',
-  summary: 'connections break, and whoever did not dial them hears of it `delay` later',
+  summary: 'connections break, and the side that accepted them notices `delay` later',
   provenBy: 'how many connections were reset, and how many ends came late',
   befalls: 'links',
   needs: ['links'],
@@ -31,7 +31,11 @@ export const slowClose = defineFault({
         const late = rise(readings, 'closesDelayed', 'before');
         return [
           evidence(broken > 0, `${count(broken, 'connection')} broke at the end that had dialled`, 'no connection broke'),
-          evidence(late > 0, `${count(late, 'end')} came ${formatDuration(closeDelayMs)} late`, 'nobody heard late of an end'),
+          evidence(
+            late > 0,
+            `${count(late, 'end')} came ${formatDuration(closeDelayMs)} late`,
+            'no close of a connection was delayed',
+          ),
         ];
       },
     };

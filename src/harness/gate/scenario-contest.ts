@@ -93,7 +93,7 @@ export class ScenarioContest implements Contest {
   #valuesOf(side: Side, result: ScenarioResult): readonly number[] {
     const name = side.toUpperCase();
     const wrong = result.checks.find(({ verdict }) => verdict === 'violated');
-    if (wrong !== undefined) throw new ViolationError(`${name} answered what is wrong: ${nameOfCheck(wrong)} is violated`);
+    if (wrong !== undefined) throw new ViolationError(`${name} gave wrong answers: ${nameOfCheck(wrong)} is violated`);
     if (result.status === 'failed') throw new ContestError(`${name}: ${result.statusReason ?? 'the scenario failed'}`);
     if (result.invalid[0] !== undefined) throw new DisturbedError(`${name}: ${result.invalid[0]}`);
     // Only successes are timed, so a side that refuses half of its requests must not look as fast.

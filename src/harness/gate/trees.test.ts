@@ -208,9 +208,9 @@ test('a tree of which git removed only a part goes away', async () => {
 test('what is no commit, and an abort, leave nothing', async () => {
   commit();
   const cleanup = new AsyncDisposableStack();
-  await expect(prepare('nonsense', undefined, cleanup)).rejects.toThrow("--base 'nonsense' is no commit of");
-  await expect(prepare('-q', undefined, cleanup)).rejects.toThrow("--base '-q' is no commit of");
-  await expect(prepare('HEAD', 'nonsense', cleanup)).rejects.toThrow("--head 'nonsense' is no commit of");
+  await expect(prepare('nonsense', undefined, cleanup)).rejects.toThrow("--base 'nonsense' is not a commit of");
+  await expect(prepare('-q', undefined, cleanup)).rejects.toThrow("--base '-q' is not a commit of");
+  await expect(prepare('HEAD', 'nonsense', cleanup)).rejects.toThrow("--head 'nonsense' is not a commit of");
   const abort = new AbortController();
   abort.abort(new Error('enough'));
   await expect(prepare('HEAD', undefined, cleanup, { signal: abort.signal })).rejects.toThrow('enough');

@@ -39,7 +39,7 @@ export interface Trees {
 export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposableStack): Promise<Trees> {
   const { clock, signal, onStep, checkout, folder } = options;
   const root = await git(checkout, clock, 'rev-parse', '--show-toplevel');
-  if (root === undefined) throw new TreeError(`${checkout} is no git checkout: the gate compares commits of one`);
+  if (root === undefined) throw new TreeError(`${checkout} is not a git checkout: run the gate inside a repository`);
   const project = (await git(checkout, clock, 'rev-parse', '--show-prefix')) ?? '';
   const commits = {
     base: await commitOf(root, options.base, '--base', clock),
@@ -78,7 +78,7 @@ async function commitOf(root: string, ref: string, option: string, clock: Clock)
   const find = (name: string) => git(root, clock, 'rev-parse', '--verify', '--quiet', `${name}^{commit}`);
   const commit = ref.startsWith('-') ? undefined : await find(ref);
   if (commit !== undefined) return commit;
-  throw new TreeError(`${option} '${ref}' is no commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
+  throw new TreeError(`${option} '${ref}' is not a commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
 }
 
 /** How to get the commit: clones in CI often have one branch and one commit. */

@@ -19,7 +19,7 @@ export interface NodeProcessOptions {
   /** Ends the program if this process is killed. */
   readonly guard: Guard;
   readonly hear: Hear;
-  /** Called if the program ends by itself, or prints a line that is no message. */
+  /** Called if the program ends by itself, or prints a line that is not a message. */
   readonly onFailure: (error: MaelstromError) => void;
 }
 
@@ -40,7 +40,7 @@ export class NodeProcess implements TestedNode {
       if (this.#isStopped) return;
       const packet = packetOf(line);
       if (packet !== undefined) hear(packet);
-      else onFailure(new MaelstromError(`${id} printed a line that is no message: ${line.slice(0, 200)}`));
+      else onFailure(new MaelstromError(`${id} printed a line that is not a message: ${line.slice(0, 200)}`));
     });
     void ended.then(async (end) => {
       await this.#logged;

@@ -41,7 +41,7 @@ const MEANINGS: Record<KnownPart, string> = {
   'read-index': 'for a majority to confirm the leader of a read, and for the store to be that far',
   'reader wait': 'for a reader of the store',
   read: 'running the statement',
-  other: 'the rest, such as the client behind the answer',
+  other: 'the rest, such as work in the client after the answer',
 };
 
 export function partClass(part: PathPart): string {

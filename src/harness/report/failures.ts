@@ -58,7 +58,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** Codes of untrusted certificates. */
 const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
-const TRUST = 'tls.ca (--cacert) names who is trusted, and tls.insecure (--insecure) accepts any certificate';
+const TRUST = 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate';
 
 /** Explains a code if its engine has no message, and names the option that changes it. */
 function adviceOn({ code, load, sample }: FailureRow, configuration: ScenarioResult['configuration']): string | undefined {

@@ -31,7 +31,7 @@ const dependency = z.strictObject({
 const violation = z.strictObject({
   title: z.string().describe('Such as "G-single (read skew)"'),
   operations: z.array(operation),
-  dependencies: z.array(dependency).describe('Each leads to the next, the last to the first. Empty when it is no cycle'),
+  dependencies: z.array(dependency).describe('Each leads to the next, the last to the first. Empty when it is not a cycle'),
 });
 export type ViolationPicture = z.infer<typeof violation>;
 
@@ -66,7 +66,7 @@ export const checkedHistorySchema = z.discriminatedUnion('verdict', [
   z.strictObject({
     version: z.literal(CHECKED_HISTORY_VERSION),
     path: z.string(),
-    verdict: z.literal('refused').describe('The file is no history that can be checked'),
+    verdict: z.literal('refused').describe('The file is not a history that can be checked'),
     error: z.string(),
   }),
 ]);

@@ -74,8 +74,8 @@ test('baseline is its own folder', async () => {
 
 test.each([
   ['ffff', 'ambiguous', 'ffff111'],
-  ['nonsense', 'missing', "'nonsense' is no path, no result"],
-  ['--help', 'missing', "'--help' is no path"],
+  ['nonsense', 'missing', "'nonsense' is not a path, a result"],
+  ['--help', 'missing', "'--help' is not a path"],
 ])('%s is refused', async (spec, code, message) => {
   const error: unknown = await find(spec).catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(ResultError);

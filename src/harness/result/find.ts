@@ -58,7 +58,7 @@ async function ofCommit(spec: string, root: string, results: readonly Found[], o
     const resolve = ['rev-parse', '--verify', '--quiet', `${spec}^{commit}`];
     const commit = spec.startsWith('-') ? undefined : await git(options.checkout ?? process.cwd(), options.clock, ...resolve);
     if (commit === undefined) {
-      throw new ResultError('missing', `'${spec}' is no path, no result in ${root} and no commit; try 'latest' or 'baseline'`);
+      throw new ResultError('missing', `'${spec}' is not a path, a result in ${root} or a commit; try 'latest' or 'baseline'`);
     }
     matching = results.filter((result) => isSameCommit(result.commit, commit));
     if (matching.length === 0) {

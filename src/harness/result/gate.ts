@@ -76,7 +76,7 @@ const subject = z.strictObject({
     .optional()
     .describe('It is undecided, but HEAD is not slower by more than 20 %, with 93 % confidence'),
   edited: z.literal(true).optional().describe('The file of the benchmark differs between the commits'),
-  violated: z.literal(true).optional().describe('It failed because a cluster answered what is wrong'),
+  violated: z.literal(true).optional().describe('It failed because a cluster gave wrong answers'),
   base: z.number().min(0).optional().describe('The median of all rounds, in its unit'),
   head: z.number().min(0).optional(),
   first: ratios,

@@ -161,10 +161,10 @@ const second = z.strictObject({
   serviceP99: ms.optional().describe('Only in results of older versions'),
   distribution: z
     .array(z.int())
-    .refine(isDistribution, 'must be a bucket, then counts of it and the buckets behind it')
+    .refine(isDistribution, 'must be a bucket, then counts of it and the buckets after it')
     .optional()
     .describe(
-      'How many of the operations that succeeded in this second had which response time. Bucket n reaches from 10^(n/10) to 10^((n+1)/10) microseconds, n from 0 to 95. The first number is a bucket; then come the counts of it and of the buckets behind it, where -n stands for n empty ones: [30, 2, 1, -28, 1] is 2 from 1 to 1.26 ms, 1 from 1.26 to 1.58 ms and 1 from 1 to 1.26 s. Absent when none succeeded.',
+      'How many of the operations that succeeded in this second had which response time. Bucket n reaches from 10^(n/10) to 10^((n+1)/10) microseconds, n from 0 to 95. The first number is a bucket; then come the counts of it and of the buckets after it, where -n stands for n empty ones: [30, 2, 1, -28, 1] is 2 from 1 to 1.26 ms, 1 from 1.26 to 1.58 ms and 1 from 1 to 1.26 s. Absent when none succeeded.',
     ),
   lagMax: ms.optional().describe('How late the generator itself was: actual start minus scheduled start, maximum, milliseconds'),
 });
@@ -412,15 +412,15 @@ const agentResult = z.strictObject({
 export type AgentResult = z.infer<typeof agentResult>;
 
 const instrument = z.strictObject({
-  lag: lag.describe('Actual start minus scheduled start of operations behind the warm-up, milliseconds'),
+  lag: lag.describe('Actual start minus scheduled start of operations after the warm-up, milliseconds'),
   eventLoopDelay: eventLoopDelay.describe(
-    'How late the event loop of the generator was behind the warm-up, milliseconds; of several the worst',
+    'How late the event loop of the generator was after the warm-up, milliseconds; of several the worst',
   ),
   utilization,
   cpu: z
     .number()
     .min(0)
-    .describe('CPU seconds the generator used per second behind the warm-up: 1 is one full core; of several the busiest'),
+    .describe('CPU seconds the generator used per second after the warm-up: 1 is one full core; of several the busiest'),
   dropped: count.describe('Operations that the schedule wanted and no virtual user was free for'),
   generators: z
     .array(generatorInstrument)
@@ -489,7 +489,7 @@ export type CriticalPath = z.infer<typeof criticalPath>;
 const scenarioTraces = z.strictObject({
   file: z.string().optional().describe('The spans, relative to the folder of run.json: OTLP as JSON, a trace a line'),
   kept: count,
-  incomplete: count.describe('Those of the kept ones of which something is missing'),
+  incomplete: count.describe('Kept traces that are incomplete'),
   spansReceived: count,
   spansDropped: count.describe('Spans of wanted traces that the receiver had no room for'),
   spansLost: count.describe('Spans that were made and did not arrive where they were sent'),
@@ -515,7 +515,7 @@ const steadiness = z.strictObject({
     .describe('False when the median response time rose or fell throughout the baseline, by a quarter or more'),
   firstP50Ms: ms.describe('Median response time at the beginning of the baseline'),
   lastP50Ms: ms.describe('The same at its end'),
-  probability: z.number().min(0).max(1).describe('Of so much order without a trend, by the test of Mann and Kendall'),
+  probability: z.number().min(0).max(1).describe('Probability of this much order without a trend (Mann-Kendall test)'),
 });
 export type Steadiness = z.infer<typeof steadiness>;
 

@@ -17,8 +17,8 @@ const point = z.strictObject({
 export type TrendPoint = z.infer<typeof point>;
 
 const change = z.strictObject({
-  at: z.int().min(1).describe('The first point behind the change'),
-  ratio: z.number().positive().describe('Of the medians behind and before it, as far as the neighbouring changes'),
+  at: z.int().min(1).describe('The first point after the change'),
+  ratio: z.number().positive().describe('Ratio of the medians after and before it, as far as the neighbouring changes'),
   p: z.number().min(0).max(1).describe('The share of random orders of the points that look as much like a change'),
 });
 

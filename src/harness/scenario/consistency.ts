@@ -98,7 +98,7 @@ function timeProblems(fault: ValidFault, path: string, scenario: ScenarioData): 
   // Without a baseline there is nothing to compare the fault with.
   if (fault.atMs < scenario.warmupMs) {
     const [at, warmup] = [formatDuration(fault.atMs), formatDuration(scenario.warmupMs)];
-    problems.push(`${path}.at must lie behind the warmup (${warmup}), so that there is a baseline to compare with, not at ${at}`);
+    problems.push(`${path}.at must be after the warmup (${warmup}), so that there is a baseline to compare with, not at ${at}`);
   }
   return problems;
 }
@@ -110,7 +110,7 @@ function untimedProblems(fault: UntimedFault, path: string, { system }: Scenario
   return [
     ...faultProblems(fault, path, members),
     ...(deletesData(fault) && hasOurNodes && members.length < 3
-      ? [`${path} must not wipe a node in a cluster of ${members.length}: nobody else has all it had`]
+      ? [`${path} must not wipe a node in a cluster of ${members.length}: no other node has all of its data`]
       : []),
   ];
 }
@@ -154,7 +154,7 @@ function nemesisProblems(scenario: ScenarioData): string[] {
   }
   const { fromMs, untilMs } = hoursOf(nemesis, scenario);
   if (fromMs < warmupMs)
-    problems.push(`nemesis.from must lie behind the warmup (${formatDuration(warmupMs)}), not at ${formatDuration(fromMs)}`);
+    problems.push(`nemesis.from must be after the warmup (${formatDuration(warmupMs)}), not at ${formatDuration(fromMs)}`);
   if (untilMs > totalDurationMs - recoveryMs) {
     const [total, recovery] = [formatDuration(totalDurationMs), formatDuration(recoveryMs)];
     problems.push(

@@ -171,7 +171,7 @@ describe('a nemesis that cannot be is refused', () => {
       { ...good, lasts: ['2s', '10s'] },
       'nemesis.lasts must be shorter than nemesis.every (10.0s), so that a fault ends before the next one begins, not 10.0s',
     ],
-    [{ ...good, from: '1s' }, 'nemesis.from must lie behind the warmup (2.0s), not at 1.0s'],
+    [{ ...good, from: '1s' }, 'nemesis.from must be after the warmup (2.0s), not at 1.0s'],
     [
       { ...good, until: '118s' },
       'nemesis.until must leave room to recover (3.0s) before the end of the scenario (2m00s), not be 1m58s',

@@ -23,7 +23,7 @@ export function decodeMessage(bytes: Uint8Array, { message, types }: MessageType
     const decoded = fromBinary(message, bytes, { readUnknownFields: false });
     return toJson(message, decoded, { alwaysEmitImplicit: true, registry: lenient(types) });
   } catch (cause) {
-    throw new Error(`the reply is no ${message.typeName}: ${(cause as Error).message}`, { cause });
+    throw new Error(`the reply is not a valid ${message.typeName}: ${(cause as Error).message}`, { cause });
   }
 }
 

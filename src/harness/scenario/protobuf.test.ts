@@ -154,6 +154,6 @@ test('bytes that are no message', () => {
     try {
       decodeMessage(BYTES.subarray(0, length), fromFile);
     } catch (error) {
-      expect((error as Error).message).toContain('the reply is no windtunnel.test.Everything: ');
+      expect((error as Error).message).toContain('the reply is not a valid windtunnel.test.Everything: ');
     }
 });

@@ -118,7 +118,7 @@ describe('saturation', () => {
     [
       ramp([{ target: 100, duration: '5s' }]),
       { p99: 1 },
-      'loads.rising.stages must have at least two steps of constant rate behind the warmup, as steps() makes them, not 0',
+      'loads.rising.stages must have at least two steps of constant rate after the warmup, as steps() makes them, not 0',
     ],
     [{ executor: 'constant-vus', workload: { kind: 'set' }, vus: 1, duration: '5s' }, { p99: 1 }, 'saturation needs a load with'],
   ])('%j with %j is refused', (load, saturation, message) => {

@@ -49,7 +49,7 @@ describe('etcd', () => {
   });
 
   test.each([
-    [{ kind: 'wipe' }, /^aimed: faults\[0\] \(wipe\) cannot be had with etcd: .*removed and another one added/],
+    [{ kind: 'wipe' }, /^aimed: faults\[0\] \(wipe\) is not available with etcd: .*removed and another one added/],
     [{ kind: 'clock-skew', offset: '1s' }, /\(clock-skew\).* needs a node of ours/],
     [{ kind: 'slow-disk', delay: '1s' }, /\(slow-disk\).* needs a node of ours/],
     [{ kind: 'full-disk' }, /\(full-disk\).* needs a node of ours/],
@@ -77,11 +77,11 @@ describe('compose', () => {
   });
 
   test.each([
-    [{ kind: 'wipe' }, /\(wipe\) cannot be had with compose: .*launches \(--target process or docker\), which takes orders/],
+    [{ kind: 'wipe' }, /\(wipe\) is not available with compose: .*launches \(--target process or docker\), which takes orders/],
     [{ kind: 'clock-skew', offset: '1s' }, /\(clock-skew\).* takes orders/],
     [{ kind: 'slow-disk', delay: '1s' }, /\(slow-disk\).* takes orders/],
     [{ kind: 'full-disk' }, /\(full-disk\).* takes orders/],
-    [{ kind: 'latency', delay: '100ms' }, /\(latency\) cannot be had with compose: .*links .*launches/],
+    [{ kind: 'latency', delay: '100ms' }, /\(latency\) is not available with compose: .*links .*launches/],
     [{ kind: 'partition', shape: 'halves' }, /\(partition\).* needs links/],
     [{ kind: 'disconnect' }, /\(disconnect\) needs nodes in containers \(--target docker\), not compose/],
   ])('refuses %j with a reason', (fault, message) => {

@@ -55,7 +55,7 @@ describe('a system', () => {
     expect(problems(shop, crashOf('api-2'))).toEqual([]);
     expect(problems(shop, crashOf('api-3'))).toEqual([expect.stringContaining("not 'api-3'; did you mean 'api-")]);
     expect(problems(shop, { faults: [{ kind: 'slow-disk', target: 'db', delay: '1s', at: '4s', duration: '1s' }] })).toEqual([
-      expect.stringContaining('faults[0] (slow-disk) cannot be had with processes'),
+      expect.stringContaining('faults[0] (slow-disk) is not available with processes'),
     ]);
   });
 

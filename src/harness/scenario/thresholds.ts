@@ -197,7 +197,7 @@ function limitProblem({ aggregation, operator, limit }: ThresholdExpression, met
 /** Returns the reason if a threshold cannot be crossed before the end of a run. */
 export function liveProblem({ name }: MetricSelector, { aggregation, operator }: ThresholdExpression): string | undefined {
   if (name === 'operations_lost') return 'what was lost is known only when the run is over';
-  if (name === 'metric') return 'what members say of themselves is looked at when the run is over';
+  if (name === 'metric') return 'the metrics of members are judged only after the run';
   if (!isFaultMetric(name) || (aggregation.kind === 'max' && (operator === '<' || operator === '<='))) return undefined;
   return `of the figures of faults only the upper limit of the largest, such as 'max<3000', can be crossed before the run is over`;
 }

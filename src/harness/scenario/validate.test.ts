@@ -214,7 +214,7 @@ describe('an invalid scenario is refused by path and value', () => {
 
   test.each<[readonly (string | number)[], unknown, string]>([
     [['faults', 0, 'at'], '17s', 'faults[0] must end within the scenario, which lasts 20.0s, not after 21.0s (at + duration)'],
-    [['faults', 0, 'at'], '1s', 'faults[0].at must lie behind the warmup (2.0s)'],
+    [['faults', 0, 'at'], '1s', 'faults[0].at must be after the warmup (2.0s)'],
     [
       ['faults', 0, 'target'],
       'n4',

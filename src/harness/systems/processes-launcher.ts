@@ -26,7 +26,7 @@ export async function launchSystem(options: ProcessesOptions): Promise<Cluster> 
   for (const { name, fixedPort } of places)
     if (fixedPort !== undefined && !(await isFree(fixedPort)))
       throw new LaunchError(
-        `${name} needs the port ${fixedPort}, which another program has: stop it, or leave out the option port`,
+        `${name} needs the port ${fixedPort}, which another program uses: stop it, or leave out the option port`,
       );
   // Members may run as other users, who must pass through this folder.
   chmodSync(dataFolder, 0o711);

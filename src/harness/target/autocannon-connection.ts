@@ -186,7 +186,7 @@ export class AutocannonConnection {
   #inspect(conn: Socket): void {
     const { parser } = this.#client;
     if (!this.#state.invalid && !parser.hadError && parser.headerSize <= LARGEST_HEADERS_BYTES) return;
-    conn.destroy(Object.assign(new Error('the server sent what is no answer'), { code: INVALID_RESPONSE }));
+    conn.destroy(Object.assign(new Error('the server sent an invalid answer'), { code: INVALID_RESPONSE }));
   }
 }
 

@@ -163,7 +163,7 @@ export class GrpcConnection {
   /** The first error is the reason. Others follow from it. */
   #fail(error: NodeJS.ErrnoException): void {
     if (error.code === 'ERR_HTTP2_ERROR' && this.#state === 'connecting')
-      this.#reason ??= 'the server does not speak HTTP/2, so it is no gRPC server';
+      this.#reason ??= 'the server does not speak HTTP/2, so it is not a gRPC server';
     // The error for a name with several addresses has no message.
     this.#reason ??= plainMessage(error) || error.code || error.name;
   }

@@ -194,7 +194,7 @@ describe('functions of the scenario', () => {
     for (let call = 0; call < 3; call++) expect(await send()).toMatchObject({ outcome: 'ok' });
     expect(reads).toBe(before);
     const checked = await (await caller(server.address, { ...types, check: () => {} }))();
-    const message = expect.stringContaining('the reply is no windtunnel.test.Everything') as string;
+    const message = expect.stringContaining('the reply is not a valid windtunnel.test.Everything') as string;
     expect(checked).toMatchObject({ outcome: 'info', code: 'CHECK_FAILED', message });
   });
 });

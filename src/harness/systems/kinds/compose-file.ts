@@ -3,7 +3,7 @@ import { composeFileSchema, type ValidComposeFile } from '../compose-file.ts';
 import { NO_PACKET_DELAY, type SystemKind } from '../system-kind.ts';
 import { launchedExternal } from './external.ts';
 
-const cannot = (reason: string) => `cannot be had with compose-file: ${reason}`;
+const cannot = (reason: string) => `is not available with compose-file: ${reason}`;
 
 export const composeFileKind: SystemKind<ValidComposeFile> = {
   describes: 'system',

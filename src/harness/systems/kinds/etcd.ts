@@ -43,9 +43,9 @@ export const etcdKind: SystemKind<ValidEtcd> = {
     lacks: {
       ...lacksLinks(system),
       'data-folder':
-        'cannot be had with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
-      clock: 'cannot be had with etcd: it needs a node of ours, whose clock can be set',
-      disk: 'cannot be had with etcd: it needs a node of ours, whose log can be delayed or made to fail',
+        'is not available with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
+      clock: 'is not available with etcd: it needs a node of ours, whose clock can be set',
+      disk: 'is not available with etcd: it needs a node of ours, whose log can be delayed or made to fail',
       containers: NO_CONTAINERS,
       'packet-filter': NO_CONTAINERS,
       'packet-delay': NO_PACKET_DELAY,

@@ -16,7 +16,8 @@ const CAPABILITIES: readonly Capability[] = [
 export const externalKind: SystemKind<ValidExternal> = {
   describes: 'system',
   kind: 'external',
-  summary: 'what runs already; it is left running, and members whose processes or containers are named can be killed and paused',
+  summary:
+    'a system that already runs, and is left running; faults can kill and pause members whose processes or containers you name',
   schema: externalSchema,
   facts({ members, services, endpoints, httpEndpoints, protocol }) {
     const controlled = members.filter(({ control }) => control !== undefined);

@@ -2,7 +2,7 @@ import { withPackage } from '../../../runtime/optional-package.ts';
 import { kubernetesSchema, podMembers, type ValidKubernetes } from '../kubernetes.ts';
 import type { SystemKind } from '../system-kind.ts';
 
-const NOT_IN_PODS = 'cannot be had with kubernetes: the cluster only kills pods and makes new ones';
+const NOT_IN_PODS = 'is not available with kubernetes: the cluster only kills pods and makes new ones';
 const CHAOS_MESH = 'needs Chaos Mesh in the cluster: kubernetes({ chaosMesh: true })';
 
 export const kubernetesKind: SystemKind<ValidKubernetes> = {
@@ -24,9 +24,9 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
         clock: NOT_IN_PODS,
         disk: NOT_IN_PODS,
         links:
-          'cannot be had with kubernetes: its pods reach one another by themselves. With Chaos Mesh there are disconnect and delay-packets',
-        roles: 'cannot be had with kubernetes: nothing says who leads',
-        'packet-filter': 'cannot be had with kubernetes: nothing counts the packets. With Chaos Mesh there is disconnect',
+          'is not available with kubernetes: its pods reach one another by themselves. With Chaos Mesh there are disconnect and delay-packets',
+        roles: 'is not available with kubernetes: nothing says who leads',
+        'packet-filter': 'is not available with kubernetes: nothing counts the packets. With Chaos Mesh there is disconnect',
         ...(!chaosMesh && { containers: CHAOS_MESH, 'packet-delay': CHAOS_MESH }),
       },
       hasOurNodes: false,

@@ -102,7 +102,7 @@ function placeOf({ containers: inside, compose }: ValidReference): Place {
 
 const LAUNCHED = 'which a run puts there when it launches them (--target process or docker)';
 const NEEDS_ORDERS =
-  'cannot be had with compose: it needs a node that the run launches (--target process or docker), which takes orders from it';
+  'is not available with compose: it needs a node that the run launches (--target process or docker), which takes orders from it';
 
 function lacksOf(system: ValidReference, place: Place): Lacks {
   const noFilter =
@@ -116,7 +116,7 @@ function lacksOf(system: ValidReference, place: Place): Lacks {
   return {
     ...lacks,
     ...Object.fromEntries(orders.map((capability) => [capability, NEEDS_ORDERS])),
-    links: `cannot be had with compose: it needs links between the nodes, ${LAUNCHED}`,
+    links: `is not available with compose: it needs links between the nodes, ${LAUNCHED}`,
   };
 }
 

@@ -8,7 +8,7 @@ import type { External } from '../external.ts';
 import type { Kubernetes } from '../kubernetes.ts';
 import type { MadeContext, MadeKind } from '../made-system.ts';
 import type { Processes } from '../processes.ts';
-import type { Capability, SystemData, SystemFacts, SystemKind } from '../system-kind.ts';
+import type { SystemData, SystemFacts, SystemKind } from '../system-kind.ts';
 import { composeFileKind } from './compose-file.ts';
 import { containersKind } from './containers.ts';
 import { type Etcd, etcdKind } from './etcd.ts';
@@ -61,4 +61,3 @@ export function systemKind(system: SystemData): SystemKind {
 export function factsOf(system: SystemData): SystemFacts {
   return systemKind(system).facts(system);
 }
-

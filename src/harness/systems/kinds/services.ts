@@ -11,7 +11,7 @@ interface ValidSystem {
 }
 
 export function serviceFacts({ kind, services }: ValidSystem): Omit<SystemFacts, 'needs'> {
-  const cannot = `cannot be had with ${kind}: it needs a program`;
+  const cannot = `is not available with ${kind}: it needs a program`;
   return {
     name: kind,
     isLaunched: true,
