@@ -86,6 +86,7 @@ export const node: Command = {
       await running?.stop();
       running = await startNode(options);
     };
+    const startAgain = () => start().catch(() => end(EXIT.error));
     const options: NodeOptions = {
       id,
       ...(await settingsOf(invocation)),
@@ -96,7 +97,7 @@ export const node: Command = {
       ...traced?.options,
       onEvent: say,
       onFatal(error) {
-        if (error instanceof DamagedStoreError) restart = start().catch(() => end(EXIT.error));
+        if (error instanceof DamagedStoreError) restart = startAgain();
         else end(EXIT.error);
       },
     };

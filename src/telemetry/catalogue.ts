@@ -471,5 +471,6 @@ interface AttributeTypes {
 }
 export type AttributesOf<Name extends SpanName> = {
   readonly [Key in keyof (typeof SPANS)[Name]['attributes']]?:
-    AttributeTypes[(typeof SPANS)[Name]['attributes'][Key] & keyof AttributeTypes] | undefined;
+    | AttributeTypes[(typeof SPANS)[Name]['attributes'][Key] & keyof AttributeTypes]
+    | undefined;
 };

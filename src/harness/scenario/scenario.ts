@@ -48,7 +48,8 @@ export interface Saturation {
 }
 
 export type ThresholdInput =
-  string | { readonly threshold: string; readonly abortOnFail?: boolean; readonly delayAbortEval?: Duration };
+  | string
+  | { readonly threshold: string; readonly abortOnFail?: boolean; readonly delayAbortEval?: Duration };
 
 /** The compiler infers `Kind` and `Executor`, the names of users' own faults and executors. */
 export interface Scenario<Kind extends string = never, Executor extends string = never> {

@@ -75,7 +75,8 @@ export interface Circumstances {
 }
 
 export type Decision =
-  { readonly directive: 'restart'; readonly delayMs: number } | { readonly directive: 'resume' | 'stop' | 'escalate' };
+  | { readonly directive: 'restart'; readonly delayMs: number }
+  | { readonly directive: 'resume' | 'stop' | 'escalate' };
 
 export class Supervisor {
   readonly #supervision: Supervision;

@@ -11,7 +11,14 @@ import { syncNames } from './log-files.ts';
 export class DataFolderError extends Error {
   override readonly name = 'DataFolderError';
   readonly code:
-    'other-cluster' | 'other-node' | 'other-members' | 'other-format' | 'not-ours' | 'in-use' | 'damaged-identity' | 'unusable';
+    | 'other-cluster'
+    | 'other-node'
+    | 'other-members'
+    | 'other-format'
+    | 'not-ours'
+    | 'in-use'
+    | 'damaged-identity'
+    | 'unusable';
   constructor(code: DataFolderError['code'], message: string, options?: ErrorOptions) {
     super(message, options);
     this.code = code;

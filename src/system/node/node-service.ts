@@ -3,7 +3,6 @@
 
 import { Metadata } from '@grpc/grpc-js';
 import { type Clock, sleep } from '../../runtime/clock.ts';
-import { errorMessage } from '../../runtime/error-message.ts';
 import { type ExtractedContext, extractFromHeaders, extractFromMetadata } from '../../telemetry/propagation.ts';
 import { withContext } from '../../telemetry/current-context.ts';
 import type { DistributedMetrics } from '../../telemetry/metrics.ts';
@@ -346,7 +345,7 @@ function commandOf(query: Query): Uint8Array {
 /** A failed read changed nothing, whatever the reason. */
 function readFailure(error: unknown, signal: AbortSignal): RpcError {
   if (error instanceof RpcError) return error;
-  const message = errorMessage(error);
+  const message = error instanceof Error ? error.message : String(error);
   const details = { cause: error, maybeApplied: false };
   if (signal.aborted) return new RpcError('cancelled', message, details);
   if (error instanceof CommandError) return new RpcError('invalid-request', message, details);

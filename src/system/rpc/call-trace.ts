@@ -91,7 +91,8 @@ export class AttemptTrace {
   #error: ErrorCode | undefined;
   #loopMs: number | undefined;
   #wait:
-    { readonly startMs: number; readonly endMs: number; readonly others: number; readonly error: string | undefined } | undefined;
+    | { readonly startMs: number; readonly endMs: number; readonly others: number; readonly error: string | undefined }
+    | undefined;
 
   constructor(tracer: Tracer, context: DistributedContext) {
     this.#tracer = tracer;

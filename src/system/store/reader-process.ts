@@ -7,7 +7,6 @@
 
 import { readSync, writeSync } from 'node:fs';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
-import { errorMessage } from '../../runtime/error-message.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
 import type { SqlValue } from './bytes.ts';
 import { guard, newBudget, SqlConnection } from './connection.ts';
@@ -47,7 +46,7 @@ function serve(path: string): void {
     }
   } catch (error) {
     begin(READER_ANSWER.failure);
-    answer.text(errorMessage(error));
+    answer.text(error instanceof Error ? error.message : String(error));
     send();
   }
 }

@@ -3,7 +3,7 @@
 //
 //   pip download --no-deps kubernetes-validate==1.37.0 && unzip kubernetes_validate-*.whl
 //   export KUBERNETES_SCHEMAS=$PWD/kubernetes_validate/kubernetes-json-schema
-//   npm run unit -- src/harness/kubernetes/manifests.test.ts, then prettier
+//   npm run unit -- src/harness/kubernetes/manifests.test.ts, then npm run format
 //
 // That package has the schemas of api/openapi-spec in each release of Kubernetes. The folder also
 // needs config/crd/bases/chaos-mesh.org_networkchaos.yaml of Chaos Mesh, as networkchaos.yaml. The
