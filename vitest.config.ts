@@ -1,3 +1,5 @@
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
 
@@ -16,6 +18,10 @@ const closingLine: Reporter = {
     process.stdout.write(`\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
   },
 };
+
+// Tests start many threads and processes. Without Node's cache, which bin/windtunnel.js uses too,
+// each of them strips the types from the same sources again.
+process.env['NODE_COMPILE_CACHE'] ||= join(tmpdir(), 'node-compile-cache');
 
 const TESTS = ['src/**/*.test.ts', 'bench/**/*.test.ts', 'scenarios/**/*.test.ts', 'dashboards/**/*.test.ts'];
 const LONG = '**/*.long.test.ts';
