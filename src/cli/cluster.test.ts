@@ -2,6 +2,7 @@
 
 import {
   appendFileSync,
+  cpSync,
   existsSync,
   mkdtempSync,
   readdirSync,
@@ -13,7 +14,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { freePortRow } from './testing/free-port-row.ts';
 import { processesNaming } from '../harness/systems/testing/processes.ts';
 import { type Running, start, windtunnel, windtunnelHere } from './testing/windtunnel.ts';
@@ -114,7 +115,7 @@ test('an operator chooses who leads, and a node that is asked to end hands over 
   const cluster = await up();
   const before = leaderOf(cluster.out());
   const [heir = '', other = ''] = ['n1', 'n2', 'n3'].filter((node) => node !== before);
-  const transfer = (...words: string[]) => windtunnel('cluster', 'transfer', '--data', folder, ...words);
+  const transfer = (...words: string[]) => windtunnelHere('cluster', 'transfer', '--data', folder, ...words);
   const moved = await transfer(heir);
   expect(moved).toMatchObject({ code: 0, err: '' });
   const term = Number(new RegExp(`^${heir} leads in term (\\d+)\n$`).exec(moved.out)?.[1]);
@@ -154,7 +155,7 @@ test('a cluster grows by a node that lost its data, and shrinks by its leader, u
 }, 240_000);
 
 test('SQL that would differ between replicas or reaches outside is refused with advice', async () => {
-  await up();
+  await up('--nodes', '1');
   await query('create table t (a)');
   const refused = async (sql: string, message: RegExp) => {
     const { code, err } = await query(sql);
@@ -227,9 +228,11 @@ describe('one node on its own data', () => {
   const node = (data: string, cluster = 'c') =>
     start(['node', '--id', 'n1', '--cluster', cluster, '--listen', '127.0.0.1:0', '--http', '127.0.0.1:0', '--data', data]);
 
-  async function written(): Promise<string> {
-    const data = join(folder, 'n1');
-    const first = node(data);
+  let original: string;
+  afterAll(() => rmSync(original, { recursive: true, force: true }));
+  beforeAll(async () => {
+    original = mkdtempSync(join(tmpdir(), 'windtunnel-node-'));
+    const first = node(original);
     running.push(first);
     await first.printed(/"role":"leader"/);
     const port = /"grpcPort":(\d+)/.exec(first.out())?.[1];
@@ -238,6 +241,12 @@ describe('one node on its own data', () => {
     }
     first.child.kill('SIGTERM');
     expect(await first.ended).toMatchObject({ code: 0 });
+  });
+
+  /** Returns a copy of the data of a node that wrote two rows and stopped. */
+  function written(): string {
+    const data = join(folder, 'n1');
+    cpSync(original, data, { recursive: true });
     return data;
   }
 
@@ -254,7 +263,7 @@ describe('one node on its own data', () => {
       .map((name) => join(data, 'log', name));
 
   test('is found again, and refused to another cluster', async () => {
-    const data = await written();
+    const data = written();
     const stranger = node(data, 'other');
     running.push(stranger);
     expect(await stranger.ended).toMatchObject({ code: 1 });
@@ -273,7 +282,7 @@ describe('one node on its own data', () => {
   }, 120_000);
 
   test('with a torn tail starts without it', async () => {
-    const data = await written();
+    const data = written();
     const last = segments(data).at(-1) as string;
     appendFileSync(last, Buffer.from([0, 0, 0, 9, 1, 2]));
     const again = node(data);
@@ -283,7 +292,7 @@ describe('one node on its own data', () => {
   }, 120_000);
 
   test('with damage in the middle refuses to start and names segment and offset', async () => {
-    const data = await written();
+    const data = written();
     const [segment = ''] = segments(data);
     const bytes = readFileSync(segment);
     const at = Math.floor(statSync(segment).size / 3);
@@ -297,7 +306,7 @@ describe('one node on its own data', () => {
   }, 120_000);
 
   test('without its log refuses to vote', async () => {
-    const data = await written();
+    const data = written();
     for (const segment of segments(data)) truncateSync(segment, 0);
     const again = node(data);
     running.push(again);
