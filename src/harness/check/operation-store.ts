@@ -7,7 +7,7 @@ import type { Operation, OperationSink, Outcome } from './operation.ts';
 const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'unknown'];
 
 /** Number of rows in a block. With blocks, growing copies nothing. */
-const BLOCK_ROWS = 16_384;
+const BLOCK_ROWS = 1_024;
 
 // Fields of a row. They are stored next to each other because they are read together.
 const CALLED_AT = 0;

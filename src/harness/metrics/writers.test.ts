@@ -150,7 +150,10 @@ async function clientInTrouble(port: number, stack: AsyncDisposableStack): Promi
   await good.disconnect();
 
   const silent = await listening(stack);
+  let hasOneFailed = false;
   const lost = await startFakeNode(async () => {
+    // Ends the remaining calls, which would retry until their deadline.
+    if (hasOneFailed) throw new RpcError('invalid-request', 'enough');
     throw new RpcError('no-leader', 'nobody leads');
   });
   stack.defer(() => lost.close());
@@ -160,7 +163,10 @@ async function clientInTrouble(port: number, stack: AsyncDisposableStack): Promi
     Array.from({ length: 1_500 }, () =>
       nobody.execute('select 1').then(
         () => 'answered',
-        (error: RpcError) => error.message,
+        (error: RpcError) => {
+          hasOneFailed = true;
+          return error.message;
+        },
       ),
     ),
   );
