@@ -3,7 +3,6 @@
 // compile.
 
 import { type Clock, systemClock } from '../../runtime/clock.ts';
-import { errorMessage } from '../../runtime/error-message.ts';
 import type { DistributedContext } from '../../telemetry/context.ts';
 import { currentContext } from '../../telemetry/current-context.ts';
 import { injectIntoHeaders } from '../../telemetry/propagation.ts';
@@ -170,7 +169,7 @@ class SessionClient implements ConnectedClient {
         return;
       } catch (error) {
         const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-        errors.push(errorMessage(cause));
+        errors.push(cause instanceof Error ? cause.message : String(cause));
       }
     }
     throw new RpcError('connect-failed', `no node could be reached: ${errors.join('; ')}`);
