@@ -1,6 +1,7 @@
 // Shared by `bench`, `run` and `micro`: measures, saves and prints everything, sets the exit code.
 
 import { systemClock } from '../runtime/clock.ts';
+import { errorMessage } from '../runtime/error-message.ts';
 import { discoverSuites, whereBenchmarksAre } from '../harness/micro/discover.ts';
 import { failed } from '../harness/micro/measure.ts';
 import { OwnTime } from '../harness/micro/own-time.ts';
@@ -76,7 +77,7 @@ export async function measure(plan: Plan): Promise<number> {
   const stream = process.stderr;
   const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream) });
   const interruption = catchInterrupts(() =>
-    progress.note('interrupted: stopping, and keeping what has been measured (once more ends at once)'),
+    progress.note('interrupted: stopping, and keeping what has been measured (press Ctrl-C again to exit at once)'),
   );
   const { signal } = interruption;
   if (metrics) progress.note(`the harness's own metrics: ${metrics.url}`);
@@ -253,6 +254,6 @@ async function runOne(
   } catch (error) {
     // A failed scenario must not lose the others or earlier results.
     progress.end();
-    return failedResult(scenario, plan.seed, startedWallMs, error instanceof Error ? error.message : String(error));
+    return failedResult(scenario, plan.seed, startedWallMs, errorMessage(error));
   }
 }

@@ -56,12 +56,12 @@ export const node: Command = {
       defaultText: 'one that this user has on this machine',
     },
     'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate of this node (PEM); turns TLS on' },
-    'tls-key': { type: 'string', placeholder: 'FILE', description: 'its key' },
+    'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
     'tls-ca': { type: 'string', placeholder: 'FILE', description: 'the authority that signed the certificates of all nodes' },
     'token-file': { type: 'string', placeholder: 'FILE', description: 'token that clients must present' },
     insecure: {
       type: 'boolean',
-      description: 'listen on any address without TLS, and take everybody who reaches the port for a node; for closed networks',
+      description: 'listen on any address without TLS, and trust every connection as a node; for closed networks',
     },
     'exit-with-parent': { type: 'boolean', description: 'stop when standard input ends' },
     'keep-spans': { type: 'boolean', description: 'keep the spans of the last seconds for clients that ask for them' },
@@ -86,24 +86,10 @@ export const node: Command = {
       await running?.stop();
       running = await startNode(options);
     };
-    const startAgain = async () => {
-      try {
-        await start();
-      } catch {
-        end(EXIT.error);
-      }
-    };
+    const startAgain = () => start().catch(() => end(EXIT.error));
     const options: NodeOptions = {
       id,
-      clusterId: required(invocation, 'cluster'),
-      listen: address(required(invocation, 'listen'), 'listen'),
-      http: address(required(invocation, 'http'), 'http'),
-      dataFolder: required(invocation, 'data'),
-      peers: peersOf(invocation),
-      founders: text(invocation, 'founders')?.split(','),
-      ...(await accessOf(invocation)),
-      advertised: new Map(addressesOf(invocation, 'advertise')),
-      keptLogBytes: wholeNumber(invocation, 'kept-log', 0, 2 ** 40),
+      ...(await settingsOf(invocation)),
       clock: injections?.clock ?? systemClock,
       random: new Random(freshSeed()),
       canaries: canariesOf(process.env),
@@ -140,15 +126,27 @@ export const node: Command = {
     if (endsAlone) await running?.handOver();
     await running?.stop();
     cancelKill();
-    if (traced !== undefined) {
-      const { tracing } = traced;
-      await tracing.close(TRACES_TIMEOUT_MS);
-      say({ event: 'traces', ...tracing.counts });
-    }
+    await traced?.tracing.close(TRACES_TIMEOUT_MS);
+    if (traced !== undefined) say({ event: 'traces', ...traced.tracing.counts });
     process.stdin.destroy();
     return code;
   },
 };
+
+/** The options of a node that come straight from its flags. */
+async function settingsOf(invocation: Invocation) {
+  return {
+    clusterId: required(invocation, 'cluster'),
+    listen: address(required(invocation, 'listen'), 'listen'),
+    http: address(required(invocation, 'http'), 'http'),
+    dataFolder: required(invocation, 'data'),
+    peers: peersOf(invocation),
+    founders: text(invocation, 'founders')?.split(','),
+    ...(await accessOf(invocation)),
+    advertised: new Map(addressesOf(invocation, 'advertise')),
+    keptLogBytes: wholeNumber(invocation, 'kept-log', 0, 2 ** 40),
+  } satisfies Partial<NodeOptions>;
+}
 
 async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secret' | 'tls' | 'token'>> {
   const [cert, key, ca] = ['tls-cert', 'tls-key', 'tls-ca'].map((name) => text(invocation, name));

@@ -22,7 +22,9 @@ export async function checkDestination(destination: TraceDestination): Promise<v
 async function problemOf(destination: TraceDestination): Promise<string | undefined> {
   try {
     const exporter = await createExporter(destination, TIMEOUT_MS);
-    await exportSpans(exporter, []).finally(() => exporter.shutdown());
+    await using cleanup = new AsyncDisposableStack();
+    cleanup.defer(() => exporter.shutdown());
+    await exportSpans(exporter, []);
     return undefined;
   } catch (error) {
     return reasonOf(error);

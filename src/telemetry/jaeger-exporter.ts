@@ -4,7 +4,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ExporterConfig, JaegerExporter } from '@opentelemetry/exporter-jaeger';
 import { systemClock } from '../runtime/clock.ts';
 import { exporterOf, exportSpans, type ReadableSpan, type Resource, resourceOf, type SpanExporter } from './readable-span.ts';
@@ -52,6 +51,10 @@ export async function jaegerOverUdp(host: string, port: number, timeoutMs: numbe
       await senders.close();
     },
   );
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => systemClock.scheduleImmediate(resolve));
 }
 
 async function checkCollector(endpoint: string, timeoutMs: number): Promise<void> {

@@ -5,7 +5,7 @@ import { z } from 'zod';
 /** Raise it when a reader of the old shape would misread the new one. */
 export const TRENDS_VERSION = 1;
 
-export const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation'] as const;
+const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation'] as const;
 export type TrendUnit = (typeof TREND_UNITS)[number];
 
 const point = z.strictObject({
@@ -17,11 +17,10 @@ const point = z.strictObject({
 export type TrendPoint = z.infer<typeof point>;
 
 const change = z.strictObject({
-  at: z.int().min(1).describe('The first point behind the change'),
-  ratio: z.number().positive().describe('Of the medians behind and before it, as far as the neighbouring changes'),
+  at: z.int().min(1).describe('The first point after the change'),
+  ratio: z.number().positive().describe('Ratio of the medians after and before it, as far as the neighbouring changes'),
   p: z.number().min(0).max(1).describe('The share of random orders of the points that look as much like a change'),
 });
-export type TrendChange = z.infer<typeof change>;
 
 const series = z.strictObject({
   metric: z.string().describe('Such as actor/ask median, or steady registers read baseline p99'),
