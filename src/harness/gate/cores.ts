@@ -47,13 +47,18 @@ export async function moveToCore(pid: number, core: number): Promise<string | un
 }
 
 /** Process ids, the given one first. */
-function processTree(pid: number): number[] {
+export function processTree(pid: number): number[] {
   return [pid, ...childrenOf(pid).flatMap(processTree)];
 }
 
+/** The folders of a process's threads in /proc. */
+export function threadsOf(pid: number): string[] {
+  return orNone(() => readdirSync(`/proc/${pid}/task`)).map((thread) => `/proc/${pid}/task/${thread}`);
+}
+
 function childrenOf(pid: number): number[] {
-  return orNone(() => readdirSync(`/proc/${pid}/task`)).flatMap((thread) =>
-    orNone(() => readFileSync(`/proc/${pid}/task/${thread}/children`, 'utf8').split(' ').filter(Boolean)).map(Number),
+  return threadsOf(pid).flatMap((thread) =>
+    orNone(() => readFileSync(`${thread}/children`, 'utf8').split(' ').filter(Boolean)).map(Number),
   );
 }
 

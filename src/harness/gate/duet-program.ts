@@ -17,6 +17,7 @@ import { countTwice, doubtOf, failed } from '../micro/measure.ts';
 import { OwnTime } from '../micro/own-time.ts';
 import { getReady, type ReadyBenchmark } from '../micro/ready-benchmark.ts';
 import type { DuetAnswer, DuetCommand, Injected, ListedSuite, Memory, Sample } from './duet-protocol.ts';
+import { watchHelperThreads } from './helper-threads.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
 import { wasPreempted } from './preemption.ts';
 
@@ -44,6 +45,7 @@ const never = new AbortController().signal;
 let prepared: PreparedSuite | undefined;
 let benchmark: ReadyBenchmark | undefined;
 let operations = 0;
+let helperTimeMs = () => 0;
 
 async function list(file: string, filter: string): Promise<ListedSuite | undefined> {
   const suite = await loadSuite(folder, file, checkout);
@@ -84,6 +86,7 @@ async function warm(calls: number, injected?: Injected): Promise<void> {
     endMs = ownTime.now();
     batches.push({ endMs: endMs - beganMs, tookMs: endMs - fromMs });
   } while (clock.now() - startedMs < LONGEST_WARM_UP_MS && !isWarm(batches));
+  helperTimeMs = watchHelperThreads();
 }
 
 const SIZE_ATTEMPTS = 10;
@@ -118,19 +121,25 @@ function isWarm(batches: readonly { readonly endMs: number; readonly tookMs: num
 async function sample(calls: number, work: (() => void) | undefined): Promise<Sample> {
   const each = theBenchmark();
   const batch = batchOf(each, calls);
+  const helpedBeforeMs = helperTimeMs();
   const before = process.resourceUsage();
+  const clockStartMs = clock.now();
   const startMs = ownTime.now();
   // Awaiting a value that is no promise would cost a turn of the microtask queue.
   if (each.kind === 'async') await batch();
   else void batch();
   work?.();
-  const elapsedMs = ownTime.now() - startMs;
+  const ownMs = ownTime.now() - startMs;
+  const clockMs = clock.now() - clockStartMs;
   const after = process.resourceUsage();
+  const helpedMs = Math.max(0, helperTimeMs() - helpedBeforeMs);
+  // Own time lacks what helpers did while this thread was ready to run.
+  const elapsedMs = Math.min(clockMs, ownMs + helpedMs);
   operations += calls * each.operationsPerCall;
   return {
     nanoseconds: (elapsedMs * 1e6) / (calls * each.operationsPerCall),
     // If another process does the work, this one leaves its core, which looks like preemption.
-    preempted: !each.isProcess && wasPreempted(elapsedMs, before, after),
+    preempted: !each.isProcess && wasPreempted(elapsedMs - helpedMs, before, after),
   };
 }
 

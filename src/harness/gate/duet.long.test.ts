@@ -55,6 +55,41 @@ test('a round of a benchmark that does three times the work says so, whatever el
   expect(processesNaming(head.folder)).toEqual([]);
 });
 
+/**
+ * A suite whose benchmark is busy for twice `busyMs`, and then waits for a helper that is busy for
+ * `busyMs`. The helper has done less, so the kernel gives it the core as soon as it is asked.
+ */
+const delegating = (start: string, busyMs: number) => `
+  import { spawn } from 'node:child_process';
+  import { once } from 'node:events';
+  import { Worker } from 'node:worker_threads';
+  const work = 'for (const end = process.hrtime.bigint() + ${busyMs * 1e6}n; process.hrtime.bigint() < end; );';
+  const busy = new Function(work + work);
+  export default { name: 'work', prepare() {
+    ${start}
+    return { benchmarks: [{ name: 'ask', kind: 'async', operation: () => (busy(), ask(), once(helper, 'message')) }] };
+  } };`;
+
+test.each(
+  Object.entries({
+    process: `const code = 'process.on("message", () => {' + work + 'process.send(1) })';
+    const helper = spawn(process.execPath, ['-e', code], { stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
+    const ask = () => helper.send(1);`,
+    thread: `const code = 'const port = process.getBuiltinModule("worker_threads").parentPort; port.on("message", () => {' + work + 'port.postMessage(1) })';
+    const helper = new Worker(code, { eval: true });
+    const ask = () => helper.postMessage(1);`,
+  }),
+)('a sample includes the work of a %s that the benchmark waits for', async (_, start) => {
+  using both = new GatedRepository();
+  both.write({ steps: 1, messages: 1 });
+  const busyMs = 0.25;
+  writeFileSync(join(both.folder, 'bench/work.ts'), delegating(start, busyMs));
+  const { duet } = await prepareBenchmark(benchmark('ask'), { base: both.folder, head: both.folder }, undefined, surroundings());
+  const { samples } = await playDuet(duet, surroundings());
+  // No machine can be faster, because both watch the clock.
+  expect(medianOf([...samples.base, ...samples.head]) / 1e6).toBeGreaterThanOrEqual(3 * busyMs);
+});
+
 test('both sides are sampled equally often, although a calibration found one of them slow', async () => {
   using both = new GatedRepository();
   both.write({ steps: 300, messages: 1 });

@@ -1,0 +1,26 @@
+// Threads and processes that work for a benchmark: workers, Node's thread pool, and children. They
+// share its one core, so the kernel may count their work as time in which the benchmark waited for
+// a processor. That wait belongs to the benchmark, unlike the wait for a neighbour.
+
+import { readFileSync } from 'node:fs';
+import { processTree, threadsOf } from './cores.ts';
+
+/**
+ * Finds the helpers that exist now. V8's background threads are none: they would have other cores.
+ * @returns a function that reads their processor time in milliseconds; 0 outside Linux
+ */
+export function watchHelperThreads(): () => number {
+  const main = `/proc/${process.pid}/task/${process.pid}`;
+  const isHelper = (thread: string) => thread !== main && !textOf(`${thread}/comm`).includes('V8Worker');
+  const helpers = processTree(process.pid).flatMap(threadsOf).filter(isHelper);
+  return () => helpers.reduce((sum, thread) => sum + Number(textOf(`${thread}/schedstat`).split(' ')[0]) / 1e6, 0);
+}
+
+/** Empty if the thread has ended. */
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}
