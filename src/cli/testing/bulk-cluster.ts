@@ -88,6 +88,7 @@ export class BulkCluster {
         return;
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
+        if (error.code === 'overloaded') await sleep(systemClock, 10);
       }
     }
   }

@@ -137,6 +137,9 @@ export class RaftNode {
       case 'proposal-rejected':
         this.#answer(take(this.#proposals, effect.id), { error: 'temporarily-unavailable', text: 'this node does not lead' });
         return undefined;
+      case 'proposal-overloaded':
+        this.#answer(take(this.#proposals, effect.id), { error: 'temporarily-unavailable', text: 'too many writes wait' });
+        return undefined;
       case 'read-ready': {
         const request = take(this.#reads, effect.id);
         this.#answer(request, this.#valueOf(request.body['key']));

@@ -13,31 +13,40 @@ export interface Mutant {
 export const MUTANTS: readonly Mutant[] = [
   // Reads.
   {
+    name: 'reads-by-any-two',
+    about: 'a leader and the follower that asks confirm its read, however many voters there are',
+    file: 'system/raft/read-index',
+    change: ['isQuorum(configuration, isWitness)', 'true'],
+  },
+  {
+    name: 'reads-while-recovering',
+    about: 'a node that lost its disk vouches for its leader',
+    file: 'system/raft/read-index',
+    change: ['|| recovers(state)', ''],
+  },
+  {
     name: 'reads-join-confirmation',
     about: 'a read joins a confirmation that is already under way',
     file: 'system/raft/read-index',
-    change: [
-      "if (state.role.name === 'leader') state.role.queuedReads.push({ id });",
-      "if (state.role.name === 'leader') (state.role.confirming?.reads ?? state.role.queuedReads).push({ id });",
-    ],
+    change: ['role.queuedReads.push({ id });', '(role.confirming?.reads ?? role.queuedReads).push({ id });'],
   },
   {
     name: 'reads-by-previous-round',
     about: 'answers to the broadcast before the read confirm it',
     file: 'system/raft/read-index',
-    change: ['progress.answeredRound >= round', 'progress.answeredRound >= round - 1'],
+    change: ['confirming.round)', 'confirming.round - 1)'],
   },
   {
     name: 'reads-unconfirmed',
     about: 'a leader answers reads without asking whether it still leads',
     file: 'system/raft/read-index',
-    change: ['return isQuorumOfLeader(', 'return true || isQuorumOfLeader('],
+    change: ['if (!quorumAnswered(', 'if (false && !quorumAnswered('],
   },
   {
     name: 'reads-before-own-entry',
     about: 'a new leader answers reads before it has committed anything',
     file: 'system/raft/read-index',
-    change: ['leader.queuedReads.length === 0 || state.commitIndex < leader.firstIndex', 'leader.queuedReads.length === 0'],
+    change: ['state.commitIndex >= leader.firstIndex', 'true'],
   },
   {
     name: 'reads-ahead-of-database',
@@ -188,6 +197,73 @@ export const MUTANTS: readonly Mutant[] = [
     about: 'a leader whose heir does not answer takes no proposals any more',
     file: 'system/raft/transfer',
     change: ['if (transfer === undefined || state.nowTick < transfer.deadlineTick) return;', 'if (state.nowTick >= 0) return;'],
+  },
+
+  // Leases.
+  {
+    name: 'lease-from-answer',
+    about: 'a lease counts from the answers, not from the broadcast',
+    file: 'system/raft/lease',
+    change: [
+      'leader.lease = requestedLease;',
+      'leader.lease = { ...requestedLease, untilMs: state.nowMs + state.settings.leaseMs };',
+    ],
+  },
+  {
+    name: 'lease-by-ticks',
+    about: 'a leader measures its lease in ticks, which it misses while it is paused',
+    file: 'system/raft/core',
+    change: ['state.nowMs = nowMs;', 'state.nowMs = state.nowTick * 25;'],
+  },
+  {
+    name: 'lease-without-margin',
+    about: 'a lease assumes that all clocks run alike',
+    file: 'system/raft/options',
+    change: ['promisedMs / leaseClockRatio', 'promisedMs'],
+  },
+  {
+    name: 'lease-despite-heir',
+    about: 'a leader keeps its lease after it asked an heir to stand',
+    file: 'system/raft/transfer',
+    change: ['leader.hasAskedHeir = true;', ''],
+  },
+  {
+    name: 'lease-forgotten-at-restart',
+    about: 'a restarted node votes at once',
+    file: 'system/raft/state',
+    change: ['this.leaderHeardTick = 0;', ';'],
+  },
+  {
+    name: 'lease-ends-with-term',
+    about: 'a voter breaks its promise when it learns of a later term',
+    file: 'system/raft/election',
+    change: ['!isBound &&', ''],
+  },
+  {
+    name: 'lease-of-former-voters',
+    about: 'a lease stays valid when the voters change',
+    file: 'system/raft/lease',
+    change: ['&& quorumAnswered(configuration, followers, lease.round)', ''],
+  },
+
+  // Flow control.
+  {
+    name: 'backlog-ends-at-commit',
+    about: 'entries that wait for the database do not count towards the limit',
+    file: 'system/raft/core',
+    change: ['bytesAfter(state.appliedIndex)', 'bytesAfter(state.commitIndex)'],
+  },
+  {
+    name: 'backlog-keeps-replaced',
+    about: 'entries that another leader replaced still count towards the limit',
+    file: 'system/raft/log',
+    change: ['this.#totals.length = index - this.#base.index;', ''],
+  },
+  {
+    name: 'overloaded-but-applied',
+    about: 'a write that was refused as overloaded enters the log',
+    file: 'system/raft/core',
+    change: ['id, unappliedBytes });', 'id, unappliedBytes }); accepted.push(data);'],
   },
 
   // Members.

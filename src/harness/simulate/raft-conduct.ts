@@ -1,6 +1,8 @@
 // Checks how a node decides to vote, to stand, to lead, to answer reads and to end a recovery.
 // Deciding on too little evidence rarely does harm, so the outcome alone would not show it.
 
+import type { Clock } from '../../runtime/clock.ts';
+import { sizeOf } from '../../system/raft/log.ts';
 import type { RaftOptions } from '../../system/raft/options.ts';
 import type { Effect, Input, Message, NodeId, RaftEvent } from '../../system/raft/protocol.ts';
 import type { RaftProperties, View } from './raft-properties.ts';
@@ -17,6 +19,12 @@ interface Read {
   readonly term: number;
   /** Number of the leader's last broadcast before the read. */
   readonly round: number;
+  /** Number of the last broadcast that is too old for a lease. `round` if there can be no lease. */
+  readonly expiredRound: number;
+  /** The follower that asked, if it did so in `term`. */
+  readonly asker: NodeId | undefined;
+  /** Whether it was confirmed before the voters changed or one of them lost its disk. */
+  wasConfirmed: boolean;
 }
 
 /** What a node has seen since its last start. */
@@ -37,10 +45,13 @@ interface Memory {
   readonly reads: Map<number, Read>;
   /** Entries that are not reported as durable, with the tick at which the disk got them. */
   readonly owed: { readonly sequence: number; readonly tick: number }[];
-  /** Reads by follower and request number. The network may repeat a request. */
-  readonly asked: Map<string, Read[]>;
+  /** Reads by follower and request number. If a request is repeated, the first copy counts. */
+  readonly asked: Map<string, Read>;
   // Only used while the node leads:
   round: number;
+  /** True time of each broadcast, by its number less 1. */
+  readonly broadcastsMs: number[];
+  hasAskedHeir: boolean;
   readonly followers: Map<NodeId, Heard>;
 }
 
@@ -55,7 +66,14 @@ interface Heard {
 /** How long a leader may wait for its disk alone, in longest election timeouts. */
 const LONGEST_STALL_TIMEOUTS = 4;
 
+const ROUNDING_MS = 1e-6;
+
 export class RaftConduct {
+  readonly counts = { 'lease-reads': 0, overloaded: 0 };
+  readonly #clock: Clock;
+  /** True time for which the voter with the fastest clock stays loyal. Undefined without leases. */
+  readonly #promisedMs: number | undefined;
+  readonly #maxUnappliedBytes: number;
   readonly #properties: RaftProperties;
   readonly #preVote: boolean;
   readonly #checkQuorum: boolean;
@@ -65,7 +83,11 @@ export class RaftConduct {
   readonly #requests = new Set<string>();
   #visibleIndex = 0;
 
-  constructor(properties: RaftProperties, { preVote, checkQuorum, electionTimeoutMs, tickMs }: Weather['settings']) {
+  constructor(properties: RaftProperties, { settings, drift }: Weather, clock: Clock) {
+    const { preVote, checkQuorum, electionTimeoutMs, tickMs, leaseClockRatio, maxUnappliedBytes = Infinity } = settings;
+    this.#clock = clock;
+    this.#promisedMs = leaseClockRatio === undefined ? undefined : (electionTimeoutMs.min - tickMs) / (1 + drift) + ROUNDING_MS;
+    this.#maxUnappliedBytes = maxUnappliedBytes;
     this.#properties = properties;
     this.#preVote = preVote;
     this.#checkQuorum = checkQuorum;
@@ -76,7 +98,8 @@ export class RaftConduct {
   started({ id }: RaftOptions): void {
     this.#memories.set(id, {
       tick: 0,
-      leaderHeardTick: -Infinity,
+      // A lease outlives the process that granted it.
+      leaderHeardTick: this.#promisedMs === undefined ? -Infinity : 0,
       granted: new Set(),
       refusals: new Map(),
       toldInTerms: new Set(),
@@ -86,6 +109,8 @@ export class RaftConduct {
       owed: [],
       asked: new Map(),
       round: 0,
+      broadcastsMs: [],
+      hasAskedHeir: false,
       followers: new Map(),
     });
   }
@@ -93,6 +118,8 @@ export class RaftConduct {
   /** Call this before a step, while the view shows the state on which the node decides. */
   before(view: View, input: Input): void {
     const memory = this.#memory(view.id);
+    if (mayChangeQuorum(input))
+      for (const read of memory.reads.values()) read.wasConfirmed ||= this.#isConfirmed(view, memory, read, read.expiredRound);
     if (input.type === 'tick') memory.tick++;
     else if (input.type === 'transfer-leadership') memory.transferTick = memory.tick;
     else if (input.type === 'persisted') {
@@ -118,6 +145,7 @@ export class RaftConduct {
       else if (effect.type === 'persist' && effect.entries.length > 0)
         memory.owed.push({ sequence: effect.sequence, tick: memory.tick });
     }
+    if (input.type === 'propose') this.#checkBacklog(view, effects, appliedIndex());
     if (input.type === 'tick') this.#checkOusted(view, memory);
     if (input.type === 'tick' && view.role === 'leader' && this.#checkQuorum) {
       const heard = this.#who(view, memory, ({ tick }) => memory.tick - tick <= this.#electionMaxTicks);
@@ -134,15 +162,26 @@ export class RaftConduct {
     return view.log[index - 1]?.term === view.hardState.term ? index : 0;
   }
 
-  #read(view: View, memory: Memory): Read {
-    return { mustSee: this.#visibleIndex, term: view.hardState.term, round: memory.round };
+  #read(view: View, { round, broadcastsMs, hasAskedHeir }: Memory, asker?: NodeId): Read {
+    const oldestMs = this.#promisedMs === undefined || hasAskedHeir ? Infinity : this.#clock.now() - this.#promisedMs;
+    const expiredRound = broadcastsMs.findLastIndex((sentMs) => sentMs < oldestMs) + 1;
+    return { mustSee: this.#visibleIndex, term: view.hardState.term, round, expiredRound, asker, wasConfirmed: false };
   }
 
-  #isAsked(view: View, memory: Memory, key: string): void {
-    const read = this.#read(view, memory);
-    const others = memory.asked.get(key);
-    if (others === undefined) memory.asked.set(key, [read]);
-    else others.push(read);
+  #checkBacklog({ id, log }: View, effects: readonly Effect[], appliedIndex: number): void {
+    const bytesUpTo = (index: number) => log.slice(appliedIndex, index).reduce((sum, entry) => sum + sizeOf(entry), 0);
+    const last = effects.findLast((effect) => effect.type === 'proposed');
+    if (last !== undefined && bytesUpTo(last.index - 1) >= this.#maxUnappliedBytes)
+      fail('bounded backlog', `${id} takes a proposal, and has not applied ${bytesUpTo(last.index - 1)} bytes`);
+    if (!effects.some(({ type }) => type === 'proposal-overloaded')) return;
+    this.counts.overloaded++;
+    if (bytesUpTo(log.length) < this.#maxUnappliedBytes)
+      fail('bounded backlog', `${id} refuses a proposal, and has applied all but ${bytesUpTo(log.length)} bytes`);
+  }
+
+  #isAsked(view: View, memory: Memory, { from, term, requestId }: Extract<Message, { type: 'read-index-request' }>): void {
+    const key = `${from}/${requestId}`;
+    if (!memory.asked.has(key)) memory.asked.set(key, this.#read(view, memory, term === view.hardState.term ? from : undefined));
   }
 
   #hear(view: View, memory: Memory, message: Message): void {
@@ -162,7 +201,7 @@ export class RaftConduct {
         if (view.role === 'leader' && message.term === term) hearFollower(memory, message);
         break;
       case 'read-index-request':
-        this.#isAsked(view, memory, `${message.from}/${message.requestId}`);
+        this.#isAsked(view, memory, message);
         break;
       case 'timeout-now':
         memory.toldInTerms.add(message.term);
@@ -181,6 +220,8 @@ export class RaftConduct {
     const last = view.log.at(-1)?.term ?? 0;
     const isComplete = message.lastLogTerm > last || (message.lastLogTerm === last && message.lastLogIndex >= view.log.length);
     const hearsLeader = view.role === 'leader' || memory.tick - memory.leaderHeardTick < this.#electionMinTicks;
+    // Without leases, a node is free as soon as it knows of the candidate's term.
+    const isBound = message.term > view.hardState.term || this.#promisedMs !== undefined;
     if (!isComplete)
       memory.refusals.set(key, () =>
         fail(
@@ -188,7 +229,7 @@ export class RaftConduct {
           `${view.id} grants ${message.type} of ${message.from}, whose log ends at ${message.lastLogIndex}:${message.lastLogTerm}`,
         ),
       );
-    else if (this.#checkQuorum && hearsLeader && message.term > view.hardState.term && !message.isTransfer)
+    else if (this.#checkQuorum && hearsLeader && isBound && !message.isTransfer)
       memory.refusals.set(key, () =>
         fail('loyal to its leader', `${view.id} hears a leader and grants ${message.type} of ${message.from}`),
       );
@@ -206,6 +247,8 @@ export class RaftConduct {
     if (hardState.term !== term || hardState.votedFor !== view.id)
       fail('said when durable', `${view.id} leads term ${term}, and its vote for itself is not on disk`);
     memory.round = 0;
+    memory.broadcastsMs.length = 0;
+    memory.hasAskedHeir = false;
     memory.followers.clear();
     for (const id of this.#properties.views.keys())
       if (id !== view.id) memory.followers.set(id, { tick: memory.tick, round: 0, incarnation: 0, lossRound: undefined });
@@ -218,10 +261,11 @@ export class RaftConduct {
       if (message.isTransfer && !memory.toldInTerms.has(message.term - 1))
         fail('hands over', `${view.id} stands in term ${message.term} as an heir, and no leader asked it to`);
     } else if (message.type === 'timeout-now') this.#handsOver(view, message.to);
-    else if (message.type === 'read-index-request') this.#asks(view.id, message.requestId);
-    else if (message.type === 'append-request') memory.round = Math.max(memory.round, message.round);
-    else if (message.type === 'read-index-response') {
-      const read = memory.asked.get(`${message.to}/${message.requestId}`)?.shift();
+    else if (message.type === 'read-index-request') this.#asks(view, message.requestId);
+    else if (message.type === 'append-request') {
+      for (; memory.round < message.round; memory.round++) memory.broadcastsMs.push(this.#clock.now());
+    } else if (message.type === 'read-index-response') {
+      const read = memory.asked.get(`${message.to}/${message.requestId}`);
       if (read === undefined || message.readIndex === undefined) return;
       this.#checkConfirmed(view, memory, read);
       if (message.readIndex < read.mustSee)
@@ -241,13 +285,15 @@ export class RaftConduct {
   }
 
   #handsOver(view: View, to: NodeId): void {
+    this.#memory(view.id).hasAskedHeir = true;
     const last = view.log.at(-1);
     if (last !== undefined && !this.#properties.view(to).disk.holds(last.index, last.term))
       fail('hands over', `${view.id} has ${to} stand for election, which lacks ${last.index}:${last.term}`);
   }
 
   /** Checks that request numbers are unique. A late answer could pass for another one. */
-  #asks(id: NodeId, requestId: number): void {
+  #asks({ id, recovers }: View, requestId: number): void {
+    if (recovers) fail('recovers from a lost disk', `${id} vouches for its leader by asking for a read index while it recovers`);
     const key = `${id}/${requestId}`;
     if (this.#requests.has(key)) fail('reads are confirmed', `${id} asks for a read index with the number ${requestId} again`);
     this.#requests.add(key);
@@ -272,16 +318,21 @@ export class RaftConduct {
     this.#visibleIndex = Math.max(this.#visibleIndex, appliedIndex);
   }
 
-  /** Checks that a majority answered a broadcast that began after the read (dissertation, 6.4). */
+  /** Checks that a majority answered a broadcast after the read began, or within a lease before. */
   #checkConfirmed(view: View, memory: Memory, read: Read): void {
     // A confirmed read may wait for the state machine until after the leadership has ended.
     if (view.role !== 'leader' || view.hardState.term !== read.term) return;
-    const answered = this.#who(view, memory, ({ round }) => round > read.round);
-    if (!this.#properties.canDecide(view, answered))
+    if (read.wasConfirmed || this.#isConfirmed(view, memory, read, read.round)) return;
+    if (!this.#isConfirmed(view, memory, read, read.expiredRound))
       fail(
         'reads are confirmed',
-        `${view.id} answers a read after broadcast ${read.round}, and only ${[...answered].join(' ')} answered a later one`,
+        `${view.id} answers a read, and no majority answered a broadcast after number ${read.expiredRound}`,
       );
+    this.counts['lease-reads']++;
+  }
+
+  #isConfirmed(view: View, memory: Memory, { asker = view.id }: Read, afterRound: number): boolean {
+    return this.#properties.canDecide(view, new Set([asker, ...this.#who(view, memory, ({ round }) => round > afterRound)]));
   }
 
   /** Checks that a node may end its recovery. See raft/recovery.ts. */
@@ -331,6 +382,11 @@ export class RaftConduct {
   #memory(id: NodeId): Memory {
     return this.#memories.get(id) as Memory;
   }
+}
+
+function mayChangeQuorum(input: Input): boolean {
+  if (input.type !== 'message') return input.type === 'change-configuration';
+  return input.message.type === 'append-response' && input.message.recovery !== undefined;
 }
 
 const keyOf = ({ type, term }: Message, candidate: NodeId) => `${type.startsWith('pre') ? 'pre-' : ''}${candidate}/${term}`;

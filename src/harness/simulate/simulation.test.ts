@@ -22,7 +22,15 @@ describe('simulation', () => {
       expect(failed).toBeUndefined();
       expect(done).toBe(SEEDS);
       // About a third of the values measured when this was written.
-      const least = { committed: 30, acknowledged: 40, truncations: 0.06, rejoined: 0.2, digest: 5 };
+      const least = {
+        committed: 30,
+        acknowledged: 40,
+        truncations: 0.06,
+        rejoined: 0.2,
+        digest: 5,
+        'lease-reads': 2,
+        overloaded: 2,
+      };
       for (const [name, count] of Object.entries(least))
         expect((coverage.get(name) ?? 0) / SEEDS, name).toBeGreaterThanOrEqual(count);
       for (const fault of FAULTS) expect(coverage.get(fault), fault).toBeGreaterThan(0);

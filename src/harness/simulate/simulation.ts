@@ -94,7 +94,7 @@ class Simulation {
     const weather = this.#weather;
     const ids = Array.from({ length: weather.nodes + weather.spares }, (_, at) => `n${at + 1}`);
     const founders = ids.slice(0, weather.nodes);
-    this.#watch = new Watch(ids, founders, weather.settings, this.#transcript, (id) => this.#machine(id));
+    this.#watch = new Watch(ids, founders, weather, clock, this.#transcript, (id) => this.#machine(id));
     this.#network = new SimulatedNetwork(clock, random.fork('network'), weather.network);
     const rehearsals = new Rehearsals();
     this.#machines = ids.map(
@@ -156,6 +156,7 @@ class Simulation {
       coverage: {
         ...Object.fromEntries(this.#coverage),
         ...Object.fromEntries(this.#faults.counts),
+        ...this.#watch.counts,
         steps,
         committed: properties.committedCount,
         truncations: properties.truncations,

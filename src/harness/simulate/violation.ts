@@ -25,7 +25,10 @@ export const INVARIANTS = {
   'forgets nothing':
     'What a node deletes from its log is in its database, durably. A node that lost its database gets another one before it leads.',
   'applies in order': 'Every committed entry is applied once, in the order of the log.',
-  'reads are confirmed': 'A read index is given out after a majority has answered something that was sent after the question.',
+  'reads are confirmed':
+    'A read index is given out after a majority was in the term of the leader since the question, or has promised not to vote until then.',
+  'bounded backlog':
+    'A leader takes a proposal if, and only if, the entries that it has not applied are below its limit in bytes.',
   'reads see what was visible': 'A read sees everything that was acknowledged or read before it began.',
   'recovers from a lost disk': 'A node that lost its disk counts again when nothing that it forgot can matter any more.',
   'histories are linearizable':

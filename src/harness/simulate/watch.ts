@@ -1,5 +1,6 @@
 // Wraps the consensus core of every node, to check and record each step.
 
+import type { Clock } from '../../runtime/clock.ts';
 import { RaftCore, type RaftStatus } from '../../system/raft/core.ts';
 import { formatEffect, formatInput } from '../../system/raft/format.ts';
 import type { RaftOptions } from '../../system/raft/options.ts';
@@ -25,13 +26,14 @@ export class Watch {
   constructor(
     ids: readonly NodeId[],
     founders: readonly NodeId[],
-    settings: Weather['settings'],
+    weather: Weather,
+    clock: Clock,
     transcript: Transcript,
     diskOf: (id: NodeId) => WatchedDisk,
   ) {
     this.#diskOf = diskOf;
     this.properties = new RaftProperties(ids, founders, diskOf);
-    this.#conduct = new RaftConduct(this.properties, settings);
+    this.#conduct = new RaftConduct(this.properties, weather, clock);
     this.#transcript = transcript;
   }
 
@@ -40,6 +42,10 @@ export class Watch {
     this.#conduct.started(options);
     return new WatchedCore(options, this);
   };
+
+  get counts(): RaftConduct['counts'] {
+    return this.#conduct.counts;
+  }
 
   lostDisk(id: NodeId): void {
     this.properties.lostDisk(id);
@@ -75,11 +81,11 @@ class WatchedCore extends RaftCore {
     this.#watch = watch;
   }
 
-  override step(input: Input): Effect[] {
+  override step(input: Input, nowMs?: number): Effect[] {
     return this.#watch.step(
       this.#id,
       input,
-      () => super.step(input),
+      () => super.step(input, nowMs),
       () => this.status,
     );
   }

@@ -125,7 +125,7 @@ export function drawWeather(random: Random, nodes: number | undefined): Weather 
   const smallLimits = random.chance(0.5);
   // A separate random stream. Seeds keep the conditions that they had before operations were added.
   const operator = random.fork('operator');
-  return {
+  const weather: Weather = {
     nodes: nodes ?? random.pick(theme === 'losses' ? [3, 4, 5, 5, 7] : [1, 2, 3, 3, 3, 3, 3, 4, 5, 5]),
     spares: operator.pick([0, 0, 1, 2]),
     foundedInTrouble: random.chance(0.15),
@@ -165,6 +165,15 @@ export function drawWeather(random: Random, nodes: number | undefined): Weather 
       maxInflightMessages: smallLimits ? random.integer(1, 4) : 64,
       keptLogBytes: random.pick([0, 1_000, 10_000, 1 << 30]),
     },
+  };
+  return { ...weather, settings: { ...weather.settings, ...drawOptions(random.fork('options'), weather) } };
+}
+
+/** Draws flow control and leases. The bound of the leases is just what the clocks keep. */
+function drawOptions(random: Random, { drift, settings }: Weather) {
+  return {
+    maxUnappliedBytes: random.pick([700, 3_000, 1 << 30, 1 << 30]),
+    leaseClockRatio: settings.checkQuorum && random.chance(0.4) ? (1 + drift) ** 2 : undefined,
   };
 }
 

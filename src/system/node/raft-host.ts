@@ -233,7 +233,7 @@ export class RaftHost {
   }
 
   #step(input: Input): void {
-    for (const effect of this.#core.step(input)) this.#perform(effect);
+    for (const effect of this.#core.step(input, this.#ports.clock.now())) this.#perform(effect);
     if (this.#unsaidRoles.length === 0 || !this.#core.termIsDurable) return;
     for (const role of this.#unsaidRoles) this.#ports.onDurableRole(role);
     this.#unsaidRoles = [];
@@ -266,6 +266,12 @@ export class RaftHost {
       }
       case 'proposal-rejected':
         this.#takeProposal(effect.id).reject(this.#notLeader(effect.leader));
+        this.#ports.meter.onProposals('refused', 1);
+        break;
+      case 'proposal-overloaded':
+        this.#takeProposal(effect.id).reject(
+          new RpcError('overloaded', `the leader has ${effect.unappliedBytes} bytes of writes that are not applied yet`),
+        );
         this.#ports.meter.onProposals('refused', 1);
         break;
       case 'read-ready':

@@ -288,8 +288,8 @@ export class Replica {
       entries: log.entries,
       appliedIndex: store.applied.index,
       tickMs: TICK_MS,
-      keptLogBytes: KEPT_LOG_BYTES,
       ...settings,
+      keptLogBytes: settings?.keptLogBytes ?? KEPT_LOG_BYTES,
       ...(record.recovery && { recovery: record.recovery }),
     });
   }

@@ -5,6 +5,8 @@
 import { assert, unreachable } from '../../runtime/assert.ts';
 import { membersOf } from './configuration.ts';
 import { onPreVoteRequest, onVoteRequest, onVoteResponse } from './election.ts';
+import { advanceLease } from './lease.ts';
+import { sizeOf } from './log.ts';
 import type { RaftOptions } from './options.ts';
 import { advanceConfiguration, changeConfiguration } from './membership.ts';
 import type { ProgressState } from './progress.ts';
@@ -100,8 +102,10 @@ export class RaftCore {
     this.#state = new State(options);
   }
 
-  step(input: Input): Effect[] {
+  /** @param nowMs a monotonic clock, read after the input arrived. Only lease reads need it */
+  step(input: Input, nowMs?: number): Effect[] {
     const state = this.#state;
+    state.nowMs = nowMs;
     switch (input.type) {
       case 'tick':
         this.#stepTick();
@@ -189,6 +193,7 @@ export class RaftCore {
       advanceConfiguration(state, state.role);
     }
     if (state.role.name === 'leader') {
+      advanceLease(state, state.role);
       advanceReads(state, state.role);
       advanceTransfer(state, state.role);
     }
@@ -230,15 +235,20 @@ export class RaftCore {
       for (const { id } of proposals) state.emit({ type: 'proposal-rejected', id, leader });
       return;
     }
-    if (proposals.length === 0) return;
-    let index = state.log.lastIndex;
-    for (const { id } of proposals) state.emit({ type: 'proposed', id, term: state.term, index: ++index });
-    appendAsLeader(
-      state,
-      role,
-      'command',
-      proposals.map(({ data }) => data),
-    );
+    const accepted: Uint8Array[] = [];
+    let unappliedBytes = state.log.bytesAfter(state.appliedIndex);
+    for (const proposal of proposals) {
+      const { id, data } = proposal;
+      // The proposal's own size does not count, or small ones could keep a large one out for ever.
+      if (unappliedBytes >= state.settings.maxUnappliedBytes) {
+        state.emit({ type: 'proposal-overloaded', id, unappliedBytes });
+        continue;
+      }
+      unappliedBytes += sizeOf(proposal);
+      accepted.push(data);
+      state.emit({ type: 'proposed', id, term: state.term, index: state.log.lastIndex + accepted.length });
+    }
+    if (accepted.length > 0) appendAsLeader(state, role, 'command', accepted);
   }
 
   #stepPersisted(sequence: number): void {

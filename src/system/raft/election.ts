@@ -1,5 +1,6 @@
 // Granting votes and pre-votes, and counting the answers (dissertation 3.4, 3.6.1, 9.6).
 
+import { backsLease } from './lease.ts';
 import { becomeFollower, countVote } from './roles.ts';
 import type { Message } from './protocol.ts';
 import { recovers } from './recovery.ts';
@@ -11,7 +12,8 @@ type VoteResponse = Extract<Message, { type: 'vote-response' | 'pre-vote-respons
 /** The answer leaves when the vote is on disk. */
 export function onVoteRequest(state: State, message: VoteRequest): void {
   const free = state.votedFor === undefined || state.votedFor === message.from;
-  const granted = free && !recovers(state) && isUpToDate(state, message);
+  const isBound = backsLease(state) && !message.isTransfer;
+  const granted = !isBound && free && !recovers(state) && isUpToDate(state, message);
   if (granted) {
     if (state.votedFor === undefined) state.setHardState(state.term, message.from);
     // The voter gives up its own pre-candidacy.

@@ -107,6 +107,8 @@ export function formatEffect(effect: Effect): string {
     case 'proposal-rejected':
     case 'read-rejected':
       return `${effect.type} ${effect.id}, leader ${effect.leader ?? 'unknown'}`;
+    case 'proposal-overloaded':
+      return `proposal-overloaded ${effect.id}, ${effect.unappliedBytes} bytes are not applied`;
     case 'read-ready':
       return `read-ready ${effect.id}`;
     case 'compacted':

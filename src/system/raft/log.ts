@@ -7,7 +7,7 @@ import type { Base, Configuration, Entry } from './protocol.ts';
 /** Approximate memory of an entry apart from its data. */
 const ENTRY_BYTES = 200;
 
-const sizeOf = ({ data }: Entry) => ENTRY_BYTES + data.byteLength;
+export const sizeOf = ({ data }: Pick<Entry, 'data'>) => ENTRY_BYTES + data.byteLength;
 
 /**
  * Invariants:
@@ -20,7 +20,8 @@ const sizeOf = ({ data }: Entry) => ENTRY_BYTES + data.byteLength;
 export class Log {
   #base: Base;
   #entries: Entry[];
-  #bytes = 0;
+  /** Running total of bytes: at the base, then after each entry. */
+  #totals = [0];
   #configurations: Configurations;
   /** The last slice. A leader asks for the same one once per follower. */
   #memo: { readonly from: number; readonly maxEntries: number; readonly maxBytes: number; readonly slice: Entry[] } | undefined;
@@ -28,7 +29,7 @@ export class Log {
   constructor(base: Base, entries: readonly Entry[]) {
     this.#base = base;
     this.#entries = [...entries];
-    for (const entry of entries) this.#bytes += sizeOf(entry);
+    for (const entry of entries) this.#totals.push(this.#total + sizeOf(entry));
     this.#configurations = new Configurations([base]);
     this.#configurations.append(entries);
   }
@@ -53,7 +54,16 @@ export class Log {
 
   /** Approximate. */
   get bytes(): number {
-    return this.#bytes;
+    return this.bytesAfter(this.#base.index);
+  }
+
+  /** Approximate size of the entries after `index`, which is at most the last one. */
+  bytesAfter(index: number): number {
+    return this.#total - known(this.#totals[Math.max(0, index - this.#base.index)], 'inside the log');
+  }
+
+  get #total(): number {
+    return this.#totals[this.#totals.length - 1] as number;
   }
 
   get lastIndex(): number {
@@ -82,7 +92,7 @@ export class Log {
       if (entry.index !== ++lastIndex) throw new AssertionError(`appended index ${entry.index} where ${lastIndex} was due`);
       if (entry.term < lastTerm) throw new AssertionError(`appended term ${entry.term} after ${lastTerm}`);
       lastTerm = entry.term;
-      this.#bytes += sizeOf(entry);
+      this.#totals.push(this.#total + sizeOf(entry));
       this.#entries.push(entry);
     }
     this.#configurations.append(entries);
@@ -91,7 +101,8 @@ export class Log {
 
   truncateFrom(index: number): void {
     assert(index > this.#base.index && index <= this.lastIndex, `cannot truncate at ${index} of ${this.lastIndex}`);
-    for (const entry of this.#entries.splice(index - this.#base.index - 1)) this.#bytes -= sizeOf(entry);
+    this.#entries.length = index - this.#base.index - 1;
+    this.#totals.length = index - this.#base.index;
     this.#configurations.truncateFrom(index);
     this.#memo = undefined;
   }
@@ -100,8 +111,7 @@ export class Log {
   compact(index: number, keptBytes: number): void {
     let count = 0;
     for (const entry of this.#entries) {
-      if (entry.index > index || this.#bytes - sizeOf(entry) < keptBytes) break;
-      this.#bytes -= sizeOf(entry);
+      if (entry.index > index || this.bytesAfter(entry.index) < keptBytes) break;
       count++;
     }
     const last = this.#entries[count - 1];
@@ -109,13 +119,14 @@ export class Log {
     this.#base = { index: last.index, term: last.term, configuration: this.configurationAt(last.index) };
     this.#configurations.forget(last.index);
     this.#entries = this.#entries.slice(count);
+    this.#totals = this.#totals.slice(count);
     this.#memo = undefined;
   }
 
   restart(base: Base): void {
     this.#base = base;
     this.#entries = [];
-    this.#bytes = 0;
+    this.#totals = [0];
     this.#configurations = new Configurations([base]);
     this.#memo = undefined;
   }

@@ -46,8 +46,14 @@ export interface RaftOptions {
   readonly maxBytesPerMessage?: number;
   /** Most unanswered append-requests with entries per follower, >= 1. Default 64. */
   readonly maxInflightMessages?: number;
+  /**
+   * A leader refuses proposals while its log holds this many bytes that it has not applied, >= 1.
+   * They can all end up in one append, and a leader whose disk takes too long steps down. An entry
+   * counts with its data and 200 bytes. Default 16 MiB.
+   */
+  readonly maxUnappliedBytes?: number;
   /** Bytes of the log that compaction keeps in memory for slow followers, >= 0. Default 8 MiB. */
-  readonly keptLogBytes?: number;
+  readonly keptLogBytes?: number | undefined;
   /**
    * Ask whether an election could be won before raising the term (dissertation 9.6). Default true.
    */
@@ -58,6 +64,12 @@ export interface RaftOptions {
    * stalls for three such timeouts. Default true.
    */
   readonly checkQuorum?: boolean;
+  /**
+   * Turns on lease reads; see lease.ts. The value, >= 1, says how many times as fast as another
+   * a node's clock runs at most. Beyond that, reads can be stale. Needs `checkQuorum`. All nodes
+   * need this option and the same timeouts. Default: a quorum confirms every read.
+   */
+  readonly leaseClockRatio?: number | undefined;
 }
 
 /** An option is invalid. The message names it and its value. */
@@ -76,9 +88,12 @@ export interface Settings {
   readonly maxEntriesPerMessage: number;
   readonly maxBytesPerMessage: number;
   readonly maxInflightMessages: number;
+  readonly maxUnappliedBytes: number;
   readonly keptLogBytes: number;
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
+  /** Length of a lease on the leader's clock. Undefined without lease reads. */
+  readonly leaseMs: number | undefined;
 }
 
 /** Throws RaftOptionsError. */
@@ -98,9 +113,12 @@ export function settingsOf(options: RaftOptions): Settings {
     maxEntriesPerMessage: count('maxEntriesPerMessage', options.maxEntriesPerMessage ?? 1_024),
     maxBytesPerMessage: count('maxBytesPerMessage', options.maxBytesPerMessage ?? 1024 * 1024),
     maxInflightMessages: count('maxInflightMessages', options.maxInflightMessages ?? 64),
+    maxUnappliedBytes: count('maxUnappliedBytes', options.maxUnappliedBytes ?? 16 << 20),
     keptLogBytes: options.keptLogBytes ?? 8 << 20,
     preVote: options.preVote ?? true,
     checkQuorum: options.checkQuorum ?? true,
+    // A voter's first tick may come directly after it heard the leader.
+    leaseMs: leaseOf(options, (Math.ceil(min / tickMs) - 1) * tickMs),
   };
   demand(
     options.recovery === undefined || (Number.isSafeInteger(options.recovery.incarnation) && options.recovery.incarnation > 0),
@@ -116,6 +134,14 @@ export function settingsOf(options: RaftOptions): Settings {
   );
   checkStored(options, base);
   return settings;
+}
+
+/** @param promisedMs how long a voter refuses to vote, on its own clock */
+function leaseOf({ leaseClockRatio, checkQuorum = true }: RaftOptions, promisedMs: number): number | undefined {
+  if (leaseClockRatio === undefined) return undefined;
+  demand(leaseClockRatio >= 1, `leaseClockRatio must be at least 1, not ${leaseClockRatio}`);
+  demand(checkQuorum, 'leaseClockRatio needs checkQuorum, which keeps voters loyal to their leader');
+  return promisedMs / leaseClockRatio;
 }
 
 function checkStored({ id, hardState, entries, appliedIndex }: RaftOptions, base: Base): void {

@@ -141,7 +141,7 @@ export type Message = Envelope &
   );
 
 export interface Proposal {
-  /** Chosen by the host, unique while it runs. Comes back in `proposed` or `proposal-rejected`. */
+  /** Chosen by the host, unique while it runs. Comes back in `proposed` or in a refusal. */
   readonly id: number;
   readonly data: Uint8Array;
 }
@@ -237,6 +237,8 @@ export type Effect =
   | { readonly type: 'proposed'; readonly id: number; readonly term: number; readonly index: number }
   /** Definitely never applied. `leader` is the best guess. */
   | { readonly type: 'proposal-rejected'; readonly id: number; readonly leader: NodeId | undefined }
+  /** Definitely never applied. The leader's log has reached `maxUnappliedBytes`. */
+  | { readonly type: 'proposal-overloaded'; readonly id: number; readonly unappliedBytes: number }
   /** A read of the state machine is linearizable from now on. */
   | { readonly type: 'read-ready'; readonly id: number }
   | { readonly type: 'read-rejected'; readonly id: number; readonly leader: NodeId | undefined }

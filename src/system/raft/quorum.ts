@@ -32,3 +32,8 @@ export function isQuorumOfLeader(
     return progress === undefined ? own : progress.counts && agrees(progress);
   });
 }
+
+/** Whether a quorum has answered the leader's broadcast `round`, or a later one. */
+export function quorumAnswered(configuration: Configuration, followers: ReadonlyMap<NodeId, Progress>, round: number): boolean {
+  return isQuorumOfLeader(configuration, followers, true, (progress) => progress.answeredRound >= round);
+}

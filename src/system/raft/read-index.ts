@@ -1,10 +1,15 @@
 // Linearizable reads without a log entry (dissertation 6.4). The leader takes its commit index
 // after the read began. Then a quorum answers a later broadcast, which proves that no newer leader
-// was at work.
+// was at work. A lease can replace that proof; see lease.ts.
+//
+// A follower's request shows that the follower was still in this term after its read began. If it
+// and the leader are a quorum, as among three nodes, its read needs no broadcast.
 
 import { broadcastHeartbeat } from './replication.ts';
 import type { Message, NodeId } from './protocol.ts';
-import { isQuorumOfLeader } from './quorum.ts';
+import { holdsLease } from './lease.ts';
+import { isQuorum, quorumAnswered } from './quorum.ts';
+import { recovers } from './recovery.ts';
 import type { Leader, ReadOrigin, State } from './state.ts';
 import { RingQueue } from '../../runtime/ring-queue.ts';
 
@@ -12,8 +17,11 @@ type ReadIndexRequest = Extract<Message, { type: 'read-index-request' }>;
 type ReadIndexResponse = Extract<Message, { type: 'read-index-response' }>;
 
 export function readIndex(state: State, id: number): void {
-  if (state.role.name === 'leader') state.role.queuedReads.push({ id });
-  else if (state.leader === undefined) state.emit({ type: 'read-rejected', id, leader: undefined });
+  const { role } = state;
+  if (role.name === 'leader' && knowsCommitIndex(state, role) && holdsLease(state, role)) indexed(state, id, state.commitIndex);
+  else if (role.name === 'leader') role.queuedReads.push({ id });
+  // The term of a node that lost its disk proves nothing: it may have voted in a later one.
+  else if (state.leader === undefined || recovers(state)) state.emit({ type: 'read-rejected', id, leader: state.leader });
   else askLeader(state, state.leader, id);
 }
 
@@ -23,10 +31,13 @@ function askLeader(state: State, leader: NodeId, id: number): void {
   state.send({ type: 'read-index-request', from: state.settings.id, to: leader, term: state.term, requestId });
 }
 
-export function onReadIndexRequest(state: State, message: ReadIndexRequest): void {
-  const { from: follower, requestId } = message;
-  if (state.role.name === 'leader') state.role.queuedReads.push({ follower, requestId });
-  else answerFollower(state, follower, requestId, undefined);
+export function onReadIndexRequest(state: State, { from: follower, requestId }: ReadIndexRequest): void {
+  const { role, configuration, settings } = state;
+  const isWitness = (voter: NodeId) => voter === settings.id || voter === follower;
+  if (role.name !== 'leader') answerFollower(state, follower, requestId, undefined);
+  else if (knowsCommitIndex(state, role) && (isQuorum(configuration, isWitness) || holdsLease(state, role)))
+    answerFollower(state, follower, requestId, state.commitIndex);
+  else role.queuedReads.push({ follower, requestId });
 }
 
 /** Ignores answers to reads that were given up meanwhile. */
@@ -36,6 +47,8 @@ export function onReadIndexResponse(state: State, message: ReadIndexResponse): v
   state.askedReads.delete(message.requestId);
   if (message.readIndex === undefined) state.emit({ type: 'read-rejected', id: asked.id, leader: state.leader });
   else indexed(state, asked.id, message.readIndex);
+  // A read index is committed. Without this, the read might wait for the next heartbeat.
+  if (state.role.name === 'follower') state.commitUpTo(Math.min(message.readIndex ?? 0, state.role.matchedIndex));
 }
 
 /** Gives up reads whose request or answer may be lost. */
@@ -52,13 +65,11 @@ export function advanceReads(state: State, leader: Leader): void {
   while (true) {
     const { confirming } = leader;
     if (confirming !== undefined) {
-      if (!quorumAnswered(state, leader, confirming.round)) return;
+      if (!quorumAnswered(state.configuration, leader.followers, confirming.round)) return;
       leader.confirming = undefined;
       for (const origin of confirming.reads) answer(state, origin, confirming.readIndex);
     }
-    // Until an entry of its own term is committed, a leader does not know what its predecessors
-    // committed.
-    if (leader.queuedReads.length === 0 || state.commitIndex < leader.firstIndex) return;
+    if (leader.queuedReads.length === 0 || !knowsCommitIndex(state, leader)) return;
     const reads = leader.queuedReads;
     leader.queuedReads = [];
     broadcastHeartbeat(state, leader);
@@ -66,8 +77,9 @@ export function advanceReads(state: State, leader: Leader): void {
   }
 }
 
-function quorumAnswered(state: State, leader: Leader, round: number): boolean {
-  return isQuorumOfLeader(state.configuration, leader.followers, true, (progress) => progress.answeredRound >= round);
+/** Until an entry of its own term is committed, a leader does not know what others committed. */
+function knowsCommitIndex(state: State, leader: Leader): boolean {
+  return state.commitIndex >= leader.firstIndex;
 }
 
 function answer(state: State, origin: ReadOrigin, index: number): void {

@@ -2,6 +2,7 @@
 // accepts and acknowledges.
 
 import { known } from '../../runtime/assert.ts';
+import { requestLease } from './lease.ts';
 import type { Progress } from './progress.ts';
 import type { Entry, EntryKind, Message, NodeId, Recovery } from './protocol.ts';
 import { isQuorumOfLeader } from './quorum.ts';
@@ -28,6 +29,7 @@ export function broadcastEntries(state: State, leader: Leader): void {
 export function broadcastHeartbeat(state: State, leader: Leader): void {
   leader.round++;
   leader.ticksSinceHeartbeat = 0;
+  requestLease(state, leader);
   for (const [follower, progress] of leader.followers) sendAppend(state, leader, follower, progress.nextIndex - 1, NO_ENTRIES);
 }
 

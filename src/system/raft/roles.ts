@@ -68,6 +68,9 @@ function becomeLeader(state: State): void {
     confirming: undefined,
     queuedReads: [],
     transfer: undefined,
+    hasAskedHeir: false,
+    lease: undefined,
+    requestedLease: undefined,
   };
   enter(state, leader);
   appendAsLeader(state, leader, 'noop', [new Uint8Array()]);

@@ -40,6 +40,12 @@ export interface Candidate {
 /** Who asked for a read: a reader here, or a follower. */
 export type ReadOrigin = { readonly id: number } | { readonly follower: NodeId; readonly requestId: number };
 
+/** A lease that is valid if a quorum has answered broadcast `round`; see lease.ts. */
+interface Lease {
+  readonly round: number;
+  readonly untilMs: number;
+}
+
 export interface Leader {
   readonly name: 'leader';
   readonly followers: Map<NodeId, Progress>;
@@ -58,6 +64,11 @@ export interface Leader {
   queuedReads: ReadOrigin[];
   /** `askedRound` is the broadcast after which the heir was last asked to stand. */
   transfer: { readonly to: NodeId; readonly deadlineTick: number; askedRound: number | undefined } | undefined;
+  /** Whether it has ever asked an heir to stand in this term. */
+  hasAskedHeir: boolean;
+  /** The latest lease that a quorum granted, and the one that waits for answers. */
+  lease: Lease | undefined;
+  requestedLease: Lease | undefined;
 }
 
 export type RoleState = Follower | PreCandidate | Candidate | Leader;
@@ -93,6 +104,8 @@ export class State {
   receivedIndex: number | undefined;
 
   nowTick = 0;
+  /** The host's clock at this step, if the host passed it. Only leases use it. */
+  nowMs: number | undefined;
   /** When this node stands for election, unless the timer is reset before. */
   electionTick = 0;
   leaderHeardTick = Number.NEGATIVE_INFINITY;
@@ -122,6 +135,8 @@ export class State {
     this.appliedIndex = options.appliedIndex;
     // An answer to the previous run of this node must not pass for an answer to this one.
     this.nextReadRequestId = options.random.integer(1, 2 ** 48);
+    // The previous run of this node may have granted a lease.
+    if (this.settings.leaseMs !== undefined) this.leaderHeardTick = 0;
     this.resetElectionTimer();
   }
 

@@ -36,6 +36,7 @@ export function advanceTransfer(state: State, leader: Leader): void {
   const { matchIndex = 0 } = leader.followers.get(transfer.to) ?? {};
   if (matchIndex < lastIndex || state.appliedIndex < lastIndex) return;
   transfer.askedRound = round;
+  leader.hasAskedHeir = true;
   state.send({ type: 'timeout-now', from: state.settings.id, to: transfer.to, term: state.term, round });
   // A removed leader gets no vote requests, so it would not learn who leads next.
   if (!isVoter(state.configuration, state.settings.id)) becomeFollower(state, state.term, undefined);

@@ -12,6 +12,8 @@ interface Node {
   readonly id: NodeId;
   core: RaftCore | undefined;
   starts: number;
+  /** The node's own clock. */
+  nowMs: number;
   hardState: HardState;
   base: Base;
   entries: Entry[];
@@ -26,15 +28,19 @@ interface Node {
 }
 
 type Options = Partial<Record<'preVote' | 'checkQuorum', boolean>> &
-  Partial<Record<'maxEntriesPerMessage' | 'maxInflightMessages' | 'keptLogBytes', number>>;
+  Partial<
+    Record<'maxEntriesPerMessage' | 'maxInflightMessages' | 'maxUnappliedBytes' | 'keptLogBytes' | 'leaseClockRatio', number>
+  >;
 
 /**
  * Runs commands, one a line. Disks and state machines answer at once unless they are made slow.
  * Messages wait until they are delivered.
  * ```
  * cluster a b c [+ d e] [no-pre-vote] [no-check-quorum] [max-entries=N] [max-inflight=N]
+ *         [max-unapplied=BYTES] [lease=RATIO]
  * stored a term=3 [vote=b] [log=1,1,2]  replaces a's disk and restarts a; log: terms of entries
  * tick a [N]                            until something happens, or exactly N times
+ * pause a 200                           200 ms pass on a's clock, without a tick
  * deliver [a->b|->b|a->]...             what waits now on these ways, or everywhere
  * drop [a->b|->b|a->]...
  * duplicate [a->b|->b|a->]...           what waits now will be delivered twice
@@ -77,6 +83,9 @@ export class TranscriptCluster {
         return this.#stored(first, words.slice(1));
       case 'tick':
         return this.#tick(first, words[1]);
+      case 'pause':
+        this.#node(first).nowMs += Number(words[1]);
+        return undefined;
       case 'deliver':
         return this.#take(words).forEach((message) => this.#deliver(message));
       case 'drop':
@@ -148,7 +157,9 @@ export class TranscriptCluster {
       checkQuorum: !words.includes('no-check-quorum'),
       maxEntriesPerMessage: Number(limit('max-entries=') ?? 1_024),
       maxInflightMessages: Number(limit('max-inflight=') ?? 64),
+      maxUnappliedBytes: Number(limit('max-unapplied=') ?? 16 << 20),
       keptLogBytes: 0,
+      ...(limit('lease=') !== undefined && { leaseClockRatio: Number(limit('lease=')) }),
     };
     const names = words.filter((word) => /^[a-z+]$/.test(word));
     const voters = names.includes('+') ? names.slice(0, names.indexOf('+')) : names;
@@ -157,7 +168,7 @@ export class TranscriptCluster {
       const hardState = { term: 0, votedFor: undefined };
       const base = { index: 0, term: 0, configuration: { voters } };
       const disk = { hardState, base, entries: [], appliedIndex: 0, unsynced: [], unapplied: [], snapshot: undefined };
-      this.#nodes.set(id, { id, core: undefined, starts: 0, ...disk, slowDisk: false, slowApply: false });
+      this.#nodes.set(id, { id, core: undefined, starts: 0, nowMs: 0, ...disk, slowDisk: false, slowApply: false });
     }
     for (const node of this.#nodes.values()) this.#start(node);
     this.#output = [];
@@ -230,6 +241,7 @@ export class TranscriptCluster {
     const most = Number(times ?? 1_000);
     for (let ticks = 1; ticks <= most; ticks++) {
       const said = this.#output.length;
+      node.nowMs += 10;
       this.#step(node, { type: 'tick' }, `${id} ticks, number ${ticks}`);
       if (times === undefined && this.#output.length > said) return;
     }
@@ -256,7 +268,7 @@ export class TranscriptCluster {
   }
 
   #step(node: Node, input: Input, title: string, always = false): void {
-    const effects = known(node.core, `${node.id} is down`).step(input);
+    const effects = known(node.core, `${node.id} is down`).step(input, node.nowMs);
     if (effects.length > 0 || always) this.#say(title);
     for (const effect of effects) {
       this.#say(`  ${formatEffect(effect).replace(`send ${node.id}->`, 'send ')}`);
