@@ -93,3 +93,12 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test(
+  'stale-lease: a leader whose clock is far too slow answers stale reads, and the checker finds them: exit 95',
+  async () => {
+    const running = folder.start(['run', 'stale-lease', '--results', mkdtempSync(join(folder.path, 'results-'))]);
+    expect((await running.ended).code, running.out() + running.err()).toBe(95);
+  },
+  TIMEOUT_MS,
+);

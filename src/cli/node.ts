@@ -49,6 +49,13 @@ export const node: Command = {
       description: 'how much of the log stays for followers that are behind; one that lacks more gets a copy of the database',
       defaultText: '8 MiB',
     },
+    'lease-clock-ratio': {
+      type: 'string',
+      placeholder: 'RATIO',
+      description:
+        'read under a lease, which is safe while no clock runs more than RATIO times as fast as another; the same for every node',
+      defaultText: 'a majority confirms every read',
+    },
     'secret-file': {
       type: 'string',
       placeholder: 'FILE',
@@ -104,6 +111,7 @@ export const node: Command = {
       ...(await accessOf(invocation)),
       advertised: new Map(addressesOf(invocation, 'advertise')),
       keptLogBytes: wholeNumber(invocation, 'kept-log', 0, 2 ** 40),
+      leaseClockRatio: clockRatioOf(invocation),
       clock: injections?.clock ?? systemClock,
       random: new Random(freshSeed()),
       canaries: canariesOf(process.env),
@@ -171,6 +179,13 @@ async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secr
         ? undefined
         : { cert: await pemOf(cert), key: await pemOf(key), ca: await pemOf(ca) },
   };
+}
+
+function clockRatioOf(invocation: Invocation): number | undefined {
+  const given = text(invocation, 'lease-clock-ratio');
+  if (given === undefined) return undefined;
+  if (!(Number(given) >= 1)) throw new UsageError(`--lease-clock-ratio takes a number from 1 on, not '${given}'`);
+  return Number(given);
 }
 
 function pemOf(path: string): Promise<Buffer> {

@@ -30,8 +30,8 @@ export const clockSkew = defineFault({
   options: {
     /** Milliseconds, or text with a sign: '+500ms', '-2s'. Up to a day. Default 0. */
     offset: signedDuration(MAX_OFFSET_MS).default(0),
-    /** 0.5 to 2. Default 1. */
-    drift: between(0.5, 2).default(1),
+    /** 0.01 to 2. Default 1. */
+    drift: between(0.01, 2).default(1),
   },
   problems: (path, { offset, drift }) =>
     offset === 0 && drift === 1

@@ -248,7 +248,7 @@ describe('an invalid scenario is refused by path and value', () => {
   });
 
   test.each<[Record<string, unknown>, string]>([
-    [{ kind: 'clock-skew', drift: 3 }, 'faults[0].drift must be a number from 0.5 to 2, not 3'],
+    [{ kind: 'clock-skew', drift: 3 }, 'faults[0].drift must be a number from 0.01 to 2, not 3'],
     [{ kind: 'clock-skew', offset: '25h' }, "faults[0].offset must be a duration with a sign such as '+500ms' or '-2s'"],
     [{ kind: 'clock-skew', offset: '+-2s' }, "not '+-2s'"],
     [{ kind: 'clock-skew' }, 'faults[0] must have an offset other than 0 or a drift other than 1, or it changes nothing'],

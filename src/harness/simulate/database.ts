@@ -4,14 +4,14 @@ import { DatabaseSync } from 'node:sqlite';
 import type { Clock } from '../../runtime/clock.ts';
 import { sleep } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
+import type { TripReader } from '../../system/node/local-reads.ts';
 import type { SimulatedLogFolder } from '../../system/node/testing/simulated-log-folder.ts';
 import type { Applied } from '../../system/store/applied.ts';
 import { decodeCommand } from '../../system/store/command.ts';
 import type { StatementOutcome } from '../../system/store/outcome.ts';
-import type { Reader } from '../../system/store/reader.ts';
 import type { Weight } from '../../system/store/scales.ts';
 import { type AppliedEntry, StateMachine } from '../../system/store/state-machine.ts';
-import type { ReaderManager } from '../../system/store/store.ts';
+import type { Store } from '../../system/store/store.ts';
 import { fail } from './violation.ts';
 
 /** What is left of a database after its process has ended. */
@@ -142,13 +142,25 @@ export class SimulatedDatabase {
     return this.#machine.digest();
   }
 
-  readonly readers: ReaderManager = {
+  readonly readers = {
     create: async () => this.#reader,
     recycle: async () => {},
     destroy: async () => {},
   };
 
-  readonly #reader: Reader = { query: async (sql, params) => this.#machine.query(sql, params) };
+  /** Answers only the first reads of some trips, as a reader does whose time is up. */
+  readonly #reader: TripReader = {
+    queryAll: async (reads, onOutcome) => {
+      const { clock, random, applyMs } = this.#options;
+      await sleep(clock, random.exponential(applyMs()));
+      for (const { sql, params } of reads.slice(0, random.integer(1, 3))) onOutcome(this.#machine.query(sql, params));
+    },
+  };
+
+  /** Leaves some reads to the readers. */
+  readonly lookups: Store['lookups'] = {
+    together: (work) => work((sql, params) => (this.#options.random.chance(0.7) ? this.#machine.query(sql, params) : undefined)),
+  };
 
   /** The simulation's clients mark in their SQL how a write must be weighed. */
   readonly scales = {

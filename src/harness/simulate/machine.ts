@@ -19,7 +19,6 @@ import { RpcError } from '../../system/rpc/errors.ts';
 import { readMessage, writeMessage } from '../../system/rpc/peer-wire.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from '../../system/rpc/snapshot-wire.ts';
 import type { Query, QueryAnswer } from '../../system/rpc/wire.ts';
-import type { Reader } from '../../system/store/reader.ts';
 import { altered, type Rehearsals, SimulatedDatabase } from './database.ts';
 import type { SimulatedNetwork } from './network.ts';
 import { ProcessClock } from './process-clock.ts';
@@ -298,7 +297,7 @@ export class SimulatedMachine {
       canaries: new Set(),
       host: replica.host,
       mailbox: replica.mailbox,
-      readers: new Pool<Reader>(database.readers, { min: 1, max: 2, clock, random }),
+      readers: new Pool(database.readers, { min: 1, max: 2, clock, random }),
       store: database,
       metrics: NO_METRICS,
       defect: () => undefined,

@@ -149,7 +149,7 @@ describe('the control channel', () => {
     [line({ request: 2, inject: 'none', of: 'everything' }), 2, "not 'everything'"],
     [line({ request: 3, inject: 'slow-disk', delayMs: 30_001 }), 3, 'delayMs must be a number from 0 to 30000, not 30001'],
     [line({ request: 3, inject: 'slow-disk' }), 3, 'not undefined'],
-    [line({ request: 4, inject: 'clock-skew', offsetMs: 1, drift: 0 }), 4, 'drift must be a number from 0.5 to 2, not 0'],
+    [line({ request: 4, inject: 'clock-skew', offsetMs: 1, drift: 0 }), 4, 'drift must be a number from 0.01 to 2, not 0'],
     [line({ request: 5, inject: 'clock-skew', offsetMs: '1', drift: 1 }), 5, 'offsetMs must be a number'],
   ])('refuses %s', (words, request, problem) => {
     const injections = new Injections(new VirtualClock());

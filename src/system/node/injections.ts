@@ -17,7 +17,7 @@ export class InjectionError extends Error {
 const KINDS: readonly InjectionKind[] = ['clock-skew', 'slow-disk', 'full-disk'];
 const MOST_OFFSET_MS = 24 * 3_600_000;
 const MOST_DELAY_MS = 30_000;
-const LEAST_DRIFT = 0.5;
+const LEAST_DRIFT = 0.01;
 const MOST_DRIFT = 2;
 
 export class Injections {

@@ -1,5 +1,5 @@
 // Serves clients. A write goes through the mailbox of the Raft actor. A read asks the actor for
-// permission, then goes to a reader.
+// permission, then reads this node's database.
 
 import { Metadata } from '@grpc/grpc-js';
 import { type Clock, sleep } from '../../runtime/clock.ts';
@@ -7,8 +7,6 @@ import { type ExtractedContext, extractFromHeaders, extractFromMetadata } from '
 import { withContext } from '../../telemetry/current-context.ts';
 import type { DistributedMetrics } from '../../telemetry/metrics.ts';
 import type { ActorRef } from '../actor/system.ts';
-import { PoolExhaustedError, PoolTimeoutError } from '../pool/pool-errors.ts';
-import type { Pool } from '../pool/pool.ts';
 import type { Configuration, NodeId } from '../raft/protocol.ts';
 import type { WireHealth } from '../rpc/contract.ts';
 import type { CallContext, ClusterBackend, Leadership, MemberChange, Members } from '../rpc/backend.ts';
@@ -16,11 +14,12 @@ import { definite, RpcError, toRpcError } from '../rpc/errors.ts';
 import type { Query, QueryAnswer } from '../rpc/wire.ts';
 import { CommandError, encodeCommand } from '../store/command.ts';
 import type { StatementOutcome } from '../store/outcome.ts';
-import { type Reader, ReadTimeoutError } from '../store/reader.ts';
+import { checkParameters } from '../store/reader.ts';
 import { classify, SqlTextError } from '../store/sql-text.ts';
 import type { NodeAddresses } from './addresses.ts';
 import { type Canary, SLOW_REQUEST_MS, StaleCache } from './canary.ts';
 import type { HttpBackend } from './http-server.ts';
+import { type LocalRead, LocalReads, type LocalReadsOptions } from './local-reads.ts';
 import { membersAfter } from './member-change.ts';
 import type { ProgressWatch } from './progress-watch.ts';
 import type { HostMessage, LogPlace, RaftHost } from './raft-host.ts';
@@ -31,11 +30,8 @@ import { WriteAdmission, type WriteAdmissionOptions } from './write-admission.ts
 /** Further requests are refused, so that memory stays bounded. */
 export const MOST_REQUESTS = 10_000;
 
-/**
- * Most bytes of unanswered writes. They can all end up in one append, and a leader whose disk takes
- * too long steps down.
- */
-const MOST_BYTES_UNDER_WAY = 16 << 20;
+/** Most bytes of writes that wait for admission. The Raft core limits those in the log. */
+const MOST_HELD_BYTES = 16 << 20;
 
 /** A node without progress for UNREADY_MS is not ready. After DEFECT_MS, it should be restarted. */
 const UNREADY_MS = 2_000;
@@ -49,8 +45,8 @@ export interface NodeServiceOptions {
   readonly canaries: ReadonlySet<Canary>;
   readonly host: RaftHost;
   readonly mailbox: ActorRef<HostMessage>;
-  readonly readers: Pool<Reader>;
-  readonly store: WriteAdmissionOptions['store'];
+  readonly readers: LocalReadsOptions['readers'];
+  readonly store: WriteAdmissionOptions['store'] & LocalReadsOptions['store'];
   readonly metrics: Pick<DistributedMetrics, 'expose' | 'inc' | 'observe' | 'recordError' | 'recordRequest'>;
   readonly tracing?: RaftTracing | undefined;
   /** Why the process should be restarted. Undefined while it works. */
@@ -64,13 +60,16 @@ export class NodeService implements HttpBackend, ClusterBackend {
   readonly #options: NodeServiceOptions;
   readonly #staleCache: StaleCache<StatementOutcome> | undefined;
   readonly #admission: WriteAdmission;
+  readonly #reads: LocalReads;
   #underWay = 0;
-  #bytesUnderWay = 0;
+  #heldBytes = 0;
   #stopped = false;
 
   constructor(options: NodeServiceOptions) {
     this.#options = options;
     this.#admission = new WriteAdmission(options);
+    const onRead = (seconds: number) => options.metrics.observe('distributed_store_read_seconds', {}, seconds);
+    this.#reads = new LocalReads({ ...options, onRead });
     if (options.canaries.has('stale-reads')) this.#staleCache = new StaleCache(options.clock);
   }
 
@@ -208,15 +207,8 @@ export class NodeService implements HttpBackend, ClusterBackend {
     this.#stopped = true;
   }
 
-  async #write(
-    query: Query,
-    deadlineMs: number,
-    signal: AbortSignal,
-    trace: RequestTrace | undefined,
-  ): Promise<StatementOutcome> {
+  #write(query: Query, deadlineMs: number, signal: AbortSignal, trace: RequestTrace | undefined): Promise<StatementOutcome> {
     const command = commandOf(query);
-    if (this.#bytesUnderWay + command.byteLength > MOST_BYTES_UNDER_WAY)
-      throw new RpcError('overloaded', `node ${this.#options.id} has writes of ${this.#bytesUnderWay} bytes under way`);
     const propose = (place?: LogPlace) =>
       this.#inTime<StatementOutcome>(deadlineMs, signal, (resolve, reject) =>
         this.#options.mailbox.tell({
@@ -229,76 +221,59 @@ export class NodeService implements HttpBackend, ClusterBackend {
           place,
         }),
       );
-    this.#bytesUnderWay += command.byteLength;
-    try {
-      if (this.#admission.mayEnter(query.sql)) return await propose();
-      const inTime = (event: Promise<void>) =>
-        this.#inTime<void>(deadlineMs, signal, (resolve) => void event.then(resolve)).catch((error: unknown) => {
-          throw definite(toRpcError(error));
-        });
-      return await this.#admission.enter({ ...query, deadlineMs, signal, inTime }, propose);
-    } finally {
-      this.#bytesUnderWay -= command.byteLength;
-    }
+    if (this.#admission.mayEnter(query.sql)) return propose();
+    if (this.#heldBytes >= MOST_HELD_BYTES)
+      throw new RpcError('overloaded', `node ${this.#options.id} holds back writes of ${this.#heldBytes} bytes`);
+    const inTime = (event: Promise<void>) =>
+      this.#inTime<void>(deadlineMs, signal, (resolve) => void event.then(resolve)).catch((error: unknown) => {
+        throw definite(toRpcError(error));
+      });
+    this.#heldBytes += command.byteLength;
+    return this.#admission
+      .enter({ ...query, deadlineMs, signal, inTime }, propose)
+      .finally(() => (this.#heldBytes -= command.byteLength));
   }
 
-  async #read(query: Query, deadlineMs: number, call: CallContext, trace: RequestTrace | undefined): Promise<StatementOutcome> {
-    const { signal } = call;
-    const readLocal = async () => {
-      for (;;) {
-        const outcome = await this.#readLocal(query, deadlineMs, call, trace);
-        if (outcome !== undefined) return outcome;
-        await this.#inTime<void>(deadlineMs, signal, (resolve) => void (call.room?.() ?? Promise.resolve()).then(resolve));
-      }
-    };
-    if (this.#staleCache) return this.#staleCache.get(JSON.stringify([query.sql, query.params]), readLocal);
-    await this.#inTime<void>(deadlineMs, signal, (resolve, reject) =>
+  #read(query: Query, deadlineMs: number, call: CallContext, trace: RequestTrace | undefined): Promise<StatementOutcome> {
+    if (this.#staleCache)
+      return this.#staleCache.get(JSON.stringify([query.sql, query.params]), () =>
+        this.#readWhen((allow) => allow(), query, deadlineMs, call, trace),
+      );
+    const confirm = (resolve: () => void, reject: (error: Error) => void) =>
       this.#options.mailbox.tell({
         type: 'read',
         deadlineMs,
         resolve,
         reject,
         trace: trace?.enqueue('read', this.#mailboxDepth),
-      }),
-    );
-    return readLocal();
+      });
+    return this.#readWhen(confirm, query, deadlineMs, call, trace);
   }
 
   get #mailboxDepth(): number {
     return this.#options.mailbox.statistics().mailboxDepth;
   }
 
-  /**
-   * Reads the state machine as it is here, which is linearizable only after a read index. Undefined
-   * while the caller does not take its answers.
-   */
-  async #readLocal(
+  /** Reads this node's database as soon as `confirm` allows it. */
+  async #readWhen(
+    confirm: (allow: () => void, refuse: (error: Error) => void) => void,
     { sql, params }: Query,
     deadlineMs: number,
     { signal, room }: CallContext,
     trace: RequestTrace | undefined,
-  ): Promise<StatementOutcome | undefined> {
-    const { clock, readers } = this.#options;
-    const remainingMs = deadlineMs - clock.now();
-    if (remainingMs <= 0) throw new RpcError('expired', 'the deadline passed before the read began');
-    trace?.waitForReader();
+  ): Promise<StatementOutcome> {
+    /** Set while the caller waits. */
+    let read: LocalRead | undefined;
     try {
-      return await readers.with(
-        async (reader) => {
-          trace?.gotReader();
-          if (room?.() !== undefined) return undefined;
-          trace?.beginRead();
-          const beganMs = clock.now();
-          const outcome = await reader.query(sql, params, { timeoutMs: Math.max(1, deadlineMs - beganMs), signal });
-          this.#options.metrics.observe('distributed_store_read_seconds', {}, (clock.now() - beganMs) / 1_000);
-          return outcome;
-        },
-        { timeoutMs: remainingMs, signal },
-      );
+      checkParameters(params);
+      return await this.#inTime<StatementOutcome>(deadlineMs, signal, (resolve, reject) => {
+        read = { sql, params, room, trace, resolve, reject };
+        confirm(() => read && this.#reads.add(read), reject);
+      });
     } catch (error) {
-      throw readFailure(error, signal);
-    } finally {
-      trace?.endRead();
+      if (read !== undefined) this.#reads.drop(read);
+      read = undefined;
+      throw error instanceof CommandError ? new RpcError('invalid-request', error.message, { cause: error }) : error;
     }
   }
 
@@ -306,7 +281,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
   #inTime<T>(
     deadlineMs: number,
     signal: AbortSignal,
-    begin: (resolve: (value: T) => void, reject: (error: Error) => void) => void,
+    begin: (resolve: (value: T) => void, reject: (error: unknown) => void) => void,
   ): Promise<T> {
     const { clock } = this.#options;
     return new Promise((resolve, reject) => {
@@ -340,19 +315,6 @@ function commandOf(query: Query): Uint8Array {
     if (error instanceof CommandError) throw new RpcError('invalid-request', error.message, { cause: error });
     throw error;
   }
-}
-
-/** A failed read changed nothing, whatever the reason. */
-function readFailure(error: unknown, signal: AbortSignal): RpcError {
-  if (error instanceof RpcError) return error;
-  const message = error instanceof Error ? error.message : String(error);
-  const details = { cause: error, maybeApplied: false };
-  if (signal.aborted) return new RpcError('cancelled', message, details);
-  if (error instanceof CommandError) return new RpcError('invalid-request', message, details);
-  if (error instanceof ReadTimeoutError || error instanceof PoolTimeoutError)
-    return new RpcError('deadline-exceeded', message, details);
-  if (error instanceof PoolExhaustedError) return new RpcError('overloaded', message, details);
-  return new RpcError('internal', message, details);
 }
 
 /** @throws RpcError for SQL that no node would run */

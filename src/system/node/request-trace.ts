@@ -74,16 +74,15 @@ export class RequestTrace implements TracedWork {
     return (this.#times = { kind, arrivedMs: this.#raft.now(), depth });
   }
 
+  /** A read that has begun without a result counts as waiting. */
   waitForReader(): void {
-    this.#readerWait = { startMs: this.#raft.now(), endMs: undefined };
-  }
-
-  gotReader(): void {
-    if (this.#readerWait !== undefined) this.#readerWait.endMs = this.#raft.now();
+    this.#readerWait = { startMs: this.#readerWait?.startMs ?? this.#raft.now(), endMs: undefined };
+    this.#read = undefined;
   }
 
   beginRead(): void {
     this.#read = { startMs: this.#raft.now(), endMs: undefined };
+    if (this.#readerWait !== undefined) this.#readerWait.endMs = this.#read.startMs;
   }
 
   endRead(): void {

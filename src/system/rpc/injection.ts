@@ -7,7 +7,7 @@ export type InjectionKind = 'clock-skew' | 'slow-disk' | 'full-disk';
 export type Injection =
   /**
    * The wall clock jumps by `offsetMs` (up to a day, either way). Then all clocks and timers run
-   * `drift` times as fast as the machine's (0.5 to 2).
+   * `drift` times as fast as the machine's (0.01 to 2).
    */
   | { readonly inject: 'clock-skew'; readonly offsetMs: number; readonly drift: number }
   /** Each fdatasync of the log takes `delayMs` (0 to 30,000) longer. */

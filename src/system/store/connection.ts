@@ -230,11 +230,11 @@ function fromSqlite(error: unknown, what: string): Error {
 }
 
 /** node:sqlite binds numbers as floating-point. `3 / 2` is 1 only if both are integers. */
-function toSqlite(value: SqlValue): SQLInputValue {
+export function toSqlite(value: SqlValue): SQLInputValue {
   return typeof value === 'number' && Number.isSafeInteger(value) ? BigInt(value) : value;
 }
 
-function collectRows(source: Iterable<SqlValue[]>, budget: ResultBudget): SqlValue[][] {
+export function collectRows(source: Iterable<SqlValue[]>, budget: ResultBudget): SqlValue[][] {
   const rows: SqlValue[][] = [];
   for (const row of source) {
     budget.rows--;

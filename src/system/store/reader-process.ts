@@ -7,17 +7,19 @@
 
 import { readSync, writeSync } from 'node:fs';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
+import { systemClock } from '../../runtime/clock.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
-import type { SqlValue } from './bytes.ts';
 import { guard, newBudget, SqlConnection } from './connection.ts';
 import { writeOutcome } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
-import { READER_ANSWER } from './reader-protocol.ts';
+import { type Read, READER_ANSWER } from './reader-protocol.ts';
 import { runScript } from './script.ts';
 
 /** Not standard output, because Node makes that non-blocking as soon as a second thread starts. */
 const CHANNEL = 3;
 const PARENT_CHECK_MS = 250;
+/** No read of a request begins after this time. That also bounds the size of its answers. */
+const TRIP_MS = 5;
 /** Whether to try out writes: run them, then undo them. */
 const REHEARSES = process.argv[4] === 'rehearse';
 
@@ -36,13 +38,18 @@ function serve(path: string): void {
     const connection = new SqlConnection(path, { readOnly: !REHEARSES });
     // Detects a file that is no database, and saves the first read from loading the schema.
     guard(`cannot read the database ${path}`, () => connection.internal('SELECT count(*) FROM sqlite_master').all());
-    begin(READER_ANSWER.outcome);
+    begin(READER_ANSWER.last);
     send();
     for (let request = readFrame(); request !== undefined; request = readFrame()) {
-      const outcome = REHEARSES ? rehearse(connection, request) : query(connection, request);
-      begin(READER_ANSWER.outcome);
-      writeOutcome(answer, outcome);
-      send();
+      const reads = new ByteReader(request);
+      const endMs = systemClock.now() + TRIP_MS;
+      for (let left = reads.count(); left > 0;) {
+        const outcome = (REHEARSES ? rehearse : query)(connection, nextRead(reads));
+        left = systemClock.now() < endMs ? left - 1 : 0;
+        begin(left > 0 ? READER_ANSWER.more : READER_ANSWER.last);
+        writeOutcome(answer, outcome);
+        send();
+      }
     }
   } catch (error) {
     begin(READER_ANSWER.failure);
@@ -51,17 +58,12 @@ function serve(path: string): void {
   }
 }
 
-function readRequest(request: Uint8Array): { readonly sql: string; readonly params: readonly SqlValue[] } {
-  const reader = new ByteReader(request);
-  const sql = reader.text();
-  const params: SqlValue[] = Array.from({ length: reader.count() }, () => reader.value());
-  reader.end();
-  return { sql, params };
+function nextRead(request: ByteReader): Read {
+  return { sql: request.text(), params: Array.from({ length: request.count() }, () => request.value()) };
 }
 
 /** The outcome has no rows, because nobody needs them. */
-function rehearse(connection: SqlConnection, request: Uint8Array): StatementOutcome {
-  const { sql, params } = readRequest(request);
+function rehearse(connection: SqlConnection, { sql, params }: Read): StatementOutcome {
   const budget = newBudget();
   connection.internal('BEGIN IMMEDIATE').run();
   try {
@@ -74,8 +76,7 @@ function rehearse(connection: SqlConnection, request: Uint8Array): StatementOutc
   }
 }
 
-function query(connection: SqlConnection, request: Uint8Array): StatementOutcome {
-  const { sql, params } = readRequest(request);
+function query(connection: SqlConnection, { sql, params }: Read): StatementOutcome {
   const budget = newBudget();
   // Several statements must see the same state of the database. One statement always does.
   let began = false;

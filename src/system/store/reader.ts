@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import type { Duplex } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { assert } from '../../runtime/assert.ts';
+import { assert, known } from '../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { ByteReader, ByteWriter, problemOfValue } from './bytes.ts';
 import type { SqlValue } from './bytes.ts';
@@ -13,7 +13,7 @@ import { StoreFailedError } from './connection.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { readOutcome } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
-import { READER_ANSWER } from './reader-protocol.ts';
+import { type Read, READER_ANSWER } from './reader-protocol.ts';
 
 /** The read exceeded its timeout and was stopped with its reader. */
 export class ReadTimeoutError extends Error {
@@ -36,10 +36,16 @@ export interface Reader {
    * cannot hold, or StoreFailedError.
    */
   query(sql: string, params: readonly SqlValue[], options: QueryOptions): Promise<StatementOutcome>;
+  /**
+   * Sends several reads in one trip, and reports each outcome when it arrives. Runs only the first
+   * ones if they are slow, at least one. Rejects like `query`, but has no timeout.
+   */
+  queryAll(reads: readonly Read[], onOutcome: (outcome: StatementOutcome) => void, signal?: AbortSignal): Promise<void>;
 }
 
 interface Pending {
-  readonly resolve: (answer: ByteReader) => void;
+  readonly onAnswer: (answer: ByteReader) => void;
+  readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
 
@@ -95,7 +101,7 @@ export class ProcessReader implements Reader {
       reader.kill(new StoreFailedError('a reader process did not start in 10 s')),
     );
     try {
-      await reader.#answer();
+      await reader.#answers(() => {});
       return reader;
     } catch (error) {
       await reader.end();
@@ -127,18 +133,28 @@ export class ProcessReader implements Reader {
 
   async query(sql: string, params: readonly SqlValue[], { timeoutMs, signal }: QueryOptions): Promise<StatementOutcome> {
     assert(timeoutMs > 0, `a read needs a timeout of more than 0 ms, not ${timeoutMs}`);
-    assert(this.#pending === undefined, 'a reader runs one read at a time');
-    if (this.#failure !== undefined) throw this.#failure;
-    signal?.throwIfAborted();
-    this.#send(sql, params);
     const cancel = this.#clock.schedule(timeoutMs, () =>
       this.kill(new ReadTimeoutError(`the read was stopped after ${timeoutMs} ms`)),
     );
-    const unlisten = onAbort(signal, (reason) => this.kill(reason));
     try {
-      return readOutcome(await this.#answer());
+      const outcomes: StatementOutcome[] = [];
+      await this.queryAll([{ sql, params }], (outcome) => outcomes.push(outcome), signal);
+      return known(outcomes[0], 'a reader answers at least one read');
     } finally {
       cancel();
+    }
+  }
+
+  async queryAll(reads: readonly Read[], onOutcome: (outcome: StatementOutcome) => void, signal?: AbortSignal): Promise<void> {
+    assert(reads.length > 0, 'a trip to a reader needs a read');
+    assert(this.#pending === undefined, 'a reader runs one read at a time');
+    if (this.#failure !== undefined) throw this.#failure;
+    signal?.throwIfAborted();
+    this.#send(reads);
+    const unlisten = onAbort(signal, (reason) => this.kill(reason));
+    try {
+      await this.#answers((answer) => onOutcome(readOutcome(answer)));
+    } finally {
       unlisten();
     }
   }
@@ -154,24 +170,25 @@ export class ProcessReader implements Reader {
     return this.exited;
   }
 
-  #send(sql: string, params: readonly SqlValue[]): void {
+  #send(reads: readonly Read[]): void {
     const request = this.#request;
     request.reset();
     request.uint32(0);
-    request.text(sql);
-    request.varint(params.length);
-    for (const [at, value] of params.entries()) {
-      const problem = problemOfValue(value);
-      if (problem !== undefined) throw new CommandError(`parameter ${at + 1} ${problem}`);
-      request.value(value);
+    request.varint(reads.length);
+    for (const { sql, params } of reads) {
+      checkParameters(params);
+      request.text(sql);
+      request.varint(params.length);
+      for (const value of params) request.value(value);
     }
     request.setUint32(0, request.length - 4);
     this.#channel.write(request.finish());
   }
 
-  #answer(): Promise<ByteReader> {
+  /** Resolves after the last answer. */
+  #answers(onAnswer: Pending['onAnswer']): Promise<void> {
     return new Promise((resolve, reject) => {
-      if (this.#failure === undefined) this.#pending = { resolve, reject };
+      if (this.#failure === undefined) this.#pending = { onAnswer, resolve, reject };
       else reject(this.#failure);
     });
   }
@@ -184,16 +201,27 @@ export class ProcessReader implements Reader {
     const first = this.#received[0] as Buffer;
     const header = first.byteLength >= 4 ? first : Buffer.concat(this.#received);
     if (this.#receivedBytes < 4 + header.readUInt32LE(0)) return;
-    const answer = new ByteReader(Buffer.concat(this.#received).subarray(4));
-    this.#received = [];
-    this.#receivedBytes = 0;
-    if (answer.byte() === READER_ANSWER.failure) {
+    let rest = Buffer.concat(this.#received);
+    while (rest.byteLength >= 4 && rest.byteLength >= 4 + rest.readUInt32LE(0)) {
+      const end = 4 + rest.readUInt32LE(0);
+      this.#hear(new ByteReader(rest.subarray(4, end)));
+      rest = rest.subarray(end);
+    }
+    this.#received = rest.byteLength > 0 ? [rest] : [];
+    this.#receivedBytes = rest.byteLength;
+  }
+
+  #hear(answer: ByteReader): void {
+    const kind = answer.byte();
+    if (kind === READER_ANSWER.failure) {
       this.kill(new StoreFailedError(answer.text()));
       return;
     }
     const pending = this.#pending;
+    pending?.onAnswer(answer);
+    if (kind === READER_ANSWER.more) return;
     this.#pending = undefined;
-    pending?.resolve(answer);
+    pending?.resolve();
     if (this.#isRetired) this.retire();
   }
 
@@ -202,6 +230,14 @@ export class ProcessReader implements Reader {
     const pending = this.#pending;
     this.#pending = undefined;
     pending?.reject(this.#failure);
+  }
+}
+
+/** @throws CommandError for a parameter that SQL cannot hold */
+export function checkParameters(params: readonly SqlValue[]): void {
+  for (const [at, value] of params.entries()) {
+    const problem = problemOfValue(value);
+    if (problem !== undefined) throw new CommandError(`parameter ${at + 1} ${problem}`);
   }
 }
 

@@ -237,6 +237,22 @@ describe('readers', () => {
     await store.readers.recycle(another);
   });
 
+  test('reads share a trip: each answer arrives when it is ready, and a slow read ends the trip', async () => {
+    const reader = await store.readers.create();
+    const trip = async (...texts: string[]) => {
+      const values: unknown[] = [];
+      await reader.queryAll(
+        texts.map((sql) => ({ sql, params: [] })),
+        (outcome) => values.push(outcome.ok ? outcome.results[0]?.rows[0]?.[0] : outcome.code),
+      );
+      return values;
+    };
+    // A busy machine makes any read slow now and then.
+    await expect.poll(() => trip('select 1', 'select x', 'select 3'), { timeout: 30_000 }).toEqual([1, 'sql-error', 3]);
+    expect(await trip(ENDLESS.replace('from c)', 'from c limit 1000000)'), 'select 2')).toEqual([1_000_000]);
+    expect(await trip('select 4')).toEqual([4]);
+  });
+
   test('closing the store ends a read without end', async () => {
     const reader = await store.readers.create();
     const stopped = reader.query(ENDLESS, [], PATIENT).catch((error: unknown) => error);
@@ -311,7 +327,9 @@ describe('readers', () => {
     await expect(reader.query('select 2', [], PATIENT)).rejects.toThrow(AssertionError);
     expect(await first).toMatchObject({ results: [{ rows: [[1]] }] });
     await expect(reader.query('select 1', [], { timeoutMs: 0 })).rejects.toThrow('not 0');
-    await expect(store.readers.recycle({ query: () => Promise.reject(new Error()) })).rejects.toThrow('not made by this store');
+    await expect(store.readers.recycle({ queryAll: async () => {}, query: () => Promise.reject(new Error()) })).rejects.toThrow(
+      'not made by this store',
+    );
   });
 });
 

@@ -8,6 +8,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
 import type { Applied } from './applied.ts';
 import { SqlConnection, StoreFailedError } from './connection.ts';
+import { Lookups } from './lookups.ts';
 import type { StatementOutcome } from './outcome.ts';
 import type { SqlValue } from './bytes.ts';
 import { ProcessReader } from './reader.ts';
@@ -22,6 +23,7 @@ export type { SqlValue } from './bytes.ts';
 export { StoreFailedError } from './connection.ts';
 export type { OutcomeCode, ResultSet, StatementOutcome } from './outcome.ts';
 export { type QueryOptions, type Reader, ReadTimeoutError } from './reader.ts';
+export type { Read } from './reader-protocol.ts';
 export type { AppliedEntry } from './state-machine.ts';
 export { StoreClosedError } from './writer.ts';
 
@@ -64,6 +66,8 @@ export interface Store {
    */
   replaceBy(path: string): Promise<void>;
   readonly readers: ReaderManager;
+  /** Runs small reads without a reader. */
+  readonly lookups: Pick<Lookups, 'together'>;
   /** Decides how a write may enter the log. */
   readonly scales: Scales;
   /**
@@ -172,6 +176,9 @@ export async function openStore({ path, clock = systemClock, forgetsWrites = fal
       return replaced;
     },
     readers,
+    get lookups() {
+      return database.lookups;
+    },
     get scales() {
       return database.scales;
     },
@@ -196,6 +203,7 @@ export async function openStore({ path, clock = systemClock, forgetsWrites = fal
 interface OpenDatabase {
   readonly writer: Writer;
   readonly scales: Scales;
+  readonly lookups: Lookups;
   /** SQLite's write-ahead log. SQLite syncs it only at checkpoints, and hides failures. */
   readonly log: FileHandle;
   close(): Promise<void>;
@@ -211,7 +219,9 @@ async function openDatabase(file: string, forgetsWrites: boolean): Promise<OpenD
     await syncFolder(dirname(file));
     const scales = new Scales(file);
     opened.defer(() => scales.close());
-    return { writer, scales, log, close: () => opened.disposeAsync() };
+    const lookups = new Lookups(file);
+    opened.defer(() => lookups.close());
+    return { writer, scales, lookups, log, close: () => opened.disposeAsync() };
   } catch (error) {
     await opened.disposeAsync();
     throw error;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { withPackage } from '../../../runtime/optional-package.ts';
-import { byteSize, integer, oneOf, options, positive, text, trueOrFalse } from '../../scenario/options.ts';
+import { between, byteSize, integer, oneOf, options, positive, text, trueOrFalse } from '../../scenario/options.ts';
 import {
   type Capability,
   type LaunchContext,
@@ -26,6 +26,11 @@ export interface ReferenceOptions {
    * copy of the database. Default '8MiB'.
    */
   readonly keptLog?: number | string;
+  /**
+   * Lets the leader answer reads under a lease, without asking a majority. That is safe while no
+   * node's clock runs more than this many times as fast as another's. 1 to 10. Default: no leases.
+   */
+  readonly leaseClockRatio?: number;
   /** Runs each node in a container. Needs a Docker engine. Default: processes of this machine. */
   readonly containers?: ContainerOptions;
   /**
@@ -61,6 +66,7 @@ interface ValidReference extends LinkedNodes {
   readonly reads: 'leader' | 'any';
   /** Bytes. */
   readonly keptLog?: number | undefined;
+  readonly leaseClockRatio?: number | undefined;
   readonly containers?:
     | {
         readonly image?: string | undefined;
@@ -86,11 +92,13 @@ const schema = options({
   voters: integer(1, 9).optional(),
   reads: oneOf('leader', 'any').default('any'),
   keptLog: byteSize(2 ** 10).optional(),
+  leaseClockRatio: between(1, 10).optional(),
   containers: containers.optional(),
   compose: z.union([z.string(), z.literal(true)], 'must be the name of a compose project, or true').optional(),
-}).refine(({ compose, keptLog }) => compose === undefined || keptLog === undefined, {
-  path: ['keptLog'],
-  message: 'needs nodes that the run launches: docker-compose.yml says how those of compose are started',
+}).superRefine((system, context) => {
+  const message = 'needs nodes that the run launches: docker-compose.yml says how those of compose are started';
+  for (const name of ['keptLog', 'leaseClockRatio'] as const)
+    if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
 });
 
 type Place = 'process' | 'docker' | 'compose';
@@ -152,14 +160,17 @@ export const referenceKind: SystemKind<ValidReference> = {
 };
 
 async function launch(system: ValidReference, context: LaunchContext) {
-  const { nodes, compose, containers: inside, keptLog } = system;
+  const { nodes, compose, containers: inside, keptLog, leaseClockRatio } = system;
   const containersNeed = <T>(load: () => Promise<T>) => withPackage('testcontainers', 'containers need', load);
   if (compose !== undefined) {
     const { attachCompose } = await containersNeed(() => import('../compose-cluster.ts'));
     return attachCompose({ ...context, project: compose === true ? undefined : compose, nodes });
   }
   const environment = (node: string) => ({ ...nodeEnvironment(), ...context.environment?.(node) });
-  const nodeArguments = keptLog === undefined ? [] : [`--kept-log=${keptLog}`];
+  const nodeArguments = [
+    ...(keptLog === undefined ? [] : [`--kept-log=${keptLog}`]),
+    ...(leaseClockRatio === undefined ? [] : [`--lease-clock-ratio=${leaseClockRatio}`]),
+  ];
   const common = { ...context, ...launchedWithLinks(system, context), voters: system.voters, environment, nodeArguments };
   if (inside === undefined) return (await import('../process-launcher.ts')).launchProcesses(common);
   const { image, cpus, memory, netAdmin } = inside;

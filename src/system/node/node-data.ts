@@ -1,0 +1,188 @@
+// Opens the log and the database in a node's data folder, and checks that they fit together.
+
+import { existsSync } from 'node:fs';
+import { rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../../runtime/clock.ts';
+import { membersOf } from '../raft/configuration.ts';
+import type { NodeId } from '../raft/protocol.ts';
+import { isOtherFormat, isUnusableFile } from '../store/connection.ts';
+import { openStore, type Store } from '../store/store.ts';
+import { type Canary, forgetfulFolder } from './canary.ts';
+import { DataFolderError } from './data-folder.ts';
+import { type LogFolder, openLogFolder } from './log-files.ts';
+import { LogDamagedError } from './log-replay.ts';
+import { openLog, type RaftLog } from './log.ts';
+import { openMembershipRecord, recordFilesOf } from './membership-record.ts';
+import type { NodeMetrics } from './node-metrics.ts';
+import { DamagedStoreError, type ReplicaOptions, type Said } from './replica.ts';
+import type { SnapshotFiles } from './snapshot-files.ts';
+import { breakSeal, condemnStore, problemOfStore, sealStore } from './store-seal.ts';
+
+const STORE = 'store.db';
+/** An unusable database. It stays until another node has sent one, which may not happen. */
+const DAMAGED = 'damaged.db';
+
+/** Largest database that a stopping node digests, which takes about a second. */
+const LARGEST_DIGESTED_BYTES = 64 << 20;
+
+/**
+ * The data folder has lost votes or entries, so the node must not start. The message says what to
+ * do.
+ */
+export class DamagedDataError extends Error {
+  override readonly name = 'DamagedDataError';
+
+  constructor(problem: string, folder: string, isAlone: boolean, options?: ErrorOptions) {
+    const repair = isAlone
+      ? `This node is the only one of its cluster: put a copy of ${folder} in place.`
+      : `To repair the node, delete ${folder} while the other nodes run: it then fetches everything from them, and votes again when it has. Repair one node at a time.`;
+    super(`${problem}. ${repair}`, options);
+  }
+}
+
+export interface DataOptions {
+  /** Path of the data folder, which this process has locked. */
+  readonly folder: string;
+  /** This node and its peers. */
+  readonly nodes: readonly NodeId[];
+  readonly founders?: readonly NodeId[] | undefined;
+  readonly aroundLog?: ((folder: LogFolder) => LogFolder) | undefined;
+  readonly canaries: ReadonlySet<Canary>;
+  readonly clock: Clock;
+  readonly metrics: NodeMetrics;
+  readonly say: (event: Said) => void;
+  /** Receives everything that must be closed. */
+  readonly cleanup: AsyncDisposableStack;
+}
+
+export interface NodeData extends Pick<ReplicaOptions, 'log' | 'snapshots' | 'record' | 'recordFiles'> {
+  readonly store: Store;
+  /** The node sets this when it fails. It decides whether the next start trusts the database. */
+  failure?: Error;
+  /** Digest of a small database, after the cleanup. */
+  digest?: string | undefined;
+}
+
+/** @throws DataFolderError, DamagedDataError */
+export async function openNodeData(options: DataOptions): Promise<NodeData> {
+  const { folder, cleanup } = options;
+  const path = join(folder, STORE);
+  const log = await openOwnLog(options);
+  const store = await openOrRebuildStore(options, log);
+  const data: Pick<NodeData, 'failure' | 'digest'> = {};
+  cleanup.defer(async () => {
+    await store.close();
+    if (data.failure instanceof DamagedStoreError) await condemnStore(path, data.failure.message);
+    else if (data.failure === undefined) await sealStore(path, store.appliedIndex);
+  });
+  checkFit(options, log, store);
+  if (store.appliedIndex >= log.base.index) await removeStore(join(folder, DAMAGED));
+  const recordFiles = recordFilesOf(folder);
+  const record = await openMembershipRecord(recordFiles, log.hardState.term > 0);
+  cleanup.defer(async () => {
+    if ((await stat(path)).size <= LARGEST_DIGESTED_BYTES) data.digest = await store.digest().catch(() => undefined);
+  });
+  return Object.assign(data, { log, store, record, recordFiles, snapshots: await openSnapshots(folder, store) });
+}
+
+async function openOwnLog(options: DataOptions): Promise<RaftLog> {
+  const { folder, nodes, founders = nodes, aroundLog = (same) => same, canaries, clock, metrics, cleanup } = options;
+  const log = await openLog({
+    folder: join(folder, 'log'),
+    configuration: { voters: founders },
+    onFsync: metrics.onFsync,
+    around: (files) => (canaries.has('ack-before-fsync') ? forgetfulFolder(aroundLog(files), clock) : aroundLog(files)),
+  }).catch((error: unknown) => {
+    if (!(error instanceof LogDamagedError)) throw error;
+    throw new DamagedDataError(error.message, folder, nodes.length === 1, { cause: error });
+  });
+  cleanup.defer(() => log.close());
+  const members = [...membersOf(log.configuration)];
+  if (members.some((member) => !nodes.includes(member)))
+    throw new DataFolderError(
+      'other-members',
+      `${folder} belongs to a cluster of ${members.join(', ')}, and the node was told of ${nodes.join(', ')}: start it with the same peers as before`,
+    );
+  // The log is made before the store. Without it, the node does not know how it has voted.
+  if (log.isNew && existsSync(join(folder, STORE)))
+    throw new DamagedDataError(`${folder} has no log, but a store`, folder, nodes.length === 1);
+  return log;
+}
+
+/** Replaces an unusable database by an empty one. The log fills it, or another node's database. */
+async function openOrRebuildStore({ folder, nodes, canaries, clock, metrics, say }: DataOptions, log: RaftLog): Promise<Store> {
+  const storePath = join(folder, STORE);
+  const [baseIndex, lastIndex] = [log.base.index, lastIndexOf(log)];
+  const makeAgain = async (reason: string) => {
+    if (baseIndex > 0 && nodes.length === 1) throw new DamagedDataError(`${storePath} cannot be used: ${reason}`, folder, true);
+    if (baseIndex > 0) await moveStore(storePath, join(folder, DAMAGED));
+    else await removeStore(storePath);
+    metrics.onStoreRebuilt();
+    say({ event: 'store-rebuilt', reason });
+  };
+  const problem = await problemOfStore(storePath, lastIndex);
+  if (problem !== undefined) await makeAgain(problem);
+  await breakSeal(storePath);
+  return openStoreOf(storePath, lastIndex, canaries, clock).catch(async (error: unknown) => {
+    // All nodes may have been upgraded at once. Then no other database is left to fetch.
+    if (baseIndex > 0 && isOtherFormat(error))
+      throw new DataFolderError(
+        'other-format',
+        `${storePath}: ${(error as Error).message}. It cannot be made again, because the log does not go back to its beginning any more: start the version of windtunnel that wrote it`,
+      );
+    if (!isUnusableFile(error)) throw error;
+    await makeAgain((error as Error).message);
+    return openStoreOf(storePath, lastIndex, canaries, clock);
+  });
+}
+
+const lastIndexOf = ({ entries, base }: RaftLog) => (entries.at(-1) ?? base).index;
+
+function checkFit({ folder, nodes }: DataOptions, log: RaftLog, store: Store): void {
+  const [baseIndex, lastIndex] = [log.base.index, lastIndexOf(log)];
+  if (store.appliedIndex > lastIndex) {
+    const problem = `the store has applied entry ${store.appliedIndex}, but the log ends at ${lastIndex}: a part of the log is lost`;
+    throw new DamagedDataError(problem, folder, nodes.length === 1);
+  }
+  if (store.appliedIndex < baseIndex && nodes.length === 1) {
+    const problem = `the store has applied entry ${store.appliedIndex}, but the log begins after ${baseIndex}: a part of the store is lost`;
+    throw new DamagedDataError(problem, folder, true);
+  }
+}
+
+async function openSnapshots(folder: string, store: Store): Promise<SnapshotFiles> {
+  const path = join(folder, 'snapshots');
+  return {
+    folder: await openLogFolder(path),
+    copyTo: (name) => store.copyTo(join(path, name)),
+    async replaceBy(name) {
+      await store.replaceBy(join(path, name));
+      await removeStore(join(folder, DAMAGED));
+    },
+  };
+}
+
+async function openStoreOf(path: string, lastIndex: number, canaries: ReadonlySet<Canary>, clock: Clock): Promise<Store> {
+  const store = await openStore({ path, clock, forgetsWrites: canaries.has('lost-dedup') });
+  if (store.appliedIndex <= lastIndex || !canaries.has('ack-before-fsync')) return store;
+  // The database has entries that the log has lost. A good node would refuse to start, but this
+  // canary hides the loss.
+  await store.close();
+  await removeStore(path);
+  return openStore({ path, clock });
+}
+
+const STORE_FILES = ['', '-wal', '-shm'];
+
+async function removeStore(path: string): Promise<void> {
+  for (const suffix of STORE_FILES) await rm(`${path}${suffix}`, { force: true });
+}
+
+async function moveStore(from: string, to: string): Promise<void> {
+  await removeStore(to);
+  for (const suffix of STORE_FILES)
+    await rename(`${from}${suffix}`, `${to}${suffix}`).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error;
+    });
+}

@@ -1,0 +1,120 @@
+// One real node and the real client. The test counts the syncs of the log, and holds them back.
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { systemClock } from '../../runtime/clock.ts';
+import { Random } from '../../runtime/random.ts';
+import { type ConnectedClient, createClient, type RpcError } from '../rpc/client.ts';
+import { openSession } from '../rpc/session.ts';
+import type { LogFile } from './log-files.ts';
+import { type RunningNode, startNode } from './node.ts';
+
+const PATIENCE_MS = 60_000;
+const ENDLESS = 'with recursive c(x) as (select 1 union all select x + 1 from c) select count(*) from c';
+
+const disk = { syncs: 0, held: Promise.resolve() };
+let folder: string;
+let node: RunningNode;
+let client: ConnectedClient;
+
+const watched = (file: LogFile): LogFile => ({
+  ...file,
+  async sync() {
+    await disk.held;
+    await file.sync();
+    disk.syncs++;
+  },
+});
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'windtunnel-node-'));
+  node = await startNode({
+    id: 'n1',
+    clusterId: 'alone',
+    listen: '127.0.0.1:0',
+    http: '127.0.0.1:0',
+    dataFolder: folder,
+    peers: new Map(),
+    secret: undefined,
+    clock: systemClock,
+    random: new Random(1),
+    aroundLog: (files) => ({ ...files, create: async (name) => watched(await files.create(name)) }),
+    onEvent() {},
+    onFatal(error) {
+      throw error;
+    },
+  });
+  const endpoints = [`127.0.0.1:${node.grpcPort}`];
+  client = await createClient({
+    endpoints,
+    timeoutMs: PATIENCE_MS,
+    attemptTimeoutMs: PATIENCE_MS,
+    connectTimeoutMs: PATIENCE_MS,
+  }).connect();
+  await client.execute("create table t (k integer primary key, v); insert into t values (0, 'first'); create table large (v)");
+}, PATIENCE_MS);
+
+afterAll(async () => {
+  await client.disconnect();
+  await node.stop();
+  rmSync(folder, { recursive: true });
+}, PATIENCE_MS);
+
+const valueOf = async (sql: string) => (await client.execute(sql)).results[0]?.rows[0]?.[0];
+const write = () => client.execute('insert into t (v) values (1)');
+
+test('each write is synced before its answer, writes that come together share syncs, and reads need none', async () => {
+  disk.syncs = 0;
+  for (let count = 1; count <= 20; count++) {
+    await write();
+    expect(disk.syncs).toBe(count);
+    await valueOf('select v from t where k = 0');
+  }
+  disk.syncs = 0;
+  await Promise.all(Array.from({ length: 100 }, write));
+  expect(disk.syncs).toBeOneOf([1, 2]);
+});
+
+test(
+  'endless reads hold up neither lookups nor writes, and free their readers when their callers give up',
+  async () => {
+    const gone = new AbortController();
+    const endless = Promise.allSettled([1, 2, 3].map(() => client.execute(ENDLESS, [], { signal: gone.signal })));
+    await write();
+    expect(await valueOf('select v from t where k = 0')).toBe('first');
+    gone.abort();
+    expect(await endless).toMatchObject([1, 2, 3].map(() => ({ reason: { code: 'cancelled' } })));
+    expect(await valueOf('select min(k) from t')).toBe(0);
+  },
+  PATIENCE_MS,
+);
+
+test(
+  'writes in the log count towards the limit after their callers gave up, and a refused write is never applied',
+  async () => {
+    const session = await openSession(`127.0.0.1:${node.grpcPort}`, { clock: systemClock, timeoutMs: PATIENCE_MS });
+    const { promise, resolve: release } = Promise.withResolvers<void>();
+    disk.held = promise;
+    const request = { query: 'insert into large values (?)', params: [{ blobValue: new Uint8Array(1 << 20) }], timeoutMs: 30 };
+    const errors: RpcError[] = [];
+    const entered = () => errors.filter(({ maybeApplied }) => maybeApplied).length;
+    try {
+      while (errors.at(-1)?.code !== 'overloaded' && entered() <= 16)
+        errors.push(
+          await session.submit(request, PATIENCE_MS).then(
+            () => expect.fail('an answer before the sync'),
+            (error: RpcError) => error,
+          ),
+        );
+    } finally {
+      release();
+      session.close();
+    }
+    expect(errors.at(-1)).toMatchObject({ code: 'overloaded', maybeApplied: false });
+    await write();
+    expect(await valueOf('select count(*) from large')).toBe(16);
+  },
+  PATIENCE_MS,
+);
