@@ -7,6 +7,8 @@ import { captureEnvironment } from '../../src/harness/result/environment.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { compareGenerators, versionsOfGenerators } from './generators.ts';
 import { peersSchema, peersText } from './result.ts';
+import { speedPage } from './speed-page.ts';
+import { speedPlot } from './speed-plot.ts';
 import { compareStores, versionsOfStores } from './stores.ts';
 
 const HELP = `Measures Windtunnel beside what others use for the same.
@@ -23,6 +25,10 @@ Options:
   --connections N    generators: of the closed loop (default: 32)
   --rates N,N        generators: requests a second of the open loops (default: 5000,12000)
   --clients N,N      stores: how many clients read or write in a closed loop (default: 1,16,64,256)
+  --values N,N       stores: further sizes of values for the reference cluster, in bytes (default: 256,4096,32768)
+  --nodes N,N        stores: further sizes of the reference cluster (default: 1,5)
+  --warm-up N        stores: seconds of load for each new cluster (default: 20)
+  --docs             stores: also writes docs/speed.md and its plot from this result
   --results DIR      where the result is written (default: results/peers)
 
 The machine should do nothing else meanwhile. Each of the two takes some ten minutes.
@@ -38,6 +44,10 @@ const { values, positionals } = parseArgs({
     connections: { type: 'string', default: '32' },
     rates: { type: 'string', default: '5000,12000' },
     clients: { type: 'string', default: '1,16,64,256' },
+    values: { type: 'string', default: '256,4096,32768' },
+    nodes: { type: 'string', default: '1,5' },
+    'warm-up': { type: 'string', default: '20' },
+    docs: { type: 'boolean' },
     results: { type: 'string', default: join('results', 'peers') },
     help: { type: 'boolean', short: 'h' },
   },
@@ -65,6 +75,9 @@ async function compare() {
   const connections = wholeNumber('connections', values.connections);
   const rates = wholeNumbers('rates', values.rates);
   const clients = wholeNumbers('clients', values.clients);
+  const growth = { values: wholeNumbers('values', values.values), nodes: wholeNumbers('nodes', values.nodes) };
+  const warmUpSeconds = wholeNumber('warm-up', values['warm-up']);
+  if (values.docs === true && !subjects.includes('stores')) refuse('--docs needs the measurement of stores');
   const { cpuModel, cores, platform, nodeVersion, git } = await captureEnvironment(systemClock);
   const startedAt = new Date(systemClock.wallTime()).toISOString();
   const [generators, stores] = SUBJECTS.map((subject) => subjects.includes(subject));
@@ -78,7 +91,7 @@ async function compare() {
     versions: { ...(generators && (await versionsOfGenerators())), ...(stores && versionsOfStores()) },
     contests: [
       ...(generators ? await compareGenerators({ rounds, seconds, connections, rates }) : []),
-      ...(stores ? await compareStores({ rounds, seconds, clients }) : []),
+      ...(stores ? await compareStores({ rounds, seconds, clients, ...growth, warmUpSeconds }) : []),
     ],
   });
 }
@@ -90,4 +103,8 @@ else {
   const file = join(values.results, `${result.startedAt.replaceAll(/[-:]|\.\d+/g, '')}.json`);
   writeFileSync(file, `${JSON.stringify(result, null, 2)}\n`);
   process.stdout.write(`${peersText(result)}\nresult  ${file}\n`);
+  if (values.docs === true) {
+    writeFileSync(join('docs', 'speed.md'), speedPage(result, file));
+    writeFileSync(join('docs', 'speed.svg'), speedPlot(result));
+  }
 }

@@ -64,4 +64,5 @@ test('people read medians and spreads, and whose numbers must not be used', () =
   expect(text).toMatch(/windtunnel +20,000 \(10,000 – 30,000\) +500us/);
   expect(text).toMatch(/wrk +35,000 .*INVALID in 1/);
   expect(text).toMatch(/reads, 64 clients +windtunnel +3,350 +19.0ms +– +512us\n +etcd +3,350/);
+  expect(text).toMatch(/64 +– +– +– +3,350 \/ 3,350 +x1.0 +19.0ms \/ 19.0ms/);
 });

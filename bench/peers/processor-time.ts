@@ -8,16 +8,23 @@ const TICK_MS = 10;
 
 /** Milliseconds that these processes and all their descendants have used so far. */
 export function processorTimeOf(roots: readonly number[]): number {
-  return roots.flatMap((root) => membersOfFamily({ root })).reduce((sum, pid) => sum + ticksOf(pid), 0) * TICK_MS;
+  return (
+    roots.flatMap((root) => membersOfFamily({ root })).reduce((sum, pid) => sum + ticksOf(`/proc/${pid}/stat`, 4), 0) * TICK_MS
+  );
 }
 
-function ticksOf(pid: number): number {
+/** Milliseconds that the main thread of a process has used so far. */
+export function mainThreadTimeOf(pid: number): number {
+  return ticksOf(`/proc/${pid}/task/${pid}/stat`, 2) * TICK_MS;
+}
+
+function ticksOf(path: string, times: number): number {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+    const stat = readFileSync(path, 'latin1');
     // Field 2 is the program's name in parentheses. Fields 14 to 17 are its own time, and that of
     // children that have ended.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields.slice(11, 15).reduce((sum, each) => sum + Number(each), 0);
+    return fields.slice(11, 11 + times).reduce((sum, each) => sum + Number(each), 0);
   } catch {
     return 0;
   }

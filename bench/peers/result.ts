@@ -14,6 +14,10 @@ const measurement = z.strictObject({
   responseP50Ms: ms.optional().describe('From the instant at which the request was due; only Windtunnel says it'),
   responseP99Ms: ms.optional(),
   processorUs: z.number().min(0).optional().describe('Processor time of all nodes for one operation, microseconds; of stores'),
+  cores: z
+    .strictObject({ nodes: z.number(), generator: z.number(), nodeThread: z.number(), generatorThread: z.number() })
+    .optional()
+    .describe("Cores in use by all nodes, the generator, the busiest node's main thread, and the generator's; of stores"),
   problem: z.string().optional().describe('Why the numbers must not be used'),
 });
 export type Measurement = z.infer<typeof measurement>;
@@ -25,6 +29,8 @@ const contest = z.strictObject({
     .optional()
     .describe('What clients of a store did; absent when load generators were compared'),
   n: z.int().min(1).describe('Connections or clients of a closed loop; requests per second of an open one'),
+  valueBytes: z.int().min(1).optional().describe('Size of the values of a store; absent for integers'),
+  nodes: z.int().min(1).optional().describe('Size of the cluster; absent for three nodes'),
   peers: z.array(
     z.strictObject({ peer: z.string(), rounds: z.array(measurement).min(1).describe('In the order in which they were played') }),
   ),
@@ -67,6 +73,7 @@ export function peersText({ contests, seconds, machine }: PeersResult): string {
     ...(stores.length === 0
       ? []
       : ['Stores of three nodes, on the same cores as the generator of the load:', '', ...storeLines(stores), '']),
+    ...(besideEtcd(stores).length > 1 ? [...lines(besideEtcd(stores), 'rrrrrrr'), ''] : []),
   ].join('\n');
 }
 
@@ -84,11 +91,47 @@ function generatorLines({ loop, n, peers }: Contest): string[] {
   return lines([[title, 'requests/s', 'p50', 'p99', 'p50 from schedule', 'p99 from schedule', ''], ...rows], 'lrrrrrl');
 }
 
+/** Names a contest of stores. */
+export function titleOf({ operation, n, valueBytes, nodes }: Contest): string {
+  const counted = (count: number | undefined, what: string) =>
+    count === undefined ? [] : [`${count} ${what}${count === 1 ? '' : 's'}`];
+  return [`${operation}s`, ...counted(n, 'client'), ...counted(valueBytes, 'byte'), ...counted(nodes, 'node')].join(', ');
+}
+
+/** The median of a peer's rounds that had no problem. NaN if there is none. */
+export function medianIn(of: Contest | undefined, name: string, figure: (one: Measurement) => number | undefined): number {
+  const rounds = of?.peers.find(({ peer }) => peer === name)?.rounds ?? [];
+  return medianOf(rounds.filter(({ problem }) => problem === undefined).flatMap((one) => figure(one) ?? []));
+}
+
+/** A heading, and a row for each number of clients with which etcd was measured. */
+export function besideEtcd(contests: readonly Contest[]): string[][] {
+  const shared = contests.filter(({ peers }) => peers.some(({ peer }) => peer === 'etcd'));
+  const cells = (operation: string, n: number) => {
+    const found = shared.find((each) => each.operation === operation && each.n === n);
+    const both = (figure: 'perSecond' | 'p50Ms') =>
+      ['windtunnel', 'etcd'].map((name) => medianIn(found, name, (one) => one[figure]));
+    const [ours = 0, theirs = 0] = both('perSecond');
+    if (!Number.isFinite(ours / theirs)) return ['–', '–', '–'];
+    return [
+      `${formatRate(ours)} / ${formatRate(theirs)}`,
+      `x${(ours / theirs).toFixed(1)}`,
+      both('p50Ms')
+        .map((each) => formatDuration(each))
+        .join(' / '),
+    ];
+  };
+  return [
+    ['clients', 'writes/s: ours / etcd', 'ratio', 'p50', 'reads/s: ours / etcd', 'ratio', 'p50'],
+    ...[...new Set(shared.map(({ n }) => n))].map((n) => [String(n), ...cells('write', n), ...cells('read', n)]),
+  ];
+}
+
 /** One line per store, with those of a contest together. */
 function storeLines(contests: readonly Contest[]): string[] {
-  const rows = contests.flatMap(({ operation, n, peers }) =>
-    peers.map(({ peer, rounds }, at) => [
-      at === 0 ? `${operation}s, ${n} ${n === 1 ? 'client' : 'clients'}` : '',
+  const rows = contests.flatMap((each) =>
+    each.peers.map(({ peer, rounds }, at) => [
+      at === 0 ? titleOf(each) : '',
       peer,
       spread(rounds, ({ perSecond }) => perSecond, formatRate),
       spread(rounds, ({ p50Ms }) => p50Ms, formatDuration),

@@ -1,6 +1,7 @@
 // Compares the reference cluster with etcd: three nodes each, on loopback, without links, under the
 // same closed loops. Both run all the time and take turns. An idle one costs next to nothing, and a
-// new one would be measured while it compiles.
+// new one would be measured while it compiles. The reference cluster is also measured with larger
+// values and with other numbers of nodes.
 
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -18,19 +19,25 @@ import { connectTarget } from '../../src/harness/target/connect.ts';
 import { sleep, systemClock } from '../../src/runtime/clock.ts';
 import { Random } from '../../src/runtime/random.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
-import { processorTimeOf } from './processor-time.ts';
-import { addRound, type Contest, type Measurement } from './result.ts';
+import { mainThreadTimeOf, processorTimeOf } from './processor-time.ts';
+import { addRound, type Contest, type Measurement, titleOf } from './result.ts';
 
 const NODES = 3;
-/** A Node process needs this long to compile what its load uses. */
-const WARM_UP_SECONDS = 20;
+const KEYS = 100;
+/** Clients while the size of the values or of the cluster varies. */
+const GROWTH_CLIENTS = 64;
 /** Before each measurement, to make connections and to let the previous load end. */
-const LEAD_SECONDS = 1;
+const LEAD_SECONDS = 0.5;
 
 export interface StoreOptions {
   readonly rounds: number;
   readonly seconds: number;
   readonly clients: readonly number[];
+  /** Sizes of values, in bytes. */
+  readonly values: readonly number[];
+  readonly nodes: readonly number[];
+  /** Time for a new cluster to compile what its load uses. */
+  readonly warmUpSeconds: number;
 }
 
 interface Store {
@@ -40,8 +47,6 @@ interface Store {
   /** Process ids of its nodes. */
   readonly processes: readonly number[];
 }
-
-type Mix = { readonly read?: number; readonly write?: number };
 
 /** Stores that this machine has. */
 const STORES: readonly Store['name'][] = [
@@ -55,39 +60,89 @@ export function versionsOfStores(): Record<string, string> {
   return { etcd: /etcd Version: (\S+)/.exec(printed)?.[1] ?? '' };
 }
 
-export async function compareStores({ rounds, seconds, clients }: StoreOptions): Promise<Contest[]> {
-  const contests = (['write', 'read'] as const).flatMap((operation) =>
-    clients.map((n): Contest => ({ loop: 'closed', operation, n, peers: [] })),
+export async function compareStores(options: StoreOptions): Promise<Contest[]> {
+  const contests = contestsOf([
+    ...options.clients.map((n) => ({ n })),
+    ...options.values.map((valueBytes) => ({ n: GROWTH_CLIENTS, valueBytes })),
+  ]);
+  await play(contests, STORES, NODES, options);
+  for (const nodes of options.nodes.filter((count) => count !== NODES)) {
+    const further = contestsOf([{ n: GROWTH_CLIENTS, nodes }]);
+    await play(further, ['windtunnel'], nodes, options);
+    contests.push(...further);
+  }
+  return contests;
+}
+
+function contestsOf(loads: readonly Pick<Contest, 'n' | 'valueBytes' | 'nodes'>[]): Contest[] {
+  return (['write', 'read'] as const).flatMap((operation) =>
+    loads.map((load): Contest => ({ loop: 'closed', operation, ...load, peers: [] })),
   );
+}
+
+/** Starts the stores, and adds all rounds to the contests. */
+async function play(contests: readonly Contest[], names: typeof STORES, nodes: number, options: StoreOptions): Promise<void> {
+  const { rounds, seconds, warmUpSeconds } = options;
   const folder = makeTemporaryFolder('peers');
   const stores: Store[] = [];
   try {
-    for (const name of STORES) stores.push(await start(name, join(folder, name)));
-    for (const store of stores) await measure(store, { read: 1, write: 1 }, 16, WARM_UP_SECONDS);
-    for (let round = 0; round < rounds; round++) {
+    for (const name of names) stores.push(await start(name, nodes, join(folder, name)));
+    for (const store of stores)
+      await measure(store, { kind: 'registers', keys: KEYS, mix: { read: 1, write: 1 } }, 16, warmUpSeconds);
+    for (let round = 1; round <= rounds; round++) {
       for (const contest of contests) {
-        const { operation = 'write', n } = contest;
-        for (let turn = 0; turn < stores.length; turn++) {
-          const store = stores[(turn + round) % stores.length] as Store;
-          const measured = await measure(store, { [operation]: 1 }, n, seconds);
+        for (const store of stores.filter(({ name }) => name === 'windtunnel' || contest.valueBytes === undefined)) {
+          const measured = await measure(store, workloadOf(contest), contest.n, seconds);
           addRound(contest, store.name, measured);
           process.stderr.write(
-            `round ${round + 1} of ${rounds}  ${operation}s, clients: ${n}  ${store.name}: ${Math.round(measured.perSecond)}/s\n`,
+            `round ${round} of ${rounds}  ${titleOf(contest)}  ${store.name}: ${Math.round(measured.perSecond)}/s\n`,
           );
         }
       }
+      stores.reverse();
     }
-    return contests;
   } finally {
     await Promise.all(stores.map(({ cluster }) => cluster.stop()));
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function start(name: Store['name'], folder: string): Promise<Store> {
+/** Reads find their values, because the writes of the same size come first. */
+function workloadOf({ operation = 'write', valueBytes }: Contest): object {
+  if (valueBytes === undefined) return { kind: 'registers', keys: KEYS, mix: { [operation]: 1 } };
+  const table = `values_${valueBytes}`;
+  const key = { integer: [1, KEYS] };
+  // SQLite does not write pages that stay the same, so the values must differ.
+  const writes = Array.from('abcdefghijklmnop', (letter) => ({
+    sql: `replace into ${table} values (?, ?)`,
+    params: [key, letter.repeat(valueBytes)],
+  }));
+  return {
+    kind: 'sql',
+    setup: [`create table if not exists ${table} (key integer primary key, value text)`],
+    statements: operation === 'write' ? writes : [{ sql: `select value from ${table} where key = ?`, params: [key] }],
+  };
+}
+
+/** Returns a function that says how many cores were in use during the `seconds` since this call. */
+function watchCores(processes: readonly number[]) {
+  const read = () => {
+    const { user, system } = process.cpuUsage();
+    return [processorTimeOf(processes), (user + system) / 1_000, ...[process.pid, ...processes].map(mainThreadTimeOf)];
+  };
+  const beforeMs = read();
+  return (seconds: number) => {
+    const [nodes = 0, generator = 0, generatorThread = 0, ...threads] = read().map(
+      (ms, at) => (ms - (beforeMs[at] ?? 0)) / seconds / 1_000,
+    );
+    return { nodes, generator, generatorThread, nodeThread: Math.max(...threads) };
+  };
+}
+
+async function start(name: Store['name'], nodes: number, folder: string): Promise<Store> {
   const options = {
     clusterId: `peers-${name}`,
-    nodes: NODES,
+    nodes,
     dataFolder: folder,
     logFolder: join(folder, 'logs'),
     clock: systemClock,
@@ -97,13 +152,17 @@ async function start(name: Store['name'], folder: string): Promise<Store> {
   const cluster = await (name === 'etcd' ? launchEtcd({ ...options, binary: 'etcd' }) : launchProcesses(options));
   const processes = childrenOf(process.pid).filter((pid) => !others.includes(pid));
   await cluster.waitForLeader(30_000);
-  const own = { nodes: NODES, links: false };
+  const own = { nodes, links: false };
   return { name, system: name === 'etcd' ? etcd(own) : reference(own), cluster, processes };
 }
 
-async function measure({ name, system, cluster, processes }: Store, mix: Mix, n: number, seconds: number): Promise<Measurement> {
+async function measure(
+  { name, system, cluster, processes }: Store,
+  workload: object,
+  n: number,
+  seconds: number,
+): Promise<Measurement> {
   const duration = `${LEAD_SECONDS + seconds}s`;
-  const workload = { kind: 'registers', keys: 100, mix };
   const scenario = validateScenario(
     {
       name,
@@ -119,8 +178,7 @@ async function measure({ name, system, cluster, processes }: Store, mix: Mix, n:
   const target = await connectTarget({ endpoints, httpEndpoints: [], scenario, clock: systemClock, random });
   const times = new LatencyHistogram();
   const failures = new Map<string, number>();
-  let usedBeforeMs = 0;
-  const lead = sleep(systemClock, LEAD_SECONDS * 1_000).then(() => (usedBeforeMs = processorTimeOf(processes)));
+  const lead = sleep(systemClock, LEAD_SECONDS * 1_000).then(() => watchCores(processes));
   try {
     await runLoads({
       scenario,
@@ -136,14 +194,14 @@ async function measure({ name, system, cluster, processes }: Store, mix: Mix, n:
         dropped() {},
       },
     });
-    await lead;
-    const usedMs = processorTimeOf(processes) - usedBeforeMs;
+    const cores = (await lead)(seconds);
     const [p50, p99] = [times.percentile(50), times.percentile(99)];
     return {
       perSecond: times.count / seconds,
       ...(p50 !== undefined && { p50Ms: p50 / 1_000 }),
       ...(p99 !== undefined && { p99Ms: p99 / 1_000 }),
-      ...(times.count > 0 && { processorUs: (usedMs * 1_000) / times.count }),
+      ...(times.count > 0 && { processorUs: (cores.nodes * seconds * 1e6) / times.count }),
+      cores,
       ...(failures.size > 0 && { problem: [...failures].map(([code, count]) => `${count} times ${code}`).join(', ') }),
     };
   } finally {

@@ -1,0 +1,59 @@
+// Makes docs/speed.md from a result.
+
+import { formatRate } from '../../src/harness/report/numbers.ts';
+import { besideEtcd, type Contest, type Measurement, medianIn, type PeersResult, titleOf } from './result.ts';
+
+type Cores = NonNullable<Measurement['cores']>;
+
+/** A resource that is used to this share counts as saturated. */
+const SATURATED = 0.8;
+
+/** Names the resource that is nearest to its limit, if it is saturated. */
+export function limitOf({ nodes, generator, nodeThread, generatorThread }: Cores, cores: number): string {
+  const most = Math.max((nodes + generator) / cores, nodeThread, generatorThread);
+  if (most < SATURATED) return 'waiting for disk or messages';
+  if (most === nodeThread) return "a node's main thread";
+  return most === generatorThread ? "the generator's thread" : "the machine's cores";
+}
+
+/** @param file path of the result, from the root of the repository */
+export function speedPage({ contests, machine, versions, seconds }: PeersResult, file: string): string {
+  const stores = contests.filter(({ operation }) => operation !== undefined);
+  const heading = ['load', 'operations/s', 'cores: all nodes', 'busiest main thread of a node', 'generator', 'limit'];
+  return `# The speed of the reference cluster
+
+\`npm run bench:peers -- stores --docs\` wrote this page from [this result](../${file}). The nodes and the generator of the load share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${stores[0]?.peers[0]?.rounds.length} × ${seconds} s.
+
+## Beside etcd ${versions['etcd'] ?? '(not installed)'}
+
+Both have three nodes, sync each write before they acknowledge it, and serve linearizable reads on every node, without leases. Each client sends its next request when it has the answer.
+
+${markdown(besideEtcd(stores))}
+
+The clients differ. Ours puts waiting requests into one message, while etcd gets one call of grpc-js for each, which takes cores from its nodes. So compare the processor time of the nodes as well.
+
+## How the cost grows
+
+![Operations per second and processor time per operation, by clients, size of the values and nodes](speed.svg)
+
+More clients make an operation cheaper, because they share messages, syncs and transactions. Every node stores every write, so a write costs more with each node. Only one node runs a read.
+
+## What saturates first
+
+The limit is the resource that is used most, if that is ${SATURATED * 100} % or more. A thread can use one core.
+
+${markdown([heading, ...stores.map((contest) => usageOf(contest, machine.cores))])}
+`;
+}
+
+function usageOf(contest: Contest, available: number): string[] {
+  const perSecond = medianIn(contest, 'windtunnel', (one) => one.perSecond);
+  const cores = contest.peers.find(({ peer }) => peer === 'windtunnel')?.rounds.find((one) => one.perSecond === perSecond)?.cores;
+  if (cores === undefined) return [titleOf(contest), '–', '–', '–', '–', 'operations failed'];
+  const used = [cores.nodes, cores.nodeThread, cores.generator].map((each) => each.toFixed(2));
+  return [titleOf(contest), formatRate(perSecond), ...used, limitOf(cores, available)];
+}
+
+function markdown([heading = [], ...rows]: readonly (readonly string[])[]): string {
+  return [heading, heading.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
