@@ -1,3 +1,4 @@
+import { onAbort } from '../../runtime/abort.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Cancel } from '../../runtime/clock.ts';
 import { type Entry, Lease, type LeaseOwner } from './lease.ts';
@@ -143,18 +144,17 @@ export class Pool<T> {
     timeoutMs: number,
     signal: AbortSignal | undefined,
   ): Waiter<T> {
-    const onAbort = () => this.#giveUp(waiter, 'aborted', signal?.reason);
+    const unlisten = signal && onAbort(signal, () => this.#giveUp(waiter, 'aborted', signal.reason));
     const cancelTimer = this.#after(timeoutMs, () => {
       this.#giveUp(waiter, 'timed-out', new PoolTimeoutError(`${this.#describe()}: no resource within ${timeoutMs} ms`));
     });
-    signal?.addEventListener('abort', onAbort, { once: true });
     const waiter: Waiter<T> = {
       joinedAtMs: this.#options.clock.now(),
       resolve,
       reject,
       stopWatching: () => {
         cancelTimer();
-        signal?.removeEventListener('abort', onAbort);
+        unlisten?.();
       },
       supply: undefined,
       order: 0,

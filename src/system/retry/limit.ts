@@ -1,3 +1,4 @@
+import { onAbort } from '../../runtime/abort.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 
 /** Rejection of `race` when the limit ends it. */
@@ -8,9 +9,8 @@ export type Ending = 'aborted' | 'deadline';
 /** Ends an operation by signal or deadline. Only one `race` or `pause` may be pending. */
 export class Limit {
   readonly #clock: Clock;
-  readonly #outer: AbortSignal | undefined;
   readonly #dueMs: number;
-  readonly #onAbort: (() => void) | undefined;
+  readonly #unlisten: Cancel | undefined;
   #cancelTimer: Cancel | undefined;
   #ended: Ending | undefined;
   #reason: unknown;
@@ -20,15 +20,11 @@ export class Limit {
   /** @param deadlineMs from now, at most 2^31 - 1. 0 or less has passed, Infinity is none */
   constructor(clock: Clock, signal: AbortSignal | undefined, deadlineMs: number) {
     this.#clock = clock;
-    this.#outer = signal;
     this.#dueMs = deadlineMs === Number.POSITIVE_INFINITY ? deadlineMs : clock.now() + deadlineMs;
     if (signal?.aborted === true) this.#ended = 'aborted';
     else if (deadlineMs <= 0) this.#ended = 'deadline';
     if (this.#ended !== undefined) return;
-    if (signal !== undefined) {
-      this.#onAbort = () => this.#end('aborted', signal.reason);
-      signal.addEventListener('abort', this.#onAbort, { once: true });
-    }
+    if (signal !== undefined) this.#unlisten = onAbort(signal, () => this.#end('aborted', signal.reason));
     if (deadlineMs !== Number.POSITIVE_INFINITY) {
       this.#cancelTimer = clock.schedule(deadlineMs, () => this.#endByDeadline());
     }
@@ -60,7 +56,7 @@ export class Limit {
 
   /** Settles as `work` does, or rejects with INTERRUPTED when the limit ends. */
   race<T>(work: Promise<T>): Promise<T> {
-    if (this.#onAbort === undefined && this.#cancelTimer === undefined) return work;
+    if (this.#unlisten === undefined && this.#cancelTimer === undefined) return work;
     return new Promise<T>((resolve, reject) => {
       const interrupt = () => reject(INTERRUPTED);
       if (this.#ended !== undefined) interrupt();
@@ -82,7 +78,7 @@ export class Limit {
 
   close(): void {
     this.#cancelTimer?.();
-    if (this.#onAbort !== undefined) this.#outer?.removeEventListener('abort', this.#onAbort);
+    this.#unlisten?.();
   }
 
   #endByDeadline(): void {

@@ -5,7 +5,7 @@ import type { WireHealth } from './contract.ts';
 import type { Query, QueryAnswer } from './wire.ts';
 
 export interface CallContext {
-  /** Aborted when nobody waits for the answer any more. */
+  /** Aborted when nobody waits for the answer any more. After the answer, it may be reused. */
   readonly signal: AbortSignal;
   /** Trace context: a unary call's metadata, or headers of an HTTP request or a framed one. */
   readonly context: Metadata | Readonly<Record<string, string>>;

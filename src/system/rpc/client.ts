@@ -3,7 +3,6 @@
 // compile.
 
 import { type Clock, systemClock } from '../../runtime/clock.ts';
-import type { DistributedContext } from '../../telemetry/context.ts';
 import { currentContext } from '../../telemetry/current-context.ts';
 import { injectIntoHeaders } from '../../telemetry/propagation.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
@@ -122,6 +121,8 @@ class SessionClient implements ConnectedClient {
   readonly #retry: RetryPolicy;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #closing = new AbortController();
+  /** By the caller's signal, which often serves many calls. */
+  readonly #signals = new WeakMap<AbortSignal, AbortSignal>();
   readonly #writes = new WriteSessions();
   readonly #metrics: ClientMetrics | undefined;
   #leader: string | undefined;
@@ -181,10 +182,10 @@ class SessionClient implements ConnectedClient {
     const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs;
     const ticket = kind === 'write' ? this.#writes.begin() : undefined;
     const trace = this.#trace(sql, params);
-    const signal = options.signal ? AbortSignal.any([options.signal, this.#closing.signal]) : this.#closing.signal;
+    const signal = this.#orClosing(options.signal);
     let code: ErrorCode | undefined;
     try {
-      return await this.#retry.execute((attempt) => this.#attempt(ticket, sql, params, attempt, trace), {
+      return await this.#retry.execute((attempt) => this.#attempt(ticket, sql, params, attempt, signal, trace), {
         // The cluster recognises a repeated write by its sequence. A repeated read changes nothing.
         idempotent: true,
         deadlineMs: timeoutMs,
@@ -213,22 +214,26 @@ class SessionClient implements ConnectedClient {
     sql: string,
     params: readonly SqlValue[],
     attempt: Attempt,
+    signal: AbortSignal,
     trace: CallTrace | undefined,
   ): Promise<QueryAnswer> {
     const kind = ticket ? 'write' : 'read';
     if (attempt.number > 1) this.#metrics?.retried(kind);
     const call = trace?.beginAttempt();
     const endpoint = this.#choose(kind);
-    const timeoutMs = Math.max(1, Math.min(this.#options.attemptTimeoutMs, attempt.remainingMs));
+    const { remainingMs } = attempt;
+    const timeoutMs = Math.max(1, Math.min(this.#options.attemptTimeoutMs, remainingMs));
+    // The attempt's own signal is costly, and only adds the deadline. Connecting and waiting for
+    // the answer take at most `timeoutMs` each.
+    const ends = remainingMs > 2 * timeoutMs ? signal : attempt.signal;
     const session = ticket ?? { clientId: '', sequence: 0, oldestPending: 0 };
     const { clientId, sequence, oldestPending } = session;
-    const request = {
-      ...writeQuery({ sql, params, timeoutMs, clientId, sequence, oldestPending }),
-      ...contextToSend(call?.context ?? currentContext()),
-    };
+    const request = writeQuery({ sql, params, timeoutMs, clientId, sequence, oldestPending });
+    const context = call?.context ?? currentContext();
+    if (context !== undefined) injectIntoHeaders(context, (request.context = {}));
     let code: ErrorCode | undefined;
     try {
-      const answer = await endpoint.submit(request, timeoutMs, attempt.signal, call);
+      const answer = await endpoint.submit(request, timeoutMs, ends, call);
       if (ticket) {
         this.#leader = endpoint.address;
         ticket.acknowledge();
@@ -245,6 +250,14 @@ class SessionClient implements ConnectedClient {
     } finally {
       call?.end(code);
     }
+  }
+
+  /** Returns a signal that also aborts when this client disconnects. */
+  #orClosing(signal: AbortSignal | undefined): AbortSignal {
+    if (signal === undefined) return this.#closing.signal;
+    let either = this.#signals.get(signal);
+    if (either === undefined) this.#signals.set(signal, (either = AbortSignal.any([signal, this.#closing.signal])));
+    return either;
   }
 
   #trace(sql: string, params: readonly SqlValue[]): CallTrace | undefined {
@@ -306,11 +319,4 @@ function kindOf(sql: string): 'read' | 'write' {
   } catch {
     return 'write';
   }
-}
-
-function contextToSend(current: DistributedContext | undefined): { context?: Record<string, string> } {
-  if (current === undefined) return {};
-  const context: Record<string, string> = {};
-  injectIntoHeaders(current, context);
-  return { context };
 }

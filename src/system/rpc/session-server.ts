@@ -9,6 +9,7 @@ import { readQuery, writeAnswer, writeError } from './wire.ts';
 
 /** Refuses more requests on a session, to bound memory. */
 const MOST_IN_FLIGHT = 8_192;
+const MOST_SPARE = 256;
 
 /** A client's reads wait while this many bytes of answers have not reached it. */
 const UNREAD_BYTES = 4 << 20;
@@ -33,6 +34,8 @@ class Session {
   readonly #backend: QueryBackend;
   readonly #called: string;
   readonly #inFlight = new Map<string, AbortController>();
+  /** Controllers of answered requests. They are costly to make, and few are ever aborted. */
+  readonly #spare: AbortController[] = [];
   #ready: Response[] = [];
   #unreadBytes = 0;
   #waitingForRoom: (() => void)[] = [];
@@ -62,12 +65,7 @@ class Session {
   #begin(id: string, request: WireQueryRequest): void {
     const refusal = this.#refusalOf(id);
     if (refusal !== undefined) return this.#respond({ id, error: writeError(refusal) });
-    const controller = new AbortController();
-    this.#inFlight.set(id, controller);
-    void this.#execute(request, controller.signal).then((outcome) => {
-      this.#inFlight.delete(id);
-      this.#respond({ id, ...outcome });
-    });
+    void this.#execute(id, request);
   }
 
   #refusalOf(id: string): RpcError | undefined {
@@ -78,13 +76,18 @@ class Session {
     return undefined;
   }
 
-  async #execute(request: WireQueryRequest, signal: AbortSignal): Promise<Pick<Response, 'response' | 'error'>> {
+  async #execute(id: string, request: WireQueryRequest): Promise<void> {
+    const controller = this.#spare.pop() ?? new AbortController();
+    const { signal } = controller;
+    this.#inFlight.set(id, controller);
     const context = { signal, context: request.context ?? {}, called: this.#called, room: () => this.#room() };
     try {
-      return { response: writeAnswer(await this.#backend.execute(readQuery(request), context)) };
+      this.#respond({ id, response: writeAnswer(await this.#backend.execute(readQuery(request), context)) });
     } catch (error) {
-      return { error: writeError(toRpcError(error)) };
+      this.#respond({ id, error: writeError(toRpcError(error)) });
     }
+    this.#inFlight.delete(id);
+    if (!signal.aborted && this.#spare.length < MOST_SPARE) this.#spare.push(controller);
   }
 
   #respond(response: Response): void {

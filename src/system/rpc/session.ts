@@ -3,6 +3,7 @@
 // request.
 
 import { Client, type ClientDuplexStream, connectivityState, Metadata, type ServiceError, status } from '@grpc/grpc-js';
+import { onAbort } from '../../runtime/abort.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { type ClientAccess, metadataOf, secureChannel } from './access.ts';
 import { queryService, type RequestFrame, type ResponseFrame, type WireQueryRequest } from './contract.ts';
@@ -31,7 +32,7 @@ const LARGE_FRAME_BYTES = 1 << 20;
 interface Pending {
   readonly resolve: (answer: QueryAnswer) => void;
   readonly reject: (error: RpcError) => void;
-  readonly cancelTimer: Cancel;
+  readonly stopWaiting: Cancel;
   readonly trace: AttemptTrace | undefined;
   sent: boolean;
 }
@@ -81,24 +82,15 @@ export class Session {
       return Promise.reject(new RpcError('cancelled', 'cancelled before it was sent', { maybeApplied: false }));
     const id = this.#nextId++;
     return new Promise((resolve, reject) => {
-      const onAbort = () => this.#abandon(id, 'cancelled', 'the caller cancelled');
-      const settled = () => signal?.removeEventListener('abort', onAbort);
-      this.#pending.set(id, {
-        resolve: (answer) => {
-          settled();
-          resolve(answer);
-        },
-        reject: (error) => {
-          settled();
-          reject(error);
-        },
-        cancelTimer: this.#clock.schedule(timeoutMs, () =>
-          this.#abandon(id, 'attempt-timeout', `${this.endpoint} did not answer within ${Math.round(timeoutMs)} ms`),
-        ),
-        trace,
-        sent: false,
-      });
-      signal?.addEventListener('abort', onAbort, { once: true });
+      const unlisten = signal && onAbort(signal, () => this.#abandon(id, 'cancelled', 'the caller cancelled'));
+      const cancelTimer = this.#clock.schedule(timeoutMs, () =>
+        this.#abandon(id, 'attempt-timeout', `${this.endpoint} did not answer within ${Math.round(timeoutMs)} ms`),
+      );
+      const stopWaiting = () => {
+        unlisten?.();
+        cancelTimer();
+      };
+      this.#pending.set(id, { resolve, reject, stopWaiting, trace, sent: false });
       this.#outgoing.push({ id, request });
       this.#scheduleFlush();
     });
@@ -135,7 +127,7 @@ export class Session {
       // Answers to requests that timed out or were cancelled have unknown ids.
       if (pending === undefined) continue;
       this.#pending.delete(Number(id));
-      pending.cancelTimer();
+      pending.stopWaiting();
       pending.trace?.answered();
       if (error) pending.reject(readError(error));
       else pending.resolve(readAnswer(response ?? {}));
@@ -146,7 +138,7 @@ export class Session {
     const pending = this.#pending.get(id);
     if (pending === undefined) return;
     this.#pending.delete(id);
-    pending.cancelTimer();
+    pending.stopWaiting();
     pending.reject(new RpcError(code, message, { maybeApplied: pending.sent }));
     if (pending.sent) {
       this.#cancelled.push(id);
@@ -160,7 +152,7 @@ export class Session {
     if (this.#ended) return;
     this.#ended = reason;
     for (const pending of this.#pending.values()) {
-      pending.cancelTimer();
+      pending.stopWaiting();
       pending.reject(
         reason.code === 'unauthenticated'
           ? reason
@@ -231,7 +223,7 @@ export function connectChannel(
     const settle = (failure?: string) => {
       if (settled) return;
       settled = true;
-      signal?.removeEventListener('abort', onAbort);
+      unlisten?.();
       if (failure === undefined) {
         resolve(client);
         return;
@@ -239,8 +231,7 @@ export function connectChannel(
       client.close();
       reject(new RpcError('connect-failed', `${endpoint}: ${failure}`));
     };
-    const onAbort = () => settle('connecting was cancelled');
-    signal?.addEventListener('abort', onAbort, { once: true });
+    const unlisten = signal && onAbort(signal, () => settle('connecting was cancelled'));
     const watch = () => {
       if (settled) return;
       const state = channel.getConnectivityState(true);

@@ -2,7 +2,7 @@
 // equal values have equal bytes on every replica.
 
 import { isUtf8 } from 'node:buffer';
-import { assert } from '../../runtime/assert.ts';
+import { assert, AssertionError } from '../../runtime/assert.ts';
 
 /** Integers are numbers if a double holds them exactly, otherwise bigints (64 bits, signed). */
 export type SqlValue = null | number | bigint | string | Uint8Array;
@@ -75,7 +75,9 @@ export class ByteWriter {
 
   /** 0 to 2^53 - 1 in LEB128: seven bits per byte, least significant first. */
   varint(value: number): void {
-    assert(Number.isSafeInteger(value) && value >= 0, `a varint is an integer from 0 to 2^53 - 1, not ${value}`);
+    // Not assert(), which would build its message for every number.
+    if (!Number.isSafeInteger(value) || value < 0)
+      throw new AssertionError(`a varint is an integer from 0 to 2^53 - 1, not ${value}`);
     this.#reserve(8);
     let rest = value;
     while (rest >= 0x80) {

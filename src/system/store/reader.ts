@@ -4,8 +4,9 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import type { Duplex } from 'node:stream';
 import { fileURLToPath } from 'node:url';
+import { onAbort } from '../../runtime/abort.ts';
 import { assert, known } from '../../runtime/assert.ts';
-import type { Cancel, Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../runtime/clock.ts';
 import { ByteReader, ByteWriter, problemOfValue } from './bytes.ts';
 import type { SqlValue } from './bytes.ts';
 import { CommandError } from './command.ts';
@@ -151,11 +152,13 @@ export class ProcessReader implements Reader {
     if (this.#failure !== undefined) throw this.#failure;
     signal?.throwIfAborted();
     this.#send(reads);
-    const unlisten = onAbort(signal, (reason) => this.kill(reason));
+    const unlisten =
+      signal &&
+      onAbort(signal, () => this.kill(signal.reason instanceof Error ? signal.reason : new Error(String(signal.reason))));
     try {
       await this.#answers((answer) => onOutcome(readOutcome(answer)));
     } finally {
-      unlisten();
+      unlisten?.();
     }
   }
 
@@ -239,11 +242,4 @@ export function checkParameters(params: readonly SqlValue[]): void {
     const problem = problemOfValue(value);
     if (problem !== undefined) throw new CommandError(`parameter ${at + 1} ${problem}`);
   }
-}
-
-function onAbort(signal: AbortSignal | undefined, react: (reason: Error) => void): Cancel {
-  if (signal === undefined) return () => {};
-  const listener = () => react(signal.reason instanceof Error ? signal.reason : new Error(String(signal.reason)));
-  signal.addEventListener('abort', listener, { once: true });
-  return () => signal.removeEventListener('abort', listener);
 }
