@@ -178,7 +178,7 @@ export const NODE_METRICS = {
   distributed_store_read_seconds: {
     type: 'histogram',
     unit: 'seconds',
-    help: 'Time of one read on a reader of the store, the wait for the reader not included.',
+    help: 'Time of one read of the store, the wait for a reader not included.',
     labels: {},
     buckets: REQUEST_SECONDS,
   },
@@ -429,7 +429,7 @@ export const SPANS = {
   },
   'store.read': {
     kind: 'internal',
-    help: 'Running one read on a reader of the store.',
+    help: 'Running one read of the store, in the node itself or on a reader.',
     attributes: { ...ERROR, 'db.system.name': 'string' },
   },
 } as const satisfies Record<string, SpanDefinition>;

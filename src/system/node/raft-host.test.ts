@@ -400,3 +400,21 @@ test('a snapshot takes its turn: after the entries that were handed out before i
 });
 
 const emptyAppend = { type: 'append-request', term: 1, entries: [], commitIndex: 1, round: 1 } as const;
+
+test('a follower applies once in a tick, and at once for a read', async () => {
+  const { turn, finishDisk, finishStore, applies } = hostOf(['n1', 'n2', 'n3']);
+  const commit = async (index: number) => {
+    const entries = [{ index, term: 1, kind: 'command' as const, data: new Uint8Array([1]) }];
+    const previous = { previousIndex: index - 1, previousTerm: Math.min(1, index - 1) };
+    await turn(fromPeer('n2', { type: 'append-request', term: 1, ...previous, entries, commitIndex: index, round: 0 }));
+    await finishDisk();
+    await finishStore();
+  };
+  for (const index of [1, 2, 3]) await commit(index);
+  await turn({ type: 'input', input: { type: 'tick' } });
+  expect(applies).toMatchObject([{ indexes: [2, 3] }]);
+  await finishStore();
+  await commit(4);
+  await turn(request('read').message);
+  expect(applies).toMatchObject([{ indexes: [4] }]);
+});

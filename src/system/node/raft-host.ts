@@ -1,7 +1,7 @@
 // Joins the pure Raft core with disk, network and state machine. One turn handles the whole
 // mailbox: one batch of proposals, one append and one fsync, one frame per peer, one transaction.
 
-import { assert, known } from '../../runtime/assert.ts';
+import { AssertionError, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { RaftCore } from '../raft/core.ts';
 import type { Configuration, Effect, Entry, Input, Message, NodeId, Proposal, RaftEvent } from '../raft/protocol.ts';
@@ -126,6 +126,7 @@ export class RaftHost {
   #persisting = false;
   #toApply: (Entry | Install)[] = [];
   #applying = false;
+  #hasAppliedSinceTick = false;
   readonly #outbox = new Map<NodeId, Message[]>();
   #commitIndex: number;
   /** Changes of role whose term may not be on disk yet. */
@@ -228,6 +229,7 @@ export class RaftHost {
   }
 
   #stepInput({ input }: InputMessage): void {
+    if (input.type === 'tick') this.#hasAppliedSinceTick = false;
     if (input.type === 'message') this.#ports.tracing?.received(input.message);
     this.#step(input);
   }
@@ -339,7 +341,7 @@ export class RaftHost {
   }
 
   #takeProposal(id: number): WriteRequest {
-    const request = known(this.#proposed.get(id), `the core answered proposal ${id}, which was never made`);
+    const request = known(this.#proposed.get(id), 'the core answered a proposal that was never made');
     this.#proposed.delete(id);
     return request;
   }
@@ -368,9 +370,14 @@ export class RaftHost {
     this.#outbox.clear();
     if (tracing) for (const [to, requests] of tracing.takeRequests()) this.#ports.requestSpans?.(to, requests);
     if (this.#persists.length > 0 && !this.#persisting) void this.#persist();
-    if (this.#toApply.length > 0 && !this.#applying) void this.#orFail(this.#apply());
+    if (this.#toApply.length > 0 && !this.#applying && this.#isApplyDue) void this.#orFail(this.#apply());
     this.#tellSettled();
     if (this.#operators.areWaiting) this.#operators.settle(this.#core.status);
+  }
+
+  /** A transaction costs far more than an entry. If nobody waits, one in each tick is enough. */
+  get #isApplyDue(): boolean {
+    return !this.#hasAppliedSinceTick || this.#reads.size > 0 || this.#core.status.role === 'leader';
   }
 
   /** One append takes everything that waits. What arrives meanwhile goes into the next. */
@@ -417,6 +424,7 @@ export class RaftHost {
   /** Stays `applying` if it fails. */
   async #apply(): Promise<void> {
     this.#applying = true;
+    this.#hasAppliedSinceTick = true;
     for (let next = this.#toApply[0]; next !== undefined; next = this.#toApply[0]) {
       let { index } = next;
       if ('type' in next) {
@@ -432,16 +440,20 @@ export class RaftHost {
   async #applyBatch(entries: readonly Entry[]): Promise<number> {
     const startMs = this.#ports.clock.now();
     const outcomes = await this.#ports.store.apply(
-      entries.map((entry) => ({
-        ...entry,
+      entries.map(({ index, term, kind, data }) => ({
+        index,
+        term,
+        kind,
         // The state machine has no use for the members.
-        ...(entry.kind === 'configuration' && { data: NO_DATA }),
-        awaited: this.#waiting.has(entry.index),
+        data: kind === 'configuration' ? NO_DATA : data,
+        awaited: this.#waiting.has(index),
       })),
     );
     this.#toApply.splice(0, outcomes.length);
     this.#ports.meter.onApplied(outcomes.length, (this.#ports.clock.now() - startMs) / 1_000);
+    const waited = this.#waiting.size;
     outcomes.forEach((outcome, at) => this.#answer(known(entries[at], 'one outcome for each'), outcome, outcomes.length));
+    if (waited > this.#waiting.size) this.#ports.meter.onProposals('applied', waited - this.#waiting.size);
     return outcomes.length;
   }
 
@@ -463,8 +475,8 @@ export class RaftHost {
     this.#waiting.delete(entry.index);
     // Writes wait only while this node leads in the term of their proposal. No other leader can
     // fill the index then.
-    assert(waiting.term === entry.term, `index ${entry.index} was proposed in term ${waiting.term} and applied in ${entry.term}`);
-    this.#ports.meter.onProposals('applied', 1);
+    if (waiting.term !== entry.term)
+      throw new AssertionError(`index ${entry.index} was proposed in term ${waiting.term} and applied in ${entry.term}`);
     const { trace } = waiting.request;
     if (trace) {
       trace.appliedMs = this.#ports.tracing?.now() ?? 0;

@@ -13,10 +13,11 @@ export interface Applied {
 
 export const NOTHING_APPLIED: Applied = { index: 0, term: 0, checksum: 0 };
 
-const header = Buffer.alloc(16);
+const header = new Uint8Array(16);
+const fields = new DataView(header.buffer);
 
 export function checksumWith(checksum: number, index: number, term: number, data: Uint8Array): number {
-  header.writeBigUInt64LE(BigInt(index), 0);
-  header.writeBigUInt64LE(BigInt(term), 8);
+  fields.setBigUint64(0, BigInt(index), true);
+  fields.setBigUint64(8, BigInt(term), true);
   return crc32(data, crc32(header, checksum));
 }

@@ -204,6 +204,13 @@ export class ByteReader {
     return count;
   }
 
+  /** Reads a number of items, then the items. Several times as fast as `Array.from`. */
+  list<T>(item: () => T): T[] {
+    const items: T[] = [];
+    for (let left = this.count(); left > 0; left--) items.push(item());
+    return items;
+  }
+
   text(): string {
     const length = this.varint();
     const start = this.#take(length);

@@ -70,7 +70,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const sequence = reader.varint();
   const oldestPending = reader.varint();
   const sql = reader.text();
-  const params: SqlValue[] = Array.from({ length: reader.count() }, () => reader.value());
+  const params: SqlValue[] = reader.list(() => reader.value());
   reader.end();
   const command = { clientId, sequence, oldestPending, sql, params };
   const problem = problemOfCommand(command);

@@ -67,9 +67,9 @@ export function readOutcome(reader: ByteReader): StatementOutcome {
     if (code === undefined) throw new BytesError(`no outcome begins with the byte ${kind}`);
     return { ok: false, code, message: reader.text() };
   }
-  const results = Array.from({ length: reader.count() }, () => {
+  const results = reader.list(() => {
     const rowsAffected = reader.varint();
-    const columns = Array.from({ length: reader.count() }, () => reader.text());
+    const columns = reader.list(() => reader.text());
     const rowCount = reader.count();
     if (rowCount > 0 && columns.length === 0) throw new BytesError(`${rowCount} rows without columns`);
     const rows = Array.from({ length: rowCount }, () => Array.from({ length: columns.length }, () => reader.value()));
@@ -88,7 +88,7 @@ export function encodeOutcomes(outcomes: readonly StatementOutcome[]): Uint8Arra
 /** Throws BytesError for anything that `encodeOutcomes` does not write. */
 export function decodeOutcomes(bytes: Uint8Array): StatementOutcome[] {
   const reader = new ByteReader(bytes);
-  const outcomes = Array.from({ length: reader.count() }, () => readOutcome(reader));
+  const outcomes = reader.list(() => readOutcome(reader));
   reader.end();
   return outcomes;
 }

@@ -59,7 +59,7 @@ function serve(path: string): void {
 }
 
 function nextRead(request: ByteReader): Read {
-  return { sql: request.text(), params: Array.from({ length: request.count() }, () => request.value()) };
+  return { sql: request.text(), params: request.list(() => request.value()) };
 }
 
 /** The outcome has no rows, because nobody needs them. */

@@ -1,7 +1,7 @@
 // The replicated state machine. Applies committed commands to SQLite in order, each exactly once,
 // with the same outcome on every replica. The writer's thread and each simulated host own one.
 
-import { assert, AssertionError } from '../../runtime/assert.ts';
+import { AssertionError } from '../../runtime/assert.ts';
 import { type Applied, checksumWith } from './applied.ts';
 import type { SqlValue } from './bytes.ts';
 import { decodeCommand } from './command.ts';
@@ -140,7 +140,8 @@ export class StateMachine {
 
   #applyBatch(entries: readonly AppliedEntry[]): StatementOutcome[] {
     let { index: expected, term: lastTerm, checksum } = this.#applied;
-    for (const { index } of entries) assert(index === ++expected, `entry ${index} was to be applied where ${expected} is next`);
+    for (const { index } of entries)
+      if (index !== ++expected) throw new AssertionError(`entry ${index} was to be applied where ${expected} is next`);
     const commands = entries.map(({ data }) => (data.byteLength === 0 ? undefined : decodeCommand(data)));
     guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
     const outcomes: StatementOutcome[] = [];

@@ -69,7 +69,7 @@ function serve(machine: StateMachine, request: WriterRequest): WriterAnswer | un
 
 function readBatch(bytes: Uint8Array): AppliedEntry[] {
   const reader = new ByteReader(bytes);
-  const entries = Array.from({ length: reader.count() }, () => ({
+  const entries = reader.list(() => ({
     index: reader.varint(),
     term: reader.varint(),
     awaited: reader.byte() === 1,
