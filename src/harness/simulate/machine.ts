@@ -84,7 +84,8 @@ export class SimulatedMachine {
   /** Faults that wait for the node's next moment of this kind. Each is called once. */
   readonly ambushes = new Map<Moment, () => void>();
   readonly #options: MachineOptions;
-  readonly #rate: number;
+  /** Milliseconds that its clock counts per true millisecond. */
+  readonly rate: number;
   #log = new SimulatedLogFolder();
   #snapshots = new SimulatedLogFolder();
   #records = new Map<string, string>();
@@ -98,7 +99,7 @@ export class SimulatedMachine {
     const { id, random, weather } = options;
     this.id = id;
     this.#options = options;
-    this.#rate = (1 + weather.drift) ** (2 * random.float() - 1);
+    this.rate = (1 + weather.drift) ** (2 * random.float() - 1);
     this.syncMs = weather.syncMs;
     this.applyMs = weather.applyMs;
   }
@@ -140,7 +141,7 @@ export class SimulatedMachine {
 
   start(): void {
     if (this.#process !== undefined) return;
-    const process: Process = { clock: new ProcessClock(this.#options.clock, this.#rate) };
+    const process: Process = { clock: new ProcessClock(this.#options.clock, this.rate) };
     this.#process = process;
     this.#boot(process, this.#options.random.fork(`start ${++this.#starts}`)).catch((error: unknown) =>
       this.#onFatal(process, error as Error),

@@ -80,7 +80,8 @@ export class RaftConduct {
   readonly #electionMinTicks: number;
   readonly #electionMaxTicks: number;
   readonly #memories = new Map<NodeId, Memory>();
-  readonly #requests = new Set<string>();
+  /** Requests for a read index, each with the index that was visible when it was sent. */
+  readonly #requests = new Map<string, number>();
   #visibleIndex = 0;
 
   constructor(properties: RaftProperties, { settings, drift }: Weather, clock: Clock) {
@@ -162,10 +163,34 @@ export class RaftConduct {
     return view.log[index - 1]?.term === view.hardState.term ? index : 0;
   }
 
-  #read(view: View, { round, broadcastsMs, hasAskedHeir }: Memory, asker?: NodeId): Read {
-    const oldestMs = this.#promisedMs === undefined || hasAskedHeir ? Infinity : this.#clock.now() - this.#promisedMs;
-    const expiredRound = broadcastsMs.findLastIndex((sentMs) => sentMs < oldestMs) + 1;
-    return { mustSee: this.#visibleIndex, term: view.hardState.term, round, expiredRound, asker, wasConfirmed: false };
+  #read(view: View, memory: Memory, asker?: NodeId): Read {
+    const expiredRound = this.#expiredRound(memory, this.#clock.now());
+    return {
+      mustSee: this.#visibleIndex,
+      term: view.hardState.term,
+      round: memory.round,
+      expiredRound,
+      asker,
+      wasConfirmed: false,
+    };
+  }
+
+  /** Returns the last broadcast whose answers promise nothing any more at this true time. */
+  #expiredRound({ broadcastsMs, hasAskedHeir }: Memory, atMs: number): number {
+    const oldestMs = this.#promisedMs === undefined || hasAskedHeir ? Infinity : atMs - this.#promisedMs;
+    return broadcastsMs.findLastIndex((sentMs) => sentMs < oldestMs) + 1;
+  }
+
+  /** Checks a lease up to its end, because few reads come just then. Takes true milliseconds. */
+  checkLease(view: View, remainingMs: number): void {
+    const memory = this.#memory(view.id);
+    const expiredRound = this.#expiredRound(memory, this.#clock.now() + remainingMs);
+    const loyal = this.#who(view, memory, ({ round }) => round > expiredRound);
+    if (!this.#properties.canDecide(view, loyal))
+      fail(
+        'reads are confirmed',
+        `the lease of ${view.id} lasts ${remainingMs} ms more, and only ${[...loyal].join(' ')} stay loyal so long`,
+      );
   }
 
   #checkBacklog({ id, log }: View, effects: readonly Effect[], appliedIndex: number): void {
@@ -181,7 +206,9 @@ export class RaftConduct {
 
   #isAsked(view: View, memory: Memory, { from, term, requestId }: Extract<Message, { type: 'read-index-request' }>): void {
     const key = `${from}/${requestId}`;
-    if (!memory.asked.has(key)) memory.asked.set(key, this.#read(view, memory, term === view.hardState.term ? from : undefined));
+    if (memory.asked.has(key)) return;
+    const read = this.#read(view, memory, term === view.hardState.term ? from : undefined);
+    memory.asked.set(key, { ...read, mustSee: this.#requests.get(key) ?? read.mustSee });
   }
 
   #hear(view: View, memory: Memory, message: Message): void {
@@ -296,7 +323,7 @@ export class RaftConduct {
     if (recovers) fail('recovers from a lost disk', `${id} vouches for its leader by asking for a read index while it recovers`);
     const key = `${id}/${requestId}`;
     if (this.#requests.has(key)) fail('reads are confirmed', `${id} asks for a read index with the number ${requestId} again`);
-    this.#requests.add(key);
+    this.#requests.set(key, this.#visibleIndex);
   }
 
   /** Call this when no client waits for an answer. */

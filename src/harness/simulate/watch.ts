@@ -10,7 +10,8 @@ import { type DatabaseState, RaftProperties } from './raft-properties.ts';
 import type { Transcript } from './transcript.ts';
 import type { Weather } from './weather.ts';
 
-interface WatchedDisk extends DatabaseState {
+interface WatchedMachine extends DatabaseState {
+  readonly rate: number;
   /** The data folder's record of the loss of an earlier folder. */
   readonly recordedRecovery: Recovery | undefined;
 }
@@ -21,7 +22,7 @@ export class Watch {
   readonly #transcript: Transcript;
   steps = 0;
 
-  readonly #diskOf: (id: NodeId) => WatchedDisk;
+  readonly #machineOf: (id: NodeId) => WatchedMachine;
 
   constructor(
     ids: readonly NodeId[],
@@ -29,10 +30,10 @@ export class Watch {
     weather: Weather,
     clock: Clock,
     transcript: Transcript,
-    diskOf: (id: NodeId) => WatchedDisk,
+    machineOf: (id: NodeId) => WatchedMachine,
   ) {
-    this.#diskOf = diskOf;
-    this.properties = new RaftProperties(ids, founders, diskOf);
+    this.#machineOf = machineOf;
+    this.properties = new RaftProperties(ids, founders, machineOf);
     this.#conduct = new RaftConduct(this.properties, weather, clock);
     this.#transcript = transcript;
   }
@@ -56,11 +57,15 @@ export class Watch {
     this.#conduct.checkAtRest();
   }
 
+  checkLease(id: NodeId, remainingMs: number): void {
+    this.#conduct.checkLease(this.properties.view(id), remainingMs / this.#machineOf(id).rate);
+  }
+
   step(id: NodeId, input: Input, take: () => Effect[], status: () => RaftStatus): Effect[] {
     this.steps++;
     const view = this.properties.view(id);
     if (input.type === 'disk-lost' || input.type === 'recovery-recorded')
-      this.properties.recovery(view, input.type === 'recovery-recorded', this.#diskOf(id).recordedRecovery);
+      this.properties.recovery(view, input.type === 'recovery-recorded', this.#machineOf(id).recordedRecovery);
     this.#conduct.before(view, input);
     const effects = take();
     this.#transcript.add(() => [`${id}: ${formatInput(input)}`, ...effects.map(formatEffect)].join('\n      '));
@@ -82,11 +87,14 @@ class WatchedCore extends RaftCore {
   }
 
   override step(input: Input, nowMs?: number): Effect[] {
-    return this.#watch.step(
+    const effects = this.#watch.step(
       this.#id,
       input,
       () => super.step(input, nowMs),
       () => this.status,
     );
+    if (input.type !== 'message' && nowMs !== undefined && this.leaseEndMs > nowMs)
+      this.#watch.checkLease(this.#id, this.leaseEndMs - nowMs);
+    return effects;
   }
 }

@@ -5,7 +5,7 @@
 import { assert, unreachable } from '../../runtime/assert.ts';
 import { membersOf } from './configuration.ts';
 import { onPreVoteRequest, onVoteRequest, onVoteResponse } from './election.ts';
-import { advanceLease } from './lease.ts';
+import { advanceLease, leaseEndMs } from './lease.ts';
 import { sizeOf } from './log.ts';
 import type { RaftOptions } from './options.ts';
 import { advanceConfiguration, changeConfiguration } from './membership.ts';
@@ -183,6 +183,12 @@ export class RaftCore {
   /** Whether this node would still know its term and vote after a restart. */
   get termIsDurable(): boolean {
     return this.#state.persistence.hardStateIsDurable;
+  }
+
+  /** When this node's lease ends, on the clock that `step` gets. -Infinity without a lease. */
+  get leaseEndMs(): number {
+    const { role } = this.#state;
+    return role.name === 'leader' ? leaseEndMs(this.#state, role) : -Infinity;
   }
 
   /** Takes the steps that any input can make possible. */

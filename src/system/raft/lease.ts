@@ -28,9 +28,14 @@ export function advanceLease(state: State, leader: Leader): void {
   leader.requestedLease = undefined;
 }
 
-export function holdsLease({ configuration, nowMs }: State, { lease, hasAskedHeir, followers }: Leader): boolean {
-  if (lease === undefined || hasAskedHeir || nowMs === undefined) return false;
-  return nowMs < lease.untilMs && quorumAnswered(configuration, followers, lease.round);
+/** On the host's clock. -Infinity without a lease. */
+export function leaseEndMs({ configuration }: State, { lease, hasAskedHeir, followers }: Leader): number {
+  const isValid = lease !== undefined && !hasAskedHeir && quorumAnswered(configuration, followers, lease.round);
+  return isValid ? lease.untilMs : -Infinity;
+}
+
+export function holdsLease(state: State, leader: Leader): boolean {
+  return state.nowMs !== undefined && state.nowMs < leaseEndMs(state, leader);
 }
 
 /** Whether a leader may rely on this node not to vote. */
