@@ -234,12 +234,6 @@ export const MUTANTS: readonly Mutant[] = [
     change: ['this.leaderHeardTick = 0;', ';'],
   },
   {
-    name: 'lease-ends-with-term',
-    about: 'a voter breaks its promise when it learns of a later term',
-    file: 'system/raft/election',
-    change: ['!isBound &&', ''],
-  },
-  {
     name: 'lease-of-former-voters',
     about: 'a lease stays valid when the voters change',
     file: 'system/raft/lease',
@@ -252,12 +246,6 @@ export const MUTANTS: readonly Mutant[] = [
     about: 'entries that wait for the database do not count towards the limit',
     file: 'system/raft/core',
     change: ['bytesAfter(state.appliedIndex)', 'bytesAfter(state.commitIndex)'],
-  },
-  {
-    name: 'backlog-keeps-replaced',
-    about: 'entries that another leader replaced still count towards the limit',
-    file: 'system/raft/log',
-    change: ['this.#totals.length = index - this.#base.index;', ''],
   },
   {
     name: 'overloaded-but-applied',

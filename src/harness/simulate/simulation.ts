@@ -199,6 +199,7 @@ class Simulation {
     else if (ending === 'stalled-leader') await this.#stallLeader();
     else if (ending === 'altered-database') await this.#alterDatabase();
     else if (ending === 'transfer') await this.#handOver();
+    if (this.#weather.settings.leaseClockRatio !== undefined) await this.#outlastLease();
     await this.#finish(this.#clients.append(CHECKER), 'a write');
     for (const { id } of this.#machines) await this.#finish(this.#clients.readAll(CHECKER, id), `a read on ${id}`);
     await this.#unite();
@@ -299,6 +300,23 @@ class Simulation {
       () => `${leader.id} has not handed over to ${heir.id}: ${this.#describe()}`,
     );
     if (heir.status?.term !== term + 1) fail('hands over', `${heir.id} leads in term ${heir.status?.term}, not ${term + 1}`);
+  }
+
+  /** Pauses the leader beyond its lease while a read waits for it. Meanwhile a voter restarts. */
+  async #outlastLease(): Promise<void> {
+    const { min, max } = this.#weather.settings.electionTimeoutMs;
+    const leader = this.#machines.find(({ status }) => status?.role === 'leader');
+    const voter = this.#machines.find((machine) => machine !== leader);
+    if (leader === undefined || voter === undefined) return;
+    this.#transcript.add(() => `${leader.id} pauses, and ${voter.id} restarts meanwhile`);
+    leader.pause();
+    const read = this.#clients.readAll(CHECKER, leader.id);
+    await this.#pass(min);
+    voter.kill();
+    voter.start();
+    await this.#pass(max);
+    leader.resume();
+    await this.#finish(read, `a read on ${leader.id}`);
   }
 
   /** Changes one node's database from outside. The nodes must notice and repair it. */

@@ -108,3 +108,12 @@ describe('log', () => {
     expect([log.base.index, log.bytes]).toEqual([4, 0]);
   });
 });
+
+test('the bytes after an index leave out what was replaced or forgotten', () => {
+  const sized = (index: number, bytes: number) => ({ index, term: 1, kind: 'command' as const, data: new Uint8Array(bytes) });
+  const log = new Log({ index: 0, term: 0, configuration: { voters: ['a'] } }, [sized(1, 1), sized(2, 2), sized(3, 4)]);
+  log.truncateFrom(3);
+  log.append([sized(3, 8)]);
+  log.compact(1, 0);
+  expect([0, 1, 2, 3].map((index) => log.bytesAfter(index))).toEqual([410, 410, 208, 0]);
+});
