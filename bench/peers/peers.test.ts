@@ -1,6 +1,10 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ofAutocannon, ofVegeta, ofWrk } from './peers.ts';
 import { medianOf, peersSchema, type PeersResult, peersText } from './result.ts';
+import { limitOf, speedPage } from './speed-page.ts';
+import { speedPlot } from './speed-plot.ts';
 
 test('what wrk prints is read in milliseconds, whatever its units', () => {
   const output = `Running 1s test @ http://127.0.0.1:1/
@@ -65,4 +69,20 @@ test('people read medians and spreads, and whose numbers must not be used', () =
   expect(text).toMatch(/wrk +35,000 .*INVALID in 1/);
   expect(text).toMatch(/reads, 64 clients +windtunnel +3,350 +19.0ms +– +512us\n +etcd +3,350/);
   expect(text).toMatch(/64 +– +– +– +3,350 \/ 3,350 +x1.0 +19.0ms \/ 19.0ms/);
+});
+
+test('docs/speed.md and its plot are made from the result that the page names', () => {
+  const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
+  const [file = 'no result'] = /results\/peers\/\w+\.json/.exec(read('docs/speed.md')) ?? [];
+  const result = peersSchema.parse(JSON.parse(read(file)));
+  expect(read('docs/speed.md')).toBe(speedPage(result, file));
+  expect(read('docs/speed.svg')).toBe(speedPlot(result));
+  expect(speedPlot(result)).not.toMatch(/NaN|undefined/);
+});
+
+test('the limit is the resource that is used most, if it is nearly used up', () => {
+  const cores = { nodes: 1.4, generator: 0.5, nodeThread: 0.6, generatorThread: 0.4 };
+  expect(limitOf(cores, 2)).toBe("the machine's cores");
+  expect(limitOf(cores, 8)).toBe('waiting for disk or messages');
+  expect(limitOf({ ...cores, nodeThread: 0.9 }, 8)).toBe("a node's main thread");
 });
