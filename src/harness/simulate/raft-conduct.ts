@@ -314,7 +314,10 @@ export class RaftConduct {
   #handsOver(view: View, to: NodeId): void {
     this.#memory(view.id).hasAskedHeir = true;
     const last = view.log.at(-1);
-    if (last !== undefined && !this.#properties.view(to).disk.holds(last.index, last.term))
+    if (last === undefined) return;
+    const { disk, lost } = this.#properties.view(to);
+    // The leader may not know yet that its heir has lost the disk.
+    if (!disk.holds(last.index, last.term) && !lost.some((entries) => entries[last.index - 1]?.term === last.term))
       fail('hands over', `${view.id} has ${to} stand for election, which lacks ${last.index}:${last.term}`);
   }
 
