@@ -19,7 +19,6 @@ import { RpcError } from '../../system/rpc/errors.ts';
 import { readMessage, writeMessage } from '../../system/rpc/peer-wire.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from '../../system/rpc/snapshot-wire.ts';
 import type { Query, QueryAnswer } from '../../system/rpc/wire.ts';
-import type { Reader } from '../../system/store/reader.ts';
 import { altered, type Rehearsals, SimulatedDatabase } from './database.ts';
 import type { SimulatedNetwork } from './network.ts';
 import { ProcessClock } from './process-clock.ts';
@@ -85,7 +84,8 @@ export class SimulatedMachine {
   /** Faults that wait for the node's next moment of this kind. Each is called once. */
   readonly ambushes = new Map<Moment, () => void>();
   readonly #options: MachineOptions;
-  readonly #rate: number;
+  /** Milliseconds that its clock counts per true millisecond. */
+  readonly rate: number;
   #log = new SimulatedLogFolder();
   #snapshots = new SimulatedLogFolder();
   #records = new Map<string, string>();
@@ -99,7 +99,7 @@ export class SimulatedMachine {
     const { id, random, weather } = options;
     this.id = id;
     this.#options = options;
-    this.#rate = (1 + weather.drift) ** (2 * random.float() - 1);
+    this.rate = (1 + weather.drift) ** (2 * random.float() - 1);
     this.syncMs = weather.syncMs;
     this.applyMs = weather.applyMs;
   }
@@ -141,7 +141,7 @@ export class SimulatedMachine {
 
   start(): void {
     if (this.#process !== undefined) return;
-    const process: Process = { clock: new ProcessClock(this.#options.clock, this.#rate) };
+    const process: Process = { clock: new ProcessClock(this.#options.clock, this.rate) };
     this.#process = process;
     this.#boot(process, this.#options.random.fork(`start ${++this.#starts}`)).catch((error: unknown) =>
       this.#onFatal(process, error as Error),
@@ -298,7 +298,7 @@ export class SimulatedMachine {
       canaries: new Set(),
       host: replica.host,
       mailbox: replica.mailbox,
-      readers: new Pool<Reader>(database.readers, { min: 1, max: 2, clock, random }),
+      readers: new Pool(database.readers, { min: 1, max: 2, clock, random }),
       store: database,
       metrics: NO_METRICS,
       defect: () => undefined,

@@ -22,7 +22,15 @@ describe('simulation', () => {
       expect(failed).toBeUndefined();
       expect(done).toBe(SEEDS);
       // About a third of the values measured when this was written.
-      const least = { committed: 30, acknowledged: 40, truncations: 0.06, rejoined: 0.2, digest: 5 };
+      const least = {
+        committed: 30,
+        acknowledged: 40,
+        truncations: 0.06,
+        rejoined: 0.2,
+        digest: 5,
+        'lease-reads': 2,
+        overloaded: 2,
+      };
       for (const [name, count] of Object.entries(least))
         expect((coverage.get(name) ?? 0) / SEEDS, name).toBeGreaterThanOrEqual(count);
       for (const fault of FAULTS) expect(coverage.get(fault), fault).toBeGreaterThan(0);
@@ -51,6 +59,7 @@ test.each([
   ['a cluster that takes long to find its first leader', 182_535_378_100_438],
   ['a node that only ever voted for itself, loses its disk and founds the cluster with the others', 205_107_089_224_119],
   ['a removal that the only remaining voter has not received', 167_594_798_421_890],
+  ['a transfer to a node that has just lost its disk', 278_799_294_571_533],
 ])('%s is no violation', async (_, seed) => expect((await simulate({ seed })).violation).toBeUndefined(), TIMEOUT_MS);
 
 describe('mutants', () => {

@@ -1,5 +1,6 @@
 // Wraps the consensus core of every node, to check and record each step.
 
+import type { Clock } from '../../runtime/clock.ts';
 import { RaftCore, type RaftStatus } from '../../system/raft/core.ts';
 import { formatEffect, formatInput } from '../../system/raft/format.ts';
 import type { RaftOptions } from '../../system/raft/options.ts';
@@ -9,7 +10,8 @@ import { type DatabaseState, RaftProperties } from './raft-properties.ts';
 import type { Transcript } from './transcript.ts';
 import type { Weather } from './weather.ts';
 
-interface WatchedDisk extends DatabaseState {
+interface WatchedMachine extends DatabaseState {
+  readonly rate: number;
   /** The data folder's record of the loss of an earlier folder. */
   readonly recordedRecovery: Recovery | undefined;
 }
@@ -20,18 +22,19 @@ export class Watch {
   readonly #transcript: Transcript;
   steps = 0;
 
-  readonly #diskOf: (id: NodeId) => WatchedDisk;
+  readonly #machineOf: (id: NodeId) => WatchedMachine;
 
   constructor(
     ids: readonly NodeId[],
     founders: readonly NodeId[],
-    settings: Weather['settings'],
+    weather: Weather,
+    clock: Clock,
     transcript: Transcript,
-    diskOf: (id: NodeId) => WatchedDisk,
+    machineOf: (id: NodeId) => WatchedMachine,
   ) {
-    this.#diskOf = diskOf;
-    this.properties = new RaftProperties(ids, founders, diskOf);
-    this.#conduct = new RaftConduct(this.properties, settings);
+    this.#machineOf = machineOf;
+    this.properties = new RaftProperties(ids, founders, machineOf);
+    this.#conduct = new RaftConduct(this.properties, weather, clock);
     this.#transcript = transcript;
   }
 
@@ -40,6 +43,10 @@ export class Watch {
     this.#conduct.started(options);
     return new WatchedCore(options, this);
   };
+
+  get counts(): RaftConduct['counts'] {
+    return this.#conduct.counts;
+  }
 
   lostDisk(id: NodeId): void {
     this.properties.lostDisk(id);
@@ -50,11 +57,15 @@ export class Watch {
     this.#conduct.checkAtRest();
   }
 
+  checkLease(id: NodeId, remainingMs: number): void {
+    this.#conduct.checkLease(this.properties.view(id), remainingMs / this.#machineOf(id).rate);
+  }
+
   step(id: NodeId, input: Input, take: () => Effect[], status: () => RaftStatus): Effect[] {
     this.steps++;
     const view = this.properties.view(id);
     if (input.type === 'disk-lost' || input.type === 'recovery-recorded')
-      this.properties.recovery(view, input.type === 'recovery-recorded', this.#diskOf(id).recordedRecovery);
+      this.properties.recovery(view, input.type === 'recovery-recorded', this.#machineOf(id).recordedRecovery);
     this.#conduct.before(view, input);
     const effects = take();
     this.#transcript.add(() => [`${id}: ${formatInput(input)}`, ...effects.map(formatEffect)].join('\n      '));
@@ -75,12 +86,15 @@ class WatchedCore extends RaftCore {
     this.#watch = watch;
   }
 
-  override step(input: Input): Effect[] {
-    return this.#watch.step(
+  override step(input: Input, nowMs?: number): Effect[] {
+    const effects = this.#watch.step(
       this.#id,
       input,
-      () => super.step(input),
+      () => super.step(input, nowMs),
       () => this.status,
     );
+    if (input.type !== 'message' && nowMs !== undefined && this.leaseEndMs > nowMs)
+      this.#watch.checkLease(this.#id, this.leaseEndMs - nowMs);
+    return effects;
   }
 }
