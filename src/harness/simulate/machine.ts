@@ -10,7 +10,8 @@ import { openMembershipRecord, type RecordFiles } from '../../system/node/member
 import { NodeAddresses } from '../../system/node/addresses.ts';
 import { NodeService } from '../../system/node/node-service.ts';
 import { ProgressWatch } from '../../system/node/progress-watch.ts';
-import { Replica, type Said } from '../../system/node/replica.ts';
+import { type PeerLinks, Replica, type Said } from '../../system/node/replica.ts';
+import type { SnapshotFiles } from '../../system/node/snapshot-files.ts';
 import { SimulatedLogFolder } from '../../system/node/testing/simulated-log-folder.ts';
 import { Pool } from '../../system/pool/pool.ts';
 import type { RaftStatus } from '../../system/raft/core.ts';
@@ -260,14 +261,7 @@ export class SimulatedMachine {
       peers: peers.filter((peer) => peer !== id),
       log,
       store: database,
-      snapshots: {
-        folder: this.#onSlowDisk(this.#snapshots, clock),
-        copyTo: (name) => database.copyTo(name),
-        replaceBy: (name) => {
-          this.#ambushSnapshot();
-          return database.replaceBy(name);
-        },
-      },
+      snapshots: this.#snapshotFiles(database, clock),
       snapshotChunkBytes: weather.snapshotChunkBytes,
       mostLogBytes: weather.mostLogBytes,
       record: await openMembershipRecord(recordFiles, log.hardState.term > 0),
@@ -290,7 +284,13 @@ export class SimulatedMachine {
     process.replica = replica;
     // The log may contain everything that the lost database had.
     if (!replica.host.status.lacksState) this.#lacksDatabase = false;
-    process.service = new NodeService({
+    process.service = this.#makeService(replica, database, clock, random);
+    replica.start();
+  }
+
+  #makeService(replica: Replica, database: SimulatedDatabase, clock: Clock, random: Random): NodeService {
+    const { id, peers } = this.#options;
+    return new NodeService({
       id,
       clusterId: 'simulated',
       addresses: new NodeAddresses({ id, listen: id, peers: new Map(peers.map((peer) => [peer, peer])) }),
@@ -305,10 +305,20 @@ export class SimulatedMachine {
       progress: new ProgressWatch(),
       awaitsSnapshot: () => replica.awaitsSnapshot,
     });
-    replica.start();
   }
 
-  #links(): ConstructorParameters<typeof Replica>[0]['links'] {
+  #snapshotFiles(database: SimulatedDatabase, clock: ProcessClock): SnapshotFiles {
+    return {
+      folder: this.#onSlowDisk(this.#snapshots, clock),
+      copyTo: (name) => database.copyTo(name),
+      replaceBy: (name) => {
+        this.#ambushSnapshot();
+        return database.replaceBy(name);
+      },
+    };
+  }
+
+  #links(): PeerLinks {
     const { id, network, peer, random } = this.#options;
     const carry = (to: NodeId, arrive: (replica: Replica) => void) => {
       network.carry(id, to, true, () => peer(to).#receive(arrive));

@@ -124,35 +124,11 @@ export class Replica {
   #failed = false;
 
   constructor(options: ReplicaOptions) {
-    const { id, peers, log, store, record, links, clock, random, meter } = options;
+    const { id, peers, log, record, links, clock, random, meter } = options;
     this.#options = options;
     this.#compareAtMs = clock.now() + COMPARE_EVERY_MS;
-    this.#comparison = new ReplicaComparison({
-      id,
-      peers,
-      configuration: () => this.host.status.configuration,
-      digest: () => store.digestInBackground(),
-      send: links.sendDigest,
-      onDigest: (digested) => options.say({ event: 'digest', ...digested }),
-      onDifference(index, peer) {
-        meter.onReplicaDiffers();
-        options.say({ event: 'replicas-differ', index, peer });
-      },
-      onDamage: (index) => this.#fail(new DamagedStoreError(`it differed from that of a majority at entry ${index}`)),
-    });
-    this.#fetch = new SnapshotFetch({
-      files: options.snapshots,
-      record: options.recordFiles,
-      send: links.sendSnapshot,
-      onReceived: (snapshot) => this.mailbox.tell({ type: 'input', input: { type: 'snapshot-received', snapshot } }),
-      onProgress: (progress) => {
-        meter.onSnapshot(progress);
-        const { type, ...details } = progress;
-        options.say({ event: `snapshot-${type}`, ...details } as Said);
-      },
-      random,
-      clock,
-    });
+    this.#comparison = this.#makeComparison();
+    this.#fetch = this.#makeFetch();
     this.#source = new SnapshotSource({
       files: options.snapshots,
       configurationAt: (index) => this.host.configurationAt(index),
@@ -162,27 +138,7 @@ export class Replica {
       clock,
     });
     this.#foundEntries = log.entries.length;
-    this.host = new RaftHost(this.#makeCore(), {
-      log,
-      store: { apply: (entries) => this.#apply(entries) },
-      snapshots: {
-        need: (from, index) => this.#fetch.need(from, index),
-        install: () => this.#install(),
-        discard: () => this.#fetch.discard(),
-      },
-      send: links.send,
-      requestSpans: links.requestSpans,
-      tell: (message) => this.mailbox.tell(message),
-      recordRecovery: (index) => this.#recordRecovery(index),
-      endpointOf: options.endpointOf,
-      onEvent: meter.onRaftEvent,
-      onDurableRole: (event) => this.#sayRole(event),
-      onRefused: (peer, problem) => options.say({ event: 'refused', peer, problem }),
-      onFatal: (error) => this.#fail(error),
-      meter,
-      tracing: options.tracing,
-      clock,
-    });
+    this.host = this.#makeHost();
     // Frees memory. Consensus has its own list.
     log.entries.length = 0;
     const { onActorEvent: onEvent, onMailboxWait } = meter;
@@ -276,6 +232,65 @@ export class Replica {
   async close(): Promise<void> {
     await this.#actors.shutdown({ timeoutMs: STOP_GRACE_MS });
     await this.#source.close();
+  }
+
+  #makeComparison(): ReplicaComparison {
+    const { id, peers, store, links, meter, say } = this.#options;
+    return new ReplicaComparison({
+      id,
+      peers,
+      configuration: () => this.host.status.configuration,
+      digest: () => store.digestInBackground(),
+      send: links.sendDigest,
+      onDigest: (digested) => say({ event: 'digest', ...digested }),
+      onDifference(index, peer) {
+        meter.onReplicaDiffers();
+        say({ event: 'replicas-differ', index, peer });
+      },
+      onDamage: (index) => this.#fail(new DamagedStoreError(`it differed from that of a majority at entry ${index}`)),
+    });
+  }
+
+  #makeFetch(): SnapshotFetch {
+    const { snapshots, recordFiles, links, meter, say, random, clock } = this.#options;
+    return new SnapshotFetch({
+      files: snapshots,
+      record: recordFiles,
+      send: links.sendSnapshot,
+      onReceived: (snapshot) => this.mailbox.tell({ type: 'input', input: { type: 'snapshot-received', snapshot } }),
+      onProgress: (progress) => {
+        meter.onSnapshot(progress);
+        const { type, ...details } = progress;
+        say({ event: `snapshot-${type}`, ...details } as Said);
+      },
+      random,
+      clock,
+    });
+  }
+
+  #makeHost(): RaftHost {
+    const { log, links, endpointOf, meter, tracing, say, clock } = this.#options;
+    return new RaftHost(this.#makeCore(), {
+      log,
+      store: { apply: (entries) => this.#apply(entries) },
+      snapshots: {
+        need: (from, index) => this.#fetch.need(from, index),
+        install: () => this.#install(),
+        discard: () => this.#fetch.discard(),
+      },
+      send: links.send,
+      requestSpans: links.requestSpans,
+      tell: (message) => this.mailbox.tell(message),
+      recordRecovery: (index) => this.#recordRecovery(index),
+      endpointOf,
+      onEvent: meter.onRaftEvent,
+      onDurableRole: (event) => this.#sayRole(event),
+      onRefused: (peer, problem) => say({ event: 'refused', peer, problem }),
+      onFatal: (error) => this.#fail(error),
+      meter,
+      tracing,
+      clock,
+    });
   }
 
   #makeCore(): RaftCore {

@@ -153,24 +153,7 @@ export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Me
   }
   if (wire.preVoteResponse) return { ...envelope, type: 'pre-vote-response', granted: wire.preVoteResponse.granted ?? false };
   if (wire.voteResponse) return { ...envelope, type: 'vote-response', granted: wire.voteResponse.granted ?? false };
-  if (wire.appendRequest) {
-    const append = wire.appendRequest;
-    const previousIndex = natural(append.previousIndex, 'previous_index');
-    const previousTerm = natural(append.previousTerm, 'previous_term');
-    return {
-      ...envelope,
-      type: 'append-request',
-      previousIndex,
-      previousTerm,
-      entries: readEntries(append.entries ?? [], previousIndex, previousTerm, term),
-      commitIndex: natural(append.commitIndex, 'commit_index'),
-      round: natural(append.round, 'round'),
-      ...(append.isBase && { isBase: true }),
-      ...(append.recovery && {
-        recovery: { incarnation: incarnationOf(append.recovery), upTo: natural(append.recovery.upTo, 'up_to') },
-      }),
-    };
-  }
+  if (wire.appendRequest) return readAppend(wire.appendRequest, envelope);
   if (wire.appendAccepted) {
     const round = natural(wire.appendAccepted.round, 'round');
     return {
@@ -209,6 +192,27 @@ export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Me
     };
   }
   throw new PeerFrameError(`a message without a body from ${from}`);
+}
+
+function readAppend(
+  append: NonNullable<WireRaftMessage['appendRequest']>,
+  envelope: Pick<Message, 'from' | 'to' | 'term'>,
+): Message {
+  const previousIndex = natural(append.previousIndex, 'previous_index');
+  const previousTerm = natural(append.previousTerm, 'previous_term');
+  return {
+    ...envelope,
+    type: 'append-request',
+    previousIndex,
+    previousTerm,
+    entries: readEntries(append.entries ?? [], previousIndex, previousTerm, envelope.term),
+    commitIndex: natural(append.commitIndex, 'commit_index'),
+    round: natural(append.round, 'round'),
+    ...(append.isBase && { isBase: true }),
+    ...(append.recovery && {
+      recovery: { incarnation: incarnationOf(append.recovery), upTo: natural(append.recovery.upTo, 'up_to') },
+    }),
+  };
 }
 
 function readVote(wire: { lastLogIndex?: number; lastLogTerm?: number }) {

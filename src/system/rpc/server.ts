@@ -118,11 +118,7 @@ const boundedService = {
   },
 };
 
-/**
- * Listens on `address` ('host:port'; port 0 picks a free one).
- * @throws ListenError if the address is taken or not ours
- */
-export async function startRpcServer(options: {
+interface RpcServerOptions {
   readonly address: string;
   readonly query: QueryBackend;
   /** Default: operators are not served. */
@@ -138,44 +134,19 @@ export async function startRpcServer(options: {
   readonly mostConnections?: number;
   readonly meter?: StreamMeter;
   readonly clock: Clock;
-}): Promise<RpcServer> {
-  const { query, cluster, peer, meter } = options;
+}
+
+/**
+ * Listens on `address` ('host:port'; port 0 picks a free one).
+ * @throws ListenError if the address is taken or not ours
+ */
+export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
+  const { cluster, peer, meter } = options;
   const server = new Server(SERVER_OPTIONS);
   const refusalOf = (metadata: Metadata) =>
     mayCall(metadata.get('authorization')[0]?.toString(), options.token) ? undefined : new RpcError('unauthenticated', NO_TOKEN);
 
-  server.addService(boundedService, {
-    ExecuteQuery: (call: ServerUnaryCall<WireQueryRequest, WireQueryResponse>, callback: sendUnaryData<WireQueryResponse>) => {
-      const refusal = refusalOf(call.metadata);
-      if (refusal !== undefined) {
-        callback(writeStatus(refusal));
-        return;
-      }
-      const cancelled = new AbortController();
-      call.on('cancelled', () => cancelled.abort(new RpcError('cancelled', 'the caller cancelled')));
-      executeUnary(query, call, cancelled.signal, options.clock).then(
-        (answer) => callback(null, answer),
-        (error: unknown) => callback(writeStatus(toRpcError(error))),
-      );
-    },
-    HealthCheck: (call: ServerUnaryCall<unknown, WireHealth>, callback: sendUnaryData<WireHealth>) =>
-      callback(null, query.health(call.getHost())),
-    Session: (call: ServerDuplexStream<RequestFrame, Buffer>) => {
-      if (meter) countWhileOpen(call, 'grpc', meter);
-      const refusal = refusalOf(call.metadata);
-      if (refusal === undefined) serveSession(call, query);
-      else call.emit('error', writeStatus(refusal));
-    },
-    TakeSpans: (call: ServerWritableStream<WireSpansRequest, WireSpans>) => {
-      const refusal = refusalOf(call.metadata);
-      const sent =
-        refusal === undefined
-          ? sendSpans(call, options.takeSpans?.(call.request.traceIds ?? []) ?? [], options.clock)
-          : Promise.reject(refusal);
-      sent.catch((error: unknown) => call.emit('error', writeStatus(toRpcError(error))));
-    },
-  });
-
+  serveQueries(server, options, refusalOf);
   if (cluster) serveOperators(server, cluster, refusalOf);
 
   server.addService(peerService, {
@@ -218,6 +189,41 @@ export async function startRpcServer(options: {
       });
     },
   };
+}
+
+function serveQueries(server: Server, options: RpcServerOptions, refusalOf: (metadata: Metadata) => RpcError | undefined): void {
+  const { query, meter } = options;
+  server.addService(boundedService, {
+    ExecuteQuery: (call: ServerUnaryCall<WireQueryRequest, WireQueryResponse>, callback: sendUnaryData<WireQueryResponse>) => {
+      const refusal = refusalOf(call.metadata);
+      if (refusal !== undefined) {
+        callback(writeStatus(refusal));
+        return;
+      }
+      const cancelled = new AbortController();
+      call.on('cancelled', () => cancelled.abort(new RpcError('cancelled', 'the caller cancelled')));
+      executeUnary(query, call, cancelled.signal, options.clock).then(
+        (answer) => callback(null, answer),
+        (error: unknown) => callback(writeStatus(toRpcError(error))),
+      );
+    },
+    HealthCheck: (call: ServerUnaryCall<unknown, WireHealth>, callback: sendUnaryData<WireHealth>) =>
+      callback(null, query.health(call.getHost())),
+    Session: (call: ServerDuplexStream<RequestFrame, Buffer>) => {
+      if (meter) countWhileOpen(call, 'grpc', meter);
+      const refusal = refusalOf(call.metadata);
+      if (refusal === undefined) serveSession(call, query);
+      else call.emit('error', writeStatus(refusal));
+    },
+    TakeSpans: (call: ServerWritableStream<WireSpansRequest, WireSpans>) => {
+      const refusal = refusalOf(call.metadata);
+      const sent =
+        refusal === undefined
+          ? sendSpans(call, options.takeSpans?.(call.request.traceIds ?? []) ?? [], options.clock)
+          : Promise.reject(refusal);
+      sent.catch((error: unknown) => call.emit('error', writeStatus(toRpcError(error))));
+    },
+  });
 }
 
 /** grpc-js has no such limit, but Node's servers inside it do. */

@@ -100,24 +100,33 @@ const COPIED_PAGES = 1_000;
 /** Rejects with StoreFailedError if the file cannot be used. Then nothing is left running. */
 export async function openStore({ path, clock = systemClock, forgetsWrites = false }: StoreOptions): Promise<Store> {
   const file = resolve(path);
-  let database = await openDatabase(file, forgetsWrites);
-  const live = new Set<ProcessReader>();
-  let closed = false;
-  let rehearsing: ProcessReader | undefined;
+  return new FileStore(await openDatabase(file, forgetsWrites), { path: file, clock, forgetsWrites });
+}
+
+class FileStore implements Store {
+  readonly #file: string;
+  readonly #clock: Clock;
+  readonly #forgetsWrites: boolean;
+  readonly #live = new Set<ProcessReader>();
+  #database: OpenDatabase;
+  #closed = false;
+  #rehearsing: ProcessReader | undefined;
   /** Settles when no replacement is in progress. */
-  let replacing: Promise<void> = Promise.resolve();
+  #replacing: Promise<void> = Promise.resolve();
 
-  const onStart = (reader: ProcessReader) => {
-    live.add(reader);
-    void reader.exited.then(() => live.delete(reader));
-  };
+  constructor(database: OpenDatabase, { path, clock, forgetsWrites }: Required<StoreOptions>) {
+    this.#database = database;
+    this.#file = path;
+    this.#clock = clock;
+    this.#forgetsWrites = forgetsWrites;
+  }
 
-  const readers: ReaderManager = {
-    async create() {
+  readonly readers: ReaderManager = {
+    create: async () => {
       for (;;) {
-        await replacing;
-        if (closed) throw new StoreClosedError('the store is closed');
-        const reader = await ProcessReader.start(file, clock, onStart);
+        await this.#replacing;
+        if (this.#closed) throw new StoreClosedError('the store is closed');
+        const reader = await ProcessReader.start(this.#file, this.#clock, this.#onStart);
         if (!reader.isRetired) return reader;
         await reader.end();
       }
@@ -130,74 +139,93 @@ export async function openStore({ path, clock = systemClock, forgetsWrites = fal
     },
   };
 
-  const replace = async (by: string) => {
-    for (const reader of live) reader.retire();
-    await rehearsing?.end();
-    await database.close();
-    // SQLite keeps its log while readers are open. The log must not be applied to the new database.
-    for (const suffix of ['-wal', '-shm']) await rm(`${file}${suffix}`, { force: true });
-    await syncFolder(dirname(file));
-    await rename(by, file);
-    await syncFolder(dirname(file));
-    database = await openDatabase(file, forgetsWrites);
+  get appliedIndex(): number {
+    return this.#database.writer.applied.index;
+  }
+
+  get applied(): Applied {
+    return this.#database.writer.applied;
+  }
+
+  apply(entries: readonly AppliedEntry[]): Promise<StatementOutcome[]> {
+    return this.#database.writer.apply(entries);
+  }
+
+  async sync(): Promise<number> {
+    await this.#replacing;
+    const { writer, log } = this.#database;
+    const { index } = writer.applied;
+    await log.datasync();
+    return index;
+  }
+
+  async copyTo(to: string): Promise<Applied> {
+    await this.#replacing;
+    const connection = new SqlConnection(this.#file, { readOnly: true });
+    try {
+      // One transaction for all steps. Otherwise the copy would start again after every write.
+      connection.database.exec('BEGIN');
+      const applied = readApplied(connection);
+      await backup(connection.database, to, { rate: COPIED_PAGES });
+      return applied;
+    } finally {
+      connection.close();
+    }
+  }
+
+  replaceBy(by: string): Promise<void> {
+    const replaced = this.#replace(resolve(by));
+    this.#replacing = replaced.catch(() => {});
+    return replaced;
+  }
+
+  get lookups(): Lookups {
+    return this.#database.lookups;
+  }
+
+  get scales(): Scales {
+    return this.#database.scales;
+  }
+
+  async rehearse(sql: string, params: readonly SqlValue[], options: QueryOptions): Promise<void> {
+    if (this.#closed) throw new StoreClosedError('the store is closed');
+    if (this.#rehearsing?.usable !== true)
+      this.#rehearsing = await ProcessReader.start(this.#file, this.#clock, this.#onStart, 'rehearse');
+    await this.#rehearsing.query(sql, params, options);
+  }
+
+  digest(): Promise<string> {
+    return this.#database.writer.digest();
+  }
+
+  digestInBackground(): Promise<string> {
+    return this.#database.writer.digestInBackground();
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    await this.#replacing;
+    // The last connection copies the write-ahead log into the database. This should be the writer.
+    await Promise.all([...this.#live].map((reader) => reader.end()));
+    await this.#database.close();
+  }
+
+  readonly #onStart = (reader: ProcessReader) => {
+    this.#live.add(reader);
+    void reader.exited.then(() => this.#live.delete(reader));
   };
 
-  return {
-    get appliedIndex() {
-      return database.writer.applied.index;
-    },
-    get applied() {
-      return database.writer.applied;
-    },
-    apply: (entries) => database.writer.apply(entries),
-    async sync() {
-      await replacing;
-      const { writer, log } = database;
-      const { index } = writer.applied;
-      await log.datasync();
-      return index;
-    },
-    async copyTo(to) {
-      await replacing;
-      const connection = new SqlConnection(file, { readOnly: true });
-      try {
-        // One transaction for all steps. Otherwise the copy would start again after every write.
-        connection.database.exec('BEGIN');
-        const applied = readApplied(connection);
-        await backup(connection.database, to, { rate: COPIED_PAGES });
-        return applied;
-      } finally {
-        connection.close();
-      }
-    },
-    replaceBy(by) {
-      const replaced = replace(resolve(by));
-      replacing = replaced.catch(() => {});
-      return replaced;
-    },
-    readers,
-    get lookups() {
-      return database.lookups;
-    },
-    get scales() {
-      return database.scales;
-    },
-    async rehearse(sql, params, options) {
-      if (closed) throw new StoreClosedError('the store is closed');
-      if (rehearsing?.usable !== true) rehearsing = await ProcessReader.start(file, clock, onStart, 'rehearse');
-      await rehearsing.query(sql, params, options);
-    },
-    digest: () => database.writer.digest(),
-    digestInBackground: () => database.writer.digestInBackground(),
-    async close() {
-      closed = true;
-      await replacing;
-      // The last connection copies the write-ahead log into the database. This should be the
-      // writer.
-      await Promise.all([...live].map((reader) => reader.end()));
-      await database.close();
-    },
-  };
+  async #replace(by: string): Promise<void> {
+    for (const reader of this.#live) reader.retire();
+    await this.#rehearsing?.end();
+    await this.#database.close();
+    // SQLite keeps its log while readers are open. The log must not be applied to the new database.
+    for (const suffix of ['-wal', '-shm']) await rm(`${this.#file}${suffix}`, { force: true });
+    await syncFolder(dirname(this.#file));
+    await rename(by, this.#file);
+    await syncFolder(dirname(this.#file));
+    this.#database = await openDatabase(this.#file, this.#forgetsWrites);
+  }
 }
 
 interface OpenDatabase {
