@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ofAutocannon, ofVegeta, ofWrk } from './peers.ts';
-import { medianOf, peersSchema, type PeersResult, peersText } from './result.ts';
+import { lowerMedianOf, peersSchema, type PeersResult, peersText } from './result.ts';
 import { limitOf, speedPage } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
 
@@ -62,7 +62,7 @@ test('people read medians and spreads, and whose numbers must not be used', () =
     ],
   };
   expect(peersSchema.parse(result)).toEqual(result);
-  expect(medianOf([3, 1, 2, 9])).toBe(2);
+  expect(lowerMedianOf([3, 1, 2, 9])).toBe(2);
   const text = peersText(result);
   expect(text).toContain('Medians of 3 rounds of 6 s');
   expect(text).toMatch(/windtunnel +20,000 \(10,000 – 30,000\) +500us/);

@@ -56,7 +56,7 @@ export const peersSchema = z.strictObject({
 export type PeersResult = z.infer<typeof peersSchema>;
 
 /** For an even number of values, the lower middle one, which was really measured. */
-export function medianOf(values: readonly number[]): number {
+export function lowerMedianOf(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? Number.NaN;
 }
 
@@ -101,7 +101,7 @@ export function titleOf({ operation, n, valueBytes, nodes }: Contest): string {
 /** The median of a peer's rounds that had no problem. NaN if there is none. */
 export function medianIn(of: Contest | undefined, name: string, figure: (one: Measurement) => number | undefined): number {
   const rounds = of?.peers.find(({ peer }) => peer === name)?.rounds ?? [];
-  return medianOf(rounds.filter(({ problem }) => problem === undefined).flatMap((one) => figure(one) ?? []));
+  return lowerMedianOf(rounds.filter(({ problem }) => problem === undefined).flatMap((one) => figure(one) ?? []));
 }
 
 /** A heading, and a row for each number of clients with which etcd was measured. */
@@ -163,6 +163,6 @@ function spread(
 ): string {
   const values = all.flatMap((one) => of(one) ?? []);
   if (values.length === 0) return '–';
-  const median = format(medianOf(values));
+  const median = format(lowerMedianOf(values));
   return values.length === 1 ? median : `${median} (${format(Math.min(...values))} – ${format(Math.max(...values))})`;
 }

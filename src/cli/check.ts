@@ -6,6 +6,7 @@ import { availableParallelism } from 'node:os';
 import { parseDuration } from '../runtime/duration.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { systemClock } from '../runtime/clock.ts';
+import { errorMessage } from '../runtime/error-message.ts';
 import { memoryRelief } from '../runtime/relieve-memory.ts';
 import type { AskedOfFile } from '../harness/check/check-file.ts';
 import type { Judgement } from '../harness/check/judge.ts';
@@ -104,7 +105,7 @@ function write(path: string, content: string): void {
   try {
     writeFileSync(path, content);
   } catch (error) {
-    throw new UsageError(`cannot write ${path}: ${(error as Error).message}`);
+    throw new UsageError(`cannot write ${path}: ${errorMessage(error)}`);
   }
 }
 

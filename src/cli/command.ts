@@ -1,6 +1,7 @@
 // Defines commands. One table of options serves both the parser and the help text.
 
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../runtime/error-message.ts';
 import { didYouMean } from '../harness/scenario/did-you-mean.ts';
 
 export interface OptionSpec {
@@ -65,11 +66,11 @@ export function parseInvocation(command: Command, argv: readonly string[]): Invo
     const parsed = parseArgs({ args: withValues(command, argv), options, allowPositionals: true, strict: true });
     return { options: parsed.values as Invocation['options'], positionals: parsed.positionals };
   } catch (error) {
-    const unknown = /Unknown option '(-[^']*)'/.exec((error as Error).message)?.[1];
-    const ambiguous = /Option '(?:-\w, )?(--[^ ']+).*' argument is ambiguous/.exec((error as Error).message)?.[1];
+    const unknown = /Unknown option '(-[^']*)'/.exec(errorMessage(error))?.[1];
+    const ambiguous = /Option '(?:-\w, )?(--[^ ']+).*' argument is ambiguous/.exec(errorMessage(error))?.[1];
     if (ambiguous !== undefined)
       throw new UsageError(`${ambiguous} needs a value; one that begins with '-' is written ${ambiguous}=-...`);
-    if (unknown === undefined) throw new UsageError((error as Error).message.split('\n', 1)[0]);
+    if (unknown === undefined) throw new UsageError(errorMessage(error).split('\n', 1)[0]);
     const flags = Object.keys(command.options).map((name) => `--${name}`);
     const instead = command.elsewhere?.[unknown];
     const hint = instead === undefined ? didYouMean(unknown, flags) : `; write ${instead}`;

@@ -6,6 +6,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock } from '../runtime/clock.ts';
 import { formatDuration } from '../runtime/duration.ts';
+import { errorMessage } from '../runtime/error-message.ts';
 import { medianOf } from '../runtime/median.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
 import { abandonedFolders, makeTemporaryFolder } from '../runtime/temporary-folder.ts';
@@ -71,7 +72,7 @@ async function clean(): Promise<number> {
     remove: () => rm(name, { recursive: true, force: true }),
   }));
   const { leftovers, images } = await findInEngine().catch((error: unknown) => {
-    process.stderr.write(`not looked for containers: ${(error as Error).message}\n`);
+    process.stderr.write(`not looked for containers: ${errorMessage(error)}\n`);
     return { leftovers: [], images: [] };
   });
   const all = [...folders, ...leftovers, ...images];
@@ -83,7 +84,7 @@ async function clean(): Promise<number> {
       process.stdout.write(`removed the ${what}\n`);
     } catch (error) {
       failed++;
-      process.stderr.write(`the ${what} could not be removed: ${(error as Error).message}\n`);
+      process.stderr.write(`the ${what} could not be removed: ${errorMessage(error)}\n`);
     }
   }
   if (all.length === 0) process.stdout.write('nothing was left behind\n');
@@ -100,7 +101,7 @@ async function examineEngine(): Promise<Finding> {
     const counts = kinds.map(([kind, some]) => `${some.length} ${kind}${some.length === 1 ? '' : 's'}`).join(', ');
     return { what, value, warning: `killed runs and failed builds have left ${counts}; windtunnel doctor --clean removes them` };
   } catch (error) {
-    return { what, value: `none, so no --target docker (${(error as Error).message})` };
+    return { what, value: `none, so no --target docker (${errorMessage(error)})` };
   }
 }
 

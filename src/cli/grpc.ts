@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { text as readAll } from 'node:stream/consumers';
+import { errorMessage } from '../runtime/error-message.ts';
 import { external } from '../harness/systems/external.ts';
 import type { GrpcMessage, GrpcWorkload } from '../harness/scenario/scenario.ts';
 import { type Command, flag, type Invocation, text, UsageError } from './command.ts';
@@ -99,7 +100,7 @@ async function dataOf(word: string | undefined): Promise<GrpcMessage | readonly 
     const request: unknown = JSON.parse(json);
     if (typeof request === 'object' && request !== null) return request as GrpcMessage | readonly GrpcMessage[];
   } catch (error) {
-    throw new UsageError(`--data must be a request as JSON: ${(error as Error).message}`);
+    throw new UsageError(`--data must be a request as JSON: ${errorMessage(error)}`);
   }
   throw new UsageError(`--data must be a JSON object such as {"id": 7}, not ${word}`);
 }

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { errorMessage } from '../runtime/error-message.ts';
 import { external } from '../harness/systems/external.ts';
 import { withHeaders } from '../harness/scenario/http-options.ts';
 import type { HttpWorkload } from '../harness/scenario/scenario.ts';
@@ -149,7 +150,7 @@ async function bodyOf(word: string | undefined): Promise<string | Buffer | undef
   if (word === undefined || !word.startsWith('@')) return word;
   const file = word.slice(1);
   const bytes = await (file === '-' ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
-    throw new UsageError(`--data @${file}: ${(error as Error).message}`);
+    throw new UsageError(`--data @${file}: ${errorMessage(error)}`);
   });
   return isUtf8(bytes) ? bytes.toString() : bytes;
 }

@@ -1,6 +1,7 @@
 import { isIPv6 } from 'node:net';
 import type { Clock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { SystemAddresses } from '../systems/system-kind.ts';
 import { Agent, type AgentAddress } from './agent.ts';
 import { GeneratorError } from './generator.ts';
@@ -26,7 +27,7 @@ const MOST_DRIFT_MS = 5;
 export async function connectAgents({ addresses, version }: AgentsOptions, clock: Clock): Promise<readonly Agent[]> {
   const answers = await Promise.allSettled(addresses.map((address) => Agent.connect(address, version, clock)));
   const agents = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-  const problems = answers.flatMap((answer) => (answer.status === 'rejected' ? [(answer.reason as Error).message] : []));
+  const problems = answers.flatMap((answer) => (answer.status === 'rejected' ? [errorMessage(answer.reason)] : []));
   if (problems.length === 0) return agents;
   for (const agent of agents) agent.close();
   throw new GeneratorError(problems.join('; '));

@@ -4,6 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { type Clock, sharedTimeOffsetMs } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { generatorResource } from '../../telemetry/resource.ts';
 import { cryptoIds } from '../../telemetry/trace-ids.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
@@ -189,7 +190,7 @@ export class Generators {
     try {
       return (await thread.ask({ type: 'read-back', reads, timeoutMs }, 'was-read-back')).problem;
     } catch (error) {
-      return `the final reads failed: ${(error as Error).message}`;
+      return `the final reads failed: ${errorMessage(error)}`;
     }
   }
 

@@ -1,5 +1,6 @@
 // Histories of other tools in JSON: an operation per line, one array, or what `jq` made of them.
 
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { HistoryEvent } from './event.ts';
 import { HistoryFormatError } from './event.ts';
 import { eventOf, NotAnEventError } from './foreign-event.ts';
@@ -68,7 +69,7 @@ function parse(name: string, line: Line): unknown {
   try {
     return parseJson(line.text);
   } catch (error) {
-    const reason = line.terminated ? `not JSON (${(error as Error).message})` : 'the last line is cut off';
+    const reason = line.terminated ? `not JSON (${errorMessage(error)})` : 'the last line is cut off';
     throw new HistoryFormatError(name, line.number, line.text, reason);
   }
 }

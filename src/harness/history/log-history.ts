@@ -2,6 +2,7 @@
 //   ... jepsen.util: 0  :invoke  :write  4
 // or as maps in EDN or JSON.
 
+import { errorMessage } from '../../runtime/error-message.ts';
 import { EdnError, EdnReader } from './edn.ts';
 import type { EventType, HistoryEvent } from './event.ts';
 import { HistoryFormatError, MISMATCH } from './event.ts';
@@ -30,7 +31,7 @@ export async function* readLog(source: HistorySource, last: boolean): AsyncGener
         if (event !== undefined) events.push(event);
       } catch (error) {
         if (error instanceof HistoryFormatError) throw error;
-        throw new HistoryFormatError(source.name, number, text, (error as Error).message);
+        throw new HistoryFormatError(source.name, number, text, errorMessage(error));
       }
     }
     yield events;

@@ -4,6 +4,7 @@
 import { open } from 'node:fs/promises';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { HistoryHeader, NewHistoryEvent } from './event.ts';
 import { HISTORY_MODELS } from './event.ts';
 
@@ -76,7 +77,7 @@ export class HistoryWriter {
     try {
       file = await (options.create ?? createOnDisk)(path);
     } catch (error) {
-      throw new HistoryWriteError(`cannot create ${path}: ${(error as Error).message}`, { cause: error });
+      throw new HistoryWriteError(`cannot create ${path}: ${errorMessage(error)}`, { cause: error });
     }
     const writer = new HistoryWriter(path, file, options);
     writer.#add(JSON.stringify({ windtunnel: 'history', version: 1, ...header }));
@@ -172,6 +173,6 @@ export class HistoryWriter {
   }
 
   #fail(error: unknown): void {
-    this.#failure ??= new HistoryWriteError(`cannot write ${this.path}: ${(error as Error).message}`, { cause: error });
+    this.#failure ??= new HistoryWriteError(`cannot write ${this.path}: ${errorMessage(error)}`, { cause: error });
   }
 }

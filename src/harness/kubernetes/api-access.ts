@@ -1,6 +1,7 @@
 // Access to a Kubernetes cluster, with errors that say what to do.
 
 import { type ApiException, KubeConfig } from '@kubernetes/client-node';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { didYouMean } from '../scenario/did-you-mean.ts';
 
 /** The cluster cannot be reached, refuses a request, or cannot fulfil it. */
@@ -30,7 +31,7 @@ export function apiAccess({ context: wanted, namespace }: Place): ApiAccess {
   try {
     config.loadFromDefault();
   } catch (error) {
-    throw new KubernetesError(`the kubeconfig cannot be read: ${(error as Error).message}`, { cause: error });
+    throw new KubernetesError(`the kubeconfig cannot be read: ${errorMessage(error)}`, { cause: error });
   }
   const current = config.getCurrentContext();
   if (current === MADE_UP_CONTEXT)

@@ -3,6 +3,7 @@
 
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { extname } from 'node:path';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
 
@@ -65,7 +66,7 @@ export class RequestLog {
     try {
       this.#file = openSync(path, 'w');
     } catch (error) {
-      throw new RequestLogError(`the requests cannot be written: ${(error as Error).message}`, { cause: error });
+      throw new RequestLogError(`the requests cannot be written: ${errorMessage(error)}`, { cause: error });
     }
     if (kind === '.csv') this.#waiting = `${COLUMNS.join(',')}\n`;
   }
@@ -107,7 +108,7 @@ export class RequestLog {
       const bytes = Buffer.from(text);
       for (let written = 0; written < bytes.length;) written += writeSync(this.#file, bytes, written);
     } catch (error) {
-      this.#problem = new RequestLogError(`${this.path} is incomplete: ${(error as Error).message}`, { cause: error });
+      this.#problem = new RequestLogError(`${this.path} is incomplete: ${errorMessage(error)}`, { cause: error });
     }
   }
 

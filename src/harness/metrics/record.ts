@@ -4,6 +4,7 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Family, Sample } from './exposition.ts';
 
 export const METRICS_FILE = 'metrics.jsonl';
@@ -182,6 +183,6 @@ function parseLine(line: string, path: string, at: number): RecordLine {
   try {
     return JSON.parse(line) as RecordLine;
   } catch (error) {
-    throw new MetricsRecordError(`${path}:${at + 1} is not JSON: ${(error as Error).message}`, { cause: error });
+    throw new MetricsRecordError(`${path}:${at + 1} is not JSON: ${errorMessage(error)}`, { cause: error });
   }
 }

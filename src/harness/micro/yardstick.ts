@@ -59,7 +59,7 @@ function timed(now: () => number, work: () => void): number {
     work();
     return now() - startMs;
   });
-  return Math.max(1, 1e6 * (times.sort((a, b) => a - b)[REPETITIONS >>> 1] as number));
+  return Math.max(1, 1e6 * medianOf(times));
 }
 
 export class MachineSpeed {

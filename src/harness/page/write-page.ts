@@ -1,6 +1,7 @@
 // Writes the page of a run to disk.
 
 import { dirname, join, resolve } from 'node:path';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { ResultError } from '../result/error.ts';
 import type { Run } from '../result/schema.ts';
 import { writeWhole } from '../result/whole-file.ts';
@@ -25,6 +26,6 @@ export async function writePageFile(path: string, page: string): Promise<void> {
   try {
     await writeWhole(path, (file) => file.writeFile(page));
   } catch (error) {
-    throw new ResultError('not-written', `the page was not written: ${(error as Error).message}`, { cause: error });
+    throw new ResultError('not-written', `the page was not written: ${errorMessage(error)}`, { cause: error });
   }
 }

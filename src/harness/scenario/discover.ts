@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { importUserModule } from '../../runtime/user-modules.ts';
 import { executors } from '../executors/registry.ts';
 import { faultKinds } from '../faults/registry.ts';
@@ -148,7 +149,7 @@ async function filesByName(folder: string): Promise<Map<string, string>> {
   try {
     files = await readdir(folder);
   } catch (error) {
-    throw new ScenarioError([`cannot read the folder of scenarios ${folder}: ${(error as Error).message}`], { cause: error });
+    throw new ScenarioError([`cannot read the folder of scenarios ${folder}: ${errorMessage(error)}`], { cause: error });
   }
   return new Map(
     files.flatMap((file) => {

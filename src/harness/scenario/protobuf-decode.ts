@@ -1,6 +1,7 @@
 import { fromBinary, type Registry, toJson } from '@bufbuild/protobuf';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { EmptySchema } from '@bufbuild/protobuf/wkt';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { MessageType } from './protobuf-schema.ts';
 
 /** Throws Error unless the bytes are a message. Does not check nested messages. */
@@ -23,7 +24,7 @@ export function decodeMessage(bytes: Uint8Array, { message, types }: MessageType
     const decoded = fromBinary(message, bytes, { readUnknownFields: false });
     return toJson(message, decoded, { alwaysEmitImplicit: true, registry: lenient(types) });
   } catch (cause) {
-    throw new Error(`the reply is not a valid ${message.typeName}: ${(cause as Error).message}`, { cause });
+    throw new Error(`the reply is not a valid ${message.typeName}: ${errorMessage(cause)}`, { cause });
   }
 }
 

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { formatDuration } from '../../runtime/duration.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { ValidComposeFile } from './compose-file.ts';
 import type { ExternalMember, ValidExternal } from './external.ts';
 import { LaunchError } from './cluster.ts';
@@ -43,7 +44,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const guard = new Guard();
   await guard.watchCommand(down);
   const remove = async () => {
-    await runCompose(down, folder).catch((error: unknown) => process.stderr.write(`windtunnel: ${(error as Error).message}\n`));
+    await runCompose(down, folder).catch((error: unknown) => process.stderr.write(`windtunnel: ${errorMessage(error)}\n`));
     await guard.close();
   };
   try {

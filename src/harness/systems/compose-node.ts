@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Role } from '../../system/raft/protocol.ts';
 import type { ClusterEvent } from './cluster.ts';
 import { LaunchError } from './cluster.ts';
@@ -56,7 +57,7 @@ export class ComposeNode extends NodeProcess {
   async leave(): Promise<string | undefined> {
     const problem = await this.#wake().then(
       () => undefined,
-      (error: unknown) => `${this.id} could not be left running: ${(error as Error).message}`,
+      (error: unknown) => `${this.id} could not be left running: ${errorMessage(error)}`,
     );
     for (const body of this.#bodies.splice(0)) body.leave();
     await this.closeLog();
@@ -87,7 +88,7 @@ export class ComposeNode extends NodeProcess {
       const response = await fetch(`http://${http}/readyz`, { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) });
       return (await response.json()) as { nodeId: string; role: Role; term: number; leaderId: string };
     } catch (error) {
-      throw new LaunchError(`${id} runs, but does not answer at http://${http}/readyz: ${(error as Error).message}`, {
+      throw new LaunchError(`${id} runs, but does not answer at http://${http}/readyz: ${errorMessage(error)}`, {
         cause: error,
       });
     }

@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { ContainerControl } from '../faults/system-control.ts';
 import type { ContainerServiceDefinition, ValidContainers } from './containers.ts';
 import { definition, type Member } from './services.ts';
@@ -91,7 +92,7 @@ class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMem
     await super.stop();
     const removed = await Promise.allSettled([...this.processes.values()].map((member) => member.remove()));
     const problems = [
-      ...removed.flatMap((each) => (each.status === 'rejected' ? [(each.reason as Error).message] : [])),
+      ...removed.flatMap((each) => (each.status === 'rejected' ? [errorMessage(each.reason)] : [])),
       await this.#network?.remove(),
     ].filter((problem) => problem !== undefined);
     this.#network = undefined;

@@ -3,6 +3,7 @@
 import { PassThrough, type Readable, type Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { type ContainerRuntimeClient, GenericContainer, type WaitStrategy } from 'testcontainers';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { LaunchError } from './cluster.ts';
 import type { PausedProcess } from './process-pause.ts';
 import { type BodyEnd, endOfExitCode, type ServerBody, type StopSignal } from './server-body.ts';
@@ -68,7 +69,7 @@ export class ContainerBody implements ServerBody {
     try {
       await Promise.race([started, gone]);
     } catch (error) {
-      throw new LaunchError(`the container ${name} could not be started: ${(error as Error).message}`, { cause: error });
+      throw new LaunchError(`the container ${name} could not be started: ${errorMessage(error)}`, { cause: error });
     }
     started.catch(() => {});
     return made.promise;
@@ -86,7 +87,7 @@ export class ContainerBody implements ServerBody {
       if (!state.Running) await engine.container.getById(id).start();
       return body;
     } catch (error) {
-      throw new LaunchError(`the container ${id.slice(0, 12)} could not be joined: ${(error as Error).message}`, {
+      throw new LaunchError(`the container ${id.slice(0, 12)} could not be joined: ${errorMessage(error)}`, {
         cause: error,
       });
     }
@@ -134,8 +135,8 @@ export class ContainerBody implements ServerBody {
         break;
       } catch (error) {
         // The freezer fails if a health check starts at the same moment.
-        if (attempt === MOST_PAUSES || !/unable to freeze/.test((error as Error).message))
-          throw new LaunchError(`the container could not be paused: ${(error as Error).message}`, { cause: error });
+        if (attempt === MOST_PAUSES || !/unable to freeze/.test(errorMessage(error)))
+          throw new LaunchError(`the container could not be paused: ${errorMessage(error)}`, { cause: error });
       }
     }
     return {
@@ -184,7 +185,7 @@ export class ContainerBody implements ServerBody {
       };
     } catch (error) {
       if (this.#left.signal.aborted) return await new Promise<never>(() => {});
-      return { code: null, signal: null, remark: `lost: ${(error as Error).message}` };
+      return { code: null, signal: null, remark: `lost: ${errorMessage(error)}` };
     } finally {
       this.stdin.destroy();
       this.stdout.end();

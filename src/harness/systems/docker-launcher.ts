@@ -5,6 +5,7 @@
 import { mkdirSync } from 'node:fs';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { ContainerControl } from '../faults/system-control.ts';
 import type { LinkPlan } from '../links/link-table.ts';
 import { CLIENT } from '../links/rule.ts';
@@ -195,7 +196,7 @@ class DockerCluster extends NodeCluster {
       this.#volumes = this.#volumes.filter((other) => other !== name);
       return undefined;
     } catch (error) {
-      return `the volume ${name} could not be removed: ${(error as Error).message}`;
+      return `the volume ${name} could not be removed: ${errorMessage(error)}`;
     }
   }
 }

@@ -1,6 +1,7 @@
 // The network of a cluster in containers, and faults at a node's connection to it.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { ContainerControl, PacketFilter } from '../faults/system-control.ts';
 import { LaunchError } from './cluster.ts';
 
@@ -34,7 +35,7 @@ export class ContainerNetwork {
       return new ContainerNetwork(engine, name, config?.Gateway, netAdmin);
     } catch (error) {
       throw new LaunchError(
-        `the network ${name} could not be made: ${(error as Error).message}; windtunnel doctor --clean removes what earlier runs left`,
+        `the network ${name} could not be made: ${errorMessage(error)}; windtunnel doctor --clean removes what earlier runs left`,
         { cause: error },
       );
     }
@@ -52,7 +53,7 @@ export class ContainerNetwork {
     try {
       await this.#iptables(container, ['-L', 'INPUT', '-n']);
     } catch (error) {
-      this.#cannotDropPackets = (error as Error).message;
+      this.#cannotDropPackets = errorMessage(error);
     }
   }
 
@@ -86,7 +87,7 @@ export class ContainerNetwork {
       await this.#engine.container.dockerode.getNetwork(this.name).remove();
       return undefined;
     } catch (error) {
-      return `the network ${this.name} could not be removed: ${(error as Error).message}`;
+      return `the network ${this.name} could not be removed: ${errorMessage(error)}`;
     }
   }
 

@@ -4,6 +4,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../runtime/assert.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { ExternalMember, MemberControl } from './external.ts';
 import { LaunchError } from './cluster.ts';
 import { FoundProcess, pidIn, startForGood } from './found-process.ts';
@@ -50,7 +51,7 @@ export class FoundMember extends ServerProcess {
       const wasFound = this.#bodies.length > 0;
       if (wasFound && this.input === undefined) await this.start();
     } catch (error) {
-      problem = `${this.id} could not be left running: ${(error as Error).message}`;
+      problem = `${this.id} could not be left running: ${errorMessage(error)}`;
     }
     for (const body of this.#bodies.splice(0)) body.leave();
     await this.closeLog();

@@ -6,6 +6,7 @@ import { CoreV1Api, type V1Pod } from '@kubernetes/client-node';
 import { known } from '../../runtime/assert.ts';
 import { sleep } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { type ApiAccess, answered } from '../kubernetes/api-access.ts';
 import { endOfPod } from '../kubernetes/pod-end.ts';
 import { isReady, obstacleTo } from '../kubernetes/pod-state.ts';
@@ -56,7 +57,7 @@ export class PodMember extends ServerProcess implements AttachedServer {
     try {
       if (this.#pod !== undefined && this.input === undefined) await this.start();
     } catch (error) {
-      problem = (error as Error).message;
+      problem = errorMessage(error);
     }
     this.#body?.leave();
     await this.closeLog();

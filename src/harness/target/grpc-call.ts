@@ -9,6 +9,7 @@ import {
 } from 'node:http2';
 import { status as grpcStatus } from '@grpc/grpc-js';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Exchange } from '../load/operation.ts';
 import type { GrpcChannel, Waiting } from './grpc-channel.ts';
 import type { GrpcConnection } from './grpc-connection.ts';
@@ -131,7 +132,7 @@ class GrpcCall implements Waiting {
         if (this.#options.onMessage(message)) return this.#cancel(grpcStatus.OK, '');
     } catch (error) {
       const code = error instanceof FrameError && error.tooLarge ? grpcStatus.RESOURCE_EXHAUSTED : grpcStatus.INTERNAL;
-      this.#cancel(code, error instanceof FrameError ? error.message : `the reply cannot be read: ${(error as Error).message}`);
+      this.#cancel(code, error instanceof FrameError ? error.message : `the reply cannot be read: ${errorMessage(error)}`);
     }
   }
 

@@ -143,7 +143,7 @@ async function servicesOfServer(load: string, { method }: ValidGrpc, channel: Gr
     if (services.has(service)) return services;
     return new Map((await listServices(channel, clock)).map((name) => [name, new Map()]));
   } catch (error) {
-    const reason = (error as Error).message;
+    const reason = errorMessage(error);
     const advice = reason.includes('no connection')
       ? 'does it run, and is this its address?'
       : `give the .proto file as loads.${load}.workload.proto, or with --proto`;

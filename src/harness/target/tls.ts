@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { ScenarioError } from '../scenario/options.ts';
 import type { ValidTls } from '../scenario/valid-scenario.ts';
 
@@ -26,13 +27,13 @@ export function tlsOptionsOf(load: string, { ca, cert, key, insecure, serverName
     try {
       return { [option]: readFileSync(path) };
     } catch (error) {
-      throw new ScenarioError([`loads.${load}.workload.tls.${option}: ${(error as Error).message}`], { cause: error });
+      throw new ScenarioError([`loads.${load}.workload.tls.${option}: ${errorMessage(error)}`], { cause: error });
     }
   };
   const files = { ...read('ca', ca), ...read('cert', cert), ...read('key', key) };
   try {
     return { context: createSecureContext(files), insecure, serverName };
   } catch (error) {
-    throw new ScenarioError([`loads.${load}.workload.tls: ${(error as Error).message}`], { cause: error });
+    throw new ScenarioError([`loads.${load}.workload.tls: ${errorMessage(error)}`], { cause: error });
   }
 }

@@ -1,6 +1,7 @@
 // OTLP as JSON, as senders post it, and as lines of a trace file that collectors and Jaeger read.
 
 import { JsonTraceSerializer } from '@opentelemetry/otlp-transformer';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { type ReadableSpan, readableSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import { OtlpError } from './otlp-error.ts';
 import type { ReceivedSpan } from './received-span.ts';
@@ -10,7 +11,7 @@ export function decodeJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new OtlpError(`not JSON: ${(error as Error).message}`, { cause: error });
+    throw new OtlpError(`not JSON: ${errorMessage(error)}`, { cause: error });
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { OtlpError } from './otlp-error.ts';
 
 type MessageName = 'ExportTraceServiceRequest' | 'ExportTraceServiceResponse' | 'Problem';
@@ -31,7 +32,7 @@ export function decodeProtobuf(bytes: Buffer): object {
     return message('ExportTraceServiceRequest').deserialize(bytes);
   } catch (error) {
     // All these are errors of the sender: truncated, not protobuf, or nested too deeply.
-    throw new OtlpError(`not an ExportTraceServiceRequest in protobuf (${bytes.length} bytes): ${(error as Error).message}`, {
+    throw new OtlpError(`not an ExportTraceServiceRequest in protobuf (${bytes.length} bytes): ${errorMessage(error)}`, {
       cause: error,
     });
   }

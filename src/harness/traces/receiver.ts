@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { OtlpError } from './otlp-error.ts';
 import { decodeJson } from './otlp-json.ts';
 import { decodeProtobuf, encodeProblem, encodeResponse } from './otlp-protobuf.ts';
@@ -117,7 +118,7 @@ async function answer(request: IncomingMessage, reader: BodyReader, onSpans: Rec
   } catch (error) {
     if (error instanceof Refusal) return refused(format, error.status, error.message);
     if (error instanceof OtlpError) return refused(format, 400, error.message);
-    return refused(format, 500, `the receiver failed: ${(error as Error).message}`);
+    return refused(format, 500, `the receiver failed: ${errorMessage(error)}`);
   }
 }
 
@@ -199,7 +200,7 @@ class BodyReader {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
         throw new Refusal(413, `a request has at most ${unpackedBytes} bytes when unpacked: send smaller batches`);
-      throw new OtlpError(`not gzip (${packed.length} bytes): ${(error as Error).message}`, { cause: error });
+      throw new OtlpError(`not gzip (${packed.length} bytes): ${errorMessage(error)}`, { cause: error });
     }
   }
 }

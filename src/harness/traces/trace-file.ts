@@ -2,6 +2,7 @@
 
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { writeWhole } from '../result/whole-file.ts';
 import { type AssembledTrace, assemble } from './assembly.ts';
 import { OtlpError } from './otlp-error.ts';
@@ -42,7 +43,7 @@ function spansOfLine(line: string, place: string): ReceivedSpan[] {
     if (line.length > MOST_LINE) throw new OtlpError(`a line of ${line.length} characters is none of ours`);
     return spansOf(decodeJson(line));
   } catch (error) {
-    throw new OtlpError(`${place}: ${(error as Error).message}`, { cause: error });
+    throw new OtlpError(`${place}: ${errorMessage(error)}`, { cause: error });
   }
 }
 

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { link, lstat, mkdir, readFile, unlink, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { errorMessage } from '../../runtime/error-message.ts';
 
 /** The secret cannot be read or made. The message says which file. */
 export class SecretError extends Error {
@@ -63,7 +64,7 @@ export async function readOrMakeSecret(path: string): Promise<string> {
     await unlink(draft);
   } catch (error) {
     if (!(await isReadable(path)))
-      throw new SecretError(`cannot make the secret ${path}: ${(error as Error).message}; give one with --secret-file`, {
+      throw new SecretError(`cannot make the secret ${path}: ${errorMessage(error)}; give one with --secret-file`, {
         cause: error,
       });
   }

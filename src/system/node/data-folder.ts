@@ -4,6 +4,7 @@ import { mkdir, open, readdir, readFile, realpath, rename, writeFile } from 'nod
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
 import { syncNames } from './log-files.ts';
 
@@ -79,7 +80,7 @@ export async function openDataFolder({ path, clusterId, nodeId }: DataFolderOpti
     return await use();
   } catch (error) {
     if (error instanceof DataFolderError) throw error;
-    throw new DataFolderError('unusable', `cannot use ${named} as data folder: ${(error as Error).message}`, { cause: error });
+    throw new DataFolderError('unusable', `cannot use ${named} as data folder: ${errorMessage(error)}`, { cause: error });
   }
 }
 

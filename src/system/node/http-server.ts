@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { mayCall, NO_TOKEN, type ServerTls } from '../rpc/access.ts';
 import { RpcError, toRpcError } from '../rpc/errors.ts';
 import type { ClusterBackend, QueryBackend } from '../rpc/backend.ts';
@@ -201,7 +202,7 @@ function parseObject(text: string, example: string): Readonly<Record<string, unk
   try {
     body = JSON.parse(text, exactInteger);
   } catch (error) {
-    throw new RpcError('invalid-request', `the body is not JSON: ${(error as Error).message}`);
+    throw new RpcError('invalid-request', `the body is not JSON: ${errorMessage(error)}`);
   }
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     throw new RpcError('invalid-request', `the body is a JSON object like ${example}`);

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { membersOf } from '../raft/configuration.ts';
 import type { NodeId } from '../raft/protocol.ts';
 import { isOtherFormat, isUnusableFile } from '../store/connection.ts';
@@ -129,10 +130,10 @@ async function openOrRebuildStore({ folder, nodes, canaries, clock, metrics, say
     if (baseIndex > 0 && isOtherFormat(error))
       throw new DataFolderError(
         'other-format',
-        `${storePath}: ${(error as Error).message}. It cannot be made again, because the log does not go back to its beginning any more: start the version of windtunnel that wrote it`,
+        `${storePath}: ${errorMessage(error)}. It cannot be made again, because the log does not go back to its beginning any more: start the version of windtunnel that wrote it`,
       );
     if (!isUnusableFile(error)) throw error;
-    await makeAgain((error as Error).message);
+    await makeAgain(errorMessage(error));
     return openStoreOf(storePath, lastIndex, canaries, clock);
   });
 }

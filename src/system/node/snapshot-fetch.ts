@@ -5,6 +5,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { NodeId, Snapshot } from '../raft/protocol.ts';
 import type { SnapshotHead, SnapshotMessage } from '../rpc/snapshot-wire.ts';
@@ -132,7 +133,7 @@ export class SnapshotFetch {
     if (message.type === 'refused') this.#break('it has no such snapshot');
     else if (message.type === 'chunk')
       await this.#take(transfer, message).catch((error: unknown) => {
-        if (this.#transfer === transfer) this.#break((error as Error).message);
+        if (this.#transfer === transfer) this.#break(errorMessage(error));
       });
   }
 

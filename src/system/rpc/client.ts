@@ -3,6 +3,7 @@
 // compile.
 
 import { type Clock, systemClock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { currentContext } from '../../telemetry/current-context.ts';
 import { injectIntoHeaders } from '../../telemetry/propagation.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
@@ -170,7 +171,7 @@ class SessionClient implements ConnectedClient {
         return;
       } catch (error) {
         const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-        errors.push(cause instanceof Error ? cause.message : String(cause));
+        errors.push(errorMessage(cause));
       }
     }
     throw new RpcError('connect-failed', `no node could be reached: ${errors.join('; ')}`);

@@ -8,6 +8,7 @@
 import { readSync, writeSync } from 'node:fs';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { systemClock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { guard, newBudget, SqlConnection } from './connection.ts';
 import { writeOutcome } from './outcome.ts';
@@ -53,7 +54,7 @@ function serve(path: string): void {
     }
   } catch (error) {
     begin(READER_ANSWER.failure);
-    answer.text(error instanceof Error ? error.message : String(error));
+    answer.text(errorMessage(error));
     send();
   }
 }

@@ -4,6 +4,7 @@
 // each path.
 
 import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { SqlConnection, StatementError } from './connection.ts';
 import { INTERNAL_PREFIX, noFacts } from './policy.ts';
 import type { Denial, StatementFacts } from './policy.ts';
@@ -89,7 +90,7 @@ export class SchemaCheck {
     try {
       database.prepare(sql);
     } catch (error) {
-      if (policy.denial === undefined) onOtherError((error as Error).message);
+      if (policy.denial === undefined) onOtherError(errorMessage(error));
     } finally {
       policy.leave();
     }

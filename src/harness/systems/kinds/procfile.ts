@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import { ScenarioError, text } from '../../scenario/options.ts';
 import { defineSystem } from '../made-system.ts';
 import { processes, type Service } from '../processes.ts';
@@ -62,6 +63,6 @@ function readLines(path: string): string[] {
   try {
     return readFileSync(path, 'utf8').split(/\r?\n/);
   } catch (error) {
-    throw new ScenarioError([`cannot read the Procfile: ${(error as Error).message}`], { cause: error });
+    throw new ScenarioError([`cannot read the Procfile: ${errorMessage(error)}`], { cause: error });
   }
 }
