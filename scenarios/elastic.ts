@@ -1,6 +1,7 @@
-// Teaches what it costs to change a cluster that serves. Three of five nodes vote. While the load goes on, the other two get the data
-// and a vote, the leader crashes, and both leave again. Look for the same response times before, during and after: new voters have
-// caught up before they count. Only the crash shows, as an election timeout.
+// Teaches what it costs to change a cluster's members under load. At first, three of five nodes
+// vote. The other two copy the data and become voters, the leader crashes, and the two leave again.
+// Look for steady response times, because new voters catch up before they count. Only the crash
+// causes a gap, about as long as an election timeout.
 
 import { defineFault, defineScenario, type Evidence, reference } from '../src/harness/scenario/scenario.ts';
 
@@ -15,7 +16,7 @@ export const vote = defineFault({
   befalls: 'members',
   impact: 'slower',
   async begin({ members, everybody, address, clock, signal }) {
-    /** Only the leader can do it, and a learner must have caught up before it can vote. */
+    /** Retries, because only the leader changes members, and a learner must catch up to vote. */
     const change = async (verb: 'add' | 'promote' | 'remove', member: string): Promise<Members> => {
       const request = {
         method: 'POST',

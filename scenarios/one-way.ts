@@ -1,6 +1,6 @@
-// Teaches why a leader must hear from its followers. Nothing that it says reaches them, while it
-// hears them well. It must notice that nobody answers and step down, or clients would wait in vain.
-// Look for one election, a gap in the writes of that length, and the verdict `valid`.
+// Teaches why a leader must hear from its followers. Its messages are lost, but theirs still
+// arrive. It must notice that nobody answers and step down, or clients would wait in vain. Look for
+// one election, a gap in the writes of that length, and the verdict `valid`.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 

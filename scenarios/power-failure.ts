@@ -1,7 +1,7 @@
-// Teaches what "durable" is worth. All nodes are killed at once under load, as by a loss of power,
-// and return with their data. Nobody is left who could remember for them. Look for a long gap
-// without answers, and for no acknowledged element lost, because a majority had synced each of
-// them. WINDTUNNEL_CANARY_NODE='*=ack-before-fsync' shows nodes that only say so.
+// Teaches what "durable" means. All nodes are killed at once under load, as by a loss of power, and
+// must recover from their disks alone. Look for a long gap without answers. No acknowledged element
+// is lost, because a majority had synced each one. To see nodes that acknowledge too early, set
+// WINDTUNNEL_CANARY_NODE='*=ack-before-fsync'.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 

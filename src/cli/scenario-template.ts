@@ -24,12 +24,12 @@ function others(kinds: { all(): readonly Descriptor[] }, indent: number, ...used
   return lines.map((line) => start + line).join('\n');
 }
 
-const COLUMNS = 120;
+const COLUMNS = 100;
 
 function heading({ file, module }: TemplateOptions, system: string): string {
   return `// Run it: npx windtunnel run ${asArgument(file)}
-// The words are k6's (loads, thresholds) and Jepsen's (faults, checkers). Wrong options are refused by name, and an editor knows
-// them all: every type has its documentation. npx windtunnel run --list explains the kinds in a line each.
+// The terms come from k6 (loads, thresholds) and Jepsen (faults, checkers). Your editor shows the
+// documentation of every option. For a list of all kinds: npx windtunnel run --list
 
 import { defineScenario, ${system} } from '${module.replaceAll(/[\\']/g, '\\$&')}';`;
 }
@@ -43,7 +43,8 @@ export default defineScenario({
   name: '${options.name}',
   description: 'The database is cut off from the server, then killed: is any answer wrong?',
 
-  // What is under test, started for the run and stopped after it. Put your own programs here. PORT is in their environment.
+  // The system under test, which the run starts and stops. Put your own programs here. Each one
+  // finds PORT in its environment.
 ${others(systemKinds, 2, 'processes')}
   system: processes({
     redis: { command: ({ port, data }) => ['redis-server', '--port', \`\${port}\`, '--dir', data] },
@@ -67,7 +68,7 @@ ${others(executors, 6, 'constant-arrival-rate')}
       preAllocatedVUs: 50,
       maxVUs: 1_000,
       workload: {
-        // Reads and writes of single keys. Every answer is checked: a lost write or a stale read is a violation.
+        // Reads and writes of single keys. A lost write or a stale read is a violation.
 ${others(workloadKinds, 8, 'registers')}
         kind: 'registers',
         // How your service reads and writes. Paths go to the last service of the system.
@@ -86,8 +87,8 @@ ${others(faultKinds, 2, 'partition', 'crash')}
     { kind: 'crash', target: 'redis', at: '12s', duration: '1s' },
   ],
 
-  // What must hold, or the exit code is 99. Times are milliseconds, shares go from 0 to 1. The phases are warmup, baseline, fault,
-  // recovery and after. Without one, all but the warm-up count.
+  // A crossed threshold gives exit code 99. Times are milliseconds, and shares go from 0 to 1. The
+  // phases are warmup, baseline, fault, recovery and after. By default, all but warmup count.
   thresholds: {
     operations_failed: ['rate<0.3'],
     'response_time{phase:baseline}': ['p(99)<100'],
@@ -105,14 +106,15 @@ export default defineScenario({
   name: '${options.name}',
   description: 'What it teaches, and what one should see.',
 
-  // What is under test: 1 to 9 nodes of Windtunnel's own store, as processes on this machine, started for the run and stopped after it.
+  // The system under test: 1 to 9 nodes of Windtunnel's own store. The run starts and stops them as
+  // processes on this machine.
 ${others(systemKinds, 2, 'reference')}
   system: reference({ nodes: 3 }),
 
   // The deadline of one operation, all retries included.
   operationTimeout: '5s',
-  // The first part is measured apart. Before it the nodes are warmed up, until response times stop falling or warmupLimit ('15s')
-  // is over. '0s' measures a cold start.
+  // This first part of the run is measured separately. Before it, the nodes warm up until response
+  // times stop falling, for at most warmupLimit ('15s'). '0s' measures a cold start.
   warmup: '2s',
   // How long after a fault the phase 'recovery' lasts.
   recovery: '3s',
@@ -125,7 +127,7 @@ ${others(executors, 6, 'constant-arrival-rate', 'constant-vus')}
       executor: 'constant-arrival-rate',
       rate: 50, // operations per second
       duration: '15s',
-      // How many operations may be under way at once; arrivals that find no free user are dropped, and counted.
+      // How many operations may run at once. An arrival without a free user counts as dropped.
       preAllocatedVUs: 50,
       maxVUs: 1_000,
       // Reads, writes and compare-and-sets, checked for linearizability key by key.
@@ -153,8 +155,8 @@ ${others(faultKinds, 2, 'crash')}
   //   lasts: ['2s', '4s'],
   // },
 
-  // What must hold; a threshold that does not is exit code 99. Times are milliseconds, shares go from 0 to 1. The phases are
-  // warmup, baseline, fault, recovery and after; without one, all but the warm-up count.
+  // A crossed threshold gives exit code 99. Times are milliseconds, and shares go from 0 to 1. The
+  // phases are warmup, baseline, fault, recovery and after. By default, all but warmup count.
   thresholds: {
     operations_failed: ['rate<0.05'],
     'response_time{phase:recovery}': ['p(99)<5000'],

@@ -29,7 +29,7 @@ export async function jaegerOverUdp(host: string, port: number, timeoutMs: numbe
   if (process.env['OTEL_EXPORTER_JAEGER_ENDPOINT']) throw new Error('unset OTEL_EXPORTER_JAEGER_ENDPOINT to send over UDP');
   const agent = { host, port, socketType: isIPv6(host) ? 'udp6' : 'udp4' } as const;
   const senders = new Senders(agent, timeoutMs);
-  // Only a connected socket learns that nobody listens, and those of the exporter are not connected.
+  // Only a connected socket learns that nobody listens. The exporter does not connect its sockets.
   const probe = createSocket(agent.socketType).unref();
   const refusals: Error[] = [];
   probe.on('error', (error) => refusals.push(error));

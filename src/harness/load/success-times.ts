@@ -70,7 +70,7 @@ export class SuccessTimes {
   }
 }
 
-/** Index of the first instant that is late, or the length. Searches from the end, where most are. */
+/** Index of the first late instant, or the length. Searches from the end, where most are. */
 function firstIndex(ascending: readonly number[], isLate: (ms: number) => boolean): number {
   let low = ascending.length;
   let high = low;

@@ -211,7 +211,7 @@ function ofFaults(
   }
 }
 
-/** What is still awaited counts with its time so far, which can only grow. */
+/** A pending operation counts with its time so far, which can only grow. */
 function largestSoFar(metric: FaultMetric, tags: ThresholdTags, faults: readonly FaultFigures[]): number | undefined {
   const figures = faults.filter((fault) => concerns(fault, tags)).flatMap((fault) => fault.figures[metric] ?? []);
   return figures.length === 0 ? undefined : Math.max(...figures.map(({ ms }) => ms));

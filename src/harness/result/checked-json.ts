@@ -1,4 +1,4 @@
-// Reads JSON files that must fit a schema. Each error names the file, and the field if there is one.
+// Reads JSON files that must fit a schema. Each error names the file, and the field if any.
 
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';

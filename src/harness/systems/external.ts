@@ -53,7 +53,7 @@ export interface ValidExternal {
   readonly protocol: 'windtunnel' | 'etcd';
   readonly ca?: string | undefined;
   readonly tokenFile?: string | undefined;
-  /** Of all services. */
+  /** The members of all services. */
   readonly members: readonly ExternalMember[];
 }
 

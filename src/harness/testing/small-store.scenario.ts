@@ -1,4 +1,4 @@
-// Every checked workload, on the small store; also one that Windtunnel does not have, and checks of its own.
+// Runs every checked workload on the small store, plus a custom workload and custom checks.
 
 import { type ClientContext, defineScenario, defineWorkload, external, type InputOf, numberFrom } from '../scenario/scenario.ts';
 

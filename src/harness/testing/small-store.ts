@@ -1,5 +1,5 @@
-// A small server over HTTP that keeps numbers, lists and accounts, correctly or with a bug that real ones have had. The checkers must
-// find each of them, through clients that a user could have written.
+// A small HTTP server that keeps numbers, lists and accounts, correctly or with a bug that real
+// servers have had. The checkers must find each bug through clients that a user could have written.
 
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
@@ -7,7 +7,8 @@ import { sleep, systemClock } from '../../runtime/clock.ts';
 import { httpServer, type TestServer } from '../target/testing/servers.ts';
 
 /**
- * `lost-update`: it reads, then writes, and others write in between. `stale-read`: reads go to a replica that is one change behind.
+ * `lost-update`: it reads, then writes, and others write in between.
+ * `stale-read`: reads go to a replica that is one change behind.
  * `lost-write`: some changes are acknowledged and forgotten.
  */
 export type Bug = 'lost-update' | 'stale-read' | 'lost-write';

@@ -50,7 +50,7 @@ export class Lease<T> implements Disposable {
     return this.#entry !== undefined;
   }
 
-  /** Has the resource checked before its next use. For errors that may or may not be its fault. */
+  /** Asks for a check before the next use. Call it if the resource may have caused an error. */
   suspect(): void {
     this.#suspect = true;
   }
@@ -61,7 +61,7 @@ export class Lease<T> implements Disposable {
     if (entry !== undefined) this.#owner.giveBack(entry, this.#suspect);
   }
 
-  /** Has a broken resource destroyed. `reason` goes to the pool's event. */
+  /** Tells the pool to destroy a broken resource. `reason` goes to the pool's event. */
   discard(reason: unknown): void {
     const entry = this.#end();
     if (entry !== undefined) this.#owner.discard(entry, reason);

@@ -13,7 +13,7 @@ interface CallArguments<Value> {
 export interface ClientOperation<Client> {
   /** How people write the call: 'write(key, value)', or 'add(delta) or increment()'. */
   readonly usage: string;
-  // oxlint-disable-next-line typescript/no-explicit-any -- the plan of the same descriptor knows what value it put there.
+  // oxlint-disable-next-line typescript/no-explicit-any -- the plan knows the type.
   readonly call: (client: Client, call: CallArguments<any>) => Promise<unknown>;
   /** Whether it changes nothing, even if it fails. */
   readonly isRead?: boolean;

@@ -1,4 +1,5 @@
-// Checks a history of registers in Windtunnel's format with Porcupine, and prints the verdict and the milliseconds it took.
+// Checks a history of registers in Windtunnel's format with Porcupine. Prints the verdict and the
+// time taken, in milliseconds.
 package main
 
 import (
