@@ -219,6 +219,16 @@ describe('what reaches outside', () => {
     refused("insert into sqlite_stat1 values ('t', 'i', '9 9')", 'sql-error', /no such table/);
   });
 
+  test.each([
+    'create table pragma_table_xinfo (a)',
+    'create view "PRAGMA_table_list" as select 1',
+    'alter table t rename to Pragma_Foreign_Key_List',
+  ])('nothing hides the functions that describe the schema: %s', (sql) => {
+    accepted('create table t (a)');
+    refused(sql, 'forbidden-sql', /reserved/);
+    accepted('create table pragmatic (a); insert into t values (1)');
+  });
+
   test('the schema table cannot be written', () => {
     refused("insert into sqlite_master values ('table', 'x', 'x', 2, 'create table x(a)')", 'sql-error', /may not be modified/);
     refused('delete from sqlite_schema', 'sql-error', /may not be modified/);

@@ -29,6 +29,9 @@ export class SchemaCheck {
   verify(facts: StatementFacts): void {
     if (this.#countInternal() !== this.#internalTables)
       throw new StatementError('forbidden-sql', `names that begin with ${INTERNAL_PREFIX} are reserved for windtunnel`);
+    // Such a table would hide the function of the same name, which our own statements call.
+    if (this.#first("SELECT 1 FROM sqlite_master WHERE type IN ('table', 'view') AND lower(name) GLOB 'pragma_*'") !== undefined)
+      throw new StatementError('forbidden-sql', 'names that begin with pragma_ are reserved for SQLite');
     for (const table of facts.touchedTables) this.#verifyTable(table);
     for (const table of facts.triggeredTables) this.#verifyTriggers(table);
   }
