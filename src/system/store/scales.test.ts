@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { encodeCommand } from './command.ts';
+import { encodeCommand, MAX_SQL_BYTES } from './command.ts';
 import { Scales } from './scales.ts';
 import { StateMachine } from './state-machine.ts';
 
@@ -69,6 +69,9 @@ test.each([
   'update t set a = printf(?, b)',
   'insert into t values (1, 1); insert into t select * from t',
   'create table u as select x.a from t x, t y',
+  'create table u (a); insert into u select count(*) from t x, t y',
+  'create trigger y after delete on kv begin insert into t select * from t; end; delete from kv',
+  'drop table kv; create table if not exists kv as select x.a from t x, t y',
 ])('%s is heavy', (sql) => {
   expect(scales.weigh(sql)).toBe('heavy');
 });
@@ -79,4 +82,20 @@ test('a write is weighed again when the schema has changed, and once for all num
   expect(scales.weigh("insert into t values (2, 'it''s')")).toBe('light');
   scales.forget();
   expect(scales.weigh("insert into t values (2, 'it''s')")).toBe('heavy');
+});
+
+test.each([
+  ["insert into t /*='*/ @ /*'*/", 'values (1, 1)', 'select * from t'],
+  ["insert into t --='\n @ --'", 'values (1, 1)', 'select * from t'],
+  ["insert into '@' (a) values (1)", 't', 'triggered'],
+  ['insert into "@" (a) values (1)', 't', 'triggered'],
+  ['insert into t select * from t order by +@', '9', '1'],
+  ['delete from t where @ and a in (select x.a from t x, t y)', '0', '1'],
+])('%j is light with %s, and then still heavy with %s', (sql, light, heavy) => {
+  expect(scales.weigh(sql.replace('@', light))).toBe('light');
+  expect(scales.weigh(sql.replace('@', heavy))).toBe('heavy');
+});
+
+test('the longest statement is weighed like a short one', () => {
+  expect(scales.weigh(`${'insert into t select * from'.padEnd(MAX_SQL_BYTES - 1)}t`)).toBe('heavy');
 });

@@ -25,6 +25,7 @@ const LIGHT_FUNCTIONS = new Set(
 const CHANGES_ROWS = new Set(['INSERT', 'REPLACE', 'UPDATE', 'DELETE']);
 
 const REMEMBERED = 1_024;
+const EXPLAIN = 'EXPLAIN QUERY PLAN ';
 
 export class Scales {
   readonly #connection: SqlConnection;
@@ -33,6 +34,7 @@ export class Scales {
   /** @param path an existing database. Throws StoreFailedError if it cannot be opened. */
   constructor(path: string) {
     this.#connection = new SqlConnection(path, { readOnly: true });
+    this.#connection.database.limits.sqlLength += EXPLAIN.length;
   }
 
   /** Uses the schema applied here. Takes 1 us for a known form, otherwise about 50 us. */
@@ -41,6 +43,8 @@ export class Scales {
     let weight = this.#weights.get(form);
     if (weight === undefined) {
       weight = this.#weigh(sql);
+      // It fails alike on every replica. Another write of its form may compile, so it is not kept.
+      if (weight === undefined) return 'light';
       if (this.#weights.size >= REMEMBERED) this.#weights.delete(this.#weights.keys().next().value as string);
       this.#weights.set(form, weight);
     }
@@ -59,17 +63,19 @@ export class Scales {
     this.#connection.close();
   }
 
-  #weigh(sql: string): Weight {
-    let weight: Weight = 'light';
-    for (const statement of parseScript(sql).statements) {
-      const its = this.#weighStatement(statement);
-      if (its === 'heavy') return 'heavy';
-      if (its === 'schema') weight = 'schema';
+  /** Returns undefined if the script is light up to a statement that does not compile. */
+  #weigh(sql: string): Weight | undefined {
+    const { statements } = parseScript(sql);
+    for (const statement of statements) {
+      const weight = this.#weighStatement(statement);
+      // The rest would run under a schema that does not exist yet, so we cannot weigh it.
+      if (weight === 'schema' && statement !== statements.at(-1)) return 'heavy';
+      if (weight !== 'light') return weight;
     }
-    return weight;
+    return 'light';
   }
 
-  #weighStatement(statement: SqlStatement): Weight {
+  #weighStatement(statement: SqlStatement): Weight | undefined {
     try {
       const { facts } = this.#connection.prepare(statement, 'write');
       const isLight = [...facts.functions].every((name) => LIGHT_FUNCTIONS.has(name));
@@ -82,8 +88,7 @@ export class Scales {
       const isOneRow = !/\bgroup\b/i.test(statement.text) && AGGREGATES.some((name) => facts.functions.has(name));
       return statement.keyword === 'INSERT' && facts.reads && facts.selects && !isOneRow ? 'heavy' : 'light';
     } catch (error) {
-      // Fails alike on every replica, unless an earlier statement creates what it needs.
-      if (error instanceof StatementError || (error as { errcode?: unknown }).errcode !== undefined) return 'light';
+      if (error instanceof StatementError || (error as { errcode?: unknown }).errcode !== undefined) return undefined;
       throw error;
     } finally {
       this.#connection.policy.leave();
@@ -93,12 +98,25 @@ export class Scales {
   /** Counts the loops over tables in the query plan, including those for foreign keys. */
   #passes(statement: SqlStatement): number {
     this.#connection.policy.leave();
-    const plan = this.#connection.database.prepare(`EXPLAIN QUERY PLAN ${statement.text}`).all() as { detail: string }[];
+    const plan = this.#connection.database.prepare(EXPLAIN + statement.text).all() as { detail: string }[];
     return plan.filter(({ detail }) => /^(SCAN|SEARCH) /.test(detail) && !/ CONSTANT ROWS?$/.test(detail)).length;
   }
 }
 
-/** Replaces numbers and texts. Leaves quoted names alone, because they look like texts. */
+const TEXT = "'[^']*(?:''[^']*)*'(?!')";
+const LITERAL = String.raw`(?:${TEXT}|\d+(?:\.\d+)?\b)`;
+const LITERALS = new RegExp(LITERAL, 'g');
+const ITEM = String.raw`\s*(?:-?${LITERAL}|null|\?)\s*`;
+const ROW = String.raw`\s*\(${ITEM}(?:,${ITEM})*\)`;
+/** Captures rows of plain values, or a value after an operator. Skips other texts. */
+const VALUES = new RegExp(String.raw`([\s)]values${ROW}(?:\s*,${ROW})*|[-+*=<>|]\s*${LITERAL})|${TEXT}`, 'gi');
+
+/**
+ * Replaces numbers and texts where they are only values. Elsewhere SQLite may take 'text' as a
+ * name, or drop what follows `0 AND`. Comments and quoted names may hide quotes, so SQL with them
+ * stays as it is.
+ */
 function formOf(sql: string): string {
-  return /["`[]/.test(sql) ? sql : sql.replace(/'(?:[^']|'')*'|\b\d+(?:\.\d+)?\b/g, '?');
+  if (/["`[]|--|\/\*/.test(sql)) return sql;
+  return sql.replace(VALUES, (text, values: string | undefined) => values?.replace(LITERALS, '?') ?? text);
 }
