@@ -1,5 +1,6 @@
 // Collects what a file registers with vitest's `bench()` or tinybench's `Bench` while it loads.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { OperationBenchmark, PreparedSuite } from './benchmark.ts';
@@ -16,6 +17,8 @@ export interface ForeignOptions {
 /** A file, a `describe` or a `test`. */
 interface Scope {
   readonly name: string;
+  readonly beforeAll: Hook[];
+  readonly afterAll: Hook[];
   readonly beforeEach: Hook[];
   readonly afterEach: Hook[];
 }
@@ -28,8 +31,11 @@ interface Deferred {
 
 export interface Collected {
   readonly benchmarks: OperationBenchmark[];
-  readonly beforeAll: Deferred[];
-  readonly afterAll: Deferred[];
+  readonly file: Scope;
+  /** The scopes whose `beforeAll` hooks have run and whose `afterAll` hooks are still due. */
+  readonly open: Scope[];
+  /** Bodies of `describe()`, which may still register benchmarks until they end. */
+  readonly describing: Promise<unknown>[];
   /** Bodies of `test()`, which may register benchmarks when they run. */
   readonly tests: Deferred[];
   /** The `afterEach` hooks that are due when the present test or benchmark ends. */
@@ -38,8 +44,12 @@ export interface Collected {
 }
 
 let current: Collected | undefined;
+const declaring = new AsyncLocalStorage<readonly Scope[]>();
+
 /** From the file inwards. */
-let scopes: readonly Scope[] = [];
+function presentScopes(): readonly Scope[] {
+  return declaring.getStore() ?? (current === undefined ? [] : [current.file]);
+}
 
 /** For a file that calls an async main() without awaiting it. */
 const LATE_MS = 2_000;
@@ -53,10 +63,10 @@ export async function collect<T>(
   expectsSome: () => boolean,
 ): Promise<{ readonly value: T; readonly collected: Collected }> {
   const begun = Promise.withResolvers<void>();
-  const collected: Collected = { benchmarks: [], beforeAll: [], afterAll: [], tests: [], afterEach: [], begun };
+  const collected: Collected = { benchmarks: [], file: scopeOf(''), open: [], describing: [], tests: [], afterEach: [], begun };
   current = collected;
-  scopes = [scopeOf('')];
   const value = await load();
+  for (const body of collected.describing) await body;
   if (isEmpty(collected) && expectsSome()) {
     const cancel = systemClock.schedule(LATE_MS, begun.resolve);
     await begun.promise;
@@ -72,41 +82,48 @@ export function isEmpty({ benchmarks, tests }: Collected): boolean {
 /** Runs the file's hooks and tests first, as vitest does. */
 export async function prepareCollected(collected: Collected): Promise<PreparedSuite> {
   current = collected;
-  for (const hook of collected.beforeAll) await hook.run();
+  await moveTo(collected, [collected.file]);
   for (const test of collected.tests.splice(0)) {
     const first = collected.benchmarks.length;
     await runTest(collected, test);
-    if (test.scopes.some(({ beforeEach, afterEach }) => beforeEach.length + afterEach.length > 0))
-      collected.benchmarks.push(
-        ...collected.benchmarks.splice(first).map(({ name }, at) => repeatingTest(collected, test, name, at)),
-      );
+    const isUndone = test.scopes.some(
+      (scope) =>
+        scope.beforeEach.length + scope.afterEach.length > 0 ||
+        (scope !== collected.file && scope.beforeAll.length + scope.afterAll.length > 0),
+    );
+    for (const [at, benchmark] of collected.benchmarks.splice(first).entries()) {
+      const setUp = () => moveTo(collected, test.scopes).then(benchmark.setUp);
+      collected.benchmarks.push(isUndone ? repeatingTest(collected, test, benchmark.name, at) : { ...benchmark, setUp });
+    }
   }
-  return {
-    benchmarks: collected.benchmarks,
-    async close() {
-      await leave(collected);
-      for (const hook of collected.afterAll.toReversed()) await hook.run();
-    },
-  };
+  return { benchmarks: collected.benchmarks, close: () => moveTo(collected, []) };
 }
 
 /** Ends the previous test or benchmark, and runs the `beforeEach` hooks of the next one. */
 async function enter(collected: Collected, around: readonly Scope[]): Promise<void> {
-  await leave(collected);
+  await moveTo(collected, around);
   collected.afterEach.push(...around.flatMap(({ afterEach }) => afterEach));
   for (const hook of around.flatMap(({ beforeEach }) => beforeEach)) await hook();
 }
 
-async function leave({ afterEach }: Collected): Promise<void> {
+/** Runs the hooks that are due, closes the scopes that are not `around`, and opens the new ones. */
+async function moveTo({ afterEach, open }: Collected, around: readonly Scope[]): Promise<void> {
   for (const hook of afterEach.splice(0).reverse()) await hook();
+  const shared = open.filter((scope) => around.includes(scope)).length;
+  const closing = open.splice(shared).flatMap(({ afterAll }) => afterAll);
+  for (const hook of closing.toReversed()) await hook();
+  for (const scope of around.slice(shared)) {
+    open.push(scope);
+    for (const hook of scope.beforeAll) await hook();
+  }
 }
 
 async function runTest(collected: Collected, test: Deferred): Promise<void> {
   await enter(collected, test.scopes);
   // The hooks run around the whole test, so its benchmarks get none of their own.
-  current = { ...collected, afterEach: [] };
-  scopes = test.scopes.map(({ name }) => scopeOf(name));
-  await test.run();
+  current = { ...collected, open: [], afterEach: [] };
+  const scopes = test.scopes.map(({ name }) => scopeOf(name));
+  await declaring.run(scopes, test.run);
 }
 
 /** Runs the test again before its benchmark `at`, because later hooks have undone its set-up. */
@@ -125,23 +142,20 @@ function repeatingTest(collected: Collected, test: Deferred, name: string, at: n
 }
 
 /** Prefixes the names of benchmarks that `body` registers, and limits its hooks to them. */
-export function within<T>(name: unknown, body: () => T): T {
-  const outer = scopes;
-  scopes = [...outer, scopeOf(nameOf(name))];
-  try {
-    return body();
-  } finally {
-    scopes = outer;
-  }
+export function within(name: unknown, body: () => unknown): void {
+  const ended = Promise.resolve(declaring.run([...presentScopes(), scopeOf(nameOf(name))], body));
+  // `collect` reports the failure once the file has loaded.
+  ended.catch(() => {});
+  current?.describing.push(ended);
 }
 
 function scopeOf(name: string): Scope {
-  return { name, beforeEach: [], afterEach: [] };
+  return { name, beforeAll: [], afterAll: [], beforeEach: [], afterEach: [] };
 }
 
 export function register(name: unknown, operation: () => unknown, options: ForeignOptions = {}): void {
   if (current === undefined) return;
-  const [collected, around] = [current, scopes];
+  const [collected, around] = [current, presentScopes()];
   const { benchmarks, begun } = collected;
   begun.resolve();
   const whole = slugOf([...around.map((scope) => scope.name), nameOf(name)].join(' '));
@@ -165,8 +179,9 @@ export function register(name: unknown, operation: () => unknown, options: Forei
 }
 
 export function addHook(kind: 'beforeAll' | 'afterAll' | 'beforeEach' | 'afterEach' | 'tests', run: Hook): void {
-  if (kind === 'beforeEach' || kind === 'afterEach') scopes.at(-1)?.[kind].push(run);
-  else current?.[kind].push({ run, scopes });
+  const scopes = presentScopes();
+  if (kind === 'tests') current?.tests.push({ run, scopes });
+  else scopes.at(-1)?.[kind].push(run);
 }
 
 /** vitest accepts a function or a class as a name. */
