@@ -20,6 +20,7 @@ beforeEach(() => {
     create index teams on t (team);
     insert into t values (1, 'a', 7, 9007199254740993), (2, 'b', 7, x'0102'), (3, 'c', 7, zeroblob(70000));
     create table pairs (a, b, v real default 1, primary key (a, b)) without rowid; insert into pairs values (1, 'x', 2.5);
+    create table links (a, b, primary key (a, b));
     create table made (k integer primary key, v as (k || k)); insert into made values (1);
     create view shown as select k, v from t`);
 });
@@ -48,7 +49,7 @@ test.each<[string, ...SqlValue[]]>([
   ['SELECT * FROM T WHERE k=2;'],
   ['select k, v from t where name = ?', 'b'],
   ["select v from t where name = 'a' and team = 8"],
-  ['select v from pairs where a = ?2 and b = ?1', 'x', 1],
+  ['select v from t where k = ?2 and name = ?1', 'a', 1],
 ])('%s runs here, with the answer of a reader', (sql, ...params) => {
   expect(lookUp(sql, ...params)).toEqual({ ...machine.query(sql, params), ok: true });
 });
@@ -56,7 +57,8 @@ test.each<[string, ...SqlValue[]]>([
 test.each([
   ['a scan', 'select k from t where v = 1'],
   ['an index that is not unique', 'select k from t where team = 7'],
-  ['a part of a key', 'select v from pairs where a = 1'],
+  ['a part of a key', 'select a from links where a = 1'],
+  ['a table without rowid', "select v from pairs where a = 1 and b = 'x'"],
   ['a function', 'select hex(v) from t where k = 1'],
   ['a function without brackets', 'select current_time from t where k = 1'],
   ['a view', 'select v from shown where k = 1'],
@@ -87,4 +89,14 @@ test('a closed database, which a snapshot may have replaced, answers nothing', (
   expect(lookUp('select v from t where k = 1')).toMatchObject({ ok: true });
   lookups.close();
   expect(lookUp('select v from t where k = 1')).toBeUndefined();
+});
+
+test('all reads are left to the readers while the schema is large', () => {
+  const sql = 'select v from t where k = 1';
+  expect(lookUp(sql)).toMatchObject({ ok: true });
+  for (const name of ['a', 'b']) write(`create view ${name} as select '${'x'.repeat(40_000)}'`);
+  expect(lookUp(sql)).toBeUndefined();
+  expect(lookUp(sql)).toBeUndefined();
+  write('drop view a');
+  expect(lookUp(sql)).toMatchObject({ ok: true });
 });

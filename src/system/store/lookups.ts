@@ -1,8 +1,9 @@
 // Runs lookups by key in the caller's thread, which saves them the trip to a reader process.
 // SQLite cannot be interrupted, so a read runs here only if all of its work is bounded:
 // - Compiling. The text is short, and names only stored columns of one table. A view or a generated
-//   column could hide any amount of work.
+//   column could hide any amount of work. The schema, which SQLite parses first, is small.
 // - Running. The compiled program has no loop and calls no function, so it visits at most one row.
+//   The table has a rowid. Otherwise a search would load every row that it compares, however large.
 // - The answer. SQLite refuses large values before it copies them.
 // - Waiting. The connection never waits for a lock.
 // The proof depends on the schema, so each transaction first checks that the schema is the same.
@@ -11,6 +12,7 @@ import type { StatementSync } from 'node:sqlite';
 import type { SqlValue } from './bytes.ts';
 import { collectRows, newBudget, SqlConnection, toSqlite } from './connection.ts';
 import type { StatementOutcome } from './outcome.ts';
+import { schemaSize } from './schema-size.ts';
 import { parseScript } from './sql-text.ts';
 
 /** Runs a read. Returns undefined if a reader must run it, which also explains any failure. */
@@ -18,6 +20,8 @@ export type LookUp = (sql: string, params: readonly SqlValue[]) => StatementOutc
 
 const LONGEST_SQL = 512;
 const LARGEST_VALUE_BYTES = 64 << 10;
+/** SQLite reads each definition as a value. */
+const LARGEST_SCHEMA_BYTES = LARGEST_VALUE_BYTES;
 const MOST_COLUMNS = 32;
 const REMEMBERED = 256;
 
@@ -106,6 +110,7 @@ export class Lookups {
 
   #compile(sql: string): Lookup | undefined {
     const connection = this.#connection;
+    if (schemaSize(connection) > LARGEST_SCHEMA_BYTES) return undefined;
     const [parsed] = parseScript(sql).statements;
     if (parsed === undefined || !this.#isPlainTable(FORM.exec(sql)?.[1] ?? '')) return undefined;
     const program = connection.database.prepare(`EXPLAIN ${parsed.text}`).all() as { opcode: string }[];
@@ -124,7 +129,9 @@ export class Lookups {
     const finds = (sql: string) => this.#connection.internal(sql).get(name) !== undefined;
     return (
       finds("SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = ? COLLATE NOCASE") &&
-      !finds('SELECT 1 FROM pragma_table_xinfo(?) WHERE hidden')
+      !finds('SELECT 1 FROM pragma_table_xinfo(?) WHERE hidden') &&
+      // Only a table without rowid is also an index.
+      !finds('SELECT 1 FROM pragma_index_info(?)')
     );
   }
 }

@@ -12,6 +12,7 @@ import { digestOf } from './digest.ts';
 import type { StatementOutcome } from './outcome.ts';
 import { RowIdGuard } from './row-ids.ts';
 import { SchemaCheck } from './schema-check.ts';
+import { recordSchemaSize } from './schema-size.ts';
 import { Sessions } from './sessions.ts';
 import { runScript } from './script.ts';
 import type { SqlStatement } from './sql-text.ts';
@@ -200,8 +201,10 @@ export class StateMachine {
       const run = this.#connection.run(statement, params, 'write', budget, (prepared) => {
         if (!changesSchema) this.#rowIds.protect(prepared);
       });
-      if (changesSchema) this.#schemaCheck.verify(run.facts);
-      else this.#rowIds.check(run);
+      if (changesSchema) {
+        this.#schemaCheck.verify(run.facts);
+        recordSchemaSize(this.#connection);
+      } else this.#rowIds.check(run);
       return run.result;
     } catch (error) {
       throw this.#rowIds.explain(error);
