@@ -123,7 +123,7 @@ export const gate: Command = {
   notes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
 side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     the signed-rank test says so at 0.5% over all benchmarks and looks, by more than 3%, and a fresh rerun confirms it
-  faster     the same rule, in the other direction
+  faster     the same rule, in the other direction and without a rerun
   same       the interval lies within 5%
   undecided  none of the above
 
@@ -263,7 +263,7 @@ function gateProgress() {
       const nowMs = systemClock.now();
       if (!stream.isTTY && nowMs - shownMs < LOG_EVERY_MS) return;
       shownMs = nowMs;
-      const left = remainingMs === undefined ? '' : `, ${formatDuration(remainingMs)} left of this look`;
+      const left = remainingMs === undefined ? '' : `, ${formatDuration(remainingMs)} until the next verdicts`;
       progress.update({ elapsedMs, phase: `${step}${left}` });
     },
   };

@@ -22,6 +22,11 @@ const noise = (count: number) => {
 
 const slower = around(0.2, 0.01, 10);
 
+test('four rounds call a benchmark faster only if they agree', () => {
+  expect(of([0.1, 0.11, 0.09, 0.12].map(Math.log)).verdict).toBe('faster');
+  expect(of([0.018, 0.19, 0.05, 0.09].map(Math.log)).verdict).toBe('undecided');
+});
+
 describe('first rounds', () => {
   test.each([
     ['same', around(0, 0.001, 10)],

@@ -197,7 +197,7 @@ function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: n
     rounds.length >= leap.rounds &&
     rounds.slice(0, leap.rounds).every((round) => sign * round > Math.max(leap.change, leastChange));
   const up = leaps.find((leap) => isBeyond(1, leap));
-  const down = leaps.find((leap) => isBeyond(-1, leap));
+  const down = leaps.find((leap) => isBeyond(-1, leap) && agree(rounds.slice(0, leap.rounds)));
   const chanceOf = (leap: Leap | undefined) => (leap === undefined ? 1 : Math.min(1, benchmarks * leap.chance ** leap.rounds));
   const [pSlower, pFaster] = [chanceOf(up), chanceOf(down)];
   const verdict = pSlower <= CHANGE_LEVEL ? 'slower' : pFaster <= CHANGE_LEVEL ? 'faster' : 'undecided';
@@ -205,6 +205,15 @@ function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: n
   const judged = verdict === 'undecided' ? rounds : rounds.slice(0, looked);
   const estimate = judged.length === 0 ? undefined : estimateDifference(judged, confidence);
   return { pSlower, pFaster, judgement: { verdict, rounds: looked, measured: rounds.length, estimate, pSlower, pFaster } };
+}
+
+/**
+ * Whether rounds differ by at most half of the smallest change. A benchmark that varies widely
+ * leaps by chance. A rerun catches that when it seems slower, but none follows when it seems faster.
+ */
+function agree(rounds: readonly number[]): boolean {
+  const sizes = rounds.map(Math.abs);
+  return Math.max(...sizes) <= 1.5 * Math.min(...sizes);
 }
 
 function adjusted(states: ReadonlyMap<string, State>, side: 'pSlower' | 'pFaster'): Map<string, number> {

@@ -6,7 +6,7 @@ import type { CountComparison } from '../result/comparison.ts';
 import { compareCounts } from '../compare/microbenchmarks.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
 import type { Contest, Metric, Pair, RoundKind, Surroundings } from './contest.ts';
-import { COUNTS_ALLOCATION, type DuetRound, type DuetSamples, meanOf, playDuet, type Projects } from './duet.ts';
+import { type DuetRound, type DuetSamples, meanOf, playDuet, type Projects } from './duet.ts';
 import type { Injection } from './injection.ts';
 import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 
@@ -29,7 +29,7 @@ interface Figure extends Metric {
  */
 function figuresOf(id: string, leastChange: number | undefined): readonly Figure[] {
   const lower = { better: 'lower' } as const;
-  const figures: readonly Figure[] = [
+  return [
     {
       id,
       measure: 'time',
@@ -71,7 +71,6 @@ function figuresOf(id: string, leastChange: number | undefined): readonly Figure
       of: ({ memory }, side) => memory[side].finalBytes,
     },
   ];
-  return figures.filter(({ measure }) => measure !== 'allocated' || COUNTS_ALLOCATION);
 }
 
 export class BenchmarkContest implements Contest {

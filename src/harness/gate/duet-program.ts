@@ -6,7 +6,7 @@
 
 import { Session } from 'node:inspector/promises';
 import { runInNewContext } from 'node:vm';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { GCProfiler, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { assert, known, unreachable } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
@@ -156,14 +156,20 @@ function measureMemory(): Memory {
   return { usedBytes: heapUsed + external, operations };
 }
 
-/** V8 counts allocations in buffers of 256 KiB, so less than four of them is noise. */
-const ALLOCATION_NOISE_BYTES = 4 * 256 * 1_024;
+/** Compiling and measuring allocate some tens of KiB themselves. */
+const ALLOCATION_NOISE_BYTES = 128 * 1_024;
 
+/** Adds what was collected to the growth of the heap. V8's own total moves in steps of 256 KiB. */
 async function measureAllocation(calls: number): Promise<number> {
   const each = theBenchmark();
-  const before = getHeapStatistics().total_allocated_bytes;
-  await batchOf(each, calls)();
-  const bytes = getHeapStatistics().total_allocated_bytes - before;
+  const batch = batchOf(each, calls);
+  const collections = new GCProfiler();
+  collections.start();
+  const before = getHeapStatistics().used_heap_size;
+  await batch();
+  let bytes = getHeapStatistics().used_heap_size - before;
+  for (const { beforeGC, afterGC } of collections.stop().statistics)
+    bytes += beforeGC.heapStatistics.usedHeapSize - afterGC.heapStatistics.usedHeapSize;
   return Math.max(bytes, ALLOCATION_NOISE_BYTES) / (calls * each.operationsPerCall);
 }
 

@@ -90,6 +90,23 @@ test.each(
   expect(medianOf([...samples.base, ...samples.head]) / 1e6).toBeGreaterThanOrEqual(3 * busyMs);
 });
 
+test('what few calls allocate is measured, although it is less than V8 counts at a time', async () => {
+  using both = new GatedRepository();
+  both.write({ steps: 1, messages: 1 });
+  const benchmarks = "[{ name: 'fill', operation: () => new Array(4_000).fill(0.5) }]";
+  writeFileSync(
+    join(both.folder, 'bench/work.ts'),
+    `export default { name: 'work', prepare: () => ({ benchmarks: ${benchmarks} }) };`,
+  );
+  const side = { file: 'bench/work.ts', calls: 1, sampleMs: 3 };
+  const projects = { base: both.folder, head: both.folder };
+  const { memory } = await playDuet({ projects, name: 'fill', base: side, head: side }, surroundings());
+  // Eight bytes for each number, and as many again if V8 converts the array.
+  const bytes = Math.min(memory.base.allocatedBytes, memory.head.allocatedBytes);
+  expect(bytes).toBeGreaterThan(30_000);
+  expect(bytes).toBeLessThan(90_000);
+});
+
 test('both sides are sampled equally often, although a calibration found one of them slow', async () => {
   using both = new GatedRepository();
   both.write({ steps: 300, messages: 1 });

@@ -1,7 +1,6 @@
 // A round of a benchmark: a fresh process for each side, on the same core, with alternating
 // samples. Whatever else the machine does affects both.
 
-import { getHeapStatistics } from 'node:v8';
 import { known } from '../../runtime/assert.ts';
 import type { Surroundings } from './contest.ts';
 import { DuetProcess } from './duet-process.ts';
@@ -51,11 +50,8 @@ export interface DuetRound {
   readonly memory: Readonly<Record<Side, MemoryUse>>;
 }
 
-/** Node counts allocated bytes from version 26 on. */
-export const COUNTS_ALLOCATION = 'total_allocated_bytes' in getHeapStatistics();
-
 interface MemoryUse {
-  /** Per operation, or the least that can be told from nothing. NaN if Node does not count it. */
+  /** Per operation, or the least that can be told from nothing. */
   readonly allocatedBytes: number;
   /** In use once the suite is prepared, Node included. */
   readonly preparedBytes: number;
@@ -108,9 +104,9 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   const calls = ALLOCATION_SAMPLES * Math.min(duet.base.calls, duet.head.calls);
   const memoryUse = async (side: Side): Promise<MemoryUse> => {
     const before = known(prepared.get(side), 'it is ready');
-    const allocated = async () => (await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated')).bytes;
+    const allocated = await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated');
     return {
-      allocatedBytes: COUNTS_ALLOCATION ? await allocated() : Number.NaN,
+      allocatedBytes: allocated.bytes,
       preparedBytes: before.usedBytes,
       finalBytes: finalBytes(before, after[side], operations),
     };

@@ -87,7 +87,8 @@ export function adviceText({ subjects, added, budgetSeconds, startedAt, finished
     return rounds === 0 ? seconds + MOST_ROUNDS : (seconds / rounds) * Math.max(0, MOST_ROUNDS - rounds);
   });
   const seconds = missing.reduce((sum, each) => sum + each, 0);
-  if (seconds === 0) return 'All rounds were played: a quieter machine would decide the rest.';
+  if (seconds === 0)
+    return 'All rounds were played. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
   const took = (Date.parse(finishedAt) - Date.parse(startedAt)) / 1_000;
   // A fifth is added for reruns.
   const needed = Math.ceil((1.2 * (Math.max(took, budgetSeconds) + seconds)) / MINUTE_SECONDS);
@@ -99,15 +100,12 @@ const MOST_ROUNDS = 30;
 
 export function methodText(gate: Gate): string {
   const took = Date.parse(gate.finishedAt) - Date.parse(gate.startedAt);
-  const where =
-    gate.pinnedTo.length === 0
-      ? 'not pinned to cores'
-      : `both on the same of ${gate.pinnedTo.length} core${gate.pinnedTo.length === 1 ? '' : 's'}`;
+  const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
   const has = (kind: GateSubject['kind']) => gate.subjects.some((each) => each.kind === kind);
   return [
-    ...(has('microbenchmark') ? [`Benchmarks: duets of fresh processes, ${where}.`] : []),
+    ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
     ...(has('scenario') ? ['Scenarios: fresh clusters of either side in turn, at the same load.'] : []),
-    'Judged after 10, 20 and 30 rounds, and huge changes after 4; slower is what a rerun confirms.',
+    'Judged after 10, 20 and 30 rounds, and huge changes after 4. A rerun must confirm a slowdown.',
     `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,
   ].join(' ');
 }
