@@ -34,6 +34,15 @@ describe('in a few sentences', () => {
     );
   });
 
+  test('a system that stopped serving, but not a load that only waits for its last requests', () => {
+    const endingWith = (started: number) =>
+      of(({ timeline }) =>
+        timeline.filter(({ atMs }) => atMs >= 6_000).forEach((each) => Object.assign(each, { started, ok: 0 })),
+      );
+    expect(endingWith(200)).toContain('no operation succeeded from 6.0s to the end of the run');
+    expect(endingWith(0)).toEqual(of());
+  });
+
   test('a fault that nobody noticed', () => {
     const [fault] = of(({ faults: [first] }) => Object.assign(first as object, { unavailableMs: 0, electionMs: undefined }));
     expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: requests were answered throughout');

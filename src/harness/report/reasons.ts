@@ -1,7 +1,7 @@
 // Explains in a few sentences what happened to a scenario, and why.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { loadsWithoutSuccess, tailPaths } from '../result/evidence.ts';
+import { isUnexplained, loadsWithoutSuccess, tailPaths } from '../result/evidence.ts';
 import type { CriticalPath, FaultWindow, Headline, ScenarioResult } from '../result/schema.ts';
 import { type FailureRow, failureRows } from './failures.ts';
 import { percentileText, phaseWords } from './headline.ts';
@@ -9,11 +9,13 @@ import { formatCount, formatShare } from './numbers.ts';
 import { mostOf } from './path-table.ts';
 import { kneeWords } from './saturation-table.ts';
 
-/** At most one sentence each about faults, failures, and slow requests or the knee. */
+/** At most one sentence each about faults, an outage, failures, and slow requests or the knee. */
 export function reasonsOf(scenario: ScenarioResult): string[] {
   const { saturation } = scenario;
   const speed = saturation === undefined ? slownessWords(scenario) : `knee: ${kneeWords(saturation)}`;
-  return [faultWords(scenario), failureWords(scenario), speed].filter((sentence) => sentence !== undefined);
+  return [faultWords(scenario), outageWords(scenario), failureWords(scenario), speed].filter(
+    (sentence) => sentence !== undefined,
+  );
 }
 
 /** Such as 'leader (n2)': the target of a fault, and the nodes that it hit. */
@@ -37,6 +39,15 @@ function faultWords({ faults }: ScenarioResult): string | undefined {
     unavailableMs === 0 ? 'requests were answered throughout' : `no request was answered for ${formatDuration(unavailableMs)}`;
   const leader = electionMs === undefined ? '' : `, new leader after ${formatDuration(electionMs)}`;
   return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${leader}`;
+}
+
+/** Describes a system that stopped serving, and did not come back. */
+function outageWords({ timeline }: ScenarioResult): string | undefined {
+  const lastServed = timeline.findLastIndex(({ ok }) => ok > 0);
+  // Seconds in which nothing started only wait for stragglers. The last one may be very short.
+  const [first, second] = timeline.slice(lastServed + 1).filter(({ started }) => started > 0);
+  if (lastServed < 0 || first === undefined || second === undefined) return undefined;
+  return `no operation succeeded from ${formatDuration(first.atMs)} to the end of the run`;
 }
 
 /** Not for loads without any success. The exit code's reasons cover them. */
@@ -73,7 +84,6 @@ function slownessWords(scenario: ScenarioResult): string | undefined {
   return `${what}${phaseWords(phase, faults.length)}${compared}: ${whereItWent(slowest)}`;
 }
 
-function whereItWent({ shares }: CriticalPath): string {
-  const [most] = shares.toSorted((a, b) => b.share - a.share);
-  return most?.part === 'other' ? 'why is not known, because the system sends no spans' : mostOf(shares);
+function whereItWent(path: CriticalPath): string {
+  return isUnexplained(path) ? 'why is not known, because the system sends no spans' : mostOf(path.shares);
 }

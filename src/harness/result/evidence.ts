@@ -26,7 +26,11 @@ export function nameOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'wor
 
 /** Those of `tailPaths` that are mostly 'other'. */
 export function unexplainedPaths(traces: Pick<ScenarioTraces, 'criticalPaths'>): CriticalPath[] {
-  return tailPaths(traces).filter(({ shares }) => shares.some(({ part, share }) => part === 'other' && share > 0.5));
+  return tailPaths(traces).filter(isUnexplained);
+}
+
+export function isUnexplained({ shares }: CriticalPath): boolean {
+  return shares.some(({ part, share }) => part === 'other' && share > 0.5);
 }
 
 /** For each load and phase but the warm-up, the path at p99, or else of the slowest requests. */
