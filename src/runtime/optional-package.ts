@@ -1,5 +1,5 @@
 /** An optional peer dependency is not installed. The message says how to install it. */
-class MissingPackageError extends Error {
+export class MissingPackageError extends Error {
   override readonly name = 'MissingPackageError';
 }
 

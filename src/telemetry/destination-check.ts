@@ -1,5 +1,6 @@
 // Checks before a run that traces reach their destination. Afterwards is too late.
 
+import { MissingPackageError } from '../runtime/optional-package.ts';
 import { exportSpans } from './readable-span.ts';
 import { createExporter, formatTraceDestination, type TraceDestination, TraceDestinationError } from './trace-destination.ts';
 
@@ -27,6 +28,7 @@ async function problemOf(destination: TraceDestination): Promise<string | undefi
     await exportSpans(exporter, []);
     return undefined;
   } catch (error) {
+    if (error instanceof MissingPackageError) throw error;
     return reasonOf(error);
   }
 }

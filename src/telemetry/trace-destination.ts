@@ -2,6 +2,7 @@
 
 import { appendFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { withPackage } from '../runtime/optional-package.ts';
 import { exporterOf, type SpanExporter } from './readable-span.ts';
 
 export type TraceDestination =
@@ -89,9 +90,9 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
       return new OTLPTraceExporter({ url: destination.url, timeoutMillis: timeoutMs });
     }
     case 'jaeger':
-      return (await import('./jaeger-exporter.ts')).jaegerOverHttp(destination.url, timeoutMs);
+      return (await loadJaeger()).jaegerOverHttp(destination.url, timeoutMs);
     case 'jaeger-udp':
-      return (await import('./jaeger-exporter.ts')).jaegerOverUdp(destination.host, destination.port, timeoutMs);
+      return (await loadJaeger()).jaegerOverUdp(destination.host, destination.port, timeoutMs);
     case 'file': {
       const { JsonTraceSerializer } = await import('@opentelemetry/otlp-transformer');
       return exporterOf((spans) => {
@@ -101,6 +102,10 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
       });
     }
   }
+}
+
+function loadJaeger() {
+  return withPackage('@opentelemetry/exporter-jaeger', "Jaeger's own format needs", () => import('./jaeger-exporter.ts'));
 }
 
 function otlpUrl(text: string, where: string | undefined, environment: NodeJS.ProcessEnv): string {
