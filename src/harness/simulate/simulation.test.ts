@@ -59,6 +59,8 @@ test.each([
   ['a cluster that takes long to find its first leader', 182_535_378_100_438],
   ['a node that only ever voted for itself, loses its disk and founds the cluster with the others', 205_107_089_224_119],
   ['a removal that the only remaining voter has not received', 167_594_798_421_890],
+  ['a node that lags when the database of another is to be altered', 113_750_839_917_482],
+  ['a node that has no table yet when its database is to be altered', 19_410_722_568_342],
   ['a transfer to a node that has just lost its disk', 278_799_294_571_533],
 ])('%s is no violation', async (_, seed) => expect((await simulate({ seed })).violation).toBeUndefined(), TIMEOUT_MS);
 

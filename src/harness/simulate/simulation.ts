@@ -323,6 +323,8 @@ class Simulation {
   async #alterDatabase(): Promise<void> {
     const victim = this.#machines[0] as SimulatedMachine;
     if (this.#machines.length < 3) return;
+    // The victim must have the table, and no other node may still need a copy of its database.
+    await this.#unite();
     victim.kill();
     victim.alterDatabase();
     this.#altered = victim;
