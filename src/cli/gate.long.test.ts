@@ -155,7 +155,7 @@ test('an acceptance that cannot be read is named, before anything is measured', 
   writeFileSync(join(repository.folder, 'accepted.json'), '[{ "benchmark": "work/loop", "ratio": "a lot" }]');
   const { code, err, result } = await gate(repository, '--base', 'HEAD', '--accepted', 'accepted.json');
   expect([code, result]).toEqual([1, undefined]);
-  expect(err).toMatch(/accepted\.json: \[0\]\.ratio: /);
+  expect(err).toMatch(/accepted\.json is not a valid list: \[0\]\.ratio: /);
 }, 60_000);
 
 describe('scenarios', () => {

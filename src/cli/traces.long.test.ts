@@ -31,16 +31,19 @@ async function run(options: {
   seconds?: number;
   /** Replaces the checked workloads on our own nodes. */
   loads?: string;
+  /** One more load beside the checked workloads. */
+  extraLoad?: string;
   faults?: readonly Fault[];
   flags?: readonly string[];
   env?: Record<string, string>;
 }) {
-  const { seconds = 4, faults = [], flags = [], env = {} } = options;
+  const { seconds = 4, faults = [], flags = [], env = {}, extraLoad = '' } = options;
   const duration = `${seconds}s`;
   const {
     loads = `{
         registers: { executor: 'constant-vus', vus: 2, duration: '${duration}', workload: { kind: 'registers', keys: 5 } },
         elements: { executor: 'constant-vus', vus: 2, duration: '${duration}', workload: { kind: 'set' } },
+        ${extraLoad}
       }`,
   } = options;
   const path = folder.writeOwn(
@@ -97,7 +100,10 @@ test(
   'a trace of a write is whole, from the schedule to the disks that it waited for; the slowest requests are explained',
   async () => {
     const env = { OTEL_SERVICE_NAME: 'checkout-load', OTEL_RESOURCE_ATTRIBUTES: 'deployment.environment.name=staging' };
-    const { code, id, result, traces, printed, kept } = await run({ env });
+    // A scan waits for a reader, which a lookup of a register does not.
+    const extraLoad = `scans: { executor: 'constant-vus', vus: 1, duration: '4s',
+      workload: { kind: 'sql', statements: [{ sql: "select count(*) from json_each('[1, 2]')" }] } }`;
+    const { code, id, result, traces, printed, kept } = await run({ env, extraLoad });
     expect([0, 96, 99], printed).toContain(code);
     expect(traces).toMatchObject({ incomplete: 0, spansDropped: 0, spansLost: 0 });
     expect(result?.verdicts.explained).toBe('complete');
@@ -322,7 +328,7 @@ test(
     });
     expect([0, 96, 99], printed).toContain(code);
     expect(traces?.spansLost).toBeGreaterThan(0);
-    expect(traces?.lostBecause).toMatch(/answered HTTP 500; traces go to jaeger=/);
+    expect(traces?.lostBecause).toMatch(/responded with HTTP 500; traces go to jaeger=/);
     expect(result?.invalid.join()).not.toContain('span');
     expect(result?.verdicts.explained).toBe('partial');
     expect(printed).toMatch(/explained\?\s+\S+ partial\s+[\d,]+ spans were lost/);
