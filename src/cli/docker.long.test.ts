@@ -123,7 +123,8 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
   test(
     'a node that needs more memory than it may have is said to be out of memory',
     async () => {
-      const run = launch(folder.write({ duration: '5s' }), '--memory', '64MiB');
+      // Far too little. Just below its need, a node may live on and do nothing but wait for pages.
+      const run = launch(folder.write({ duration: '5s' }), '--memory', '24MiB');
       const { code } = await run.ended;
       expect(code).toBe(1);
       expect(run.out().replaceAll(/\s+/g, ' ')).toContain('out of memory: its limit is too low');

@@ -148,7 +148,7 @@ describe('invalid configurations: exit 104, the option named', () => {
       ['steady', '--target', 'docker', '--memory', '1MB'],
       /steady: --target: containers.memory must be a size such as '512MiB'.*not '1MB'/,
     ],
-    [['steady', '--target', 'docker', '--memory', '1MiB'], /at least 64MiB, not '1MiB'/],
+    [['steady', '--target', 'docker', '--memory', '1MiB'], /at least 16MiB, not '1MiB'/],
     [['container-network', '--target', 'docker'], /faults\[0\] \(drop-packets\) needs the capability NET_ADMIN \(--net-admin\)/],
     [
       ['container-network', '--target', 'process'],

@@ -48,6 +48,7 @@ export class ContainerBody implements ServerBody {
   readonly #engine: Engine;
   readonly #id: string;
   readonly #left = new AbortController();
+  #wasSignalled = false;
   readonly stdin: Writable;
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
@@ -119,6 +120,7 @@ export class ContainerBody implements ServerBody {
   }
 
   kill(signal: StopSignal | 'SIGKILL'): void {
+    this.#wasSignalled = true;
     const container = this.#engine.container.getById(this.#id);
     // A paused container must continue before it can be killed. One that is gone needs no signal.
     void container
@@ -147,8 +149,8 @@ export class ContainerBody implements ServerBody {
   }
 
   async isPaused(): Promise<boolean> {
-    const state = await this.#state();
-    return state?.Paused ?? false;
+    const facts = await this.#inspect();
+    return facts?.State.Paused ?? false;
   }
 
   /** Detaches from the container, which continues. `ended` never settles then. */
@@ -161,11 +163,10 @@ export class ContainerBody implements ServerBody {
     return this.#id;
   }
 
-  async #state() {
+  async #inspect() {
     return this.#engine.container
       .getById(this.#id)
       .inspect()
-      .then(({ State: state }) => state)
       .catch(() => undefined);
   }
 
@@ -173,16 +174,18 @@ export class ContainerBody implements ServerBody {
     try {
       const { StatusCode: code } = await exit;
       await finished(stream, { writable: false, cleanup: true }).catch(() => {});
-      const state = await this.#state();
+      const facts = await this.#inspect();
       if (afterwards === 'is removed')
         await this.#engine.container
           .getById(this.#id)
           .remove({ force: true, v: true })
           .catch(() => {});
-      return {
-        ...endOfExitCode(code),
-        ...(state?.OOMKilled === true && { remark: 'out of memory: its limit is too low' }),
-      };
+      const end = endOfExitCode(code);
+      const remark = 'out of memory: its limit is too low';
+      if (facts?.State.OOMKilled === true) return { ...end, remark };
+      // The engine can miss the kernel's notice when the container ends at the same moment.
+      const isSuspect = end.signal === 'SIGKILL' && !this.#wasSignalled && (facts?.HostConfig.Memory ?? 0) > 0;
+      return isSuspect ? { ...end, remark: `probably ${remark}` } : end;
     } catch (error) {
       if (this.#left.signal.aborted) return await new Promise<never>(() => {});
       return { code: null, signal: null, remark: `lost: ${errorMessage(error)}` };

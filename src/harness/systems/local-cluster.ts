@@ -9,6 +9,7 @@ import type { ContainerControl, LinkControl } from '../faults/system-control.ts'
 import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
 import { type Cluster, type ClusterEvent, type ClusterNode, LaunchError } from './cluster.ts';
 import { freePorts } from './free-ports.ts';
+import { ClusterWatch } from './cluster-watch.ts';
 import { LinkProcess } from './link-process.ts';
 import { type ServerBody, windtunnelBody } from './server-body.ts';
 import type { ServerProcess } from './server-process.ts';
@@ -109,8 +110,11 @@ export abstract class LocalCluster<Process extends ServerProcess> implements Clu
   }
 
   async waitForLeader(timeoutMs: number): Promise<string> {
-    const problem = `no leader was elected within ${timeoutMs} ms; the nodes' logs say why`;
-    await this.waitFor(() => this.#leader !== undefined, timeoutMs, problem);
+    const problem = `no leader was elected within ${timeoutMs} ms`;
+    await this.waitFor(() => this.#leader !== undefined, timeoutMs, problem).catch(() => {
+      const reason = new ClusterWatch(this.events).surprises.join('; ') || "the nodes' logs say why";
+      throw new LaunchError(`${problem}; ${reason}`);
+    });
     return known(this.#leader, 'it was waited for').node;
   }
 

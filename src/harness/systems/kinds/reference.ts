@@ -45,7 +45,7 @@ export interface ContainerOptions {
   readonly image?: string;
   /** Cores for each node, > 0. Default: no limit. */
   readonly cpus?: number;
-  /** For each node: '512MiB', or bytes, at least 64 MiB. Default: no limit. */
+  /** For each node: '512MiB', or bytes, at least 16 MiB. Default: no limit. */
   readonly memory?: number | string;
   /** Grants the capability NET_ADMIN, which the fault drop-packets needs. Default false. */
   readonly netAdmin?: boolean;
@@ -82,7 +82,7 @@ interface ValidReference extends LinkedNodes {
 const containers = options({
   image: text('the name of an image').optional(),
   cpus: positive().optional(),
-  memory: byteSize(64 * 2 ** 20).optional(),
+  memory: byteSize(16 * 2 ** 20).optional(),
   netAdmin: trueOrFalse().default(false),
 });
 
