@@ -27,7 +27,7 @@ Options:
   --clients N,N      stores: how many clients read or write in a closed loop (default: 1,16,64,256)
   --values N,N       stores: further sizes of values for the reference cluster, in bytes (default: 256,4096,32768)
   --nodes N,N        stores: further sizes of the reference cluster (default: 1,5)
-  --warm-up N        stores: seconds of load for each new cluster (default: 20)
+  --warm-up N        stores: seconds of each load before the first round (default: 5)
   --docs             stores: also writes docs/speed.md and its plot from this result
   --results DIR      where the result is written (default: results/peers)
 
@@ -46,7 +46,7 @@ const { values, positionals } = parseArgs({
     clients: { type: 'string', default: '1,16,64,256' },
     values: { type: 'string', default: '256,4096,32768' },
     nodes: { type: 'string', default: '1,5' },
-    'warm-up': { type: 'string', default: '20' },
+    'warm-up': { type: 'string', default: '5' },
     docs: { type: 'boolean' },
     results: { type: 'string', default: join('results', 'peers') },
     help: { type: 'boolean', short: 'h' },

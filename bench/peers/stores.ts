@@ -36,7 +36,7 @@ export interface StoreOptions {
   /** Sizes of values, in bytes. */
   readonly values: readonly number[];
   readonly nodes: readonly number[];
-  /** Time for a new cluster to compile what its load uses. */
+  /** Time of each load before the first round. */
   readonly warmUpSeconds: number;
 }
 
@@ -87,11 +87,13 @@ async function play(contests: readonly Contest[], names: typeof STORES, nodes: n
   const stores: Store[] = [];
   try {
     for (const name of names) stores.push(await start(name, nodes, join(folder, name)));
-    for (const store of stores)
-      await measure(store, { kind: 'registers', keys: KEYS, mix: { read: 1, write: 1 } }, 16, warmUpSeconds);
+    const storesOf = (contest: Contest) => stores.filter(({ name }) => name === 'windtunnel' || contest.valueBytes === undefined);
+    // Each load warms up, because a compiler discards its work when it meets a new kind of load.
+    for (const contest of contests)
+      for (const store of storesOf(contest)) await measure(store, workloadOf(contest), contest.n, warmUpSeconds);
     for (let round = 1; round <= rounds; round++) {
       for (const contest of contests) {
-        for (const store of stores.filter(({ name }) => name === 'windtunnel' || contest.valueBytes === undefined)) {
+        for (const store of storesOf(contest)) {
           const measured = await measure(store, workloadOf(contest), contest.n, seconds);
           addRound(contest, store.name, measured);
           process.stderr.write(

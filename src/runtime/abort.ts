@@ -2,16 +2,20 @@
 // signal, so its cost would grow with the number of operations under way.
 
 import type { Cancel } from './clock.ts';
+import { InFlight } from './in-flight.ts';
 
-class Reactions extends Set<() => void> {
-  readonly listener = () => this.forEach((react) => react());
+class Reactions extends InFlight<number, () => void> {
+  nextId = 0;
+  readonly listener = () => {
+    for (const react of this.takeAll()) react();
+  };
 }
 
 const bySignal = new WeakMap<AbortSignal, Reactions>();
 
 /**
  * Calls `react` when the signal aborts, unless that has happened already.
- * @param react must not throw, and must not wait for this signal yet
+ * @param react must not throw
  */
 export function onAbort(signal: AbortSignal, react: () => void): Cancel {
   const reactions = bySignal.get(signal) ?? new Reactions();
@@ -19,9 +23,10 @@ export function onAbort(signal: AbortSignal, react: () => void): Cancel {
     bySignal.set(signal, reactions);
     signal.addEventListener('abort', reactions.listener, { once: true });
   }
-  reactions.add(react);
+  const id = reactions.nextId++;
+  reactions.set(id, react);
   return () => {
-    reactions.delete(react);
+    reactions.take(id);
     if (reactions.size === 0) signal.removeEventListener('abort', reactions.listener);
   };
 }

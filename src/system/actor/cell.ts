@@ -66,6 +66,18 @@ export class Cell<M> implements Addressee<M> {
 
   statistics(): ActorStatistics {
     const { depth, waiting, rejected, deadLetters } = this.#inbox;
-    return { id: this.id, ...this.life.statistics, mailboxDepth: depth, waitingSenders: waiting, rejected, deadLetters };
+    const { state, children, processed, failures, restarts } = this.life.statistics;
+    return {
+      id: this.id,
+      state,
+      children,
+      processed,
+      failures,
+      restarts,
+      mailboxDepth: depth,
+      waitingSenders: waiting,
+      rejected,
+      deadLetters,
+    };
   }
 }

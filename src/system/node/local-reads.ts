@@ -28,6 +28,8 @@ export interface LocalRead extends Read {
   readonly trace?: RequestTrace | undefined;
   readonly resolve: (outcome: StatementOutcome) => void;
   readonly reject: (error: unknown) => void;
+  /** Set by LocalReads when the caller waits no longer. */
+  isOver?: boolean;
 }
 
 export interface LocalReadsOptions {
@@ -40,8 +42,6 @@ export interface LocalReadsOptions {
 
 export class LocalReads {
   readonly #options: LocalReadsOptions;
-  /** Reads whose callers still wait. */
-  readonly #wanted = new Set<LocalRead>();
   readonly #arrived = new RingQueue<LocalRead>();
   /** Reads that need a reader, oldest first, each with the trip that it is on. */
   readonly #line = new Map<LocalRead, readonly LocalRead[] | undefined>();
@@ -54,14 +54,13 @@ export class LocalReads {
 
   /** The read sees everything that is applied now. Its parameters must be valid. */
   add(read: LocalRead): void {
-    this.#wanted.add(read);
     this.#arrived.push(read);
     if (this.#arrived.length === 1) void Promise.resolve().then(() => this.#lookUpAll());
   }
 
   /** Gives up a read. If it is slow and runs already, its reader is killed. */
   drop(read: LocalRead): void {
-    this.#wanted.delete(read);
+    read.isOver = true;
     this.#line.delete(read);
   }
 
@@ -70,7 +69,7 @@ export class LocalReads {
     store.lookups.together((lookUp) => {
       while (this.#arrived.length > 0 && this.#spentMs < LOOKUPS_MS) {
         const read = this.#arrived.shift() as LocalRead;
-        if (this.#wanted.has(read) && this.#hasRoom(read)) this.#lookUp(read, lookUp);
+        if (!read.isOver && this.#hasRoom(read)) this.#lookUp(read, lookUp);
       }
     });
     this.#dispatch();
@@ -98,12 +97,12 @@ export class LocalReads {
     const room = read.room?.();
     if (room === undefined) return true;
     this.#line.delete(read);
-    void room.then(() => this.#wanted.has(read) && this.add(read));
+    void room.then(() => !read.isOver && this.add(read));
     return false;
   }
 
   #answer(read: LocalRead, outcome: StatementOutcome, tookMs: number): void {
-    if (!this.#wanted.has(read)) return;
+    if (read.isOver) return;
     this.drop(read);
     this.#options.onRead(tookMs / 1_000);
     read.trace?.endRead();
@@ -159,7 +158,7 @@ export class LocalReads {
     const running = () => known(trip[at], 'a reader answers each read once');
     const stopWatching = every(clock, SLOW_MS, () => {
       if (clock.now() - beganMs < SLOW_MS) return;
-      if (!this.#wanted.has(running())) kill.abort();
+      if (running().isOver) kill.abort();
       this.#release(trip, at + 1);
       this.#dispatch();
     });

@@ -1,5 +1,6 @@
 // The file operations of the log. A simulated disk can replace the real one.
 
+import { writeSync } from 'node:fs';
 import { mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -56,12 +57,16 @@ export async function syncNames(first: string, last: string): Promise<void> {
   for (let at = last; at.length >= first.length; at = dirname(at)) await syncFolder(dirname(at));
 }
 
+/** Copying this much into the page cache takes less time than waking another thread for it. */
+const SMALL_WRITE_BYTES = 16 << 10;
+
 async function fileOf(handle: FileHandle): Promise<LogFile> {
   let end = (await handle.stat()).size;
   const write = async (offset: number, bytes: Uint8Array) => {
     for (let written = 0; written < bytes.byteLength;) {
-      const { bytesWritten } = await handle.write(bytes, written, bytes.byteLength - written, offset + written);
-      written += bytesWritten;
+      const rest = [bytes, written, bytes.byteLength - written, offset + written] as const;
+      written +=
+        bytes.byteLength <= SMALL_WRITE_BYTES ? writeSync(handle.fd, ...rest) : (await handle.write(...rest)).bytesWritten;
       end = Math.max(end, offset + written);
     }
   };

@@ -3,7 +3,7 @@
 // entries.
 
 import { randomBytes } from 'node:crypto';
-import { assert } from '../../runtime/assert.ts';
+import { assert, AssertionError } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -274,10 +274,9 @@ class SegmentedLog implements RaftLog {
     );
     assert(term >= 1, `entry ${index} has term ${term}`);
     for (const entry of entries) {
-      assert(
-        entry.index === index && entry.term >= term,
-        `entry ${entry.index} of term ${entry.term} where ${index} of term ${term} or later belongs`,
-      );
+      // Not assert(), which would build its message for every entry.
+      if (entry.index !== index || entry.term < term)
+        throw new AssertionError(`entry ${entry.index} of term ${entry.term} where ${index} of term ${term} or later belongs`);
       term = entry.term;
       bytes += 16 + entry.data.byteLength;
       index++;

@@ -74,6 +74,8 @@ export class NodeService implements HttpBackend, ClusterBackend {
   }
 
   execute(query: Query, call: CallContext): Promise<QueryAnswer> {
+    const hasContext = call.context instanceof Metadata || Object.keys(call.context).length > 0;
+    if (!hasContext) return this.#measured(query, call, undefined);
     const { context, remote, problem } = contextOf(call.context);
     if (problem !== undefined)
       this.#options.metrics.inc('distributed_context_problems_total', {

@@ -3,6 +3,7 @@
 
 import { AssertionError, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { InFlight } from '../../runtime/in-flight.ts';
 import type { RaftCore } from '../raft/core.ts';
 import type { Configuration, Effect, Entry, Input, Message, NodeId, Proposal, RaftEvent } from '../raft/protocol.ts';
 import { type Leader, RpcError } from '../rpc/errors.ts';
@@ -118,16 +119,16 @@ export class RaftHost {
   readonly #core: RaftCore;
   readonly #ports: HostPorts;
   #nextId = 1;
-  readonly #proposed = new Map<number, WriteRequest>();
+  readonly #proposed = new InFlight<number, WriteRequest>();
   /** By log index. */
-  readonly #waiting = new Map<number, WaitingWrite>();
-  readonly #reads = new Map<number, readonly ReadRequest[]>();
+  readonly #waiting = new InFlight<number, WaitingWrite>();
+  readonly #reads = new InFlight<number, readonly ReadRequest[]>();
   #persists: { readonly effect: Persist; readonly trace: AppendTrace | undefined }[] = [];
   #persisting = false;
   #toApply: (Entry | Install)[] = [];
   #applying = false;
   #hasAppliedSinceTick = false;
-  readonly #outbox = new Map<NodeId, Message[]>();
+  #outbox = new Map<NodeId, Message[]>();
   #commitIndex: number;
   /** Changes of role whose term may not be on disk yet. */
   #unsaidRoles: RoleEvent[] = [];
@@ -210,10 +211,8 @@ export class RaftHost {
 
   /** Rejects everything that waits. Don't call `receive` afterwards. */
   close(error: (maybeApplied: boolean) => RpcError): void {
-    for (const { request } of this.#waiting.values()) request.reject(error(true));
-    for (const reads of this.#reads.values()) for (const request of reads) request.reject(error(false));
-    this.#waiting.clear();
-    this.#reads.clear();
+    for (const { request } of this.#waiting.takeAll()) request.reject(error(true));
+    for (const reads of this.#reads.takeAll()) for (const request of reads) request.reject(error(false));
     this.#operators.close(error);
     for (const resolve of this.#settling.splice(0)) resolve();
   }
@@ -334,22 +333,17 @@ export class RaftHost {
   /** The next leader may still commit these writes, but this node will not know. */
   #abandonWrites(): void {
     if (this.#waiting.size > 0) this.#ports.meter.onProposals('lost', this.#waiting.size);
-    for (const { request } of this.#waiting.values()) {
+    for (const { request } of this.#waiting.takeAll()) {
       request.reject(new RpcError('leadership-lost', 'this node stopped being leader before the write was committed'));
     }
-    this.#waiting.clear();
   }
 
   #takeProposal(id: number): WriteRequest {
-    const request = known(this.#proposed.get(id), 'the core answered a proposal that was never made');
-    this.#proposed.delete(id);
-    return request;
+    return known(this.#proposed.take(id), 'the core answered a proposal that was never made');
   }
 
   #takeReads(id: number): readonly ReadRequest[] {
-    const reads = known(this.#reads.get(id), `the core answered read ${id}, which was never asked`);
-    this.#reads.delete(id);
-    return reads;
+    return known(this.#reads.take(id), 'the core answered a read that was never asked');
   }
 
   #notLeader(leader: NodeId | undefined): RpcError {
@@ -367,7 +361,8 @@ export class RaftHost {
       tracing?.sending(to, messages);
       this.#ports.send(to, messages);
     }
-    this.#outbox.clear();
+    // After `clear`, the old table would keep its messages alive; see InFlight.
+    if (this.#outbox.size > 0) this.#outbox = new Map();
     if (tracing) for (const [to, requests] of tracing.takeRequests()) this.#ports.requestSpans?.(to, requests);
     if (this.#persists.length > 0 && !this.#persisting) void this.#persist();
     if (this.#toApply.length > 0 && !this.#applying && this.#isApplyDue) void this.#orFail(this.#apply());
@@ -446,7 +441,7 @@ export class RaftHost {
         kind,
         // The state machine has no use for the members.
         data: kind === 'configuration' ? NO_DATA : data,
-        awaited: this.#waiting.has(index),
+        awaited: this.#waiting.get(index) !== undefined,
       })),
     );
     this.#toApply.splice(0, outcomes.length);
@@ -470,9 +465,8 @@ export class RaftHost {
   }
 
   #answer(entry: Entry, outcome: StatementOutcome, applied: number): void {
-    const waiting = this.#waiting.get(entry.index);
+    const waiting = this.#waiting.take(entry.index);
     if (waiting === undefined) return;
-    this.#waiting.delete(entry.index);
     // Writes wait only while this node leads in the term of their proposal. No other leader can
     // fill the index then.
     if (waiting.term !== entry.term)

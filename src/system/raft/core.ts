@@ -82,8 +82,6 @@ export interface RaftStatus {
    * before it can lead or answer reads.
    */
   readonly lacksState: boolean;
-  /** Empty unless this node leads. */
-  readonly followers: ReadonlyMap<NodeId, FollowerStatus>;
 }
 
 /**
@@ -171,8 +169,13 @@ export class RaftCore {
       pendingReads: unconfirmed + state.askedReads.size + state.indexedReads.length,
       recovers: recovers(state),
       lacksState: state.lacksState,
-      followers: leader === undefined ? new Map() : followersOf(leader),
     };
+  }
+
+  /** What a leader knows of each follower. Empty on other nodes. */
+  get followers(): ReadonlyMap<NodeId, FollowerStatus> {
+    const { role } = this.#state;
+    return role.name === 'leader' ? role.followers : new Map();
   }
 
   /** The configuration after an entry that this node has applied and not forgotten. */
@@ -373,12 +376,4 @@ export class RaftCore {
         unreachable(message);
     }
   }
-}
-
-function followersOf(leader: Leader): Map<NodeId, FollowerStatus> {
-  const followers = new Map<NodeId, FollowerStatus>();
-  for (const [id, { matchIndex, nextIndex, state, inflight }] of leader.followers) {
-    followers.set(id, { matchIndex, nextIndex, state, inflight });
-  }
-  return followers;
 }

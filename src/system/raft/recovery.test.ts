@@ -253,11 +253,11 @@ describe('the leader of a node that recovers', () => {
     const node = leader(['a', 'b', 'c']);
     propose(node, 1);
     answer(node, 'b', 2, 0);
-    expect(node.status.followers.get('b')).toMatchObject({ matchIndex: 2 });
+    expect(node.followers.get('b')).toMatchObject({ matchIndex: 2 });
     answer(node, 'b', 0, 0, RECOVERING);
-    expect(node.status.followers.get('b')).toMatchObject({ matchIndex: 0 });
+    expect(node.followers.get('b')).toMatchObject({ matchIndex: 0 });
     answer(node, 'b', 2, 0);
-    expect(node.status.followers.get('b')).toMatchObject({ matchIndex: 0 });
+    expect(node.followers.get('b')).toMatchObject({ matchIndex: 0 });
   });
 });
 

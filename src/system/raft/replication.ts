@@ -50,7 +50,7 @@ function sendAppend(state: State, leader: Leader, to: NodeId, previousIndex: num
     to,
     term: state.term,
     previousIndex,
-    previousTerm: known(state.log.termAt(previousIndex), `next index ${previousIndex + 1} of ${to} is beyond the log`),
+    previousTerm: known(state.log.termAt(previousIndex), 'the next index of a follower is beyond the log'),
     entries,
     commitIndex: state.commitIndex,
     round: leader.round,

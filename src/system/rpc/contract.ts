@@ -1,19 +1,14 @@
 // Service definitions of query.proto and peer.proto, and the TypeScript types of their messages.
 
-import { fileURLToPath } from 'node:url';
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
-import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
+import { loadServices } from './proto-services.ts';
 
-// 64-bit integers arrive as text, because numbers cannot hold them all.
-const queryPackage: PackageDefinition = loadSync(fileURLToPath(new URL('./query.proto', import.meta.url)), {
-  longs: String,
-});
-
-// Terms and indices stay below 2^53. Numbers save the peers' traffic the detour through text.
-const peerPackage: PackageDefinition = loadSync(fileURLToPath(new URL('./peer.proto', import.meta.url)), { longs: Number });
+const queryPackage = loadServices(new URL('./query.proto', import.meta.url));
+const peerPackage = loadServices(new URL('./peer.proto', import.meta.url));
 
 // In proto3 a field with its default value is absent on the wire, so all fields are optional.
 
+/** Text beyond 2^53. */
 export type WireInteger = string | number;
 
 export interface WireValue {
@@ -185,9 +180,9 @@ interface PeerService extends ServiceDefinition {
   readonly Exchange: MethodDefinition<PeerFrame, PeerFrame>;
 }
 
-export const queryService = queryPackage['windtunnel.v1.QueryService'] as unknown as QueryService;
-export const clusterService = queryPackage['windtunnel.v1.ClusterService'] as unknown as ClusterService;
-export const peerService = peerPackage['windtunnel.peer.v1.PeerService'] as unknown as PeerService;
+export const queryService = queryPackage('windtunnel.v1.QueryService') as QueryService;
+export const clusterService = queryPackage('windtunnel.v1.ClusterService') as ClusterService;
+export const peerService = peerPackage('windtunnel.peer.v1.PeerService') as PeerService;
 
 /** Metadata that identifies a node to its peers, and trailers with a failed unary call's error. */
 export const HEADERS = {

@@ -145,19 +145,20 @@ const HIGHEST_TERM = 2 ** 48;
 export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Message {
   const term = natural(wire.term, 'term');
   if (term === 0 || term > HIGHEST_TERM) throw new PeerFrameError(`term ${term} from ${from}`);
-  const envelope = { from, to, term };
-  if (wire.preVoteRequest) return { ...envelope, type: 'pre-vote-request', ...readVote(wire.preVoteRequest) };
+  if (wire.preVoteRequest) return { from, to, term, type: 'pre-vote-request', ...readVote(wire.preVoteRequest) };
   if (wire.voteRequest) {
     const isTransfer = wire.voteRequest.isTransfer === true;
-    return { ...envelope, type: 'vote-request', ...readVote(wire.voteRequest), ...(isTransfer && { isTransfer }) };
+    return { from, to, term, type: 'vote-request', ...readVote(wire.voteRequest), ...(isTransfer && { isTransfer }) };
   }
-  if (wire.preVoteResponse) return { ...envelope, type: 'pre-vote-response', granted: wire.preVoteResponse.granted ?? false };
-  if (wire.voteResponse) return { ...envelope, type: 'vote-response', granted: wire.voteResponse.granted ?? false };
-  if (wire.appendRequest) return readAppend(wire.appendRequest, envelope);
+  if (wire.preVoteResponse) return { from, to, term, type: 'pre-vote-response', granted: wire.preVoteResponse.granted ?? false };
+  if (wire.voteResponse) return { from, to, term, type: 'vote-response', granted: wire.voteResponse.granted ?? false };
+  if (wire.appendRequest) return readAppend(wire.appendRequest, { from, to, term });
   if (wire.appendAccepted) {
     const round = natural(wire.appendAccepted.round, 'round');
     return {
-      ...envelope,
+      from,
+      to,
+      term,
       type: 'append-response',
       accepted: true,
       round,
@@ -168,7 +169,9 @@ export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Me
   if (wire.appendRejected) {
     const rejected = wire.appendRejected;
     return {
-      ...envelope,
+      from,
+      to,
+      term,
       type: 'append-response',
       accepted: false,
       round: natural(rejected.round, 'round'),
@@ -178,14 +181,16 @@ export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Me
       ...readRecovery(rejected),
     };
   }
-  if (wire.timeoutNow) return { ...envelope, type: 'timeout-now', round: natural(wire.timeoutNow.round, 'round') };
+  if (wire.timeoutNow) return { from, to, term, type: 'timeout-now', round: natural(wire.timeoutNow.round, 'round') };
   if (wire.readIndexRequest) {
-    return { ...envelope, type: 'read-index-request', requestId: natural(wire.readIndexRequest.requestId, 'request_id') };
+    return { from, to, term, type: 'read-index-request', requestId: natural(wire.readIndexRequest.requestId, 'request_id') };
   }
   if (wire.readIndexResponse) {
     const { requestId, known, readIndex } = wire.readIndexResponse;
     return {
-      ...envelope,
+      from,
+      to,
+      term,
       type: 'read-index-response',
       requestId: natural(requestId, 'request_id'),
       readIndex: known ? natural(readIndex, 'read_index') : undefined,
@@ -196,16 +201,18 @@ export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Me
 
 function readAppend(
   append: NonNullable<WireRaftMessage['appendRequest']>,
-  envelope: Pick<Message, 'from' | 'to' | 'term'>,
+  { from, to, term }: Pick<Message, 'from' | 'to' | 'term'>,
 ): Message {
   const previousIndex = natural(append.previousIndex, 'previous_index');
   const previousTerm = natural(append.previousTerm, 'previous_term');
   return {
-    ...envelope,
+    from,
+    to,
+    term,
     type: 'append-request',
     previousIndex,
     previousTerm,
-    entries: readEntries(append.entries ?? [], previousIndex, previousTerm, envelope.term),
+    entries: readEntries(append.entries ?? [], previousIndex, previousTerm, term),
     commitIndex: natural(append.commitIndex, 'commit_index'),
     round: natural(append.round, 'round'),
     ...(append.isBase && { isBase: true }),

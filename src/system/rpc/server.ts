@@ -94,6 +94,7 @@ export const SERVER_OPTIONS = {
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 2_000,
   'grpc.so_reuseport': 0,
+  'grpc.enable_channelz': 0,
   // Idle connections make room for others. A client that returns reconnects.
   'grpc.max_connection_idle_ms': 60_000,
 };

@@ -2,7 +2,7 @@
 // the same turn of the event loop share a frame.
 
 import { type ServerDuplexStream, status } from '@grpc/grpc-js';
-import { queryService, type RequestFrame, type ResponseFrame, type WireQueryRequest } from './contract.ts';
+import { queryService, type RequestFrame, type ResponseFrame, type WireInteger, type WireQueryRequest } from './contract.ts';
 import { RpcError, toRpcError } from './errors.ts';
 import type { QueryBackend } from './backend.ts';
 import { readQuery, writeAnswer, writeError } from './wire.ts';
@@ -33,7 +33,7 @@ class Session {
   readonly #call: ServerDuplexStream<RequestFrame, Buffer>;
   readonly #backend: QueryBackend;
   readonly #called: string;
-  readonly #inFlight = new Map<string, AbortController>();
+  readonly #inFlight = new Map<WireInteger, AbortController>();
   /** Controllers of answered requests. They are costly to make, and few are ever aborted. */
   readonly #spare: AbortController[] = [];
   #ready: Response[] = [];
@@ -49,8 +49,8 @@ class Session {
   }
 
   receive({ cancelled, requests }: RequestFrame): void {
-    for (const id of cancelled ?? []) this.#inFlight.get(String(id))?.abort(new RpcError('cancelled', 'the caller cancelled'));
-    for (const { id, request } of requests ?? []) this.#begin(String(id ?? 0), request ?? {});
+    for (const id of cancelled ?? []) this.#inFlight.get(id)?.abort(new RpcError('cancelled', 'the caller cancelled'));
+    for (const { id, request } of requests ?? []) this.#begin(id ?? 0, request ?? {});
   }
 
   end(): void {
@@ -62,13 +62,13 @@ class Session {
     this.#call.end();
   }
 
-  #begin(id: string, request: WireQueryRequest): void {
+  #begin(id: WireInteger, request: WireQueryRequest): void {
     const refusal = this.#refusalOf(id);
     if (refusal !== undefined) return this.#respond({ id, error: writeError(refusal) });
     void this.#execute(id, request);
   }
 
-  #refusalOf(id: string): RpcError | undefined {
+  #refusalOf(id: WireInteger): RpcError | undefined {
     if (this.#inFlight.size >= MOST_IN_FLIGHT)
       return new RpcError('overloaded', `${MOST_IN_FLIGHT} requests are under way on this session`);
     if (this.#inFlight.has(id))
@@ -76,7 +76,7 @@ class Session {
     return undefined;
   }
 
-  async #execute(id: string, request: WireQueryRequest): Promise<void> {
+  async #execute(id: WireInteger, request: WireQueryRequest): Promise<void> {
     const controller = this.#spare.pop() ?? new AbortController();
     const { signal } = controller;
     this.#inFlight.set(id, controller);

@@ -4,7 +4,9 @@
 
 import { Client, type ClientDuplexStream, connectivityState, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { onAbort } from '../../runtime/abort.ts';
+import { known } from '../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
+import { InFlight } from '../../runtime/in-flight.ts';
 import { type ClientAccess, metadataOf, secureChannel } from './access.ts';
 import { queryService, type RequestFrame, type ResponseFrame, type WireQueryRequest } from './contract.ts';
 import { RpcError } from './errors.ts';
@@ -22,6 +24,9 @@ const CHANNEL_OPTIONS = {
   // A restarted node is back within a second. The default backoff could ignore it for two minutes.
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 1_000,
+  // Both cost time for each message. Our callers retry by themselves, and nobody reads channelz.
+  'grpc.enable_retries': 0,
+  'grpc.enable_channelz': 0,
 };
 
 /** Without parameters: see SessionRequest and QueryRequest in query.proto. */
@@ -43,7 +48,7 @@ export class Session {
   readonly #client: Client;
   readonly #clock: Clock;
   readonly #stream: ClientDuplexStream<RequestFrame, ResponseFrame>;
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new InFlight<number, Pending>();
   #nextId = 1;
   #outgoing: { id: number; request: WireQueryRequest }[] = [];
   #cancelled: number[] = [];
@@ -110,7 +115,7 @@ export class Session {
   #flush(): void {
     this.#flushScheduled = false;
     if (this.#ended || (this.#outgoing.length === 0 && this.#cancelled.length === 0)) return;
-    const sent = this.#outgoing.flatMap(({ id }) => this.#pending.get(id) ?? []);
+    const sent = this.#outgoing.map(({ id }) => known(this.#pending.get(id), 'an abandoned request is not sent'));
     for (const pending of sent) {
       pending.sent = true;
       if (pending.trace !== undefined) pending.trace.frameRequests = sent.length;
@@ -123,10 +128,9 @@ export class Session {
 
   #receive(frame: ResponseFrame): void {
     for (const { id, response, error } of frame.responses ?? []) {
-      const pending = this.#pending.get(Number(id));
+      const pending = this.#pending.take(Number(id));
       // Answers to requests that timed out or were cancelled have unknown ids.
       if (pending === undefined) continue;
-      this.#pending.delete(Number(id));
       pending.stopWaiting();
       pending.trace?.answered();
       if (error) pending.reject(readError(error));
@@ -135,9 +139,8 @@ export class Session {
   }
 
   #abandon(id: number, code: 'attempt-timeout' | 'cancelled', message: string): void {
-    const pending = this.#pending.get(id);
+    const pending = this.#pending.take(id);
     if (pending === undefined) return;
-    this.#pending.delete(id);
     pending.stopWaiting();
     pending.reject(new RpcError(code, message, { maybeApplied: pending.sent }));
     if (pending.sent) {
@@ -151,7 +154,7 @@ export class Session {
   #end(reason: RpcError): void {
     if (this.#ended) return;
     this.#ended = reason;
-    for (const pending of this.#pending.values()) {
+    for (const pending of this.#pending.takeAll()) {
       pending.stopWaiting();
       pending.reject(
         reason.code === 'unauthenticated'
@@ -161,7 +164,6 @@ export class Session {
             : new RpcError('connect-failed', reason.message, { cause: reason }),
       );
     }
-    this.#pending.clear();
     this.#stream.cancel();
     this.#client.close();
   }

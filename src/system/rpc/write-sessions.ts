@@ -7,24 +7,46 @@ import { randomUUID } from 'node:crypto';
 const WINDOW = 1_000;
 
 /** A write's place in its session, shared by all its attempts. */
-export interface WriteTicket {
+export class WriteTicket {
   readonly clientId: string;
   readonly sequence: number;
+  readonly #session: WriteSession;
+  readonly #usable: Set<WriteSession>;
+
+  constructor(session: WriteSession, usable: Set<WriteSession>) {
+    this.#session = session;
+    this.#usable = usable;
+    this.clientId = session.clientId;
+    this.sequence = session.next++;
+    session.pending.add(this.sequence);
+  }
+
   /** Read it at each attempt, because it advances when earlier writes end. */
-  readonly oldestPending: number;
+  get oldestPending(): number {
+    return this.#session.oldestPending;
+  }
+
   /** Call when the cluster has answered, so it knows the session. */
-  acknowledge(): void;
+  acknowledge(): void {
+    this.#session.established = true;
+  }
+
   /** Call when the cluster has forgotten the session. Later writes get another one. */
-  expire(): void;
+  expire(): void {
+    this.#usable.delete(this.#session);
+  }
+
   /** Call when the caller has its answer or gives up. */
-  end(): void;
+  end(): void {
+    this.#session.pending.delete(this.sequence);
+  }
 }
 
 class WriteSession {
   readonly clientId: string;
-  /** In ascending order, because a Set keeps the order of insertion. */
   readonly pending = new Set<number>();
   next = 1;
+  #oldest = 1;
   /**
    * Whether the cluster knows the session. Until then no write may be declared answered. Otherwise,
    * if the first write never reached the log, the second would seem to belong to a forgotten
@@ -38,8 +60,8 @@ class WriteSession {
 
   get oldestPending(): number {
     if (!this.established) return 1;
-    const [oldest = this.next] = this.pending;
-    return oldest;
+    while (this.#oldest < this.next && !this.pending.has(this.#oldest)) this.#oldest++;
+    return this.#oldest;
   }
 
   get hasRoom(): boolean {
@@ -58,25 +80,7 @@ export class WriteSessions {
   }
 
   begin(): WriteTicket {
-    const session = this.#withRoom();
-    const sequence = session.next++;
-    session.pending.add(sequence);
-    return {
-      clientId: session.clientId,
-      sequence,
-      get oldestPending() {
-        return session.oldestPending;
-      },
-      acknowledge: () => {
-        session.established = true;
-      },
-      expire: () => {
-        this.#sessions.delete(session);
-      },
-      end: () => {
-        session.pending.delete(sequence);
-      },
-    };
+    return new WriteTicket(this.#withRoom(), this.#sessions);
   }
 
   #withRoom(): WriteSession {

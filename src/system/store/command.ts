@@ -55,7 +55,8 @@ export function encodeCommand(command: Command): Uint8Array {
   for (const value of command.params) writer.value(value);
   if (writer.length > MAX_COMMAND_BYTES)
     throw new CommandError(`a write of ${writer.length} bytes; at most ${MAX_COMMAND_BYTES}: store large values in parts`);
-  return writer.finish();
+  // Small commands share the memory of Buffer's pool. An ArrayBuffer of its own costs a microsecond.
+  return Buffer.from(writer.view());
 }
 
 /**

@@ -71,6 +71,7 @@ const ROW_CHANGING = new Set(['INSERT', 'REPLACE', 'UPDATE', 'DELETE']);
 
 export interface PreparedStatement {
   readonly statement: StatementSync;
+  readonly mode: SqlMode;
   readonly facts: StatementFacts;
   /** 0 if the statement returns no rows. */
   readonly columns: number;
@@ -173,23 +174,17 @@ export class SqlConnection {
 
   /** Throws StatementError or SQLite's errors. */
   prepare(statement: SqlStatement, mode: SqlMode): PreparedStatement {
-    const key = mode + statement.text;
-    const cached = this.#prepared.get(key);
-    if (cached !== undefined) {
-      // The map's order is the order of use, most recent last.
-      this.#prepared.delete(key);
-      this.#prepared.set(key, cached);
-      return cached;
-    }
+    const cached = this.#prepared.get(statement.text);
+    if (cached?.mode === mode) return cached;
     const facts = noFacts();
     this.policy.enter(mode, statement.keyword, facts);
     const compiled = this.database.prepare(statement.text, { returnArrays: true, readBigInts: true });
     // SQLite compiles only the first statement. Refuse text in which it sees more than we do.
     if (compiled.sourceSQL !== statement.text)
       throw new StatementError('sql-error', `cannot tell where this statement ends: '${compiled.sourceSQL.slice(-40)}' or later`);
-    const prepared = { statement: compiled, facts, columns: compiled.columns().length };
+    const prepared = { statement: compiled, mode, facts, columns: compiled.columns().length };
     if (this.#prepared.size >= CACHED_STATEMENTS) this.#prepared.delete(this.#prepared.keys().next().value as string);
-    this.#prepared.set(key, prepared);
+    this.#prepared.set(statement.text, prepared);
     return prepared;
   }
 

@@ -70,9 +70,8 @@ export function readOutcome(reader: ByteReader): StatementOutcome {
   const results = reader.list(() => {
     const rowsAffected = reader.varint();
     const columns = reader.list(() => reader.text());
-    const rowCount = reader.count();
-    if (rowCount > 0 && columns.length === 0) throw new BytesError(`${rowCount} rows without columns`);
-    const rows = Array.from({ length: rowCount }, () => Array.from({ length: columns.length }, () => reader.value()));
+    const rows = reader.list(() => columns.map(() => reader.value()));
+    if (rows.length > 0 && columns.length === 0) throw new BytesError(`${rows.length} rows without columns`);
     return { columns, rows, rowsAffected };
   });
   return { ok: true, results };

@@ -30,6 +30,8 @@ const EXPLAIN = 'EXPLAIN QUERY PLAN ';
 export class Scales {
   readonly #connection: SqlConnection;
   readonly #weights = new Map<string, Weight>();
+  /** Most writes have the same text as the one before. */
+  #latest = { sql: '', form: '' };
 
   /** @param path an existing database. Throws StoreFailedError if it cannot be opened. */
   constructor(path: string) {
@@ -39,7 +41,8 @@ export class Scales {
 
   /** Uses the schema applied here. Takes 1 us for a known form, otherwise about 50 us. */
   weigh(sql: string): Weight {
-    const form = formOf(sql);
+    if (sql !== this.#latest.sql) this.#latest = { sql, form: formOf(sql) };
+    const { form } = this.#latest;
     let weight = this.#weights.get(form);
     if (weight === undefined) {
       weight = this.#weigh(sql);

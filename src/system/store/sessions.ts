@@ -84,7 +84,7 @@ export class Sessions {
   }
 
   record({ clientId, sequence }: Command, outcome: StatementOutcome): void {
-    const session = known(this.#sessions.get(clientId), `client '${clientId}' was not admitted`);
+    const session = known(this.#sessions.get(clientId), 'the client was admitted');
     this.#writer.reset();
     writeOutcome(this.#writer, outcome);
     if (this.#writer.length <= SMALL_RESULT_BYTES) {
@@ -137,8 +137,11 @@ export class Sessions {
   }
 
   #touch(session: Session, index: number, oldestPending: number): void {
-    this.#sessions.delete(session.clientId);
-    this.#sessions.set(session.clientId, session);
+    // The map is in the order of use. The session of the previous entry is its last one already.
+    if (session.lastIndex !== index - 1) {
+      this.#sessions.delete(session.clientId);
+      this.#sessions.set(session.clientId, session);
+    }
     session.lastIndex = index;
     this.#changed.add(session);
     if (oldestPending <= session.oldestPending) return;

@@ -177,7 +177,7 @@ export class StateMachine {
     return outcome;
   }
 
-  /** Applies a command completely or not at all. A savepoint costs 0.2 us. */
+  /** Applies a command completely or not at all. A savepoint costs 1.5 us. */
   #execute({ sql, params }: Command, budget: ResultBudget): StatementOutcome {
     const connection = this.#connection;
     connection.internal('SAVEPOINT command').run();

@@ -327,8 +327,8 @@ export class TranscriptCluster {
 
 function statusOf({ id, core }: Node): string {
   if (core === undefined) return `${id} is down`;
-  const { role, term, leader, baseIndex, commitIndex, appliedIndex, lastIndex, durableIndex, followers } = core.status;
-  const match = [...followers].map(([follower, { state, matchIndex }]) => `${follower}:${state}@${matchIndex}`);
+  const { role, term, leader, baseIndex, commitIndex, appliedIndex, lastIndex, durableIndex } = core.status;
+  const match = [...core.followers].map(([follower, { state, matchIndex }]) => `${follower}:${state}@${matchIndex}`);
   const progress = match.length === 0 ? '' : ` followers ${match.join(' ')}`;
   const durable = durableIndex === lastIndex ? '' : ` (durable ${durableIndex})`;
   const begin = baseIndex === 0 ? '' : `log after ${baseIndex}, `;
