@@ -36,11 +36,11 @@ const SCENARIO = validateScenario(
   {
     name: 'observer-cost',
     description: 'As many registers as 16 users in a closed loop can read and write.',
-    warmup: '1s',
-    // The limit is short because there are many runs, and every variant has the same.
-    warmupLimit: '5s',
+    // Every variant warms up equally long. Before that, tracing costs more, because it is compiled.
+    warmup: '12s',
+    warmupLimit: 0,
     loads: {
-      registers: { executor: 'constant-vus', vus: 16, duration: '6s', workload: { kind: 'registers', keys: 100 } },
+      registers: { executor: 'constant-vus', vus: 16, duration: '20s', workload: { kind: 'registers', keys: 100 } },
     },
   },
   'bench --observer-cost',

@@ -54,7 +54,8 @@ export class DistributedContext {
 
   /** Makes a context for work on behalf of this one: same trace and baggage, new span. */
   child(ids: IdSource = cryptoIds): DistributedContext {
-    return new DistributedContext({ ...this.#fields(), spanId: ids.spanId(), parentSpanId: this.spanId });
+    const { traceId, spanId: parentSpanId, sampled, random, traceState, baggage } = this;
+    return new DistributedContext({ traceId, spanId: ids.spanId(), parentSpanId, sampled, random, traceState, baggage });
   }
 
   baggageValue(key: string): string | undefined {

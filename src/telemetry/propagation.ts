@@ -46,9 +46,9 @@ export function injectIntoHeaders(context: DistributedContext, headers: Record<s
   const { text, leftOut } = formatBaggage(context.baggage);
   headers[TRACEPARENT] = formatTraceparent(context);
   if (context.traceState !== '') headers[TRACESTATE] = context.traceState;
-  else delete headers[TRACESTATE];
+  else if (TRACESTATE in headers) delete headers[TRACESTATE];
   if (text !== '') headers[BAGGAGE] = text;
-  else delete headers[BAGGAGE];
+  else if (BAGGAGE in headers) delete headers[BAGGAGE];
   return leftOut;
 }
 
@@ -63,6 +63,12 @@ export function extractFromMetadata(metadata: MetadataCarrier, options: RootOpti
 
 /** Like `extractFromMetadata`, for HTTP headers. */
 export function extractFromHeaders(headers: HeaderCarrier, options: RootOptions = {}): ExtractedContext {
+  // Nearly every request of a session has this header and no other.
+  const { traceparent } = headers;
+  if (typeof traceparent === 'string' && Object.keys(headers).length === 1) {
+    const parent = parseTraceparent(traceparent);
+    if (parent.ok) return { context: new DistributedContext(parent.value), remote: true };
+  }
   const found: Record<'traceparent' | 'tracestate' | 'baggage', string[]> = { traceparent: [], tracestate: [], baggage: [] };
   const singles: [key: string, value: string][] = [];
   for (const [anyCase, value] of Object.entries(headers)) {

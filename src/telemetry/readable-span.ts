@@ -68,7 +68,7 @@ export function readableSpan(span: Span, resource: Resource, scope: string = OWN
   const { name, kind, traceId, spanId, parentSpanId, random = false, attributes, links = [], events = [], error } = span;
   const traceFlags = traceFlagsOf({ sampled: true, random });
   const [startUs, endUs] = [microseconds(span.startMs), microseconds(span.endMs)];
-  return {
+  const readable: { -readonly [Key in keyof ReadableSpan]: ReadableSpan[Key] } = {
     name,
     kind: KINDS[kind],
     spanContext: () => ({ traceId, spanId, traceFlags }),
@@ -89,8 +89,9 @@ export function readableSpan(span: Span, resource: Resource, scope: string = OWN
     droppedAttributesCount: 0,
     droppedEventsCount: 0,
     droppedLinksCount: 0,
-    ...(parentSpanId !== undefined && { parentSpanContext: { traceId, spanId: parentSpanId, traceFlags } }),
   };
+  if (parentSpanId !== undefined) readable.parentSpanContext = { traceId, spanId: parentSpanId, traceFlags };
+  return readable;
 }
 
 function contextOf({ traceId, spanId }: SpanContext) {

@@ -18,7 +18,7 @@ const RANDOM = 2;
 
 const NO_TRACE = '0'.repeat(32);
 const NO_SPAN = '0'.repeat(16);
-const TRACEPARENT = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/s;
+const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(?:-|$)/;
 
 /**
  * Reads a traceparent (section 3.2). Later versions are read like version 00, with '-' before any
@@ -26,18 +26,14 @@ const TRACEPARENT = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(
  */
 export function parseTraceparent(text: string): Parsed<TraceParent> {
   const refuse = (why: string): Parsed<TraceParent> => ({ ok: false, problem: `traceparent ${quote(text)}: ${why}` });
-  const match = TRACEPARENT.exec(trimOptionalSpace(text));
-  if (match === null) return refuse('not version-traceid-spanid-flags in lower-case hexadecimal');
-  const [, version, traceId, spanId, flags, rest] = match as unknown as [
-    string,
-    string,
-    string,
-    string,
-    string,
-    string | undefined,
-  ];
+  const header = trimOptionalSpace(text);
+  if (!TRACEPARENT.test(header)) return refuse('not version-traceid-spanid-flags in lower-case hexadecimal');
+  const version = header.slice(0, 2);
+  const traceId = header.slice(3, 35);
+  const spanId = header.slice(36, 52);
+  const flags = header.slice(53, 55);
   if (version === 'ff') return refuse('version ff is invalid');
-  if (version === '00' && rest !== undefined) return refuse('version 00 has nothing after the flags');
+  if (version === '00' && header.length > 55) return refuse('version 00 has nothing after the flags');
   if (traceId === NO_TRACE) return refuse('the trace id is all zeros');
   if (spanId === NO_SPAN) return refuse('the span id is all zeros');
   const bits = Number.parseInt(flags, 16);

@@ -1,6 +1,6 @@
 // Sources of trace and span ids: the system's randomness, or a seed if a run must repeat.
 
-import { randomFillSync } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import type { Random } from '../runtime/random.ts';
 
 export interface IdSource {
@@ -10,22 +10,22 @@ export interface IdSource {
   spanId(): string;
 }
 
-const POOL_BYTES = 4_096;
-const pool = Buffer.alloc(POOL_BYTES);
-let used = POOL_BYTES;
+const POOL_BYTES = 2_048;
+let pool = '';
+let used = 0;
 
-function hexOfPool(bytes: number): string {
-  // One system call provides hundreds of ids.
-  if (used + bytes > POOL_BYTES) {
-    randomFillSync(pool);
+function hexOfPool(digits: number): string {
+  // One call provides hundreds of ids.
+  if (used + digits > pool.length) {
+    pool = randomBytes(POOL_BYTES).toString('hex');
     used = 0;
   }
-  return pool.toString('hex', used, (used += bytes));
+  return pool.slice(used, (used += digits));
 }
 
 export const cryptoIds: IdSource = {
-  traceId: () => notZero(() => hexOfPool(16)),
-  spanId: () => notZero(() => hexOfPool(8)),
+  traceId: () => notZero(() => hexOfPool(32)),
+  spanId: () => notZero(() => hexOfPool(16)),
 };
 
 export function seededIds(random: Random): IdSource {
@@ -40,6 +40,6 @@ export function seededIds(random: Random): IdSource {
 function notZero(draw: () => string): string {
   for (;;) {
     const id = draw();
-    if (!/^0+$/.test(id)) return id;
+    if (id[0] !== '0' || !/^0+$/.test(id)) return id;
   }
 }

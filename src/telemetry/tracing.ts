@@ -1,13 +1,13 @@
 // Traces a process: its tracer, recent work for those who ask, and the live export of sampled
 // traces.
 
-import { systemClock } from '../runtime/clock.ts';
+import { type Cancel, systemClock } from '../runtime/clock.ts';
 import type { ResourceAttributes } from './readable-span.ts';
 import type { Span } from './span.ts';
 import { type ExportCounts, SpanExport } from './span-export.ts';
 import { SpanRecorder } from './span-recorder.ts';
 import { createExporter, type TraceDestination } from './trace-destination.ts';
-import { Tracer } from './tracer.ts';
+import { type TracedWork, Tracer } from './tracer.ts';
 
 export interface TracingOptions {
   /** Who measures: see `resourceFrom`. */
@@ -21,22 +21,29 @@ export type TraceCounts = ExportCounts;
 /** Number of spans made at once. Making them blocks the event loop. */
 const PART = 128;
 
+/**
+ * Sampled work waits until there is this much of it, or for this long. Its spans cost far less when
+ * they are made together, and a leader then asks its followers for theirs in one frame.
+ */
+const GROUP = 64;
+const GROUP_MS = 250;
+
 export class Tracing {
   readonly tracer: Tracer;
   readonly #recorder = new SpanRecorder();
   readonly #live: SpanExport | undefined;
+  #sampled: TracedWork[] = [];
+  #cancelExport: Cancel | undefined;
 
   private constructor(live: SpanExport | undefined) {
-    const recorder = this.#recorder;
     this.#live = live;
     this.tracer = new Tracer({
       // The machine's clock, because a node's own clock may be skewed on purpose.
       wallTime: () => systemClock.wallTime(),
       onWork: (work) => {
-        if (live === undefined || !work.sampled) return recorder.add(work);
-        const spans = work.draw();
-        live.add(spans);
-        recorder.add({ traceId: work.traceId, sampled: true, draw: () => spans });
+        if (live === undefined || !work.sampled) return this.#recorder.add(work);
+        if (this.#sampled.push(work) >= GROUP) this.#exportSampled();
+        else this.#cancelExport ??= systemClock.scheduleBackground(GROUP_MS, () => this.#exportSampled());
       },
     });
   }
@@ -49,6 +56,7 @@ export class Tracing {
 
   /** Takes the spans of these traces from the last seconds. Let other work run between parts. */
   *take(traceIds: readonly string[]): Generator<readonly Span[], void> {
+    this.#exportSampled();
     let part: Span[] = [];
     for (const work of this.#recorder.take(traceIds)) {
       part.push(...work.draw());
@@ -65,6 +73,17 @@ export class Tracing {
 
   /** Sends waiting spans for at most `timeoutMs`. */
   async close(timeoutMs: number): Promise<void> {
+    this.#exportSampled();
     await this.#live?.close(timeoutMs);
+  }
+
+  #exportSampled(): void {
+    this.#cancelExport?.();
+    this.#cancelExport = undefined;
+    for (const work of this.#sampled.splice(0)) {
+      const spans = work.draw();
+      this.#live?.add(spans);
+      this.#recorder.add({ traceId: work.traceId, sampled: true, draw: () => spans });
+    }
   }
 }

@@ -84,7 +84,9 @@ export class NodeService implements HttpBackend, ClusterBackend {
     const { tracing } = this.#options;
     // Callers that send no trace want none.
     const trace = remote && tracing ? new RequestTrace(tracing, context, call.scheme) : undefined;
-    return withContext(context, () => this.#measured(query, call, trace));
+    const run = () => this.#measured(query, call, trace);
+    // Only exemplars read the context, and only sampled traces become exemplars.
+    return context.sampled ? withContext(context, run) : run();
   }
 
   async #measured(query: Query, call: CallContext, trace: RequestTrace | undefined): Promise<QueryAnswer> {

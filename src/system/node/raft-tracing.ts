@@ -84,8 +84,8 @@ export class RaftTracing {
   appending(entries: number, lastIndex: number): AppendTrace | undefined {
     if (entries === 0) return undefined;
     const loopMs = this.tracer.loop.look();
-    const append = { firstIndex: lastIndex - entries + 1, lastIndex, term: this.#term, loopMs };
-    return { ...append, startMs: this.tracer.now(), endMs: 0, syncMs: 0, bytes: 0 };
+    const firstIndex = lastIndex - entries + 1;
+    return { firstIndex, lastIndex, term: this.#term, loopMs, startMs: this.tracer.now(), endMs: 0, syncMs: 0, bytes: 0 };
   }
 
   /** Call this when the entries are durable. `syncSeconds` is the duration of the last fsync. */

@@ -22,7 +22,7 @@ export class CallTrace implements TracedWork {
   readonly #sql: string;
   readonly #isParameterized: boolean;
   readonly #startMs: number;
-  readonly #attempts: AttemptTrace[] = [];
+  #attempts: readonly AttemptTrace[] = [];
   #endMs = 0;
   #error: ErrorCode | undefined;
 
@@ -45,7 +45,8 @@ export class CallTrace implements TracedWork {
 
   beginAttempt(): AttemptTrace {
     const attempt = new AttemptTrace(this.tracer, this.#caller.child());
-    this.#attempts.push(attempt);
+    // `push` would reserve 17 places, and the recorder keeps them for seconds.
+    this.#attempts = this.#attempts.concat(attempt);
     return attempt;
   }
 

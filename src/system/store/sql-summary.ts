@@ -2,7 +2,7 @@
 // Follows "Generating a summary of the query" in OpenTelemetry's database conventions.
 
 import { scan } from './sql-tokens.ts';
-import { parseScript, SqlTextError } from './sql-text.ts';
+import { parseScript, type SqlScript, SqlTextError } from './sql-text.ts';
 
 /** A table's name follows these words. */
 const BEFORE_TABLE = new Set(['FROM', 'INTO', 'UPDATE', 'JOIN', 'TABLE']);
@@ -10,11 +10,19 @@ const BEFORE_TABLE = new Set(['FROM', 'INTO', 'UPDATE', 'JOIN', 'TABLE']);
 const BETWEEN = new Set(['IF', 'NOT', 'EXISTS', 'OR', 'REPLACE', 'IGNORE', 'ABORT', 'FAIL', 'ROLLBACK']);
 const LONGEST = 255;
 
+/** `parseScript` returns the same object for recent SQL. */
+const summaries = new WeakMap<SqlScript, string>();
+
 /** Returns 'unknown' for SQL that no node would run. */
 export function summaryOf(sql: string): string {
   try {
-    const statements = parseScript(sql).statements.map(({ keyword, text }) => [keyword, ...tablesOf(text)].join(' '));
-    return statements.join('; ').slice(0, LONGEST);
+    const script = parseScript(sql);
+    const known = summaries.get(script);
+    if (known !== undefined) return known;
+    const statements = script.statements.map(({ keyword, text }) => [keyword, ...tablesOf(text)].join(' '));
+    const summary = statements.join('; ').slice(0, LONGEST);
+    summaries.set(script, summary);
+    return summary;
   } catch (error) {
     if (error instanceof SqlTextError) return 'unknown';
     throw error;
