@@ -48,7 +48,8 @@ export const bench: Command = {
     generators: GENERATORS_OPTION,
     'observer-cost': {
       type: 'boolean',
-      description: 'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; takes minutes',
+      description:
+        'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; a round takes 90 s',
     },
     rounds: {
       type: 'string',

@@ -130,6 +130,8 @@ export const node: Command = {
       process.kill(process.pid, 'SIGKILL');
     });
     await restart;
+    // A leader can ask its followers for their spans only while it runs.
+    traced?.tracing.exportSampled();
     if (endsAlone) await running?.handOver();
     await running?.stop();
     cancelKill();

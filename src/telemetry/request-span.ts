@@ -57,7 +57,7 @@ export function drawRequest(drawing: Drawing, parentSpanId: string, spanId: stri
     });
 }
 
-/** Anything shorter is not a wait, but the time it takes to look. */
+/** Shortest time that counts as a wait. Anything shorter is only overhead. */
 const LEAST_WAIT_MS = 0.1;
 const PORTS: Readonly<Record<string, number>> = { 'http:': 80, 'https:': 443 };
 

@@ -42,8 +42,8 @@ export class Tracing {
       wallTime: () => systemClock.wallTime(),
       onWork: (work) => {
         if (live === undefined || !work.sampled) return this.#recorder.add(work);
-        if (this.#sampled.push(work) >= GROUP) this.#exportSampled();
-        else this.#cancelExport ??= systemClock.scheduleBackground(GROUP_MS, () => this.#exportSampled());
+        if (this.#sampled.push(work) >= GROUP) this.exportSampled();
+        else this.#cancelExport ??= systemClock.scheduleBackground(GROUP_MS, () => this.exportSampled());
       },
     });
   }
@@ -56,7 +56,7 @@ export class Tracing {
 
   /** Takes the spans of these traces from the last seconds. Let other work run between parts. */
   *take(traceIds: readonly string[]): Generator<readonly Span[], void> {
-    this.#exportSampled();
+    this.exportSampled();
     let part: Span[] = [];
     for (const work of this.#recorder.take(traceIds)) {
       part.push(...work.draw());
@@ -73,11 +73,12 @@ export class Tracing {
 
   /** Sends waiting spans for at most `timeoutMs`. */
   async close(timeoutMs: number): Promise<void> {
-    this.#exportSampled();
+    this.exportSampled();
     await this.#live?.close(timeoutMs);
   }
 
-  #exportSampled(): void {
+  /** Makes the spans of sampled work now, without waiting for more. */
+  exportSampled(): void {
     this.#cancelExport?.();
     this.#cancelExport = undefined;
     for (const work of this.#sampled.splice(0)) {

@@ -1,5 +1,5 @@
-// The secret by which nodes of a cluster know one another. Nodes on loopback use that of their user
-// by default, so that a cluster on one machine is closed as well.
+// The shared secret that authenticates the nodes of a cluster. Nodes on loopback default to their
+// user's secret, so that a cluster on one machine is protected too.
 
 import { randomBytes } from 'node:crypto';
 import { link, lstat, mkdir, readFile, unlink, writeFile } from 'node:fs/promises';
@@ -30,7 +30,7 @@ export async function readSecret(path: string): Promise<string> {
 
 /**
  * Reads or makes the secret of this user, in the state folder of the XDG base directory
- * specification. Users without a home, as in a container, have it in a temporary folder.
+ * specification. Falls back to a temporary folder if the user has no home, as in a container.
  * @throws SecretError
  */
 export async function userSecret(environment: NodeJS.ProcessEnv, temporary = tmpdir()): Promise<string> {
@@ -41,7 +41,7 @@ export async function userSecret(environment: NodeJS.ProcessEnv, temporary = tmp
     const own = process.getuid?.() ?? 0;
     const folder = join(temporary, `windtunnel-secret-${own}`);
     await mkdir(folder, { mode: 0o700 }).catch(() => {});
-    // Everybody can make a folder of that name there.
+    // Any user could have created this folder, so check its owner and mode.
     const { uid, mode } = await lstat(folder).catch(() => ({ uid: -1, mode: 0 }));
     if (uid !== own || (mode & 0o077) !== 0) throw error;
     return readOrMakeSecret(join(folder, 'secret'));

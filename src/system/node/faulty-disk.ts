@@ -1,5 +1,5 @@
 // A disk under the log that is slow or full on demand. The database is not affected: it syncs only
-// at checkpoints, in a thread for which nobody waits.
+// at checkpoints, in a background thread.
 
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { LogFile, LogFolder } from './log-files.ts';
@@ -11,12 +11,12 @@ export class FaultyDisk {
   #slow = new AbortController();
   #syncs: number[] = [];
 
-  /** @param clock the true one, because a skewed clock must not change the delays */
+  /** @param clock the unskewed clock, because a skewed clock must not change the delays */
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Makes every sync take `delayMs` longer. 0 ends that, also for syncs that wait. */
+  /** Makes every sync take `delayMs` longer. 0 removes the delay, even from waiting syncs. */
   slow(delayMs: number): void {
     this.#delayMs = delayMs;
     this.#slow.abort();

@@ -25,7 +25,7 @@ export class Injections {
   readonly #disk: FaultyDisk;
   readonly #inForce = new Set<InjectionKind>();
 
-  /** @param clock the true one */
+  /** @param clock the unskewed clock */
   constructor(clock: Clock) {
     this.#clock = new SkewedClock(clock);
     this.#disk = new FaultyDisk(clock);

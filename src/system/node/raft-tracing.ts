@@ -14,6 +14,13 @@ export interface CommittedWrite {
   readonly index: number;
   readonly proposedMs: number;
   readonly committedMs: number;
+  /** `RaftTracing.here` when the write arrived. */
+  readonly here: Here;
+}
+
+export interface Here {
+  readonly 'windtunnel.node.id': string;
+  readonly 'windtunnel.raft.term': number;
 }
 
 export interface AppendTrace {
@@ -58,18 +65,20 @@ export class RaftTracing {
   readonly #peers: ReadonlyMap<NodeId, PeerHistory>;
   readonly #appends = new Recent<AppendTrace>(REMEMBERED);
   #requests = new Map<NodeId, SpanRequest[]>();
-  #term = 0;
+  #here: Here;
 
   constructor(tracer: Tracer, node: NodeId, peers: readonly NodeId[]) {
     this.tracer = tracer;
     this.#node = node;
+    this.#here = { 'windtunnel.node.id': node, 'windtunnel.raft.term': 0 };
     this.#peers = new Map(
       peers.map((peer) => [peer, { sent: new Recent<Sent>(REMEMBERED), acknowledged: new Recent<Acknowledged>(REMEMBERED) }]),
     );
   }
 
-  get here(): { readonly 'windtunnel.node.id': string; readonly 'windtunnel.raft.term': number } {
-    return { 'windtunnel.node.id': this.#node, 'windtunnel.raft.term': this.#term };
+  /** This node and its present term, as attributes of spans. */
+  get here(): Here {
+    return this.#here;
   }
 
   now(): number {
@@ -77,7 +86,7 @@ export class RaftTracing {
   }
 
   happened(event: RaftEvent): void {
-    if (event.type === 'role') this.#term = event.term;
+    if (event.type === 'role') this.#here = { ...this.#here, 'windtunnel.raft.term': event.term };
   }
 
   /** Call this when entries go to the disk. `lastIndex` is that of the last one. */
@@ -85,7 +94,16 @@ export class RaftTracing {
     if (entries === 0) return undefined;
     const loopMs = this.tracer.loop.look();
     const firstIndex = lastIndex - entries + 1;
-    return { firstIndex, lastIndex, term: this.#term, loopMs, startMs: this.tracer.now(), endMs: 0, syncMs: 0, bytes: 0 };
+    return {
+      firstIndex,
+      lastIndex,
+      term: this.#here['windtunnel.raft.term'],
+      loopMs,
+      startMs: this.tracer.now(),
+      endMs: 0,
+      syncMs: 0,
+      bytes: 0,
+    };
   }
 
   /** Call this when the entries are durable. `syncSeconds` is the duration of the last fsync. */
@@ -139,7 +157,7 @@ export class RaftTracing {
         startMs,
         endMs: acknowledged.atMs,
         attributes: {
-          ...this.here,
+          ...write.here,
           'windtunnel.peer.id': peer,
           'windtunnel.replicate.attempts': times,
           'windtunnel.event_loop.busy_ms': acknowledged.loopMs,

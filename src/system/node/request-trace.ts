@@ -7,7 +7,7 @@ import { Drawing, type TracedWork } from '../../telemetry/tracer.ts';
 import { EXECUTE, rpcStatusOf } from '../rpc/call-trace.ts';
 import type { ErrorCode } from '../rpc/errors.ts';
 import { httpStatusOf } from './http-status.ts';
-import type { RaftTracing } from './raft-tracing.ts';
+import type { Here, RaftTracing } from './raft-tracing.ts';
 
 /**
  * The steps of a request in consensus, in times of `Tracer.now`. Those it did not reach are absent.
@@ -38,6 +38,7 @@ interface Part {
 
 export class RequestTrace implements TracedWork {
   readonly #raft: RaftTracing;
+  readonly #here: Here;
   readonly #caller: DistributedContext;
   readonly #scheme: 'http' | 'https' | undefined;
   readonly #startMs: number;
@@ -52,6 +53,7 @@ export class RequestTrace implements TracedWork {
   /** @param scheme undefined for gRPC */
   constructor(raft: RaftTracing, caller: DistributedContext, scheme: 'http' | 'https' | undefined) {
     this.#raft = raft;
+    this.#here = raft.here;
     this.#caller = caller;
     this.#scheme = scheme;
     this.#loopMs = raft.tracer.loop.look();
@@ -105,7 +107,7 @@ export class RequestTrace implements TracedWork {
       endMs: this.#endMs,
       attributes: {
         ...(scheme === undefined ? this.#rpcAttributes : this.#httpAttributes(scheme)),
-        'windtunnel.node.id': this.#raft.here['windtunnel.node.id'],
+        'windtunnel.node.id': this.#here['windtunnel.node.id'],
         'windtunnel.outcome': this.#outcome,
         'windtunnel.event_loop.busy_ms': this.#loopMs,
       },
@@ -127,7 +129,7 @@ export class RequestTrace implements TracedWork {
   /** A step that had not ended when the request failed gets the error. */
   #drawConsensus(drawing: Drawing, server: string, times: RequestTimes): void {
     const raft = this.#raft;
-    const { here } = raft;
+    const here = this.#here;
     const endMs = this.#endMs;
     const until = (ms: number | undefined) => ({ endMs: ms ?? endMs, ...(ms === undefined && { error: this.#error }) });
     const { kind, arrivedMs, depth, drainedMs, index, committedMs, appliedMs, appliedEntries, readyMs } = times;
@@ -138,7 +140,7 @@ export class RequestTrace implements TracedWork {
       const durableOn =
         committedMs === undefined
           ? []
-          : raft.drawQuorum(drawing, this.#caller, spanId, { index, proposedMs: drainedMs, committedMs });
+          : raft.drawQuorum(drawing, this.#caller, spanId, { index, proposedMs: drainedMs, committedMs, here });
       drawing.add('raft.quorum', server, {
         spanId,
         startMs: drainedMs,

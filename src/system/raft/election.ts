@@ -9,7 +9,7 @@ import type { State } from './state.ts';
 type VoteRequest = Extract<Message, { type: 'vote-request' | 'pre-vote-request' }>;
 type VoteResponse = Extract<Message, { type: 'vote-response' | 'pre-vote-response' }>;
 
-/** The answer leaves when the vote is on disk. */
+/** Answers a vote request. The answer is sent only after the vote is on disk. */
 export function onVoteRequest(state: State, message: VoteRequest): void {
   const free = state.votedFor === undefined || state.votedFor === message.from;
   const isBound = backsLease(state) && !message.isTransfer;

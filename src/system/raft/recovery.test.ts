@@ -188,7 +188,7 @@ describe('the leader of a node that recovers', () => {
     answer(node, 'e', 3, round - 1);
     expect(toB(heartbeat(node))).not.toHaveProperty('recovery');
     answer(node, 'e', 3, round);
-    // The entry that the leader appended for the loss. The end of the log would move away for ever.
+    // The entry that the leader appended for the loss. The end of the log would keep moving.
     expect(toB(heartbeat(node))).toMatchObject({ recovery: { incarnation: INCARNATION, upTo: 3 } });
     for (const message of heartbeat(node)) if (message.to !== 'b') expect(message).not.toHaveProperty('recovery');
     answer(node, 'b', 3, round, RECOVERED);
@@ -198,7 +198,7 @@ describe('the leader of a node that recovers', () => {
   test('names no goal while another node could still vote for a removed one', () => {
     const node = leader(['a', 'b', 'c']);
     const round = roundOf(sent(answer(node, 'b', 0, 0, RECOVERING)));
-    // A removed node may have entry 1 and the vote of the former b. With that of c it would win.
+    // A removed node may have entry 1 and the vote of the former b. With c's vote it would win.
     answer(node, 'c', 1, round);
     expect(toB(heartbeat(node))).not.toHaveProperty('recovery');
     answer(node, 'c', 2, round);

@@ -1,6 +1,7 @@
 // Encodes and decodes Raft messages. A peer's frame is checked completely before the core sees it,
 // so that a hostile or damaged frame cannot violate the core's assertions.
 
+import { lastingCopy } from '../../runtime/slab.ts';
 import { decodeConfiguration } from '../raft/configuration.ts';
 import type { Configuration, Entry, Message, NodeId, Recovery } from '../raft/protocol.ts';
 import { DistributedContext } from '../../telemetry/context.ts';
@@ -248,7 +249,7 @@ function readEntries(wire: readonly WireEntry[], previousIndex: number, previous
     const { data = new Uint8Array(0) } = entry;
     if (entry.configuration) readConfiguration(data);
     const kind = entry.noop ? 'noop' : entry.configuration ? 'configuration' : 'command';
-    return { term, index: previousIndex + 1 + at, kind, data };
+    return { term, index: previousIndex + 1 + at, kind, data: lastingCopy(data) };
   });
 }
 

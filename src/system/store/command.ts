@@ -1,5 +1,6 @@
 // A write as it travels through the log, with the client and sequence that identify a retry.
 
+import { lastingCopy } from '../../runtime/slab.ts';
 import { ByteReader, ByteWriter, BytesError, problemOfValue } from './bytes.ts';
 import type { SqlValue } from './bytes.ts';
 
@@ -55,8 +56,7 @@ export function encodeCommand(command: Command): Uint8Array {
   for (const value of command.params) writer.value(value);
   if (writer.length > MAX_COMMAND_BYTES)
     throw new CommandError(`a write of ${writer.length} bytes; at most ${MAX_COMMAND_BYTES}: store large values in parts`);
-  // Small commands share the memory of Buffer's pool. An ArrayBuffer of its own costs a microsecond.
-  return Buffer.from(writer.view());
+  return lastingCopy(writer.view());
 }
 
 /**

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { encodeCommand, MAX_SQL_BYTES } from './command.ts';
+import { encodeCommand } from './command.ts';
 import { Scales } from './scales.ts';
 import { StateMachine } from './state-machine.ts';
 
@@ -96,6 +96,7 @@ test.each([
   expect(scales.weigh(sql.replace('@', heavy))).toBe('heavy');
 });
 
-test('the longest statement is weighed like a short one', () => {
-  expect(scales.weigh(`${'insert into t select * from'.padEnd(MAX_SQL_BYTES - 1)}t`)).toBe('heavy');
+test('very long SQL is tried out elsewhere, whatever its form', () => {
+  const insert = (rows: number) => `insert into t values (1, 2)${', (1, 2)'.repeat(rows)}`;
+  expect([scales.weigh(insert(1_000)), scales.weigh(insert(10_000))]).toEqual(['light', 'heavy']);
 });

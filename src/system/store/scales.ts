@@ -24,6 +24,9 @@ const LIGHT_FUNCTIONS = new Set(
 );
 const CHANGES_ROWS = new Set(['INSERT', 'REPLACE', 'UPDATE', 'DELETE']);
 
+/** Characters. Compiling longer SQL in the leader's thread would delay its heartbeats. */
+const LONGEST_WEIGHED = 64 << 10;
+
 const REMEMBERED = 1_024;
 const EXPLAIN = 'EXPLAIN QUERY PLAN ';
 
@@ -36,11 +39,11 @@ export class Scales {
   /** @param path an existing database. Throws StoreFailedError if it cannot be opened. */
   constructor(path: string) {
     this.#connection = new SqlConnection(path, { readOnly: true });
-    this.#connection.database.limits.sqlLength += EXPLAIN.length;
   }
 
   /** Uses the schema applied here. Takes 1 us for a known form, otherwise about 50 us. */
   weigh(sql: string): Weight {
+    if (sql.length > LONGEST_WEIGHED) return 'heavy';
     if (sql !== this.#latest.sql) this.#latest = { sql, form: formOf(sql) };
     const { form } = this.#latest;
     let weight = this.#weights.get(form);

@@ -22,9 +22,8 @@ export interface Token {
   readonly number?: number;
 }
 
-const SPACE = /[ \t\n\f\r\uFEFF]+/y;
-const LINE_COMMENT = /--[^\n]*/y;
-const BLOCK_COMMENT = /\/\*[\s\S]*?(?:\*\/|$)/y;
+/** Spaces, or a comment. */
+const BLANK = /[ \t\n\f\r\uFEFF]+|--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)/y;
 const QUOTED: Readonly<Record<string, RegExp>> = {
   "'": /'(?:[^']|'')*'/y,
   '"': /"(?:[^"]|"")*"/y,
@@ -36,7 +35,7 @@ const NUMBER = /[0-9][0-9A-Za-z_.]*/y;
 const WORD = /[A-Za-z_\x80-\uFFFF][A-Za-z0-9_$\x80-\uFFFF]*/y;
 const NUMBERED_PARAMETER = /\?([0-9]*)/y;
 const NAMED_PARAMETER = /[:@$#][A-Za-z0-9_$\x80-\uFFFF]+/y;
-const PUNCTUATION: Readonly<Record<string, Token['kind']>> = { '(': 'open', ')': 'close', ',': 'comma', ';': 'semicolon' };
+const PUNCTUATION = new Map(Object.entries({ '(': 'open', ')': 'close', ',': 'comma', ';': 'semicolon' } as const));
 
 /** Returns all tokens except spaces and comments. Never throws. */
 export function scan(sql: string): Token[] {
@@ -47,7 +46,13 @@ export function scan(sql: string): Token[] {
     return pattern.exec(sql);
   };
   while (start < sql.length) {
-    const blank = match(SPACE) ?? match(LINE_COMMENT) ?? match(BLOCK_COMMENT);
+    // Most tokens of long SQL are punctuation, which needs no pattern.
+    const kind = PUNCTUATION.get(sql.charAt(start));
+    if (kind !== undefined) {
+      tokens.push({ kind, start, end: ++start });
+      continue;
+    }
+    const blank = match(BLANK);
     if (blank !== null) {
       start += blank[0].length;
       continue;
@@ -82,5 +87,5 @@ function readToken(sql: string, start: number, match: (pattern: RegExp) => RegEx
   }
   const named = match(NAMED_PARAMETER);
   if (named !== null) return { kind: 'named-parameter', start, end: start + named[0].length, word: named[0] };
-  return { kind: PUNCTUATION[character] ?? 'other', start, end: start + 1 };
+  return { kind: 'other', start, end: start + 1 };
 }
