@@ -1,5 +1,5 @@
-// Teaches what a node does when it cannot keep its promises. The leader's disk is full, and a write
-// to its log ends in the middle. The leader ends itself, and returns when there is room again. Look
+// Shows what a node does when it cannot make writes durable. The leader's disk is full, and a write
+// to its log ends in the middle. The leader exits, and comes back when there is space again. Look
 // for one gap in the writes, about as long as an election, and for no acknowledged write lost.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';

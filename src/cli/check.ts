@@ -151,7 +151,7 @@ function pathsOf(positionals: readonly string[]): string[] {
   });
 }
 
-/** Verdicts in the order of the files. Checks several in parallel, a single one with progress. */
+/** Yields verdicts in file order. Checks several files in parallel, or shows progress for one. */
 async function* judgements(paths: readonly string[], options: AskedOfFile, signal: AbortSignal): AsyncGenerator<Judgement> {
   const isShared = paths.length > 1 && !paths.includes(STANDARD_INPUT);
   if (isShared) {
@@ -187,7 +187,7 @@ export function exitOf(reports: readonly CheckedHistory[]): number {
   return has('refused') ? EXIT.error : EXIT.passed;
 }
 
-/** Pause between lines of progress where a new line cannot replace the last one. */
+/** Interval between progress lines when stderr is not a terminal. */
 const QUIET_MS = 10_000;
 
 class Progress {

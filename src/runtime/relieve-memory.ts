@@ -6,7 +6,7 @@ const GROWTH_BYTES = 32 * 1024 * 1024;
 const GROWTH = 0.5;
 
 /**
- * Keeps a thread that makes much garbage small, which V8 lets grow to a multiple of what it uses.
+ * Keeps a thread's heap small. With much garbage, V8 lets it grow to several times the live data.
  * Call the returned function now and then.
  */
 export function memoryRelief(): () => void {

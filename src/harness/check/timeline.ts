@@ -13,18 +13,18 @@ export interface Timeline {
   /** Required operations, then optional ones, each in the order of their calls. */
   readonly operations: readonly Operation[];
   readonly requiredCount: number;
-  /** Node to operation. Node 0 has none. */
+  /** Operation of each node. Node 0 has none. */
   readonly operationOf: Int32Array;
-  /** Node to 1 if it is a return. */
+  /** For each node, 1 if it is a return. */
   readonly isReturn: Uint8Array;
-  /** Required operation to node. */
+  /** Call node of each required operation. */
   readonly callNode: Int32Array;
   readonly returnNode: Int32Array;
-  /** Required operation to the one with the same effect that returned last before it, or -1. */
+  /** For each required operation, the last one with the same effect to return before it, or -1. */
   readonly likeBefore: Int32Array;
-  /** Node to the number of optional operations called before it. */
+  /** For each node, the number of optional operations called before it. */
   readonly optionalBefore: Int32Array;
-  /** Optional operation (from 0) to the previous one with the same effect, or -1. */
+  /** For each optional operation (from 0), the previous one with the same effect, or -1. */
   readonly twinBefore: Int32Array;
 }
 

@@ -14,7 +14,7 @@ export function deletesData({ kind }: UntimedFault): boolean {
 }
 
 /**
- * Whether two faults may act on the same process at the same time. The second would prove nothing.
+ * Whether two faults could hit one process at the same time, so that the second proves nothing.
  * Links can have several faults.
  */
 export function collide(one: ValidFault, other: ValidFault, everybody: readonly Member[]): boolean {

@@ -21,7 +21,7 @@ export class EdnError extends Error {
   }
 }
 
-/** Deeper than any history is nested. A hostile file must not overflow the stack. */
+/** Nesting limit, above that of any real history. A hostile file must not overflow the stack. */
 const MAX_DEPTH = 256;
 
 const CHARACTERS: Record<string, string> = {
@@ -71,7 +71,7 @@ export class EdnReader {
   /** The key that last followed each key. */
   readonly #followers = new Map<string, string>();
 
-  /** @param keywords those that an earlier reader of the same history has seen */
+  /** @param keywords keywords that an earlier reader of the same history has seen */
   constructor(text: string, keywords = new Map<string, string>()) {
     this.#text = text;
     this.#keywords = keywords;
@@ -222,7 +222,7 @@ export class EdnReader {
     return { [Array.isArray(value) && SET_TAG.test(name) ? '#set' : `#${name}`]: value };
   }
 
-  /** #object[class 0xhash "text"] stands for what has no notation. Its hash is not EDN. */
+  /** #object[class 0xhash "text"] represents a value with no notation. Its hash is not EDN. */
   #object(): unknown {
     const begin = this.#at;
     const isList = this.next() !== undefined && this.#text[this.#at] === '[';
@@ -244,7 +244,7 @@ export class EdnReader {
     throw new EdnError("'#<' does not end", begin, true);
   }
 
-  /** Text, because JSON has no such numbers. */
+  /** Reads ##Inf and the like as strings, because JSON has no such numbers. */
   #symbolicNumber(begin: number): string {
     const name = this.#token();
     if (name === 'Inf') return '##Infinity';

@@ -13,7 +13,7 @@ const DELAY_RESOLUTION_MS = 10;
 /** Event loop delay in ms, and processor time in us, of the thread that generates load. */
 export interface InstrumentSources {
   readonly delays: EventLoopDelays;
-  /** Since the last sample. Separate, because Node's histograms cannot be subtracted. */
+  /** Delays since the last sample. Kept separately: Node's histograms cannot be subtracted. */
   readonly recentDelays: EventLoopDelays;
   /** Processor time of this thread. The process may use more, because it has workers. */
   cpuMicros(): number;
@@ -91,7 +91,7 @@ export class InstrumentProbe {
     return threadLoad(this.#sources.delays, this.#clock.now() - this.#startedAtMs, cpuMicros, utilization);
   }
 
-  /** Since the last sample, or since construction. */
+  /** Returns the measurements since the last sample, or since construction. */
   sample(): ThreadLoad {
     const [nowMs, cpuMicros] = [this.#clock.now(), this.#sources.cpuMicros()];
     const [utilization, busy] = this.#sources.utilization(this.#busyAtSample);
@@ -127,7 +127,7 @@ function delayMs(nanoseconds: number): number {
 }
 
 export interface InstrumentLimits {
-  /** For the p99 of schedule lag and event loop delay, in milliseconds. */
+  /** Limit for the p99 of schedule lag and event loop delay, in milliseconds. */
   readonly latenessMs: number;
   /** Share of one core. */
   readonly cpu: number;
@@ -164,7 +164,7 @@ export function instrumentProblems(
 ): string[] {
   const limit = formatDuration(limits.latenessMs);
   const problems: string[] = [];
-  // With too few operations for a p99, the median decides, because a maximum is an accident.
+  // With too few operations for a p99, the median decides, because the maximum is too noisy.
   const [name, lateMs] = lag.p99 === undefined ? (['p50', lag.p50 ?? 0] as const) : (['p99', lag.p99] as const);
   if (lateMs > limits.latenessMs) {
     problems.push(

@@ -52,7 +52,7 @@ function rowsOf(columns: readonly Distribution[]): Pick<HeatMap, 'lowest' | 'hig
   );
 }
 
-/** Assigns colours to counts up to `most` by equal factors, so that outliers stay visible. */
+/** Maps counts up to `most` to colours on a log scale, so that outliers stay visible. */
 function levelsOf(most: number): HeatMap['levels'] {
   const from = Array.from({ length: COLOURS }, (_, level) => Math.ceil(Number((most ** (level / COLOURS)).toFixed(6))));
   const different = [...new Set(from)];

@@ -1,4 +1,4 @@
-// The top of the page while its run goes on or has just ended.
+// The top of the page during a run and just after it.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import type { Phase } from '../result/schema.ts';
@@ -6,7 +6,7 @@ import { type Markup, markup, type Part } from './markup.ts';
 
 export interface RunningState {
   readonly kind: 'running';
-  /** Such as 'leader-crash: checking the history'. */
+  /** Current activity, such as 'leader-crash: checking the history'. */
   readonly step: string;
   /** Progress of the run's last scenario. Only while its load runs. */
   readonly load?: {

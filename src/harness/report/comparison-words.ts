@@ -11,12 +11,12 @@ export function quantityText({ unit }: { readonly unit: Measurement['unit'] | 'b
   return unit === 'ms' ? formatDuration(value) : `${formatRate(value)}/s`;
 }
 
-/** Such as 'x1.42'. */
+/** Formats a ratio, such as 'x1.42'. */
 export function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? '–' : `x${digits(ratio)}`;
 }
 
-/** Such as '1.21 to 1.66'. */
+/** Formats an interval, such as '1.21 to 1.66'. */
 export function ratioIntervalText(interval: Measurement['ratioInterval']): string {
   return interval === undefined ? '–' : `${digits(interval[0])} to ${digits(interval[1])}`;
 }
@@ -26,7 +26,7 @@ function digits(ratio: number): string {
   return ratio >= 9.95 ? ratio.toFixed(1) : ratio >= 0.0995 ? ratio.toFixed(2) : ratio.toPrecision(2);
 }
 
-/** Such as ['1 slower', '12 inconclusive', '3 same']. */
+/** Counts by verdict, such as ['1 slower', '12 inconclusive', '3 same']. */
 export function verdictCounts(measurements: Comparison['measurements']): string[] {
   return VERDICT_WORDS.flatMap((word) => {
     const count = measurements.filter(({ verdict }) => verdict === word).length;
@@ -47,7 +47,7 @@ export function correctnessTexts({ correctness }: Comparison): string[] {
     .map(({ scenario, base, head }) => `${scenario}: correctness was ${base} and is ${head}`);
 }
 
-/** Such as '12 deterministic counts, the same'. */
+/** Summary of the counts, such as '12 deterministic counts, the same'. */
 export function countsText(counts: Comparison['counts']): string {
   if (counts.length === 0) return 'no deterministic counts in both';
   const of = (word: string) => counts.filter(({ verdict }) => verdict === word).length;
@@ -64,7 +64,7 @@ export function speedText({ machine, drift }: Comparison): string | undefined {
   return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: what moves all alike is rather the machine than the code. "corrected" is without that.`;
 }
 
-/** Such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */
+/** Label of a result, such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */
 export function sideText({ id, commit, dirty }: Comparison['base']): string {
   return commit === undefined ? id : `${id} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
 }

@@ -57,7 +57,7 @@ describe('where the time went', () => {
       ...scenario,
       traces: { ...scenario.traces, kept: 0, incomplete: 0, spansLost: 0, list: [], criticalPaths: [] },
     } as ScenarioResult;
-    expect(linesOf(nothing)).toEqual(['  where the time went', '    0 traces kept, all complete']);
+    expect(linesOf(nothing)).toEqual(['  where the time went', '    0 traces kept']);
   });
 
   test.each<[string, CriticalPath['shares']]>([

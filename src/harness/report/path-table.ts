@@ -112,7 +112,7 @@ export function mostOf(shares: CriticalPath['shares']): string {
 export function traceFacts({ kept, incomplete, spansDropped, spansLost }: ScenarioTraces): string[] {
   return [
     `${formatCount(kept)} ${kept === 1 ? 'trace' : 'traces'} kept`,
-    incomplete === 0 ? 'all complete' : `${formatCount(incomplete)} incomplete`,
+    ...(kept === 0 ? [] : [incomplete === 0 ? 'all complete' : `${formatCount(incomplete)} incomplete`]),
     ...(spansDropped > 0 ? [`${formatCount(spansDropped)} spans dropped by the receiver`] : []),
     ...(spansLost > 0 ? [`${formatCount(spansLost)} spans lost by the processes`] : []),
   ];

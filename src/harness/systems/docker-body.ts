@@ -18,7 +18,7 @@ export interface ContainerPlan {
   /** Arguments of `windtunnel`. */
   readonly words: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** Ports inside the container, and the loopback ports of this machine that lead there. */
+  /** Ports inside the container, and the loopback ports of this machine mapped to them. */
   readonly ports: readonly { readonly inside: number; readonly outside: number }[];
   /** Name of the volume to mount on /data. */
   readonly volume?: string;
@@ -77,7 +77,7 @@ export class ContainerBody implements ServerBody {
   }
 
   /**
-   * Attaches to an existing container, and starts it if necessary. It stays after its end. Its
+   * Attaches to an existing container, and starts it if necessary. It is not removed on exit. Its
    * output from now on is kept until it is read.
    * @throws LaunchError
    */
@@ -111,7 +111,7 @@ export class ContainerBody implements ServerBody {
     this.stdin = stream;
     stream.on('error', () => {});
     engine.container.dockerode.modem.demuxStream(stream, this.stdout, this.stderr);
-    // Asked before the container starts, or the end of a short life would be missed.
+    // Start waiting before the container starts, so that a quick exit is not missed.
     const exit = engine.container.getById(id).wait({ condition: 'next-exit', abortSignal: this.#left.signal }) as Promise<{
       StatusCode: number;
     }>;
@@ -205,7 +205,7 @@ export const READY_BY_ITS_OUTPUT: WaitStrategy = {
   getStartupTimeout: () => 0,
 };
 
-/** Starts a container of our image, which is removed at its end. See ContainerBody.start. */
+/** Starts a container of our image, and removes it on exit. See ContainerBody.start. */
 export function startOwnContainer(engine: Engine, plan: ContainerPlan): Promise<ContainerBody> {
   return ContainerBody.start(engine, new OwnContainer(plan), { name: plan.name, afterwards: 'is removed' });
 }

@@ -12,18 +12,18 @@ export interface EtcdProcessOptions extends ServerProcessOptions {
   readonly arguments: readonly string[];
   /** host:port of the SOCKS 5 proxy for connections to peers. Undefined: no proxy. */
   readonly proxy: string | undefined;
-  /** Past the links. */
+  /** Direct endpoint of this server, which bypasses the links. */
   readonly endpoint: EtcdEndpoint;
 }
 
 /**
- * Kills etcd when the standard input closes, which etcd itself ignores, even if it is paused. The
+ * Kills etcd, even a paused one, when standard input closes. etcd itself ignores that event. The
  * watcher is a child of the process that becomes etcd, so process id, signals and exit code are
  * etcd's own.
  */
 const WITH_GUARD = 'exec 3<&0; (exec >/dev/null 2>&1; cat <&3; kill -KILL $$) & exec "$0" "$@" 3<&- </dev/null';
 
-/** Variables that make a Go program use a proxy, or not. */
+/** Environment variables that control whether a Go program uses a proxy. */
 const PROXY_VARIABLES = ['HTTP_PROXY', 'http_proxy', 'HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy', 'REQUEST_METHOD'];
 
 const STATUS_TIMEOUT_MS = 1_000;

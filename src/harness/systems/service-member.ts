@@ -57,7 +57,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
 
   protected serves(signal: AbortSignal): Promise<void> {
     const { member, service } = this.#options;
-    // Output of an earlier life must not count.
+    // Output from before a restart must not count.
     this.#readiness = new Readiness(service.ready, member, this.clock);
     return this.#readiness.wait(signal);
   }

@@ -11,7 +11,7 @@ export interface SystemUser {
 }
 
 /**
- * Undefined unless this process is root, because only root can change users.
+ * The user to run a program as. Undefined unless this process is root: only root can switch users.
  * @throws LaunchError if there is no such user
  */
 export function userFor(name: string | undefined): SystemUser | undefined {

@@ -22,7 +22,7 @@ function morphAttributes(old: Element, next: Element): void {
   }
 }
 
-/** Both have the same order, so search only after the previous match. */
+/** Old and new nodes have the same order, so search only after the previous match. */
 function morphChildren(old: Element, next: Element): void {
   let at: ChildNode | null = old.firstChild;
   for (const child of Array.from(next.childNodes)) {

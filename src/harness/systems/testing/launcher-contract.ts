@@ -16,7 +16,7 @@ export interface LauncherUnderTest {
   launch(options: LocalClusterOptions & { readonly dataFolder: string; readonly faultControl: boolean }): Promise<Cluster>;
   /** Resolves when a majority has the new key. Rejects if that fails. */
   write(cluster: Cluster, key: string): Promise<void>;
-  /** Asks the node itself, past the links. Rejects if it does not answer or does not know yet. */
+  /** Asks the node directly, bypassing links. Rejects if it is silent or has no value yet. */
   has(cluster: Cluster, node: string, key: string): Promise<boolean>;
   /** Message of a request to a node that is down. */
   readonly unreachable: RegExp;
