@@ -325,7 +325,7 @@ export const MUTANTS: readonly Mutant[] = [
     about: 'a follower acknowledges entries that are not on its disk',
     file: 'system/raft/replication',
     change: [
-      `const matchIndex = Math.min(follower.matchedIndex, state.persistence.durableIndex);
+      `const matchIndex = reportedIndex(state, follower);
   follower.ack`,
       `const matchIndex = follower.matchedIndex;
   follower.ack`,

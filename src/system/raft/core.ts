@@ -141,6 +141,7 @@ export class RaftCore {
       case 'applied':
         assert(input.index <= state.handedIndex, `applied ${input.index}, but only ${state.handedIndex} was handed out`);
         state.appliedIndex = Math.max(state.appliedIndex, input.index);
+        if (state.role.name === 'follower') acknowledgeDurable(state, state.role);
         break;
       default:
         unreachable(input);

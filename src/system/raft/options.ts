@@ -49,7 +49,8 @@ export interface RaftOptions {
   /**
    * A leader refuses proposals while its log holds this many bytes that it has not applied, >= 1.
    * They can all end up in one append, and a leader whose disk takes too long steps down. An entry
-   * counts with its data and 200 bytes. Default 16 MiB.
+   * counts with its data and 200 bytes. A follower that has this much to apply acknowledges no
+   * further entries. Default 16 MiB.
    */
   readonly maxUnappliedBytes?: number;
   /** Bytes of the log that compaction keeps in memory for slow followers, >= 0. Default 8 MiB. */

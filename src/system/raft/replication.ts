@@ -130,12 +130,22 @@ export function onAppendRequest(state: State, follower: Follower, message: Appen
 /** Reports what the disk has confirmed, in one answer for all requests of the leader. */
 export function acknowledgeDurable(state: State, follower: Follower): void {
   if (follower.leader === undefined) return;
-  const durable = Math.min(follower.matchedIndex, state.persistence.durableIndex);
-  if (durable > follower.acknowledgedIndex) acknowledge(state, follower, follower.leader);
+  if (reportedIndex(state, follower) > follower.acknowledgedIndex) acknowledge(state, follower, follower.leader);
+}
+
+/**
+ * A follower whose state machine is far behind reports no further entries. The leader then stops
+ * sending, as for a slow disk. Otherwise the follower's log would grow without limit, because only
+ * applied entries can be compacted.
+ */
+function reportedIndex({ log, appliedIndex, handedIndex, persistence, settings }: State, follower: Follower): number {
+  const durable = Math.min(follower.matchedIndex, persistence.durableIndex);
+  const isBehind = log.bytesAfter(appliedIndex) - log.bytesAfter(handedIndex) >= settings.maxUnappliedBytes;
+  return isBehind ? Math.min(durable, follower.acknowledgedIndex) : durable;
 }
 
 function acknowledge(state: State, follower: Follower, leader: NodeId): void {
-  const matchIndex = Math.min(follower.matchedIndex, state.persistence.durableIndex);
+  const matchIndex = reportedIndex(state, follower);
   follower.acknowledgedIndex = Math.max(follower.acknowledgedIndex, matchIndex);
   state.send({
     type: 'append-response',
