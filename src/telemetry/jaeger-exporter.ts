@@ -5,7 +5,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import { type ExporterConfig, JaegerExporter } from '@opentelemetry/exporter-jaeger';
-import { systemClock } from '../runtime/clock.ts';
+import { sleep, systemClock } from '../runtime/clock.ts';
 import { exporterOf, exportSpans, type ReadableSpan, type Resource, resourceOf, type SpanExporter } from './readable-span.ts';
 import { SPANS_IN_DATAGRAM } from './udp-drops.ts';
 
@@ -37,7 +37,11 @@ export async function jaegerOverUdp(host: string, port: number, timeoutMs: numbe
   await once(probe, 'connect');
   return exporterOf(
     async (spans) => {
-      for (let at = 0; at < spans.length; at += SPANS_IN_DATAGRAM) await senders.send(spans.slice(at, at + SPANS_IN_DATAGRAM));
+      for (let at = 0; at < spans.length; at += SPANS_IN_DATAGRAM) {
+        await senders.send(spans.slice(at, at + SPANS_IN_DATAGRAM));
+        // A burst would overflow the receiver's buffer, which holds about twenty datagrams.
+        await sleep(systemClock, 1);
+      }
       probe.send(EMPTY_CALL);
       // Within two turns the event loop reads this machine's refusal. That of another machine
       // arrives later, and fails the next export.
