@@ -46,6 +46,12 @@ test('a paragraph after a table starts on its own line', () => {
   );
 });
 
+test('a long example can still be pasted into a shell', () => {
+  expect(helpOf({ ...command, notes: "  windtunnel paint north --colour 'a very light shade of blue' --roller" }, 60)).toContain(
+    "  windtunnel paint north --colour \\\n    'a very light shade of blue' --roller\n",
+  );
+});
+
 test.each([60, 100, 160])('no command needs more than %i columns, but for the words that it cannot break', async (width) => {
   for (const each of await publicCommands())
     for (const line of helpOf(each, width).split('\n'))

@@ -39,5 +39,21 @@ function row(option: [string, OptionSpec], left: number, width: number): string[
 /** Wraps paragraphs. Indented lines (examples and tables) stay as they are. */
 function notesOf(notes: string, width: number): string[] {
   const paragraphs = notes.replaceAll(/(?<=^\S.*)\n(?=\S)/gm, ' ').split('\n');
-  return paragraphs.flatMap((line) => (line === '' || line.startsWith(' ') ? fold(line, width) : wrap(line, width)));
+  return paragraphs.flatMap((line) => (line === '' || line.startsWith(' ') ? foldIndented(line, width) : wrap(line, width)));
+}
+
+/** A command continues with a backslash, so that it still works when it is pasted. */
+function foldIndented(line: string, width: number): string[] {
+  if (line.length <= width || !/^ +(npx )?windtunnel /.test(line)) return fold(line, width);
+  const [first = '', ...words] = line.match(/ *(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
+  const lines: string[] = [];
+  let last = first;
+  for (const word of words) {
+    if (last.length + word.length + 2 <= width) last += word;
+    else {
+      lines.push(`${last} \\`);
+      last = `    ${word.trimStart()}`;
+    }
+  }
+  return [...lines, last];
 }

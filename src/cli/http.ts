@@ -59,9 +59,12 @@ Examples:
   windtunnel http http://localhost:3000/
   windtunnel http http://localhost:3000/items --rate 200 --duration 30s --threshold 'p(99)<250'
   windtunnel http localhost:3000/items -d '{"name":"tea"}' -H 'Authorization: Bearer ...'
-  windtunnel http http://localhost:3000/ --vus 32                 # as fast as 32 connections go: what it can do at most
-  windtunnel http http://localhost:3000/ -n 1000 -c 10            # 1,000 requests, 10 at a time
-  windtunnel http http://localhost:3000/ --write items.scenario.ts   # save it, to add loads, checks and thresholds`,
+  # As fast as 32 connections go:
+  windtunnel http http://localhost:3000/ --vus 32
+  # 1,000 requests, 10 at a time:
+  windtunnel http http://localhost:3000/ -n 1000 -c 10
+  # Save it, to add loads, checks and thresholds:
+  windtunnel http http://localhost:3000/ --write items.scenario.ts`,
   async run(invocation) {
     const [url, ...more] = invocation.positionals;
     if (url === undefined) throw new UsageError('http takes a URL: windtunnel http http://localhost:3000/');

@@ -8,3 +8,8 @@ export function medianOf(numbers: ArrayLike<number>): number {
   const [low, high] = [sorted[Math.ceil(middle) - 1], sorted[Math.floor(middle)]];
   return (known(low, 'a median needs a number') + known(high, 'a median needs a number')) / 2;
 }
+
+/** Like `medianOf`, but takes the higher of two in the middle. Returns 0 if there are no numbers. */
+export function highMedianOf(numbers: ArrayLike<number>): number {
+  return Float64Array.from(numbers).sort()[numbers.length >>> 1] ?? 0;
+}

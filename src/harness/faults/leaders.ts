@@ -1,6 +1,7 @@
+import { majorityOf } from '../../runtime/majority.ts';
 import type { Direction } from '../links/rule.ts';
 import { type Evidence, evidence } from './evidence.ts';
-import { majorityOf, servicesOf } from './selector.ts';
+import { servicesOf } from './selector.ts';
 import type { FaultSurroundings } from './system-control.ts';
 
 /** Whether `from` cannot reach `to`. */

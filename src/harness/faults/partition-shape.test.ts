@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { majorityOf } from '../../runtime/majority.ts';
 import { Random } from '../../runtime/random.ts';
 import { CLIENT, directionKey } from '../links/rule.ts';
 import { along, reachesMajority } from './leaders.ts';
 import { type PartitionRequest, planPartition } from './partition-shape.ts';
-import { majorityOf } from './selector.ts';
 
 const SEEDS = Array.from({ length: 20 }, (_, at) => at);
 

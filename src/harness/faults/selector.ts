@@ -1,3 +1,4 @@
+import { majorityOf } from '../../runtime/majority.ts';
 import { assert, known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
 import { didYouMean } from '../scenario/did-you-mean.ts';
@@ -166,8 +167,4 @@ export function chooseMembers(selector: string, { system, everybody, random }: C
       return [random.pick(names.filter((name) => name !== leading))];
     }
   }
-}
-
-export function majorityOf(count: number): number {
-  return Math.floor(count / 2) + 1;
 }

@@ -7,6 +7,7 @@
 import { Session } from 'node:inspector/promises';
 import { runInNewContext } from 'node:vm';
 import { GCProfiler, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { highMedianOf } from '../../runtime/median.ts';
 import { assert, known, unreachable } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
@@ -110,12 +111,9 @@ function isWarm(batches: readonly { readonly endMs: number; readonly tookMs: num
   const workedMs = batches.at(-1)?.endMs ?? 0;
   if (workedMs < WARM_UP_MS) return false;
   const within = (from: number, to: number) =>
-    batches
-      .flatMap(({ endMs, tookMs }) => (endMs > from * workedMs && endMs <= to * workedMs ? [tookMs] : []))
-      .sort((a, b) => a - b);
+    batches.flatMap(({ endMs, tookMs }) => (endMs > from * workedMs && endMs <= to * workedMs ? [tookMs] : []));
   const [before, last] = [within(1 / 3, 2 / 3), within(2 / 3, 1)];
-  const medianOf = (times: readonly number[]) => times[times.length >>> 1] ?? 0;
-  return medianOf(last) >= STEADY * medianOf(before);
+  return highMedianOf(last) >= STEADY * highMedianOf(before);
 }
 
 async function sample(calls: number, work: (() => void) | undefined): Promise<Sample> {

@@ -4,6 +4,7 @@
 // Contests take turns, one round each, so the rounds of a contest lie minutes apart, and a busy
 // minute affects only one of them. When the budget ends, all have about as many rounds.
 
+import { highMedianOf } from '../../runtime/median.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
@@ -272,8 +273,7 @@ const SUSPICION_LEVEL = 0.07;
 
 /** Whether rounds suggest that HEAD is worse. Two or three never do. */
 export function looksWorse({ leastChange = LEAST_CHANGE }: Metric, rounds: readonly number[]): boolean {
-  const middle = rounds.toSorted((a, b) => a - b)[rounds.length >>> 1] ?? 0;
-  return middle > leastChange && signedRankTest(rounds).above < SUSPICION_LEVEL;
+  return highMedianOf(rounds) > leastChange && signedRankTest(rounds).above < SUSPICION_LEVEL;
 }
 
 export interface MeasuredMetric {

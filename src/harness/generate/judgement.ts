@@ -1,5 +1,6 @@
 // Judges whether the generators were good enough for the run's numbers to count.
 
+import { highMedianOf } from '../../runtime/median.ts';
 import { known } from '../../runtime/assert.ts';
 import type { LatencyHistogram } from '../result/histogram.ts';
 import type { GeneratorInstrument, Instrument } from '../result/schema.ts';
@@ -46,7 +47,7 @@ export function limitedLoads(
         atMs >= fromMs && (moments[at + 1]?.atMs ?? Number.POSITIVE_INFINITY) <= toMs ? [utilization] : [],
       ),
     );
-    const median = busy.toSorted((a, b) => a - b)[busy.length >> 1] ?? 0;
+    const median = highMedianOf(busy);
     if (median < BUSY) return [];
     const who = generators.length === 1 ? 'the generator' : `the ${generators.length} generators`;
     return [

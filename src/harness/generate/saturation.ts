@@ -1,5 +1,6 @@
 // Finds the knee of a load that rises in steps, and whether the system or the generator caused it.
 
+import { highMedianOf } from '../../runtime/median.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import type { InstrumentLimits } from '../load/instrument.ts';
 import type { MeasuredStep } from '../load/step-recorder.ts';
@@ -90,9 +91,9 @@ function generatorTrouble(
   for (const { moments } of generators) {
     const inside = moments.filter(({ atMs }) => atMs >= startMs && atMs < endMs);
     // The median, because a single long pause shows in the lag if it mattered.
-    const delayMs = middleOf(inside.map(({ eventLoopDelay }) => eventLoopDelay.p99));
+    const delayMs = highMedianOf(inside.map(({ eventLoopDelay }) => eventLoopDelay.p99));
     if (delayMs > latenessMs) return `event loop late by ${formatDuration(delayMs)}`;
-    const cpu = middleOf(inside.map((moment) => moment.cpu));
+    const cpu = highMedianOf(inside.map((moment) => moment.cpu));
     if (cpu > cpuLimit) return `${cpu.toFixed(2)} of a core`;
   }
   return undefined;
@@ -115,9 +116,4 @@ export function saturationProblems({ outcome, knee, steps }: Saturation, thresho
 
 function inMs(us: number | undefined): number | undefined {
   return us === undefined ? undefined : us / 1_000;
-}
-
-function middleOf(numbers: readonly number[]): number {
-  const sorted = [...numbers].sort((a, b) => a - b);
-  return sorted[Math.floor(sorted.length / 2)] ?? 0;
 }

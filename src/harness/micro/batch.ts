@@ -2,7 +2,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { medianOf } from '../../runtime/median.ts';
+import { highMedianOf, medianOf } from '../../runtime/median.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
 /** Reading the clock costs about 50 ns, and a timer interrupt a few us. 2 ms outweigh both. */
@@ -95,7 +95,7 @@ export async function calibrate(
     // A batch of microseconds predicts one of milliseconds badly, so approach in steps.
     calls = Math.min(calls * 10, callsPerSample(calls, elapsedMs, sampleMs));
   } while (clock.now() < endMs && !signal.aborted);
-  return recent.toSorted((a, b) => a - b)[recent.length >>> 1] as number;
+  return highMedianOf(recent);
 }
 
 function callsPerSample(calls: number, elapsedMs: number, sampleMs: number): number {

@@ -119,3 +119,13 @@ test('of a node that has done very much only the last is remembered, in bounded 
   last.commit();
   expect(named(last.spans(), 'raft.append')).toHaveLength(1);
 });
+
+test('spans name the term of their write, even if they are made after an election', () => {
+  const node = tracedNode();
+  node.tracing.happened({ type: 'role', role: 'leader', term: 4, leader: 'n1' });
+  const write = writeTo(node, 1);
+  node.tracing.received(accepted('n2', 1));
+  write.commit();
+  node.tracing.happened({ type: 'role', role: 'follower', term: 5, leader: 'n2' });
+  expect(write.spans().flatMap(({ attributes }) => attributes['windtunnel.raft.term'] ?? [])).toEqual([4, 4, 4]);
+});

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../runtime/majority.ts';
 import { assert } from '../../runtime/assert.ts';
 
 /**
@@ -20,7 +21,7 @@ export type PartialResult<T, Node extends string = string> =
 /** The smallest majority of `count` nodes (>= 1). Any two majorities have a node in common. */
 export function quorumOf(count: number): number {
   assert(Number.isSafeInteger(count) && count >= 1, `a quorum is taken of at least 1 node, not ${count}`);
-  return Math.floor(count / 2) + 1;
+  return majorityOf(count);
 }
 
 export type NodeEnd<T> = { readonly answered: true; readonly value: T } | { readonly answered: false; readonly error: unknown };
