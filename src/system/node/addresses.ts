@@ -1,6 +1,6 @@
 // Where clients reach the nodes. In a network of containers, that is a node's name. On the machine
 // that runs them, it is a published port. The address that a client called shows its network, so it
-// gets addresses of that one.
+// gets addresses in that network.
 
 import type { NodeId } from '../raft/protocol.ts';
 
@@ -28,7 +28,7 @@ export class NodeAddresses {
    * host:port of a node, or '' if it is unknown.
    * @param called where the client says that it reached this node: `:authority` in gRPC, `host` in
    * HTTP, which has another port. If that is not advertised, as behind an unknown tunnel, the first
-   * network counts
+   * network is used
    */
   of(node: NodeId, called?: string): string {
     const { id, listen, peers, advertised } = this.#options;

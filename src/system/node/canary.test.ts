@@ -17,7 +17,7 @@ test('which canaries a process is', () => {
   expect(of('stale-reads')).toEqual(['stale-reads']);
   expect(of('lost-dedup,ack-before-fsync')).toEqual(['lost-dedup', 'ack-before-fsync']);
   expect(() => of('stale-read')).toThrow(
-    "WINDTUNNEL_CANARY is of stale-reads, ack-before-fsync, lost-dedup, slow-requests, not 'stale-read'",
+    "WINDTUNNEL_CANARY accepts stale-reads, ack-before-fsync, lost-dedup, slow-requests, not 'stale-read'",
   );
 });
 

@@ -1,5 +1,5 @@
 // Known-bad nodes, which prove that the checkers find what they should. For tests only. Such a node
-// says on its standard output that it is one.
+// announces itself on standard output.
 
 import type { Clock } from '../../runtime/clock.ts';
 import type { LogFile, LogFolder } from './log-files.ts';
@@ -26,7 +26,7 @@ export function canariesOf(environment: NodeJS.ProcessEnv): ReadonlySet<Canary> 
   return new Set(
     names.map((name) => {
       const canary = CANARIES.find((each) => each === name);
-      if (canary === undefined) throw new RangeError(`WINDTUNNEL_CANARY is of ${CANARIES.join(', ')}, not '${name}'`);
+      if (canary === undefined) throw new RangeError(`WINDTUNNEL_CANARY accepts ${CANARIES.join(', ')}, not '${name}'`);
       return canary;
     }),
   );
@@ -57,7 +57,7 @@ export const FORGETFUL_MS = 400;
 /**
  * A folder that reports appended bytes as durable at once, but keeps them in memory for
  * FORGETFUL_MS. A killed process loses its memory, while unsynced writes would survive. Each append
- * waits by itself, so the last FORGETFUL_MS are always lost.
+ * has its own timer, so the last FORGETFUL_MS are always lost.
  *
  * The first append to a new file is written at once, because a segment without its header would be
  * damaged. Nothing is overwritten, because the log's mark would give the canary away at its next

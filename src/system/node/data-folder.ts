@@ -27,7 +27,7 @@ export class DataFolderError extends Error {
 }
 
 export interface DataFolder {
-  /** Absolute. */
+  /** Absolute path. */
   readonly path: string;
   /**
    * Lets other processes use the folder. Call it after everything in it is closed. Can be repeated.
@@ -141,7 +141,7 @@ export async function writeDurably(folder: string, name: string, text: string): 
   await syncFolder(folder);
 }
 
-/** Keeps locks from being garbage collected, which would end them. */
+/** Keeps locks from being garbage collected, which would release them. */
 const held = new Set<DatabaseSync>();
 
 /**
@@ -159,7 +159,7 @@ async function lock(folder: string): Promise<() => Promise<void>> {
     throw new DataFolderError('in-use', `${folder} is used by ${holder}: stop that one first, or choose another folder`);
   }
   held.add(database);
-  // For people only. The file stays, because deleting a lock gives it away.
+  // Only for error messages. The lock file is never deleted: another process could lock a new one.
   await writeFile(join(folder, HOLDER), `process ${process.pid} on ${hostname()}`).catch(() => {});
   return async () => {
     if (held.delete(database)) database.close();

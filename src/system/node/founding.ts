@@ -10,8 +10,8 @@
 //    `ready` or a `member`.
 //
 // So where one node is a member, every node has been ready, and had a folder that says so. A node
-// with an empty folder that meets a member has therefore lost its disk. Whoever acted upon a
-// promise of the lost disk was a member, and its own disk remembers the term of that promise.
+// with an empty folder that meets a member has therefore lost its disk. Any node that relied on a
+// promise from the lost disk was a member, and its own disk remembers the term of that promise.
 
 import { every, type Cancel, type Clock } from '../../runtime/clock.ts';
 import type { NodeId } from '../raft/protocol.ts';
@@ -21,7 +21,7 @@ import type { MembershipRecord } from './membership-record.ts';
 export interface FoundingOptions {
   /** Every other node of the cluster. */
   readonly peers: readonly NodeId[];
-  /** What the data folder says. */
+  /** Membership state stored in the data folder. */
   readonly record: MembershipRecord;
   /** An integer above 0 that no earlier start of this node has used. */
   readonly token: number;
@@ -33,7 +33,7 @@ export interface FoundingOptions {
   readonly clock: Clock;
 }
 
-/** How often a node that is no member yet asks the others. */
+/** How often a node that is not yet a member asks the others. */
 const ASK_INTERVAL_MS = 20;
 
 export class Founding {
@@ -49,12 +49,12 @@ export class Founding {
     this.#stage = options.peers.length === 0 ? 'member' : options.record.stage;
   }
 
-  /** A node that is no member must keep out of consensus. */
+  /** A node that is not a member must stay out of consensus. */
   get isMember(): boolean {
     return this.#stage === 'member';
   }
 
-  /** Nodes that have not said yet what this one must know of them. */
+  /** Peers that have not yet reported the stage this node is waiting for. */
   get waitsFor(): readonly NodeId[] {
     return this.isMember ? [] : this.#options.peers.filter((peer) => !this.#allows(peer));
   }
@@ -89,7 +89,7 @@ export class Founding {
     else this.#advance();
   }
 
-  /** Whether a peer's last word lets this node take its next step. */
+  /** Whether a peer's latest answer lets this node take its next step. */
   #allows(peer: NodeId): boolean {
     const stage = this.#heard.get(peer);
     return stage !== undefined && stage !== (this.#stage === 'new' ? 'member' : 'new');

@@ -1,11 +1,11 @@
-// Reads the bodies of requests within a bound that holds for all of them together.
+// Reads request bodies under a shared memory limit.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RpcError } from '../rpc/errors.ts';
 
 export const LARGEST_BODY_BYTES = 1 << 20;
 
-/** What the bodies of all unanswered requests may take together. */
+/** Limit on the total body size of all unanswered requests. */
 export const MOST_BODY_BYTES = 64 << 20;
 
 export class BodyReader {

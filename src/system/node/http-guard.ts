@@ -1,4 +1,4 @@
-// Keeps web pages out. A page of a stranger can make the browser of a developer send requests to
+// Keeps web pages out. A malicious page can make a developer's browser send requests to
 // localhost, and can give its own host name the address of localhost (DNS rebinding).
 
 import type { IncomingMessage } from 'node:http';
@@ -19,7 +19,7 @@ export function refusalOf({ headers, method }: IncomingMessage, ownHosts: Readon
   const { origin } = headers;
   if (origin !== undefined && (!URL.canParse(origin) || new URL(origin).host !== headers.host))
     return { status: 403, message: `pages of ${origin} must not use this node` };
-  // A browser asks before it sends JSON to another origin, and is not allowed to.
+  // Cross-origin JSON needs a CORS preflight, which this node never grants.
   if (method === 'POST' && !/^application\/json\b/i.test(headers['content-type'] ?? ''))
     return {
       status: 415,

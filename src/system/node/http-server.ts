@@ -43,7 +43,7 @@ export interface HttpServerOptions {
   readonly meter?: SocketMeter;
   /** Default: no TLS. */
   readonly tls?: ServerTls | undefined;
-  /** What clients of /query and /members must present. Default: nothing. */
+  /** Token that clients of /query and /members must present. Default: none. */
   readonly token?: string | undefined;
 }
 

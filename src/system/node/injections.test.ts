@@ -144,7 +144,7 @@ describe('the control channel', () => {
   test.each([
     ['nonsense', 0, 'a line of the control channel is a JSON object'],
     ['null', 0, 'a line of the control channel is a JSON object'],
-    [line({ inject: 'full-disk' }), 0, 'no number of a request'],
+    [line({ inject: 'full-disk' }), 0, 'no request number'],
     [line({ request: 1, inject: 'earthquake' }), 1, "clock-skew, slow-disk, full-disk, not 'earthquake'"],
     [line({ request: 2, inject: 'none', of: 'everything' }), 2, "not 'everything'"],
     [line({ request: 3, inject: 'slow-disk', delayMs: 30_001 }), 3, 'delayMs must be a number from 0 to 30000, not 30001'],

@@ -113,12 +113,12 @@ export function obey(line: string, injections: Injections | undefined): Answer {
   let request = 0;
   try {
     const { request: number, ...injection } = parse(line);
-    if (!Number.isSafeInteger(number)) throw new InjectionError(`no number of a request in '${line.slice(0, 200)}'`);
+    if (!Number.isSafeInteger(number)) throw new InjectionError(`no request number in '${line.slice(0, 200)}'`);
     request = number as number;
     if (injections === undefined) throw new InjectionError('the node was started without --fault-control');
     const kind = injection['inject'] === 'none' ? injection['of'] : injection['inject'];
     if (!(KINDS as readonly unknown[]).includes(kind))
-      throw new InjectionError(`what can be injected is ${KINDS.join(', ')}, not '${String(kind)}'`);
+      throw new InjectionError(`the fault must be one of ${KINDS.join(', ')}, not '${String(kind)}'`);
     const report = injections.inject(injection as unknown as Injection);
     return { event: 'injected', request, inForce: injections.inForce, ...report };
   } catch (error) {

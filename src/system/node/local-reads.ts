@@ -1,5 +1,6 @@
 // Reads this node's database. Lookups run in the node's own thread, for a short time in each turn
-// of the event loop. Other reads go to reader processes, and those that wait together share a trip.
+// of the event loop. Other reads go to reader processes, and those that wait together share a round
+// trip.
 
 import { known } from '../../runtime/assert.ts';
 import { type Clock, every } from '../../runtime/clock.ts';
@@ -11,13 +12,13 @@ import type { StatementOutcome } from '../store/outcome.ts';
 import type { Read, Reader, Store } from '../store/store.ts';
 import type { RequestTrace } from './request-trace.ts';
 
-/** After lookups took this long, the event loop gets a turn. */
+/** Once lookups have run for this long, the event loop gets a turn. */
 const LOOKUPS_MS = 2;
 
 /** A read that runs this long is slow. The reads after it may then take another reader. */
 const SLOW_MS = 20;
 
-/** Limits of a trip. What a reader leaves undone is sent again, so a trip must be cheap to send. */
+/** Limits per round trip. Reads that a reader skips are resent, so sending must be cheap. */
 const TRIP_READS = 64;
 const TRIP_BYTES = 64 << 10;
 
@@ -28,7 +29,7 @@ export interface LocalRead extends Read {
   readonly trace?: RequestTrace | undefined;
   readonly resolve: (outcome: StatementOutcome) => void;
   readonly reject: (error: unknown) => void;
-  /** Set by LocalReads when the caller waits no longer. */
+  /** Set by LocalReads when the caller stops waiting. */
   isOver?: boolean;
 }
 
@@ -58,7 +59,7 @@ export class LocalReads {
     if (this.#arrived.length === 1) void Promise.resolve().then(() => this.#lookUpAll());
   }
 
-  /** Gives up a read. If it is slow and runs already, its reader is killed. */
+  /** Abandons a read. If it is slow and already running, its reader is killed. */
   drop(read: LocalRead): void {
     read.isOver = true;
     this.#line.delete(read);
@@ -92,7 +93,7 @@ export class LocalReads {
     this.#line.set(read, undefined);
   }
 
-  /** If the caller does not take its answers, puts the read aside until it does. */
+  /** If the caller is not consuming its answers, defers the read until it catches up. */
   #hasRoom(read: LocalRead): boolean {
     const room = read.room?.();
     if (room === undefined) return true;
@@ -173,7 +174,7 @@ export class LocalReads {
     this.#release(trip, at);
   }
 
-  /** Lets the reads of a trip wait again, from position `from` on. They keep their places. */
+  /** Requeues the reads of a trip, from position `from` on. They keep their places. */
   #release(trip: readonly LocalRead[], from: number): void {
     for (const read of trip.slice(from)) {
       if (this.#line.get(read) !== trip) continue;

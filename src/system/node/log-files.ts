@@ -87,7 +87,7 @@ async function fileOf(handle: FileHandle): Promise<LogFile> {
       await handle.truncate(size);
       end = size;
     },
-    // Syncs the size too. The times of the file don't matter.
+    // Syncs the size too. File timestamps don't matter.
     sync: () => handle.datasync(),
     close: () => handle.close(),
   };

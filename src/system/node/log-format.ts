@@ -1,5 +1,5 @@
-// The bytes of the log. A segment has a header and frames. A frame holds what one fsync made
-// durable.
+// The on-disk format of the log. A segment has a header and frames. A frame holds what one fsync
+// made durable.
 //
 // - header: magic, version, number of the segment, number of its first frame, checksum of the frame
 //   before it, salt, hard state and end of the log when the segment began, checksum
@@ -8,10 +8,11 @@
 // The header says where the log stood, so the oldest segments can be deleted. Logs of version 1
 // lack this and have all segments.
 //
-// A frame is written only after the fsync of the one before. So a broken frame with a whole one
-// after it is damage, while a broken frame at the end may be a write that a crash cut short. Frames
-// are numbered through all segments, so none can be missing or repeated. Each segment has a random
-// salt, which is part of every checksum and keeps bytes inside an entry from looking like a frame.
+// A frame is written only after the fsync of the one before. So a broken frame followed by an
+// intact one is damage, while a broken frame at the end may be a write that a crash cut short.
+// Frames are numbered through all segments, so none can be missing or repeated. Each segment has a
+// random salt, which is part of every checksum and keeps bytes inside an entry from looking like a
+// frame.
 
 import { crc32 } from 'node:zlib';
 import { assert, known } from '../../runtime/assert.ts';
@@ -44,7 +45,7 @@ export interface SegmentStart {
   readonly hardState: HardState;
   /** The last entry, as the base of a log without older segments. */
   readonly base: Base;
-  /** The last two in the log, because the latest may be taken back. */
+  /** The last two configurations in the log, because the latest may be rolled back. */
   readonly configurations: readonly DatedConfiguration[];
 }
 

@@ -1,11 +1,11 @@
 // Remembers how far the log is durable. A broken end of the log is damage where the mark covers it,
 // and a write that a crash cut short where it does not.
 //
-// The mark has two slots, written in turn, so one of them is always whole. A slot holds a checksum,
-// the number of the last durable frame, and the number of the oldest segment that the log needs.
-// Older segments may be there or not. The mark is synced with every vote, with every new segment
-// and when the log is closed. Otherwise it is only written. That survives the end of the process,
-// and costs an append nothing.
+// The mark has two slots, written in turn, so one of them is always intact. A slot holds a
+// checksum, the number of the last durable frame, and the number of the oldest segment that the log
+// needs. Older segments may or may not exist. The mark is synced with every vote, with every new
+// segment and when the log is closed. Otherwise it is only written. That survives the end of the
+// process, and costs an append nothing.
 
 import { crc32 } from 'node:zlib';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
@@ -41,7 +41,7 @@ export class LogMark implements Marked {
     this.#slot = slot;
   }
 
-  /** Makes a missing mark. Rejects with LogDamagedError if the mark cannot be read. */
+  /** Creates the mark if it is missing. Rejects with LogDamagedError if the mark cannot be read. */
   static async open(folder: LogFolder, clock: Clock): Promise<LogMark> {
     const isThere = (await folder.list()).some(({ name }) => name === MARK_FILE);
     const file = isThere ? await folder.open(MARK_FILE) : await folder.create(MARK_FILE);
@@ -70,7 +70,7 @@ export class LogMark implements Marked {
     return this.#firstSegment;
   }
 
-  /** Notes soon that a frame is durable. If that fails, an older mark stays, which is also true. */
+  /** Marks a frame as durable after a short delay. If that fails, the older mark is still valid. */
   advance(frame: number): void {
     this.#frame = frame;
     this.#cancelWrite ??= this.#clock.scheduleBackground(WRITE_DELAY_MS, () => {
@@ -106,7 +106,7 @@ export class LogMark implements Marked {
   }
 }
 
-/** Neither number ever falls. */
+/** Neither number ever decreases. */
 function isNewer(a: Marked | undefined, b: Marked | undefined): boolean {
   if (a === undefined || b === undefined) return a !== undefined;
   return a.frame > b.frame || (a.frame === b.frame && a.firstSegment > b.firstSegment);

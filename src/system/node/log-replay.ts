@@ -20,7 +20,7 @@ import {
 import type { LogRecord, SegmentHeader, SegmentStart } from './log-format.ts';
 
 /**
- * The log is not what was written. The node must not start: it could break promises it made to
+ * The log is corrupt. The node must not start: it could break promises it made to
  * others.
  */
 export class LogDamagedError extends Error {
@@ -63,7 +63,7 @@ export interface ReplayedLog {
   readonly entries: Entry[];
   /** Oldest first. */
   readonly segments: readonly LogSegment[];
-  /** Where appending goes on. Undefined without segments. */
+  /** Where appending resumes. Undefined without segments. */
   readonly tail: LogTail | undefined;
   readonly nextFrame: number;
   readonly lastChecksum: number;
@@ -231,7 +231,7 @@ class Replay {
   }
 
   /**
-   * If the header names another end of the log than the segments before, a snapshot replaced the
+   * If the header and the earlier segments disagree on where the log ends, a snapshot replaced the
    * log.
    */
   #beginSegment({ hardState, base, configurations }: SegmentStart): void {
@@ -269,7 +269,7 @@ class Replay {
     if (this.#nextFrame <= this.#durableFrame) throw new LogDamagedError(name, offset, `${problem}, and it was durable`);
     const tail = await file.read(offset, size - offset);
     if (hasIntactFrame(tail, seed, this.#nextFrame))
-      throw new LogDamagedError(name, offset, `${problem}, and there are whole frames behind it`);
+      throw new LogDamagedError(name, offset, `${problem}, and intact frames follow it`);
     await file.truncate(offset);
     await file.sync();
     this.#cut = { file: name, offset, bytes: size - offset };
@@ -312,8 +312,8 @@ class Replay {
   }
 
   /**
-   * Entries replace some of a deleted segment, and the base is one of them. The base was not
-   * committed yet when that was written. Later entries of the log lead up to the committed one.
+   * Handles entries that overwrite part of a deleted segment, including the base. The base was not
+   * yet committed when they were written. Later entries of the log lead up to the committed one.
    */
   #moveBase(base: Base, entries: readonly Entry[], index: number): void {
     const replacement = entries.find((entry) => entry.index === index) as Entry;
@@ -322,7 +322,7 @@ class Replay {
   }
 }
 
-/** Whether a whole frame follows the broken one `expected`, at any offset. */
+/** Whether an intact frame follows the broken one `expected`, at any offset. */
 function hasIntactFrame(tail: Buffer, seed: number, expected: number): boolean {
   const most = expected + Math.ceil(tail.byteLength / FRAME_HEADER_BYTES);
   for (let offset = 1; offset + FRAME_HEADER_BYTES < tail.byteLength; offset++) {

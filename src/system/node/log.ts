@@ -1,6 +1,5 @@
-// The write-ahead log of consensus on disk. It makes durable what the core persists, before any
-// message that depends on it leaves. Segments only grow, and are deleted when nobody needs their
-// entries.
+// Raft's write-ahead log on disk. It makes the core's records durable before any message that
+// depends on them is sent. Segments only grow, and are deleted when nobody needs their entries.
 
 import { randomBytes } from 'node:crypto';
 import { assert, AssertionError } from '../../runtime/assert.ts';
@@ -19,7 +18,7 @@ import { LogDamagedError, replayLog, segmentName } from './log-replay.ts';
 import type { CutTail, LogSegment, ReplayedLog } from './log-replay.ts';
 
 /**
- * A write or fsync failed. Whether what was being appended is on disk is unknown until the log is
+ * A write or fsync failed. Whether the append reached the disk is unknown until the log is
  * opened again.
  */
 export class LogWriteError extends Error {
@@ -48,17 +47,17 @@ export interface Sync {
 }
 
 export interface RaftLog {
-  /** As found at opening. { term: 0, votedFor: undefined } in a new log. */
+  /** Hard state found on opening. { term: 0, votedFor: undefined } in a new log. */
   readonly hardState: HardState;
   /** The last entry before `entries`, as found at opening. */
   readonly base: Base;
-  /** The latest in the log. */
+  /** The latest configuration in the log. */
   readonly configuration: Configuration;
   /** All entries found at opening. The owner may change the array. */
   readonly entries: Entry[];
-  /** Whether opening made the log. */
+  /** Whether the log was just created. */
   readonly isNew: boolean;
-  /** The unfinished write of a crash, cut off at opening. Nothing in it was ever acknowledged. */
+  /** A write torn by a crash, truncated on opening. Nothing in it was ever acknowledged. */
   readonly cut: CutTail | undefined;
   /**
    * Appends records in order. Resolves when they, and everything before them, are durable. Calls
@@ -83,7 +82,7 @@ export interface RaftLog {
 export interface LogOptions {
   /** Bytes at which a new segment begins, at least 2 KiB. Default 8 MiB. */
   readonly segmentBytes?: number;
-  /** For a log that does not name its voters, because it is new or of an earlier version. */
+  /** Fallback for a log that does not name its voters: a new one, or an earlier version. */
   readonly configuration?: Configuration;
   /**
    * Called after each fsync of records with its duration in seconds and the bytes it made durable.
@@ -100,13 +99,13 @@ export interface LogFolderOptions extends LogOptions {
 
 /**
  * Opens the log in a folder, which is made if missing. Rejects with LogDamagedError if the log is
- * not what was written, and with what the file system throws.
+ * corrupt, or with the file system's error.
  */
 export async function openLog({ folder, around = (same) => same, ...options }: LogFolderOptions): Promise<RaftLog> {
   try {
     return await openLogIn(around(await openLogFolder(folder)), options);
   } catch (error) {
-    // Readers of the message have to find the file.
+    // Add the folder to the message, so that the user can find the file.
     if (error instanceof LogDamagedError) throw new LogDamagedError(error.file, error.offset, error.problem, folder);
     throw error;
   }
@@ -133,7 +132,7 @@ export async function openLogIn(folder: LogFolder, options: LogOptions = {}): Pr
 
 interface Waiting {
   readonly batch: readonly LogRecord[];
-  /** Approximate. */
+  /** Approximate size of the batch. */
   readonly bytes: number;
   readonly resolve: (sync: Sync) => void;
   readonly reject: (error: Error) => void;
@@ -218,7 +217,7 @@ class SegmentedLog implements RaftLog {
     this.#seed = seedOf(tail.header.salt);
     this.#size = tail.size;
     // The last process may have ended before its sync, or because of a failed one, so these bytes
-    // may be in the page cache only. After a failure the kernel may take the pages for clean, and
+    // may be in the page cache only. After a failure the kernel may treat the pages as clean, and
     // another sync alone would not write them.
     await this.#file.write(tail.doubtfulFrom, await this.#file.read(tail.doubtfulFrom, tail.size - tail.doubtfulFrom));
     await this.#file.sync();
@@ -398,7 +397,7 @@ class SegmentedLog implements RaftLog {
   async #deleteSegments(count: number): Promise<void> {
     if (count <= 0) return;
     const deleted = this.#segments.splice(0, count);
-    // With this mark, missing segments are no damage.
+    // With this mark, missing segments do not count as damage.
     await this.#mark.sync(this.#nextFrame - 1, this.#segments[0]?.segment);
     for (const { segment } of deleted) await this.#folder.remove(segmentName(segment));
   }

@@ -1,4 +1,4 @@
-// Changes of the members by an operator, one node at a time. Repeating one changes nothing.
+// Membership changes by an operator, one node at a time. Repeating one changes nothing.
 
 import type { Configuration, NodeId } from '../raft/protocol.ts';
 import type { MemberChange } from '../rpc/backend.ts';

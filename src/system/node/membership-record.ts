@@ -1,6 +1,6 @@
 // What a data folder says about its node's place in the cluster: whether the cluster was being
-// founded, and whether an earlier disk was lost. The latter is kept for good, so that nobody takes
-// messages from the earlier disk for messages from this one.
+// founded, and whether an earlier disk was lost. The latter is kept for good, so that nobody
+// mistakes messages from the earlier disk for messages from this one.
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ const READY_FILE = 'ready.json';
 const RECOVERY_FILE = 'recovery.json';
 
 export interface MembershipRecord {
-  /** As found when the record was opened; see founding.ts. */
+  /** The stage when the record was opened; see founding.ts. */
   readonly stage: Stage;
   /** Undefined if the node never lost its disk. */
   readonly recovery: Recovery | undefined;

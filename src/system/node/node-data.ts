@@ -107,11 +107,11 @@ async function openOwnLog(options: DataOptions): Promise<RaftLog> {
     );
   // The log is made before the store. Without it, the node does not know how it has voted.
   if (log.isNew && existsSync(join(folder, STORE)))
-    throw new DamagedDataError(`${folder} has no log, but a store`, folder, nodes.length === 1);
+    throw new DamagedDataError(`${folder} has no log, although it has a store`, folder, nodes.length === 1);
   return log;
 }
 
-/** Replaces an unusable database by an empty one. The log fills it, or another node's database. */
+/** Replaces an unusable database by an empty one. It is refilled from the log or a snapshot. */
 async function openOrRebuildStore({ folder, nodes, canaries, clock, metrics, say }: DataOptions, log: RaftLog): Promise<Store> {
   const storePath = join(folder, STORE);
   const [baseIndex, lastIndex] = [log.base.index, lastIndexOf(log)];

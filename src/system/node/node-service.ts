@@ -30,7 +30,7 @@ import { WriteAdmission, type WriteAdmissionOptions } from './write-admission.ts
 /** Further requests are refused, so that memory stays bounded. */
 export const MOST_REQUESTS = 10_000;
 
-/** Most bytes of writes that wait for admission. The Raft core limits those in the log. */
+/** Size limit for writes awaiting admission. The Raft core limits those in the log. */
 const MOST_HELD_BYTES = 16 << 20;
 
 /** A node without progress for UNREADY_MS is not ready. After DEFECT_MS, it should be restarted. */

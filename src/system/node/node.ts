@@ -53,12 +53,12 @@ export interface NodeOptions {
    * Default: no TLS.
    */
   readonly tls?: (ServerTls & { readonly ca: string | Buffer }) | undefined;
-  /** What clients must present. Default: nothing. */
+  /** Token that clients must present. Default: none. */
   readonly token?: string | undefined;
   /** See NodeAddresses. */
   readonly advertised?: ReadonlyMap<NodeId, readonly string[]>;
   /**
-   * Bytes of the log that stay for slow followers, >= 0. Those that lack more get a copy of the
+   * Bytes of the log that stay for slow followers, >= 0. Those further behind get a copy of the
    * database. Default 8 MiB.
    */
   readonly keptLogBytes?: number | undefined;
@@ -71,9 +71,9 @@ export interface NodeOptions {
   readonly aroundLog?: ((folder: LogFolder) => LogFolder) | undefined;
   /** Measures requests whose callers send a trace. */
   readonly tracer?: Tracer | undefined;
-  /** What became of the sampled spans of `tracer`. */
+  /** Counts of the sampled spans that `tracer` exported or dropped. */
   readonly traceCounts?: (() => TraceCounts) | undefined;
-  /** Returns what is kept of these traces, as OTLP messages. */
+  /** Returns the retained spans of these traces, as OTLP messages. */
   readonly takeSpans?: ((traceIds: readonly string[]) => Iterable<Uint8Array>) | undefined;
   readonly onEvent: (event: NodeEvent) => void;
   /**
@@ -113,7 +113,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   }
 }
 
-/** What all parts of a node share. `cleanup` closes them in the reverse order of their start. */
+/**
+ * State shared by all parts of a node. `cleanup` closes them in the reverse order of their start.
+ */
 interface Shared extends NodeOptions {
   readonly canaries: ReadonlySet<Canary>;
   readonly addresses: NodeAddresses;

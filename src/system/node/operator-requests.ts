@@ -1,5 +1,5 @@
-// Requests of operators: hand over leadership, or change the members. Consensus does the work, and
-// this file remembers who waits for the end.
+// Operator requests: hand over leadership, or change the members. Consensus does the work, and
+// this file tracks the waiting callers.
 
 import { isSameConfiguration } from '../raft/configuration.ts';
 import type { RaftStatus } from '../raft/core.ts';
@@ -9,7 +9,7 @@ import { RpcError } from '../rpc/errors.ts';
 
 export interface TransferRequest {
   readonly type: 'transfer';
-  /** Undefined for the best prepared follower. */
+  /** Undefined for the most up-to-date follower. */
   readonly to: NodeId | undefined;
   readonly resolve: (leadership: Leadership) => void;
   readonly reject: (error: RpcError) => void;

@@ -1,5 +1,6 @@
 // One stream to one peer, reopened with backoff as long as the node runs. Frames that cannot be
-// sent now are dropped, because Raft repeats what matters and a queue would only deliver old news.
+// sent now are dropped, because Raft repeats what matters and a queue would only deliver stale
+// messages.
 
 import { type Client, type ClientDuplexStream, Metadata } from '@grpc/grpc-js';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
@@ -23,10 +24,7 @@ const FIRST_BACKOFF_MS = 20;
 const LONGEST_BACKOFF_MS = 500;
 const CONNECT_TIMEOUT_MS = 1_000;
 
-/**
- * Most frames and bytes of entries that wait for the socket, so that a peer that reads nothing
- * costs no more memory.
- */
+/** Limits on frames and entry bytes queued for the socket, in case a peer stops reading. */
 const MOST_UNSENT_FRAMES = 256;
 const MOST_UNSENT_BYTES = 16 << 20;
 /**

@@ -5,7 +5,7 @@ import type { RaftStatus } from '../raft/core.ts';
 
 type Indexes = Pick<RaftStatus, 'lastIndex' | 'durableIndex' | 'commitIndex' | 'appliedIndex' | 'lacksState'>;
 
-/** How far some work is done, and since when it has stood still although there is more. */
+/** Progress of the disk or the store, and the time since which pending work has been stalled. */
 interface Work {
   doneIndex: number;
   idleSinceMs: number;
@@ -25,7 +25,7 @@ export class ProgressWatch {
     advance(this.#store, appliedIndex, lacksState ? appliedIndex : commitIndex, nowMs);
   }
 
-  /** What has stood still for longer than `limitMs`, or undefined. */
+  /** Describes a stall longer than `limitMs`. Undefined if there is none. */
   problem(limitMs: number): string | undefined {
     const stands = (work: Work) => this.#nowMs - work.idleSinceMs > limitMs;
     if (stands(this.#disk)) return `the disk has not finished entry ${this.#disk.doneIndex + 1} of the log for ${limitMs} ms`;

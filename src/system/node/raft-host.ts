@@ -55,7 +55,7 @@ export interface InputMessage {
 
 export type HostMessage = InputMessage | WriteRequest | ReadRequest | OperatorRequest;
 
-/** What the host needs of disk, network and state machine, real or simulated. */
+/** The host's interfaces to disk, network and state machine, real or simulated. */
 export interface HostPorts {
   readonly log: {
     append(batch: readonly LogRecord[]): Promise<Sync | void>;
@@ -86,7 +86,7 @@ export interface HostPorts {
   readonly onDurableRole: (event: RoleEvent) => void;
   readonly meter: HostMeter;
   readonly tracing?: RaftTracing | undefined;
-  /** A peer sent what no correct node sends. It was ignored. */
+  /** A peer sent a message that no correct node sends. It was ignored. */
   readonly onRefused: (from: NodeId, reason: string) => void;
   /** Disk or state machine failed. This node can promise nothing any more and must stop. */
   readonly onFatal: (error: Error) => void;
@@ -149,7 +149,7 @@ export class RaftHost {
     return this.#core.status;
   }
 
-  /** Proposed and not applied yet. */
+  /** Number of writes proposed but not yet applied. */
   get waitingWrites(): number {
     return this.#waiting.size;
   }
@@ -375,7 +375,7 @@ export class RaftHost {
     return !this.#hasAppliedSinceTick || this.#reads.size > 0 || this.#core.status.role === 'leader';
   }
 
-  /** One append takes everything that waits. What arrives meanwhile goes into the next. */
+  /** Writes all queued records in one append. Later arrivals go into the next one. */
   async #persist(): Promise<void> {
     this.#persisting = true;
     try {

@@ -54,7 +54,7 @@ interface PeerHistory {
   readonly acknowledged: Recent<Acknowledged>;
 }
 
-/** Several seconds of a busy node. Traces are requested every second. */
+/** History length: several seconds on a busy node. Traces are requested every second. */
 const REMEMBERED = 8_192;
 /** Limit for one peer, until the next turn of the Raft actor. */
 const MOST_REQUESTS = 4_096;
@@ -241,7 +241,7 @@ function firstAcknowledged(
   return first;
 }
 
-/** How often the entry was sent to a follower until it had it, and when first. */
+/** How often the entry was sent before the follower acknowledged it, and the first send time. */
 function sendingOf(
   all: Iterable<Sent>,
   { index, proposedMs }: CommittedWrite,

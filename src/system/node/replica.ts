@@ -25,7 +25,7 @@ import { SnapshotSource } from './snapshot-source.ts';
 
 export type Said = DistributiveOmit<NodeEvent, 'time' | 'node'>;
 
-/** Everything may be lost. */
+/** Links to the peers. Any message may be lost. */
 export interface PeerLinks {
   readonly send: (to: NodeId, messages: readonly Message[]) => void;
   /** Needed with tracing. */
@@ -61,10 +61,7 @@ export interface ReplicaOptions {
   readonly say: (event: Said) => void;
   /** Disk, state machine or consensus failed. The replica does nothing more. */
   readonly onFatal: (error: Error) => void;
-  /**
-   * Most messages in the mailbox before those of peers are dropped. The node's own always have
-   * room.
-   */
+  /** Mailbox depth above which peer messages are dropped. The node's own messages always fit. */
   readonly mostWaiting: number;
   /** Settings of consensus that differ from the defaults. */
   readonly settings?: Omit<
@@ -103,7 +100,7 @@ const SAID_EVERY = 1_000;
 
 /** See replica-comparison.ts for what a comparison costs. */
 const COMPARE_EVERY_MS = 300_000;
-/** Time until a comparison after a peer came back, whose database may have been changed. */
+/** Delay before a comparison once a peer reconnects. Its database may have been changed. */
 const COMPARE_AFTER_START_MS = 10_000;
 
 export class Replica {
@@ -203,7 +200,7 @@ export class Replica {
     return this.#fetch.isBusy || this.host.status.lacksState;
   }
 
-  /** Call this when a peer came back. Its database may have been changed meanwhile. */
+  /** Call this when a peer reconnects. Its database may have been changed meanwhile. */
   compareSoon(): void {
     this.#compareAtMs = Math.min(this.#compareAtMs, this.#options.clock.now() + COMPARE_AFTER_START_MS);
   }
@@ -312,8 +309,7 @@ export class Replica {
   async #takePart(lostDisk: boolean): Promise<void> {
     const { clock, log, record, say, settings, store } = this.#options;
     if (lostDisk) {
-      // Nothing of the former disk is left to count from, but its incarnation came from an earlier
-      // time.
+      // The old incarnation was lost with the disk, but it was an earlier timestamp.
       const incarnation = Math.floor(clock.wallTime());
       await record.beginRecovery(incarnation);
       this.mailbox.tell({ type: 'input', input: { type: 'disk-lost', incarnation } });
@@ -350,14 +346,14 @@ export class Replica {
     try {
       this.host.receive(messages);
     } catch (error) {
-      // The core is in an impossible state. Going on could lose what others were promised.
+      // The core is in an impossible state. Continuing could break promises made to other nodes.
       this.#fail(error instanceof Error ? error : new Error(String(error)));
     }
   }
 
   async #apply(entries: Parameters<HostPorts['store']['apply']>[0]): ReturnType<Store['apply']> {
     const { store } = this.#options;
-    // A batch ends where the database must be looked at.
+    // A batch ends where the database must be inspected.
     const pause = entries.findIndex(({ index, data }) => index % SAID_EVERY === 0 || isMark(data));
     const batch = pause < 0 ? entries : entries.slice(0, pause + 1);
     const outcomes = await store.apply(batch);

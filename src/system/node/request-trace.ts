@@ -9,9 +9,7 @@ import type { ErrorCode } from '../rpc/errors.ts';
 import { httpStatusOf } from './http-status.ts';
 import type { Here, RaftTracing } from './raft-tracing.ts';
 
-/**
- * The steps of a request in consensus, in times of `Tracer.now`. Those it did not reach are absent.
- */
+/** The steps of a request in consensus, timed by `Tracer.now`. Steps not reached are absent. */
 export interface RequestTimes {
   readonly kind: 'read' | 'write';
   /** `depth` is the number of messages before it in the mailbox. */

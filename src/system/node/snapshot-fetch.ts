@@ -53,7 +53,7 @@ interface Kept extends Snapshot {
   readonly name: string;
 }
 
-/** Most pieces under way. They delay the heartbeats on the same connection. */
+/** Maximum number of chunks in flight. They delay the heartbeats on the same connection. */
 const WINDOW = 8;
 const REPEAT_MS = 500;
 const GIVE_UP_MS = 10_000;
@@ -173,7 +173,7 @@ export class SnapshotFetch {
     }
     transfer.missing.delete(offset);
     transfer.writing.delete(offset);
-    // The size of the first piece is that of all others.
+    // The first piece sets the size for the rest.
     transfer.nextOffset = Math.max(transfer.nextOffset, offset + data.byteLength);
     while (transfer.missing.size < WINDOW && transfer.nextOffset < head.bytes) {
       this.#ask(transfer, transfer.nextOffset);

@@ -20,7 +20,7 @@ export async function sealStore(path: string, appliedIndex: number): Promise<voi
 
 /**
  * Records that a store must not be used again.
- * @param problem a sentence about it without a subject, like 'it differed from ...'
+ * @param problem a clause that calls the store 'it', like 'it differed from ...'
  */
 export async function condemnStore(path: string, problem: string): Promise<void> {
   const seal: Seal = { problem };
@@ -35,8 +35,7 @@ export async function breakSeal(path: string): Promise<void> {
 /**
  * What is wrong with a store that is not open yet. Undefined if nothing is, or if the node was
  * killed and left no seal.
- * @param lastIndex of the log. A store that is ahead of it could not be rebuilt, so it stays in any
- * case
+ * @param lastIndex the log's last index. A store ahead of it cannot be rebuilt, so it is kept
  */
 export async function problemOfStore(path: string, lastIndex: number): Promise<string | undefined> {
   const file = join(dirname(path), SEAL);

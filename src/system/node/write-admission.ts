@@ -1,13 +1,14 @@
 // Decides when a write may enter the log. Every replica applies a committed entry, again after each
-// restart, and nothing can stop SQLite in the middle. One endless join would end the cluster. So
-// the leader tries out each write that its form does not bound, and refuses what takes too long.
+// restart, and nothing can stop SQLite in the middle. One endless join would hang the cluster. So
+// the leader tries out each write whose cost is not bounded by its form, and refuses it if it takes
+// too long.
 //
 // This is safe for two reasons:
 // - The trial runs on the very state to which the write will be applied. The leader holds back all
 //   other writes, and the log takes the write only in the same term, directly after the last entry
 //   applied at the trial. By log matching, all replicas agree up to there.
-// - The schema decides which writes are bounded. So a change of the schema also has the log for
-//   itself, and so does the first write of a term, whose leader may not have applied everything
+// - The schema decides which writes are bounded. So a change of the schema also gets exclusive use
+//   of the log, and so does the first write of a term, whose leader may not have applied everything
 //   yet.
 
 import type { Clock } from '../../runtime/clock.ts';
@@ -17,7 +18,7 @@ import { ReadTimeoutError } from '../store/reader.ts';
 import type { Store } from '../store/store.ts';
 import { type LogPlace, PlaceTakenError, type RaftHost } from './raft-host.ts';
 
-/** Other writes wait meanwhile, and each replica takes as long again. */
+/** Time limit for a trial. Other writes wait meanwhile, and each replica takes as long again. */
 const LONGEST_WRITE_MS = 10_000;
 
 /** No log ends at this index. */
@@ -40,7 +41,7 @@ export interface PendingWrite {
 
 export class WriteAdmission {
   readonly #options: WriteAdmissionOptions;
-  /** Set while one write has the log for itself, or a new leader applies what it found. */
+  /** Set while one write has the log to itself, or a new leader applies its backlog. */
   #alone: Promise<void> | undefined;
   /** Latest term in which everything from earlier leaders was applied. */
   #term = 0;

@@ -30,7 +30,7 @@ export function encodeConfiguration({ voters, outgoing, learners }: Configuratio
   return Buffer.from(JSON.stringify({ voters, outgoing, learners: learners?.length === 0 ? undefined : learners }));
 }
 
-/** Undefined if the bytes are no configuration. */
+/** Undefined if the bytes are not a configuration. */
 export function decodeConfiguration(bytes: Uint8Array): Configuration | undefined {
   let value: unknown;
   try {
@@ -65,7 +65,7 @@ export interface DatedConfiguration {
  * The configurations of a log. The first one also holds for everything before it.
  *
  * Only the latest can be uncommitted, because a leader waits for it before it appends another. So
- * the last two are enough to take the latest back.
+ * the last two are enough to roll back the latest.
  */
 export class Configurations {
   readonly #dated: DatedConfiguration[];

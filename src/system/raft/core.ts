@@ -59,7 +59,7 @@ export interface RaftStatus {
   readonly role: Role;
   readonly term: number;
   readonly votedFor: NodeId | undefined;
-  /** The best guess. */
+  /** Best guess at the current leader. */
   readonly leader: NodeId | undefined;
   /** The log holds the entries after this one. */
   readonly baseIndex: number;
@@ -70,7 +70,7 @@ export interface RaftStatus {
   readonly durableIndex: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** The latest in the log, and the index of its entry. Certain once that is committed. */
+  /** The latest configuration in the log, and the index of its entry. Final once committed. */
   readonly configuration: Configuration;
   readonly configurationIndex: number;
   /** Unanswered reads, of this node and of followers that asked it. */

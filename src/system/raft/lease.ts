@@ -3,12 +3,12 @@
 // be elected for that long, and reads need no confirmation. This holds only while no clock runs
 // more than `leaseClockRatio` times as fast as the leader's.
 //
-// 1. The lease counts from the broadcast, because an answer may have been on its way for long.
+// 1. The lease counts from the broadcast, because an answer may have been delayed.
 // 2. The leader goes by its clock, because a paused process misses ticks. Voters count ticks, and
 //    missed ones only make them wait longer.
 // 3. A node that starts has forgotten whom it heard. It acts as if it had just heard a leader.
 // 4. A voter keeps its promise even if it has learnt of a later term meanwhile.
-// 5. Voters elect an heir at once, and the request to stand may reach the heir at any later time.
+// 5. Voters elect a transfer target at once, and the request to stand may reach it at any time.
 //    So a leader that has sent one has no lease for the rest of its term.
 // 6. Each read counts the quorum again, because the voters may have changed.
 
@@ -28,7 +28,7 @@ export function advanceLease(state: State, leader: Leader): void {
   leader.requestedLease = undefined;
 }
 
-/** On the host's clock. -Infinity without a lease. */
+/** End of the lease on the host's clock. -Infinity without a lease. */
 export function leaseEndMs({ configuration }: State, { lease, hasAskedHeir, followers }: Leader): number {
   const isValid = lease !== undefined && !hasAskedHeir && quorumAnswered(configuration, followers, lease.round);
   return isValid ? lease.untilMs : -Infinity;

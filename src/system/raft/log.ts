@@ -42,7 +42,7 @@ export class Log {
     return this.#configurations.latest.configuration;
   }
 
-  /** Index of the entry that brought `configuration`, or of a later committed one. */
+  /** Index of the entry that introduced `configuration`, or of a later committed one. */
   get configurationIndex(): number {
     return this.#configurations.latest.index;
   }
@@ -52,7 +52,7 @@ export class Log {
     return this.#configurations.at(index);
   }
 
-  /** Approximate. */
+  /** Approximate size in memory. */
   get bytes(): number {
     return this.bytesAfter(this.#base.index);
   }

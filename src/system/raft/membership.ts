@@ -1,4 +1,4 @@
-// Changes of the members (dissertation 4.3, in the form of etcd/raft). Every node uses the latest
+// Membership changes (dissertation 4.3, in the form of etcd/raft). Every node uses the latest
 // configuration in its log, committed or not, and returns to the one before if that entry is
 // replaced.
 //
@@ -76,7 +76,7 @@ export function advanceConfiguration(state: State, leader: Leader): void {
   if (!isVoter(configuration, state.settings.id)) makeWay(state);
 }
 
-/** A leader that is no voter any more must go (dissertation 4.2.2). */
+/** A leader that is no longer a voter must step down (dissertation 4.2.2). */
 function makeWay(state: State): void {
   transferLeadership(state, undefined);
   if (state.role.name === 'leader' && state.role.transfer === undefined) becomeFollower(state, state.term, undefined);

@@ -9,8 +9,8 @@ export interface RaftOptions {
   /** Voters at the founding of the cluster, the same for every node. Needed without `base`. */
   readonly peers?: readonly NodeId[];
   /**
-   * Draws election timeouts and the first read request id. Needs another seed for every start, or a
-   * node could take an answer to its previous run for an answer to this one.
+   * Draws election timeouts and the first read request id. Needs a new seed for every start, or a
+   * node could mistake an answer to its previous run for an answer to this one.
    */
   readonly random: Random;
   /** As read from disk. `{ term: 0, votedFor: undefined }` for a new node. */
@@ -25,8 +25,8 @@ export interface RaftOptions {
    */
   readonly appliedIndex: number;
   /**
-   * What the host recorded when this node lost its disk. Needed at every start after that, for
-   * ever; see recovery.ts.
+   * The record that the host wrote when this node lost its disk. Needed at every start after that,
+   * for ever; see recovery.ts.
    */
   readonly recovery?: Recovery;
   /** Milliseconds between tick inputs. Default 10. */
@@ -38,18 +38,18 @@ export interface RaftOptions {
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
   /** Milliseconds between heartbeats, below the shortest election timeout. Default 50. */
   readonly heartbeatMs?: number;
-  /** Most entries in one append-request, >= 1. Default 1,024. */
+  /** Maximum entries in one append-request, >= 1. Default 1,024. */
   readonly maxEntriesPerMessage?: number;
   /**
-   * Most bytes of data in one append-request, >= 1. A larger entry travels alone. Default 1 MiB.
+   * Maximum bytes of data in one append-request, >= 1. A larger entry travels alone. Default 1 MiB.
    */
   readonly maxBytesPerMessage?: number;
-  /** Most unanswered append-requests with entries per follower, >= 1. Default 64. */
+  /** Maximum unanswered append-requests with entries per follower, >= 1. Default 64. */
   readonly maxInflightMessages?: number;
   /**
    * A leader refuses proposals while its log holds this many bytes that it has not applied, >= 1.
    * They can all end up in one append, and a leader whose disk takes too long steps down. An entry
-   * counts with its data and 200 bytes. Default 16 MiB.
+   * counts as its data plus 200 bytes. Default 16 MiB.
    */
   readonly maxUnappliedBytes?: number;
   /** Bytes of the log that compaction keeps in memory for slow followers, >= 0. Default 8 MiB. */
@@ -65,9 +65,9 @@ export interface RaftOptions {
    */
   readonly checkQuorum?: boolean;
   /**
-   * Turns on lease reads; see lease.ts. The value, >= 1, says how many times as fast as another
-   * a node's clock runs at most. Beyond that, reads can be stale. Needs `checkQuorum`. All nodes
-   * need this option and the same timeouts. Default: a quorum confirms every read.
+   * Turns on lease reads; see lease.ts. The value, >= 1, is the maximum ratio between the clock
+   * rates of any two nodes. Beyond that, reads can be stale. Needs `checkQuorum`. All nodes need
+   * this option and the same timeouts. Default: a quorum confirms every read.
    */
   readonly leaseClockRatio?: number | undefined;
 }

@@ -1,4 +1,4 @@
-// What was given to the disk, and how much of it is durable.
+// Tracks the writes handed to the disk, and which of them are durable.
 
 import { assert } from '../../runtime/assert.ts';
 import type { Base, Effect, Entry, HardState } from './protocol.ts';

@@ -34,7 +34,7 @@ export class Progress {
   sinceRound = 0;
   /** The leader's tick at the last answer. */
   heardTick: number;
-  /** The follower's disk that this is about; see recovery.ts. */
+  /** Identifies the follower's disk; see recovery.ts. */
   readonly incarnation: number;
   /**
    * Set while the follower recovers. All others must answer broadcast `round`, and store the entry
@@ -91,7 +91,7 @@ export class Progress {
     this.#nextIndex = lastIndex + 1;
   }
 
-  /** Returns whether that is news. */
+  /** Returns whether the match index advanced. */
   accepted(matchIndex: number): boolean {
     const advanced = matchIndex > this.#matchIndex;
     this.#matchIndex = Math.max(this.#matchIndex, matchIndex);

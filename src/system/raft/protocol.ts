@@ -47,9 +47,7 @@ export interface Base {
   readonly configuration: Configuration;
 }
 
-/**
- * The place in the log of a copy of another node's state machine, taken after the entry at `base`.
- */
+/** Log position of a copy of another node's state machine, taken after the entry at `base`. */
 export interface Snapshot {
   readonly base: Base;
   /**
@@ -158,7 +156,7 @@ export type Input =
    */
   | { readonly type: 'read-index'; readonly id: number }
   /**
-   * Hands over to `to`, or to the best prepared follower. The leader rejects proposals until
+   * Hands over to `to`, or to the most up-to-date follower. The leader rejects proposals until
    * another node leads or `transfer-abandoned` comes back.
    */
   | { readonly type: 'transfer-leadership'; readonly to: NodeId | undefined }
@@ -192,7 +190,7 @@ export type Input =
 export type RaftEvent =
   | { readonly type: 'role'; readonly role: Role; readonly term: number; readonly leader: NodeId | undefined }
   /**
-   * The latest configuration of the log has changed. It may be taken back until it is committed.
+   * The latest configuration of the log has changed. It may be rolled back until it is committed.
    */
   | { readonly type: 'configuration'; readonly index: number; readonly configuration: Configuration }
   /** The commit index rose to `index`; `term` is the term of the entry there. */

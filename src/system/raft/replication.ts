@@ -171,7 +171,9 @@ export function recoveryOf({ recovery }: State): { readonly recovery?: Recovery 
   return recovery === undefined ? {} : { recovery: { incarnation: recovery.incarnation, over: recovery.over } };
 }
 
-/** Says how far a recovering follower must come, once all other nodes have confirmed the leader. */
+/**
+ * Says how far a recovering follower must catch up, once all other nodes have confirmed the leader.
+ */
 function recoveryGoal(leader: Leader, to: NodeId): Pick<AppendRequest, 'recovery'> {
   const progress = leader.followers.get(to);
   if (progress?.recovery === undefined) return {};

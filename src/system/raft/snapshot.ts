@@ -1,4 +1,4 @@
-// Logs that have forgotten their first entries (dissertation chapter 5). A node that lacks them
+// Log compaction (dissertation chapter 5). A node that lacks compacted entries
 // gets a snapshot, a copy of another node's state machine. The host handles its bytes; the core
 // knows only its place in the log.
 
@@ -32,7 +32,7 @@ export function onSnapshotReceived(state: State, { base, term }: Snapshot): void
     return;
   }
   if (!isInLog) {
-    // What the log has at that index and after it was never committed.
+    // The log's entries from that index on were never committed.
     if (state.role.name !== 'follower') becomeFollower(state, state.term, undefined);
     state.restartLog(base);
   }

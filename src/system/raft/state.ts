@@ -1,4 +1,4 @@
-// What a node remembers between two inputs, and the steps that all parts of the core share. The
+// A node's state between inputs, and the steps that all parts of the core share. The
 // files that import this one make the decisions.
 
 import { assert, known } from '../../runtime/assert.ts';
@@ -62,9 +62,9 @@ export interface Leader {
   confirming: { readonly round: number; readonly readIndex: number; readonly reads: readonly ReadOrigin[] } | undefined;
   /** Reads that arrived later and need another broadcast. */
   queuedReads: ReadOrigin[];
-  /** `askedRound` is the broadcast after which the heir was last asked to stand. */
+  /** `askedRound` is the broadcast after which the transfer target was last asked to stand. */
   transfer: { readonly to: NodeId; readonly deadlineTick: number; askedRound: number | undefined } | undefined;
-  /** Whether it has ever asked an heir to stand in this term. */
+  /** Whether it has ever asked a transfer target to stand in this term. */
   hasAskedHeir: boolean;
   /** The latest lease that a quorum granted, and the one that waits for answers. */
   lease: Lease | undefined;
@@ -205,7 +205,8 @@ export class State {
   }
 
   /**
-   * Reports a message that contradicts what this node knows for certain. No message may end a node.
+   * Reports a message that contradicts what this node knows for certain. No message may crash a
+   * node.
    */
   refuse({ from }: Message, reason: string): void {
     this.emit({ type: 'refused', from, reason });

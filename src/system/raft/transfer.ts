@@ -1,6 +1,6 @@
 // Transfer of leadership (dissertation 3.10), so that a planned change costs no election timeout.
-// The leader stops taking proposals, brings its heir up to date and asks it to stand at once. If
-// that takes too long, the leader carries on.
+// The leader stops taking proposals, brings the target (its heir) up to date and asks it to stand
+// at once. If that takes too long, the leader carries on.
 
 import { isVoter } from './configuration.ts';
 import type { Progress } from './progress.ts';
@@ -8,7 +8,7 @@ import type { Message, NodeId } from './protocol.ts';
 import { becomeCandidate, becomeFollower } from './roles.ts';
 import type { Leader, State } from './state.ts';
 
-/** @param to undefined for the best prepared follower */
+/** @param to undefined for the most up-to-date follower */
 export function transferLeadership(state: State, to: NodeId | undefined): void {
   const { role, settings } = state;
   if (role.name !== 'leader') {
@@ -42,7 +42,7 @@ export function advanceTransfer(state: State, leader: Leader): void {
   if (!isVoter(state.configuration, state.settings.id)) becomeFollower(state, state.term, undefined);
 }
 
-/** A leader that is no voter any more steps down anyway. */
+/** A leader that is no longer a voter steps down anyway. */
 export function expireTransfer(state: State, leader: Leader): void {
   const { transfer } = leader;
   if (transfer === undefined || state.nowTick < transfer.deadlineTick) return;

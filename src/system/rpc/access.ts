@@ -57,7 +57,7 @@ export function metadataOf({ token }: ClientAccess): Metadata {
   return metadata;
 }
 
-export const NO_TOKEN = 'this node asks for a token, and the request has none or another one';
+export const NO_TOKEN = 'this node asks for a token, and the request has none or the wrong one';
 
 /**
  * @param authorization the header that the client sent

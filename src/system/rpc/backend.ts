@@ -40,11 +40,11 @@ export interface Members {
 export interface ClusterBackend {
   /**
    * Resolves when another node leads.
-   * @param to the new leader; undefined: the follower that is best prepared
+   * @param to the new leader; undefined: the most up-to-date follower
    * @param called see CallContext
    */
   transferLeadership(to: string | undefined, called: string | undefined): Promise<Leadership>;
-  /** Resolves with the new members once the change is certain. @param called see CallContext */
+  /** Resolves with the new members once the change is committed. @param called see CallContext */
   changeMembers(change: MemberChange, called: string | undefined): Promise<Members>;
 }
 

@@ -8,7 +8,7 @@ import { Drawing, type TracedWork, type Tracer } from '../../telemetry/tracer.ts
 import { summaryOf } from '../store/sql-summary.ts';
 import { type ErrorCode, ERRORS } from './errors.ts';
 
-/** Attributes of every request, on either side. Those in a session count as such calls too. */
+/** Attributes of every request, on either side. Requests in a session count as ExecuteQuery too. */
 export const EXECUTE = { 'rpc.system.name': 'grpc', 'rpc.method': 'windtunnel.v1.QueryService/ExecuteQuery' } as const;
 
 export function rpcStatusOf(error: ErrorCode | undefined): string {
@@ -45,7 +45,7 @@ export class CallTrace implements TracedWork {
 
   beginAttempt(): AttemptTrace {
     const attempt = new AttemptTrace(this.tracer, this.#caller.child());
-    // `push` would reserve 17 places, and the recorder keeps them for seconds.
+    // `push` would reserve 17 slots, and the recorder keeps them for seconds.
     this.#attempts = this.#attempts.concat(attempt);
     return attempt;
   }

@@ -122,7 +122,7 @@ class SessionClient implements ConnectedClient {
   readonly #retry: RetryPolicy;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #closing = new AbortController();
-  /** By the caller's signal, which often serves many calls. */
+  /** Combined signals, keyed by the caller's signal, which often serves many calls. */
   readonly #signals = new WeakMap<AbortSignal, AbortSignal>();
   readonly #writes = new WriteSessions();
   readonly #metrics: ClientMetrics | undefined;

@@ -13,14 +13,14 @@ import { readStatus } from './wire.ts';
 export interface ClusterClientOptions extends ClientAccess {
   /** host:port of one or more nodes. */
   readonly endpoints: readonly string[];
-  /** Time for everything together, milliseconds > 0. */
+  /** Overall timeout, milliseconds > 0. */
   readonly timeoutMs: number;
   readonly clock: Clock;
 }
 
 const PAUSE_MS = 50;
 
-/** Another node leads or will lead. These requests can safely be repeated. */
+/** Errors that mean another node leads or will lead. The request can safely be retried. */
 const ELSEWHERE: readonly ErrorCode[] = [
   'not-leader',
   'no-leader',
@@ -32,7 +32,7 @@ const ELSEWHERE: readonly ErrorCode[] = [
 
 /**
  * Makes another node the leader. Resolves with the new leader.
- * @param to the new leader; undefined: the follower that is best prepared
+ * @param to the new leader; undefined: the most up-to-date follower
  * @throws RpcError `cluster-not-ready` if this is not possible now
  */
 export async function transferLeadership(options: ClusterClientOptions, to: string | undefined): Promise<Leadership> {
@@ -41,8 +41,8 @@ export async function transferLeadership(options: ClusterClientOptions, to: stri
 }
 
 /**
- * Changes the cluster's members. Resolves with them once the change is certain. Waits for learners
- * to catch up and for other changes.
+ * Changes the cluster's members. Resolves with them once the change is committed. Waits for
+ * learners to catch up and for other changes.
  * @throws RpcError
  */
 export async function changeMembers(options: ClusterClientOptions, { verb, node }: MemberChange): Promise<Members> {
@@ -53,7 +53,7 @@ export async function changeMembers(options: ClusterClientOptions, { verb, node 
 
 /**
  * Asks one node after another until the leader answers or time is up. Tries a named leader next.
- * @param passing errors that may soon be over
+ * @param passing transient errors to retry
  */
 async function askLeader<Request, Response>(
   options: ClusterClientOptions,

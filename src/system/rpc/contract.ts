@@ -8,7 +8,7 @@ const peerPackage = loadServices(new URL('./peer.proto', import.meta.url));
 
 // In proto3 a field with its default value is absent on the wire, so all fields are optional.
 
-/** Text beyond 2^53. */
+/** A number, or a string for values beyond 2^53. */
 export type WireInteger = string | number;
 
 export interface WireValue {

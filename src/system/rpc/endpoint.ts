@@ -20,7 +20,7 @@ const HEARSAY_MS = 300;
 
 export interface EndpointOptions {
   readonly clock: Clock;
-  /** Most connections to this node, >= 1. */
+  /** Maximum connections to this node, >= 1. */
   readonly sessions: number;
   readonly connectTimeoutMs: number;
   readonly access?: ClientAccess | undefined;

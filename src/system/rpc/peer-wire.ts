@@ -53,7 +53,7 @@ export interface SpanRequest {
   readonly index: number;
 }
 
-/** The most that a correct node sends in a frame. */
+/** Maximum span requests that a correct node sends in a frame. */
 export const MOST_SPAN_REQUESTS = 4_096;
 
 export function writeSpanRequest({ context, index }: SpanRequest): WireSpanRequest {
@@ -137,8 +137,8 @@ function writeEntry(entry: Entry): WireEntry {
 }
 
 /**
- * Elections cannot reach it: 1,000 a second take 8,000 years. If a peer could use up the terms,
- * nobody could be elected any more.
+ * Highest accepted term. Reaching it at 1,000 elections a second takes 8,000 years. If a peer could
+ * use up the terms, nobody could be elected any more.
  */
 const HIGHEST_TERM = 2 ** 48;
 

@@ -1,4 +1,4 @@
-// Makes gRPC services of a .proto file. @grpc/proto-loader does the same, but it copies each
+// Builds gRPC services from a .proto file. @grpc/proto-loader does the same, but it copies each
 // message once more in both directions, and formats every 64-bit integer as text.
 
 import { fileURLToPath } from 'node:url';

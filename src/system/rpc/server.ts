@@ -139,7 +139,7 @@ interface RpcServerOptions {
 
 /**
  * Listens on `address` ('host:port'; port 0 picks a free one).
- * @throws ListenError if the address is taken or not ours
+ * @throws ListenError if the address is in use or not local
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
   const { cluster, peer, meter } = options;

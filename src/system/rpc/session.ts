@@ -29,7 +29,7 @@ const CHANNEL_OPTIONS = {
   'grpc.enable_channelz': 0,
 };
 
-/** Without parameters: see SessionRequest and QueryRequest in query.proto. */
+/** Fields per request, excluding parameters; see SessionRequest and QueryRequest in query.proto. */
 const FIELDS_OF_A_REQUEST = 12;
 /** A frame of this size takes no more requests. */
 const LARGE_FRAME_BYTES = 1 << 20;

@@ -44,16 +44,16 @@ export function readQuery(wire: WireQueryRequest): Query {
   const sql = wire.query ?? '';
   if (sql.trim() === '') throw new RpcError('invalid-request', 'the query is empty');
   if (sql.length > LONGEST_SQL)
-    throw new RpcError('invalid-request', `the query has ${sql.length} characters; at most ${LONGEST_SQL} are taken`);
+    throw new RpcError('invalid-request', `the query has ${sql.length} characters; at most ${LONGEST_SQL} are allowed`);
   const params = wire.params ?? [];
   if (params.length > MAX_PARAMS)
-    throw new RpcError('invalid-request', `${params.length} parameters; at most ${MAX_PARAMS} are taken`);
+    throw new RpcError('invalid-request', `${params.length} parameters; at most ${MAX_PARAMS} are allowed`);
   const timeoutMs = wire.timeoutMs || DEFAULT_TIMEOUT_MS;
   if (timeoutMs > LONGEST_TIMEOUT_MS)
-    throw new RpcError('invalid-request', `timeout_ms is ${timeoutMs}; at most ${LONGEST_TIMEOUT_MS} is taken`);
+    throw new RpcError('invalid-request', `timeout_ms is ${timeoutMs}; at most ${LONGEST_TIMEOUT_MS} is allowed`);
   const clientId = wire.clientId ?? '';
   if (clientId.length > LONGEST_CLIENT_ID) {
-    throw new RpcError('invalid-request', `client_id has ${clientId.length} characters; at most ${LONGEST_CLIENT_ID} are taken`);
+    throw new RpcError('invalid-request', `client_id has ${clientId.length} characters; at most ${LONGEST_CLIENT_ID} are allowed`);
   }
   const sequence = safeInteger(wire.sequence, 'sequence');
   const oldestPending = safeInteger(wire.oldestPending, 'oldest_pending');

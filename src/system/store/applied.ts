@@ -1,5 +1,5 @@
-// How far a database is. Nodes that applied the same entries have the same checksum at an index.
-// Both values are stored in the database, so copies have them too.
+// A database's position in the log. Nodes that applied the same entries have the same checksum at
+// an index. Both values are stored in the database, so copies have them too.
 
 import { crc32 } from 'node:zlib';
 

@@ -17,7 +17,7 @@ export class StoreFailedError extends Error {
   readonly code = 'store-failed';
 }
 
-/** Whether the database file is damaged or of another version, so that it must be made again. */
+/** Whether the database file is damaged or of another version, so that it must be rebuilt. */
 export function isUnusableFile(error: unknown): boolean {
   return (error instanceof StoreFailedError && /malformed|not a database/.test(error.message)) || isOtherFormat(error);
 }
@@ -37,13 +37,13 @@ export class StatementError extends Error {
   }
 }
 
-/** Bytes of the longest text or blob. Statements fail beyond it, so all replicas need the same. */
+/** Size limit for a text or blob. Statements fail beyond it, so all replicas must agree on it. */
 const MAX_VALUE_BYTES = 16 << 20;
 const CACHED_STATEMENTS = 256;
 
 /** Fits in one gRPC message (4 MiB by default) with its envelope. */
 export const MAX_RESULT_BYTES = (4 << 20) - (64 << 10);
-/** Limits memory: a row takes more of it than of the message. */
+/** Limits memory: a row is larger in memory than on the wire. */
 export const MAX_RESULT_ROWS = 100_000;
 
 /**
@@ -52,7 +52,7 @@ export const MAX_RESULT_ROWS = 100_000;
  */
 const MAX_ROW_BYTES = 96 << 20;
 
-/** What one outcome may still hold. The statements of a script share it. */
+/** Remaining capacity of one outcome. The statements of a script share it. */
 export interface ResultBudget {
   rows: number;
   bytes: number;
@@ -60,7 +60,7 @@ export interface ResultBudget {
 
 export const newBudget = (): ResultBudget => ({ rows: MAX_RESULT_ROWS, bytes: MAX_RESULT_BYTES });
 
-/** SQLite's result codes (sqlite.org/rescode.html) for faulty statements, not machines. */
+/** SQLite's result codes (sqlite.org/rescode.html) that blame the statement, not the machine. */
 const STATEMENT_CODES = new Set([
   1 /* ERROR */, 18 /* TOOBIG */, 19 /* CONSTRAINT */, 20 /* MISMATCH */, 23 /* AUTH */, 25 /* RANGE */,
 ]);

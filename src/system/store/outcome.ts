@@ -1,5 +1,5 @@
-// Outcomes of commands and queries. Wrong SQL is one, not an error: it is the same on every
-// replica.
+// Outcomes of commands and queries. Invalid SQL is an outcome, not an error: it is the same on
+// every replica.
 
 import { ByteReader, ByteWriter, BytesError } from './bytes.ts';
 import type { SqlValue } from './bytes.ts';

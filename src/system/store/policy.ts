@@ -37,8 +37,8 @@ export const INTERNAL_PREFIX = '_windtunnel_';
 export const isInternal = (name: string | null) => name !== null && name.toLowerCase().startsWith(INTERNAL_PREFIX);
 
 /**
- * Replicas read the planner's statistics when they open the database, at different times. Another
- * plan would insert rows in another order, with other ids.
+ * Replicas read the planner's statistics when they open the database, at different times. A
+ * different plan would insert rows in a different order, with different ids.
  */
 const STATISTICS =
   'statistics are not kept: replicas would plan one statement differently. Give the planner a hint in the statement: INDEXED BY, CROSS JOIN or likelihood()';
@@ -136,7 +136,7 @@ export class SqlPolicy {
   #facts: StatementFacts = noFacts();
 
   /**
-   * @param keyword the statement's deciding word (SqlStatement.keyword)
+   * @param keyword the statement's main keyword (SqlStatement.keyword)
    * @param facts receives what the statement does
    */
   enter(mode: SqlMode, keyword: string, facts: StatementFacts): void {

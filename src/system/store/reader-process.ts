@@ -1,9 +1,9 @@
 // A process that runs reads, one at a time, on requests over file descriptor 3 (see
 // reader-protocol.ts).
 //
-// It is no thread, because a thread inside SQLite cannot be stopped: node:sqlite has no interrupt,
-// and Worker.terminate() waits until sqlite3_step returns. Blocking reads of a pipe make its round
-// trip as short as a thread's.
+// It is not a thread, because a thread inside SQLite cannot be stopped: node:sqlite has no
+// interrupt, and Worker.terminate() waits until sqlite3_step returns. Blocking reads of a pipe make
+// its round trip as short as a thread's.
 
 import { readSync, writeSync } from 'node:fs';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
@@ -37,7 +37,7 @@ function serve(path: string): void {
   };
   try {
     const connection = new SqlConnection(path, { readOnly: !REHEARSES });
-    // Detects a file that is no database, and saves the first read from loading the schema.
+    // Detects a file that is not a database, and saves the first read from loading the schema.
     guard(`cannot read the database ${path}`, () => connection.internal('SELECT count(*) FROM sqlite_master').all());
     begin(READER_ANSWER.last);
     send();

@@ -23,16 +23,16 @@ export class ReadTimeoutError extends Error {
 }
 
 export interface QueryOptions {
-  /** From now, > 0. After this time the reader's process is killed. */
+  /** Milliseconds from now, > 0. After this time the reader's process is killed. */
   readonly timeoutMs: number;
   /** Aborting it also kills the reader's process. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Runs one read at a time. Useless after a timeout, an abort or a failure. */
+/** Runs one read at a time. Unusable after a timeout, an abort or a failure. */
 export interface Reader {
   /**
-   * Sees everything that `apply` had answered when the read begins. Wrong SQL is an outcome.
+   * Sees everything that `apply` had answered when the read begins. Invalid SQL is an outcome.
    * Rejects with ReadTimeoutError, the signal's reason, CommandError for a parameter that SQL
    * cannot hold, or StoreFailedError.
    */

@@ -1,7 +1,8 @@
-// Tells which writes are bounded by their form. A write in the log must end on every replica, and
-// again after every restart, but SQLite cannot be interrupted and does not count its work. Light
-// writes make at most one pass over one table and call only functions whose time grows with their
-// arguments. Others are tried out before they enter the log: see node/write-admission.ts.
+// Decides from a write's form whether its cost is bounded. A write in the log must end on every
+// replica, and again after every restart, but SQLite cannot be interrupted and does not count its
+// work. Light writes make at most one pass over one table and call only functions whose time grows
+// with their arguments. Others are tried out before they enter the log: see
+// node/write-admission.ts.
 
 import { SqlConnection, StatementError } from './connection.ts';
 import { parseScript } from './sql-text.ts';
@@ -15,7 +16,7 @@ import type { SqlStatement } from './sql-text.ts';
 export type Weight = 'light' | 'schema' | 'heavy';
 
 const AGGREGATES = ['avg', 'count', 'max', 'min', 'sum', 'total'];
-/** These neither make much of little nor compare every position of one argument with another. */
+/** Functions that neither turn small inputs into huge results nor take quadratic time. */
 const LIGHT_FUNCTIONS = new Set(
   `abs ceil ceiling char coalesce floor hex ifnull iif length likelihood likely lower mod nullif octet_length round sign substr
    substring trunc typeof unicode unlikely upper`
@@ -24,7 +25,7 @@ const LIGHT_FUNCTIONS = new Set(
 );
 const CHANGES_ROWS = new Set(['INSERT', 'REPLACE', 'UPDATE', 'DELETE']);
 
-/** Characters. Compiling longer SQL in the leader's thread would delay its heartbeats. */
+/** Limit in characters. Compiling longer SQL in the leader's thread would delay its heartbeats. */
 const LONGEST_WEIGHED = 64 << 10;
 
 const REMEMBERED = 1_024;
@@ -49,7 +50,8 @@ export class Scales {
     let weight = this.#weights.get(form);
     if (weight === undefined) {
       weight = this.#weigh(sql);
-      // It fails alike on every replica. Another write of its form may compile, so it is not kept.
+      // It fails identically on every replica. Another write of its form may compile, so it is not
+      // kept.
       if (weight === undefined) return 'light';
       if (this.#weights.size >= REMEMBERED) this.#weights.delete(this.#weights.keys().next().value as string);
       this.#weights.set(form, weight);
@@ -114,11 +116,11 @@ const LITERAL = String.raw`(?:${TEXT}|\d+(?:\.\d+)?\b)`;
 const LITERALS = new RegExp(LITERAL, 'g');
 const ITEM = String.raw`\s*(?:-?${LITERAL}|null|\?)\s*`;
 const ROW = String.raw`\s*\(${ITEM}(?:,${ITEM})*\)`;
-/** Captures rows of plain values, or a value after an operator. Skips other texts. */
+/** Captures rows of plain values, or a value after an operator. Skips other strings. */
 const VALUES = new RegExp(String.raw`([\s)]values${ROW}(?:\s*,${ROW})*|[-+*=<>|]\s*${LITERAL})|${TEXT}`, 'gi');
 
 /**
- * Replaces numbers and texts where they are only values. Elsewhere SQLite may take 'text' as a
+ * Replaces numbers and strings where they are only values. Elsewhere SQLite may take 'text' as a
  * name, or drop what follows `0 AND`. Comments and quoted names may hide quotes, so SQL with them
  * stays as it is.
  */

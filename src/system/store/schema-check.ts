@@ -1,7 +1,7 @@
-// Checks after a change of the schema what SQLite compiles later or without asking the authorizer.
-// It never asks about DEFAULT, about a CHECK only in CREATE TABLE (not when ALTER TABLE adds it
-// with a column), and about a trigger's body only when a statement fires it. policy.test.ts tries
-// each path.
+// After a schema change, checks the SQL that SQLite compiles later or without asking the
+// authorizer. SQLite never asks about DEFAULT. It asks about a CHECK only in CREATE TABLE (not when
+// ALTER TABLE adds it with a column), and about a trigger's body only when a statement fires it.
+// policy.test.ts tries each path.
 
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';

@@ -137,7 +137,7 @@ export class Sessions {
   }
 
   #touch(session: Session, index: number, oldestPending: number): void {
-    // The map is in the order of use. The session of the previous entry is its last one already.
+    // The map is in LRU order. The previous entry's session is already last.
     if (session.lastIndex !== index - 1) {
       this.#sessions.delete(session.clientId);
       this.#sessions.set(session.clientId, session);
@@ -199,8 +199,8 @@ export class Sessions {
 }
 
 /**
- * 64 bits, so that all clients can be remembered, in about 12 bytes each. If two collide, the later
- * one's first write is refused.
+ * A 64-bit hash, so that all clients can be remembered, in about 12 bytes each. If two collide, the
+ * later one's first write is refused.
  */
 const fingerprint = (clientId: string) => createHash('sha256').update(clientId).digest().readBigInt64LE();
 

@@ -6,7 +6,7 @@ import { parseScript, type SqlScript, SqlTextError } from './sql-text.ts';
 
 /** A table's name follows these words. */
 const BEFORE_TABLE = new Set(['FROM', 'INTO', 'UPDATE', 'JOIN', 'TABLE']);
-/** These words may stand between. */
+/** These words may come between such a word and the name. */
 const BETWEEN = new Set(['IF', 'NOT', 'EXISTS', 'OR', 'REPLACE', 'IGNORE', 'ABORT', 'FAIL', 'ROLLBACK']);
 const LONGEST = 255;
 

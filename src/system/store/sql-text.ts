@@ -1,5 +1,5 @@
 // Finds statements in SQL, their kinds, and which to refuse. It looks only at SQLite's tokens
-// (sqlite.org/lang_keywords, tokenize.c). Wrong SQL passes, and SQLite reports the mistake.
+// (sqlite.org/lang_keywords, tokenize.c). Invalid SQL passes, and SQLite reports the mistake.
 
 import { scan } from './sql-tokens.ts';
 import type { Token } from './sql-tokens.ts';
@@ -18,7 +18,7 @@ export interface SqlStatement {
   /** The statement without a ';' at its end. */
   readonly text: string;
   readonly kind: 'read' | 'write';
-  /** The deciding word in upper case: SELECT, INSERT (also after WITH), CREATE ... */
+  /** The main keyword in upper case: SELECT, INSERT (also after WITH), CREATE ... */
   readonly keyword: string;
   readonly explain: boolean;
   /** Number of parameters: each `?` takes the number after the highest so far, as in SQLite. */
@@ -65,7 +65,7 @@ export function parseScript(sql: string): SqlScript {
   if (known !== undefined) return known;
   const script = parse(sql);
   if (sql.length <= CACHED_SQL_LENGTH) {
-    // First in, first out: cheaper on hits than an order of use. A miss costs a few microseconds.
+    // First in, first out: cheaper on hits than LRU. A miss costs a few microseconds.
     if (cache.size >= CACHE_ENTRIES) cache.delete(cache.keys().next().value as string);
     cache.set(sql, script);
   }

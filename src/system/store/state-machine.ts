@@ -54,7 +54,7 @@ const LARGE_ANSWERS_BYTES = 8 << 20;
  * its sessions, so applying continues from there and reaches the same state.
  *
  * Two rules follow. The applied index is always read from the database, never remembered elsewhere.
- * Whoever shortens the log must sync the database first, and keep every entry above the index that
+ * Log compaction must sync the database first, and keep every entry above the index that
  * was durable then.
  */
 export class StateMachine {
@@ -95,7 +95,7 @@ export class StateMachine {
   /**
    * Applies consecutive entries, from `appliedIndex` + 1 on, in one transaction. Returns their
    * outcomes. If the answers are large, only the first entries are applied, at least one: as many
-   * as there are outcomes. Wrong SQL is an outcome.
+   * as there are outcomes. Invalid SQL is an outcome.
    *
    * Throws StoreFailedError if the database failed, and BytesError for an entry that is not a
    * command of this version. Then nothing is applied, and the machine refuses all further work,
@@ -115,7 +115,7 @@ export class StateMachine {
     }
   }
 
-  /** Wrong SQL, and SQL that changes something, is an outcome. Throws StoreFailedError. */
+  /** Invalid SQL and attempts to write give a failed outcome. Throws StoreFailedError. */
   query(sql: string, params: readonly SqlValue[]): StatementOutcome {
     this.#demandWorking();
     const budget = newBudget();

@@ -38,7 +38,7 @@ export interface ReaderManager {
 }
 
 export interface Store {
-  /** Index of the last entry that `apply` has answered, at first that found in the database. */
+  /** Index of the last entry that `apply` has answered. Initially read from the database. */
   readonly appliedIndex: number;
   /** The same entry with its term, and the checksum up to it. */
   readonly applied: Applied;

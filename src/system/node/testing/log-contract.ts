@@ -6,7 +6,7 @@ import type { Base, Entry, HardState } from '../../raft/protocol.ts';
 import type { RaftLog } from '../log.ts';
 import type { LogRecord } from '../log-format.ts';
 
-/** What a log must hold, computed in the simplest way. */
+/** A simple reference model of a log's content. */
 export class LogModel {
   hardState: HardState = { term: 0, votedFor: undefined };
   base: Base = { index: 0, term: 0, configuration: { voters: [] } };
@@ -53,7 +53,7 @@ export const contentOf = ({ hardState, base, entries }: Pick<RaftLog, 'hardState
 });
 
 /**
- * Records as a core could persist them after the model.
+ * Random records that a core could persist next, given the model's state.
  * @param committedIndex entries up to here are not replaced
  */
 export function randomBatch(random: Random, model: LogModel, committedIndex = model.base.index): LogRecord[] {

@@ -25,7 +25,7 @@ export class SimulatedLogFolder implements LogFolder {
   readonly #files = new Map<string, SimulatedFile>();
   /** Files whose removal a crash may undo. */
   readonly #removed = new Map<string, SimulatedFile>();
-  /** Called before each operation. Throw to let it fail. */
+  /** Called before each operation. Throw to make it fail. */
   beforeEach: (operation: DiskOperation) => void = () => {};
   syncs = 0;
   #failsNextSync = false;
@@ -67,7 +67,7 @@ export class SimulatedLogFolder implements LogFolder {
     return this.#find(name).content;
   }
 
-  /** What certainly survives a loss of power. */
+  /** The content that is sure to survive a loss of power. */
   durableContentOf(name: string): Buffer {
     return this.#find(name).durable;
   }
@@ -77,7 +77,7 @@ export class SimulatedLogFolder implements LogFolder {
     this.#files.set(name, { content: copy, durable: copy, nameDurable: true, forgotten: new Set() });
   }
 
-  /** What another process finds if the power fails now. */
+  /** Returns the folder as it would be after a power failure now. */
   crash(random: Random): SimulatedLogFolder {
     const survivor = new SimulatedLogFolder();
     for (const [name, file] of [...this.#removed, ...this.#files]) {

@@ -41,15 +41,15 @@ type Options = Partial<Record<'preVote' | 'checkQuorum', boolean>> &
  * stored a term=3 [vote=b] [log=1,1,2]  replaces a's disk and restarts a; log: terms of entries
  * tick a [N]                            until something happens, or exactly N times
  * pause a 200                           200 ms pass on a's clock, without a tick
- * deliver [a->b|->b|a->]...             what waits now on these ways, or everywhere
+ * deliver [a->b|->b|a->]...             messages queued on these links, or on all links
  * drop [a->b|->b|a->]...
- * duplicate [a->b|->b|a->]...           what waits now will be delivered twice
+ * duplicate [a->b|->b|a->]...           queued messages will be delivered twice
  * settle                                delivers until nothing waits
  * elect a [b c]                         b and c elect a (others hear nothing), or all do. One
  *                                       heartbeat spreads the commit index. Says only who leads
  * propose a x y / read a 7
  * members a a b [+ c]                   a leads and makes a and b the voters, and c a learner
- * transfer a [b]                        a hands over to b, or to the best prepared follower
+ * transfer a [b]                        a hands over to b, or to the most up-to-date follower
  * compact a 5                           a's state machine is durable up to index 5
  * snapshot a->b                         b receives a copy of a's state machine
  * forget a                              a crashes and restarts with an empty state machine
@@ -247,7 +247,7 @@ export class TranscriptCluster {
     }
   }
 
-  /** Removes and returns the waiting messages on these ways, or all if none are given. */
+  /** Removes and returns the waiting messages on these links, or all if none are given. */
   #take(ways: string[]): Message[] {
     const isOn = ({ from, to }: Message) =>
       ways.length === 0 ||
