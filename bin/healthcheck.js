@@ -1,5 +1,5 @@
-// The health check of the container image. A node is healthy when its HTTP server says so at /healthz, or at the path that is given; the harness serves nothing, and is as
-// healthy as its process.
+// The health check of the container image. A node is healthy if /healthz, or the path given as an
+// argument, answers 200. The harness serves nothing, so it is healthy as long as it runs.
 import { readFileSync } from 'node:fs';
 
 const words = readFileSync('/proc/1/cmdline', 'utf8').split('\0');

@@ -1,10 +1,10 @@
-// Part of the Dockerfile: removes from node_modules what only development needs, as package-lock.json
-// says, and what no program loads. `npm prune` would do the first, but a base image may lack npm.
+// Part of the Dockerfile: prunes node_modules of the dev dependencies in package-lock.json and of
+// files that are never loaded. `npm prune` would do the first, but a base image may lack npm.
 // Optional peers stay, because nobody can install them in a container.
 import { existsSync, globSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 
 const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
-// A linked folder of this repository says nothing itself: its package does.
+// The entry of a link has no flags, so use the entry of its target.
 const entries = Object.entries(packages).map(([path, entry]) => [path, entry.link ? packages[entry.resolved] : entry]);
 const peers = new Set();
 for (const name of Object.keys(packages[''].peerDependencies)) keep(name, '');
@@ -25,7 +25,7 @@ if (missing.length > 0) {
   process.exit(1);
 }
 
-/** Finds a package as Node does, from the importer upwards, and all that it needs. */
+/** Keeps a package and its dependencies. Resolves it as Node does, from the importer upwards. */
 function keep(name, importer) {
   const path = `${importer && `${importer}/`}node_modules/${name}`;
   if (packages[path] === undefined) {

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Starts the command line. Plain JavaScript, because it must run on any old Node that a machine may
-// have first on its PATH, and say there what to do.
+// have first on its PATH, and tell the user what to do.
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import * as modules from 'node:module';
@@ -28,8 +28,9 @@ else {
 }
 
 async function run() {
-  // Stripping types and compiling is half of a start, and a run starts many processes: those of a node, and below them its readers,
-  // find the cache by the environment. It is Node's own, and NODE_DISABLE_COMPILE_CACHE turns it off.
+  // Stripping types and compiling takes half the startup time, and a run starts many processes.
+  // Nodes and their readers find the cache through the environment. It is Node's built-in cache,
+  // and NODE_DISABLE_COMPILE_CACHE turns it off.
   process.env.NODE_COMPILE_CACHE ||= join(tmpdir(), 'node-compile-cache');
   modules.enableCompileCache(process.env.NODE_COMPILE_CACHE);
   const { main } = await import(pathToFileURL(isCheckout ? source : join(root, 'dist', 'src', 'cli', 'main.js')).href);

@@ -29,7 +29,7 @@ export const AGENT_OPTIONS = grouped('Load from other machines', {
 });
 
 /**
- * Undefined: this machine issues the load.
+ * Returns the agents, or undefined if this machine issues the load.
  * @param loadMs total duration of all scenarios' loads
  * @throws UsageError
  */
@@ -64,6 +64,6 @@ export async function agentsOf(invocation: Invocation, loadMs: number): Promise<
     tls: ca === undefined ? undefined : { ca: await read(ca) },
   };
   const addresses = endpoints.map((endpoint) => ({ endpoint, access }));
-  // The agents were there before the run, and stay.
+  // The run did not start these agents, so it does not stop them.
   return () => Promise.resolve({ addresses, version: version(), [Symbol.asyncDispose]: () => Promise.resolve() });
 }

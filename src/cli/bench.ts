@@ -29,7 +29,7 @@ const PROFILES = {
 
 const STANDARD_SCENARIOS = ['steady', 'leader-crash'] as const;
 
-/** Gives intervals of 96.9 %. */
+/** Six rounds give 96.9 % confidence intervals. */
 const OBSERVER_ROUNDS = 6;
 
 export const bench: Command = {

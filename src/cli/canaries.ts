@@ -1,4 +1,4 @@
-// Starts known-bad nodes, to test what must find them.
+// Starts known-bad nodes, to test the checks that must catch them.
 
 /**
  * Reads WINDTUNNEL_CANARY_NODE: 'n2=stale-reads' makes one node a known-bad one, '*=...' all of

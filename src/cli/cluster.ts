@@ -73,7 +73,7 @@ Examples:
   },
 };
 
-/** Normally takes a fraction of a second. */
+/** An operator command normally takes a fraction of a second. */
 const OPERATOR_TIMEOUT_MS = 10_000;
 
 async function transfer(invocation: Invocation, to: string | undefined): Promise<number> {
@@ -187,8 +187,8 @@ function tellOfRecovery(event: ClusterEvent, print: (line: string) => void): voi
 }
 
 /**
- * Refuses another number of nodes than the data has, because that would lose writes. Returns
- * whether the cluster is new.
+ * Refuses a node count that differs from the one in the data folder, because that would lose
+ * writes. Returns whether the cluster is new.
  */
 async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {
   const path = join(data, 'cluster.json');

@@ -38,7 +38,7 @@ export interface Command {
   /** Follows the command's name in the help text: '[PATTERN]'. */
   readonly arguments: string;
   readonly options: Readonly<Record<string, OptionSpec>>;
-  /** Other tools' names for options, with ours: { '-z': '--duration' }. */
+  /** Maps other tools' option names to ours: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
   /** Shown below the options in the help text. */
   readonly notes?: string;

@@ -40,7 +40,7 @@ export class LiveUi {
     this.#state = { kind: 'running', step };
   }
 
-  /** Call when a microbenchmark begins or ends. During one, the page leaves the thread alone. */
+  /** Call when a microbenchmark begins or ends. During one, page updates are paused. */
   microbenchmark(step: string): void {
     this.#server.hold(true);
     this.#state = { kind: 'running', step };

@@ -1,5 +1,5 @@
-// Flags shared by the measuring commands. Apart from measure.ts, which loads slowly, so that wrong
-// flags are reported at once.
+// Flags shared by the measuring commands. Kept separate from measure.ts, which loads slowly, so
+// that wrong flags are reported at once.
 
 import { MAX_GENERATORS } from '../harness/scenario/validate.ts';
 import { type Invocation, type OptionSpec, text, wholeNumber } from './command.ts';

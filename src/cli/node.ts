@@ -117,7 +117,7 @@ export const node: Command = {
         end(EXIT.passed);
       });
     if (flag(invocation, 'exit-with-parent')) {
-      // The pipe ends when the process at its other end is gone, for whatever reason.
+      // The pipe closes when the parent process exits, for whatever reason.
       process.stdin.on('end', () => end(EXIT.passed)).on('error', () => end(EXIT.passed));
       createInterface({ input: process.stdin }).on('line', (line) => say(obey(line, injections)));
     }

@@ -7,8 +7,8 @@ const READER_IS_GONE = new Set(['EPIPE', 'EIO']);
 
 /**
  * Keeps the process alive when output fails. Otherwise it would leave processes behind and lose
- * results. A missing reader is no error. Other problems, such as a full disk, are reported once on
- * the other stream and make a passing command fail.
+ * results. A missing reader is not an error. Other problems, such as a full disk, are reported once
+ * on the other stream and make a passing command fail.
  */
 export function outliveReaders(): void {
   const failed = new Set<NodeJS.WriteStream>();

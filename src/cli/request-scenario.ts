@@ -90,7 +90,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   }),
 };
 
-/** Names in wrk, hey, vegeta and k6. */
+/** Maps option names from wrk, hey, vegeta and k6 to ours. */
 export const LOAD_OPTIONS_ELSEWHERE: Readonly<Record<string, string>> = {
   '-z': '--duration',
   '-q': '--rate',
@@ -101,7 +101,7 @@ export const LOAD_OPTIONS_ELSEWHERE: Readonly<Record<string, string>> = {
   '--stage': 'a scenario with ramping-arrival-rate; --write FILE.ts begins one',
 };
 
-/** One request and its receiver. */
+/** One request and the system that it is sent to. */
 export interface Request {
   /** Names the scenario, so that later runs of the same request are compared with it. */
   readonly name: string;
@@ -149,7 +149,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
 export function requestScenario(request: Request, invocation: Invocation, file?: string): PlainScenario {
   const timeout = durationOf(invocation, 'timeout') ?? DEFAULT_TIMEOUT;
   const { load, how } = loadOf(request, invocation, timeout);
-  // Iterations may end at any time, and the user asked for each of them.
+  // No warm-up for --iterations: the load may end at any time, and every request should count.
   const warmup = durationOf(invocation, 'warmup') ?? (load.executor === 'shared-iterations' ? '0s' : undefined);
   const generators = generatorsOf(invocation);
   return {
@@ -228,7 +228,7 @@ function durationOf(invocation: Invocation, name: string): string | undefined {
   try {
     if (parseDuration(word) > 0 || name === 'warmup') return word;
   } catch {
-    // Mostly a bare number. Tools disagree on its unit.
+    // Usually a bare number. Tools disagree on its unit.
   }
   throw new UsageError(`--${name} takes a time such as '500ms', '30s' or '5m', not '${word}'`);
 }

@@ -84,7 +84,7 @@ export class RunRecord {
   }
 }
 
-/** Reports a page that cannot be made. The results do not depend on it. */
+/** Writes the page. A failure is only reported, because the results do not depend on it. */
 async function pageOf(run: Run, folder: string): Promise<string | undefined> {
   try {
     return await writePage(run, folder);

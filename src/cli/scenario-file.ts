@@ -35,7 +35,7 @@ export function asScenarioName(text: string): string {
     .replaceAll(/^-+|-+$/g, '');
 }
 
-/** The file for `windtunnel run`, which takes a bare name for a shipped scenario. */
+/** Formats a path for `windtunnel run`, which treats a bare name as a built-in scenario. */
 export function asArgument(file: string): string {
   return file.includes('/') ? file : `./${file}`;
 }

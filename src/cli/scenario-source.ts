@@ -20,8 +20,8 @@ export interface SourceOptions {
   /** Comment lines at the top, without '//'. */
   readonly heading: readonly string[];
   /**
-   * Comment lines above options, by path: 'loads.requests.rate'. Those of 'loads.requests.' go to
-   * the end of the object.
+   * Comment lines above options, by path: 'loads.requests.rate'. A trailing dot ('loads.requests.')
+   * puts them at the end of the object.
    */
   readonly comments: Readonly<Record<string, readonly string[]>>;
 }

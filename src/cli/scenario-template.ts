@@ -12,7 +12,7 @@ export interface TemplateOptions {
   readonly name: string;
   /** Import path: a package's subpath or a relative path. */
   readonly module: string;
-  /** As the user wrote it. */
+  /** Path of the new file, as the user wrote it. */
   readonly file: string;
 }
 

@@ -1,6 +1,6 @@
 // Decides on colour and width for a terminal.
 
-/** NO_COLOR (no-color.org) and FORCE_COLOR override the stream's kind. */
+/** NO_COLOR (no-color.org) and FORCE_COLOR override terminal detection. */
 export function wantsColour(stream: { isTTY?: boolean }): boolean {
   if (process.env['NO_COLOR']) return false;
   if (process.env['FORCE_COLOR']) return true;

@@ -56,7 +56,7 @@ export class Alarms {
     return new Alarms(worker, memory);
   }
 
-  /** Sets an alarm in the time of `systemClock`. */
+  /** Sets an alarm. `dueMs` is a time on `systemClock`. */
   readonly set: SetAlarm = (dueMs, callback) => {
     const alarm = { dueMs, callback };
     this.#alarms.add(alarm);

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers';
 
-/** Lets the event loop turn during long work. Throws the signal's reason if it is aborted. */
+/** Yields to the event loop during long work. Throws the signal's reason if it is aborted. */
 export async function breathe(signal: AbortSignal | undefined): Promise<void> {
   await new Promise((resolve) => {
     setImmediate(resolve);

@@ -1,5 +1,5 @@
-// Nothing outside runtime/ reads a clock or sets a timer. What takes a Clock instead can be tested
-// in virtual time and replayed.
+// Nothing outside runtime/ reads a clock or sets a timer. Code that takes a Clock instead can be
+// tested in virtual time and replayed.
 
 import { performance } from 'node:perf_hooks';
 

@@ -1,9 +1,10 @@
 /**
  * A map for values that live as briefly as a request.
  *
- * A plain Map whose entries come and go replaces its table all the time. V8 keeps the former tables
- * of an old Map, and all that they refer to, until its next full collection. So every request would
- * be copied into the old generation. Here a table refers only to boxes, which `take` empties.
+ * A plain Map whose entries come and go replaces its table all the time. V8 keeps the discarded
+ * tables of a long-lived Map, and all that they refer to, until its next full collection. So every
+ * request would be copied into the old generation. Here a table refers only to boxes, which `take`
+ * empties.
  */
 export class InFlight<Key extends number | string, Value extends object> {
   readonly #boxes = new Map<Key, { value: Value | undefined }>();

@@ -2,7 +2,7 @@ import { known } from './assert.ts';
 
 /** The middle number, or the mean of the two in the middle. Needs at least one, in any order. */
 export function medianOf(numbers: ArrayLike<number>): number {
-  // A typed array sorts without a comparing function. There may be hundreds of thousands of values.
+  // A typed array sorts without a comparator. There may be hundreds of thousands of values.
   const sorted = Float64Array.from(numbers).sort();
   const middle = sorted.length / 2;
   const [low, high] = [sorted[Math.ceil(middle) - 1], sorted[Math.floor(middle)]];

@@ -1,8 +1,8 @@
-// Adds what Node 22 lacks. Import it before any other file of ours. It can go with Node 22.
+// Polyfills for Node 22. Import this file first. Remove it when support for Node 22 ends.
 
 type End = () => unknown;
 
-/** AsyncDisposableStack, as far as we use it. */
+/** The subset of AsyncDisposableStack that we use. */
 export class CleanupStack {
   readonly #ends: End[] = [];
 
@@ -29,7 +29,7 @@ export class CleanupStack {
     if (failure !== undefined) throw failure.error;
   }
 
-  /** Hands everything over to a new stack; this one is empty then. */
+  /** Moves everything to a new stack and leaves this one empty. */
   move(): CleanupStack {
     const moved = new CleanupStack();
     for (const end of this.#ends.splice(0)) moved.defer(end);

@@ -40,7 +40,7 @@ export class Random {
 
   /** A uniformly distributed integer, `low` <= x <= `high`. */
   integer(low: number, high: number): number {
-    // Builds the message only when it is needed: the choice of traces draws for every operation.
+    // Builds the message only when it is needed: trace sampling calls this for every operation.
     if (!(high >= low)) assert(false, `an empty range: ${low} to ${high}`);
     return low + Math.floor(this.float() * (high - low + 1));
   }

@@ -4,7 +4,7 @@ let slab = new Uint8Array(0);
 let used = 0;
 
 /**
- * Copies bytes that stay in memory for long, such as the entries of a log. Small copies share a
+ * Copies long-lived bytes, such as log entries. Small copies share a
  * slab, because an ArrayBuffer for each is slow. Buffer's own pool would mix them with short-lived
  * messages, and each entry would keep those alive.
  */

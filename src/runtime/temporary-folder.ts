@@ -1,4 +1,4 @@
-// Temporary folders. A killed process cannot remove its own, so their names say whose they are.
+// Temporary folders. A killed process cannot remove its own, so each name records its owner.
 
 import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';

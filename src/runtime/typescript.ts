@@ -50,7 +50,7 @@ function withoutTypes(source: string, path: string): string {
       transform: { verbatimModuleSyntax, nativeClassProperties: true, noEmptyExport: true },
     });
   try {
-    // They differ if an import of a type lacks the word `type`. Stripping would keep that import.
+    // The outputs differ if a type import lacks the `type` keyword. Stripping would keep it.
     if (transform(true).code === transform(false).code) return transformSync(source, { mode: 'strip-only' }).code;
   } catch (error) {
     if ((error as { code?: unknown }).code !== 'UnsupportedSyntax') throw syntaxError(error, path);
@@ -79,7 +79,7 @@ function isCommonJs(code: string): boolean {
 
 /**
  * Defines `require` and the like: for tsc, a file is CommonJS by default, so users may need them.
- * The import may stand last, because imports are evaluated first.
+ * The import can come last, because imports are evaluated first.
  */
 function commonJsNames(code: string, path: string): string {
   if (!/\b(require|__filename|__dirname)\b/.test(code) || code.includes('import.meta')) return '';
@@ -105,7 +105,7 @@ function cached(name: string, make: () => string): string {
   }
 }
 
-/** Writes in one step, because others read at any moment. A cache that fails is no error. */
+/** Writes a cache entry atomically, because others may be reading. Ignores failures. */
 function keep(path: string, code: string): void {
   const unfinished = `${path}.${process.pid}.${threadId}`;
   try {

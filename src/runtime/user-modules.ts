@@ -1,6 +1,6 @@
-// Loads users' modules alike on every Node. Node alone has no enums or parameter properties, keeps
-// imports of types that lack the word `type`, and does not find ./sort.ts as ./sort.js. Imports
-// stay imports, because compiled to CommonJS they would slow down benchmarks.
+// Loads users' modules the same way on every Node version. Node alone has no enums or parameter
+// properties, keeps imports of types that lack the word `type`, and does not find ./sort.ts as
+// ./sort.js. Imports stay imports, because compiled to CommonJS they would slow down benchmarks.
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createRequire, findPackageJSON, registerHooks } from 'node:module';
@@ -15,7 +15,7 @@ export const OUR_FOLDER = fileURLToPath(OURS);
 
 const TYPESCRIPT = /\.[cm]?ts$/;
 
-/** Endings that an import may leave out, as with bundlers and older settings of tsc. */
+/** File extensions that an import may leave out, as with bundlers and older settings of tsc. */
 const ENDINGS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '/index.ts', '/index.js'];
 
 const NOT_FOUND = new Set(['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND', 'ERR_UNSUPPORTED_DIR_IMPORT']);

@@ -6,7 +6,7 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** A clock that moves only when told to, from 0 ms. Timers of one instant fire in the order set. */
+/** A clock that moves only when told to, from 0 ms. Simultaneous timers fire in the order set. */
 export class VirtualClock implements Clock {
   #nowMs = 0;
   #order = 0;

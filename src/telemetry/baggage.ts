@@ -43,7 +43,7 @@ export class BaggageReader {
     return this.#entries.size === 0 ? NO_BAGGAGE : this.#entries;
   }
 
-  /** Reads one `baggage` header without its malformed members. The last of equal keys counts. */
+  /** Reads one `baggage` header and skips malformed members. The last duplicate key wins. */
   readHeader(header: string): void {
     for (const part of header.split(',')) {
       const member = trimOptionalSpace(part);

@@ -1,4 +1,4 @@
-// The catalogue of all metrics and spans. Tests hold code, dashboards and documentation against it.
+// The catalogue of all metrics and spans. Tests check code, dashboards and docs against it.
 // To add a signal, add an entry. The accessors take their types from it.
 
 import { GENERATOR_METRICS, HARNESS_METRICS } from './harness-metrics.ts';
@@ -310,12 +310,12 @@ const RPC = { 'rpc.system.name': 'string', 'rpc.method': 'string', 'rpc.status_c
 const RAFT = { 'windtunnel.node.id': 'string', 'windtunnel.raft.term': 'number' } as const;
 /** Code of the failure, on spans of failed work. */
 const ERROR = { 'error.type': 'string' } as const;
-/** How long the event loop had been busy when a message arrived, which may have waited as long. */
+/** How long the event loop had been busy when a message was read: its longest possible wait. */
 const LOOP = { 'windtunnel.event_loop.busy_ms': 'number' } as const;
 
 /**
  * All kinds of spans. A span of something that the user asked for gets its own name, as
- * OpenTelemetry's conventions want. `named` describes it.
+ * OpenTelemetry's conventions recommend. `named` describes it.
  */
 export const SPANS = {
   'load.operation': {

@@ -231,7 +231,7 @@ function seriesOf(bounds: Readonly<Record<string, LabelBound>>, given: Readonly<
   return combinations;
 }
 
-/** A trace that is not sampled could not be found by its id. */
+/** Returns an exemplar only for a sampled trace, because others cannot be looked up by id. */
 function exemplarOfContext(): Exemplar | undefined {
   const context = currentContext();
   return context?.sampled === true ? { trace_id: context.traceId } : undefined;

@@ -13,7 +13,7 @@ export interface MetadataCarrier {
   getMap(): Readonly<Record<string, string | Buffer>>;
 }
 
-/** Node's IncomingHttpHeaders, or any object of headers. Names are read in any case. */
+/** Node's IncomingHttpHeaders, or any object of headers. Names are case-insensitive. */
 export type HeaderCarrier = Readonly<Record<string, string | readonly string[] | undefined>>;
 
 export interface ExtractedContext {

@@ -9,7 +9,7 @@ export type SpanExporter = Pick<OTLPTraceExporter, 'export' | 'shutdown'>;
 export type ReadableSpan = Parameters<SpanExporter['export']>[0][number];
 export type ExportResult = Parameters<Parameters<SpanExporter['export']>[1]>[0];
 
-/** Attributes of the resource: who measured the spans. */
+/** Resource attributes, which identify the process that recorded the spans. */
 export type ResourceAttributes = Readonly<Record<string, AttributeValue>>;
 export type Resource = ReadableSpan['resource'];
 
@@ -98,7 +98,7 @@ function contextOf({ traceId, spanId }: SpanContext) {
   return { traceId, spanId, traceFlags: traceFlagsOf({ sampled: true, random: false }) };
 }
 
-/** Doubles hold no more digits of today's time, and truncating could lose a microsecond. */
+/** Rounds to microseconds, about the precision of a double timestamp. Truncating could lose one. */
 function microseconds(ms: number): number {
   return Math.round(ms * 1_000);
 }

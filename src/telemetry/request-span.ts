@@ -1,4 +1,4 @@
-// Draws the span of one HTTP or gRPC request to any system.
+// Builds the span of one HTTP or gRPC request to any system.
 
 import type { Drawing } from './tracer.ts';
 
@@ -12,7 +12,7 @@ export interface RequestLine {
 
 /** A finished request. Times are milliseconds since the Unix epoch. */
 export interface EndedRequest {
-  /** Undefined if the request was given up before it was known. */
+  /** Method and URL. Undefined if the request was abandoned before they were known. */
   readonly line: RequestLine | undefined;
   readonly startMs: number;
   readonly endMs: number;

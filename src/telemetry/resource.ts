@@ -1,4 +1,4 @@
-// Reads from OpenTelemetry's environment variables who measures.
+// Reads resource attributes from OpenTelemetry's environment variables.
 
 import type { ResourceAttributes } from './readable-span.ts';
 
@@ -32,7 +32,7 @@ export function resourceFrom(
   };
 }
 
-/** @param number of the generator, from 0 */
+/** @param number index of the generator, from 0 */
 export function generatorResource(harness: ResourceAttributes, number: number): ResourceAttributes {
   return { ...harness, 'service.instance.id': `g${number + 1}` };
 }

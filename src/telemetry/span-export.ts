@@ -23,14 +23,14 @@ export interface SpanExportOptions {
   readonly batch?: number;
   /** Longest time that a span waits for others, milliseconds. Default 500. */
   readonly everyMs?: number;
-  /** Attempts per batch, >= 1, because a fault may outlast an exporter's own. Default 1. */
+  /** Attempts per batch, >= 1. A fault may outlast the exporter's own retries. Default 1. */
   readonly attempts?: number;
   readonly clock?: Clock;
 }
 
 export interface ExportCounts {
   readonly exported: number;
-  /** Spans for which there was no room or the exporter failed. */
+  /** Spans lost because the queue was full or the export failed. */
   readonly dropped: number;
   /** Reason for the latest drop. */
   readonly problem?: string;

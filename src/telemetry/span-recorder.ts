@@ -1,6 +1,6 @@
-// Remembers the latest work of all requests, and returns the few traces that somebody wants. Which
-// ones is known only after a request, so most spans are never made. After L. Zhang et al., "The
-// Benefit of Hindsight: Tracing Edge-Cases in Distributed Systems" (NSDI 2023).
+// Buffers the recent work of all requests, because only a finished request shows whether its trace
+// is needed. Few are, so most spans are never built. Based on L. Zhang et al., "The Benefit of
+// Hindsight: Tracing Edge-Cases in Distributed Systems" (NSDI 2023).
 
 import { assert } from '../runtime/assert.ts';
 import type { TracedWork } from './tracer.ts';

@@ -56,7 +56,7 @@ const VALUE = '[\\x20-\\x2b\\x2d-\\x3c\\x3e-\\x7e]{0,255}[\\x21-\\x2b\\x2d-\\x3c
 const MEMBER = new RegExp(`^(${KEY})=${VALUE}$`);
 
 const MOST_MEMBERS = 32;
-/** The length that everybody should pass on (section 3.3.1.5). Longer states are shortened. */
+/** The length that vendors should propagate (section 3.3.1.5). Longer states are shortened. */
 const LONGEST_TRACESTATE = 512;
 const LARGE_MEMBER = 128;
 

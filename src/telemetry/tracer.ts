@@ -1,6 +1,5 @@
 // Receives finished work from code with a tracer. Nothing is patched, and code without a tracer
-// pays nothing. Nearly no trace is ever looked at, so spans are made from the work only when
-// needed.
+// pays nothing. Few traces are ever viewed, so spans are built only on demand.
 
 import { BusyLoop } from './busy-loop.ts';
 import { type AttributesOf, type SpanName, SPANS } from './catalogue.ts';
@@ -46,7 +45,7 @@ export class Tracer {
 }
 
 export interface DrawnSpan<Kind extends SpanName> {
-  /** The work, if the kind does not name it. Must have few distinct values. */
+  /** Span name, by default the name of its kind. Must have low cardinality. */
   readonly name?: string;
   /** Default: a new one. */
   readonly spanId?: string;
@@ -54,7 +53,7 @@ export interface DrawnSpan<Kind extends SpanName> {
   readonly endMs: number;
   readonly attributes?: AttributesOf<Kind>;
   readonly events?: readonly SpanEvent[];
-  /** Code of the failure, with few distinct values. */
+  /** Error code. Must have low cardinality. */
   readonly error?: string | undefined;
 }
 

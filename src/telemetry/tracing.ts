@@ -1,4 +1,4 @@
-// Traces a process: its tracer, recent work for those who ask, and the live export of sampled
+// Traces a process: its tracer, a buffer of recent work, and the live export of sampled
 // traces.
 
 import { type Cancel, systemClock } from '../runtime/clock.ts';
@@ -10,9 +10,9 @@ import { createExporter, type TraceDestination } from './trace-destination.ts';
 import { type TracedWork, Tracer } from './tracer.ts';
 
 export interface TracingOptions {
-  /** Who measures: see `resourceFrom`. */
+  /** Identifies this process. See `resourceFrom`. */
   readonly resource: ResourceAttributes;
-  /** Receives the spans of sampled traces. Default: nobody. */
+  /** Receives the spans of sampled traces. Default: they are not exported. */
   readonly destination?: TraceDestination | undefined;
 }
 

@@ -67,7 +67,7 @@ export function belowUserSpan<R>(run: () => R): R {
   return withContext(new DistributedContext({ traceId, spanId, sampled, random: currentContext()?.random ?? false }), run);
 }
 
-/** Runs `run` in a user span, which costs next to nothing if nobody takes these. */
+/** Runs `run` in a user span, which costs next to nothing without `takeUserSpans`. */
 export function inUserSpan<R>(name: string, run: () => R | Promise<R>): Promise<R> {
   return trace.getTracer('windtunnel').startActiveSpan(name, async (span) => {
     try {

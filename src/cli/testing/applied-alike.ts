@@ -1,4 +1,4 @@
-// Checks that all nodes of a cluster have applied and stored the same.
+// Checks that all nodes of a cluster have applied and stored the same data.
 
 import { expect, vi } from 'vitest';
 import { checkRaftInvariants } from '../../harness/check/raft-invariants.ts';

@@ -33,7 +33,7 @@ export type Actor<M> = MessageActor<M> | BatchActor<M>;
 export type ActorFactory<M> = (context: ActorContext<M>) => Actor<M>;
 
 export interface SpawnOptions {
-  /** Unique among the system's living actors, and not empty. Default: `actor-<number>`. */
+  /** Unique among the system's live actors, and not empty. Default: `actor-<number>`. */
   readonly id?: string;
   readonly mailbox?: MailboxOptions;
   /** Options that are left out come from the system's defaults. */
@@ -43,8 +43,8 @@ export interface SpawnOptions {
 /**
  * Calls the factory and returns a reference. The actor runs from the next microtask on. Throws what
  * the factory throws, DuplicateActorError, SystemShutDownError, ActorStoppedError (the parent stops
- * or restarts), or RangeError and TypeError for bad options and factories. Then there is no new
- * actor.
+ * or restarts), or RangeError and TypeError for bad options and factories. In that case no actor is
+ * spawned.
  */
 export interface Spawn {
   <M>(factory: ActorFactory<M>, options: SpawnOptions & { readonly mailbox: MailboxOptions<'wait'> }): WaitingActorRef<M>;

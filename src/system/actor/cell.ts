@@ -1,4 +1,4 @@
-// One actor at run time: its reference, its inbox and its life.
+// One actor at run time: its reference, its inbox and its lifecycle.
 
 import type { Clock } from '../../runtime/clock.ts';
 import type { ActorContext, ActorFactory, ActorStatistics } from './actor.ts';

@@ -52,12 +52,12 @@ export class Inbox<M> {
     return this.#mailbox.take();
   }
 
-  /** Refuses new entries. Those inside and in line stay. */
+  /** Refuses new entries. Keeps stored entries and those of waiting senders. */
   close(): void {
     this.#closed = true;
   }
 
-  /** Turns all entries, inside and in line, into dead letters. */
+  /** Turns all entries, including those of waiting senders, into dead letters. */
   discard(): void {
     for (const entry of this.#mailbox.empty(() => new ActorStoppedError(this.#actorId))) this.#lose(entry, 'stopped');
   }

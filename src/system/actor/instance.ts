@@ -10,17 +10,17 @@ export interface Source<M> {
 /** The promise of an asynchronous handler or hook; undefined if it has finished. */
 export type Pending = PromiseLike<void> | undefined;
 
-/** Calls the handler and the hooks of what an actor's factory made. */
+/** Calls the handler and the hooks of the object that an actor's factory returned. */
 export class Instance<M> {
   readonly #actor: Actor<M>;
   readonly #context: ActorContext<M>;
   /** Asks among the current messages. They fail if the handler does. */
   #asks: OpenAsk[] | undefined;
-  /** Messages that the last `handle` took, and those of them that the handler got. */
+  /** How many messages the last `handle` took, and how many of them reached the handler. */
   taken = 0;
   given = 0;
 
-  /** Throws TypeError or RangeError if plain JavaScript or a cast passes something else. */
+  /** Throws TypeError or RangeError if plain JavaScript or a cast passes an invalid actor. */
   constructor(actor: Actor<M>, context: ActorContext<M>) {
     if (typeof actor.receive !== 'function' && typeof actor.receiveBatch !== 'function')
       throw new TypeError('an actor has a method receive or receiveBatch');

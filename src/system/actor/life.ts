@@ -48,7 +48,7 @@ export class Life<M> implements Runnable, Kin {
   #instance: Instance<M> | undefined;
   /** The error that caused the restart; undefined at the first start. */
   #replaces: { readonly error: unknown } | undefined;
-  /** What the promise belongs to that `busy` waits for. */
+  /** The phase whose promise the actor awaits while it is `busy`. */
   #busyWith: FailurePhase = 'receive';
   /** Undefined in `backoff` means that the backoff is over. */
   #cancelBackoff: Cancel | undefined;

@@ -6,7 +6,7 @@ export interface Addressee<M> extends AskHost {
   readonly id: string;
   /** Returns a promise only if the mailbox makes senders wait. */
   tell(message: M): Promise<void> | undefined;
-  /** Takes an ask, or throws or abandons it with the reason. */
+  /** Enqueues an ask. If that fails, throws the reason or abandons the ask with it. */
   deliver(envelope: Envelope<M>): void;
   stop(mode: 'drain' | 'now'): Promise<void>;
   statistics(): ActorStatistics;

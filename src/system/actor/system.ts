@@ -31,7 +31,7 @@ export interface ActorSystemOptions {
   readonly onEvent?: ActorEventListener;
   /** Receives each message's time in its mailbox. Costs two clock readings a message. */
   readonly onMailboxWait?: (actorId: string, waitedMs: number) => void;
-  /** Messages of all actors together before I/O gets a turn. An integer >= 1, default 256. */
+  /** Messages handled across all actors before yielding to I/O. An integer >= 1, default 256. */
   readonly messagesPerTurn?: number;
   readonly defaults?: {
     /** Default: 10,000 messages, `reject`. Only spawn takes `wait`, which changes `tell`. */
@@ -64,8 +64,8 @@ const DEFAULT_MAILBOX: MailboxOptions = { capacity: 10_000, whenFull: 'reject' }
 const DEFAULT_MESSAGES_PER_TURN = 256;
 
 /**
- * Actors in this thread. Each handles one message at a time and fails alone. After Hewitt's model,
- * with the supervision of Erlang/OTP and the asks of Akka Typed.
+ * Actors in this thread. Each handles one message at a time and fails in isolation. Based on
+ * Hewitt's model, with the supervision of Erlang/OTP and the asks of Akka Typed.
  */
 export class ActorSystem {
   readonly name: string;
@@ -108,7 +108,7 @@ export class ActorSystem {
     return this.#spawn(undefined, factory, options);
   }
 
-  /** Finds an actor that has not stopped. Nobody checks that it takes messages of type M. */
+  /** Finds an actor that has not stopped. Does not check that it takes messages of type M. */
   lookup<M = never>(id: string): ActorRef<M> | undefined {
     return this.#cells.get(id)?.ref as ActorRef<M> | undefined;
   }
@@ -133,7 +133,7 @@ export class ActorSystem {
 
   /**
    * Stops all top-level actors at once. Each first handles its earlier messages, then its children
-   * do the same. What a stopping actor receives becomes a dead letter, even from a sibling, so
+   * do the same. A message to a stopping actor becomes a dead letter, even from a sibling, so
    * actors that depend on one another belong under one parent.
    *
    * After `timeoutMs` (0 to 2^31 - 1) stops and returns the remaining actors without waiting for

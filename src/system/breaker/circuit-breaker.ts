@@ -34,7 +34,7 @@ export class CircuitBreaker {
     this.#machine = new BreakerMachine(this.#settings);
   }
 
-  /** A snapshot. An open breaker stays so until the first call after `untilMs`. */
+  /** A snapshot. An open breaker stays open until the first call after `untilMs`. */
   get state(): BreakerState {
     return this.#machine.state;
   }
@@ -46,7 +46,7 @@ export class CircuitBreaker {
   /**
    * Makes the call if the breaker admits it. Rejects with what the call throws, with
    * BreakerOpenError or the signal's reason if it was not made, or with CallTimeoutError if it
-   * takes longer than `callTimeoutMs`. It may then still happen.
+   * takes longer than `callTimeoutMs`. A call that timed out may still take effect.
    */
   async execute<T>(call: GuardedCall<T>, options?: ExecuteOptions): Promise<T> {
     const signal = options?.signal;

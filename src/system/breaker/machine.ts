@@ -100,7 +100,7 @@ export class BreakerMachine {
     try {
       counts = this.#settings.isFailure(error);
     } catch (bug) {
-      // The caller sees the error of `isFailure`, but a probe's place must become free.
+      // The caller sees the error of `isFailure`, but the probe slot must be freed.
       this.ignore(generation);
       throw bug;
     }
@@ -115,7 +115,7 @@ export class BreakerMachine {
     this.#fail(generation, error);
   }
 
-  /** Ends a call that says nothing about the service. A probe's place becomes free. */
+  /** Ends a call that says nothing about the service. Frees its probe slot, if any. */
   ignore(generation: number): void {
     this.#inFlight--;
     this.#ignored++;

@@ -8,9 +8,9 @@ export interface FailureRateOptions {
   readonly threshold: number;
   /** Milliseconds for which a call counts (> 0), rounded to buckets. */
   readonly windowMs: number;
-  /** Fewest calls in the window (>= 1) for which the rate counts. */
+  /** Minimum number of calls in the window (>= 1) before the rate applies. */
   readonly minimumCalls: number;
-  /** Parts of the window, 1 to 1,000. More are more exact and take more memory. Default 10. */
+  /** Buckets in the window, 1 to 1,000. More are more exact and take more memory. Default 10. */
   readonly buckets?: number;
 }
 
@@ -25,10 +25,10 @@ export interface BreakerOptions {
   readonly maxResetTimeoutMs?: number;
   /** Successful probes that close the breaker (>= 1). Default 1. */
   readonly successThreshold?: number;
-  /** The most probes at the same time (>= 1). Default 1. */
+  /** Maximum number of concurrent probes (>= 1). Default 1. */
   readonly maxProbes?: number;
   /**
-   * If all probes are running and the youngest is this old (> 0 ms), the breaker opens again,
+   * If all probes are running and the newest is this old (> 0 ms), the breaker opens again,
    * instead of waiting for ever. Default: the longer of `resetTimeoutMs` and `callTimeoutMs`.
    */
   readonly probeTimeoutMs?: number;
@@ -58,7 +58,7 @@ export interface BreakerSettings {
   readonly clock: Clock;
 }
 
-/** Checks options and fills in defaults. Throws AssertionError with the wrong value. */
+/** Checks options and fills in defaults. Throws AssertionError naming the invalid value. */
 export function breakerSettings(options: BreakerOptions): BreakerSettings {
   const { failureThreshold, failureRate, resetTimeoutMs, callTimeoutMs } = options;
   assert(failureThreshold !== undefined || failureRate !== undefined, 'a breaker needs failureThreshold, failureRate or both');

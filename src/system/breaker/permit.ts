@@ -2,7 +2,7 @@ import type { BreakerMachine } from './machine.ts';
 
 /**
  * Permission to make one call. Only the first report counts. Bind it with `using`: an unsettled
- * permit may hold a probe's place, and the end of the block gives it back.
+ * permit may hold a probe slot, and the end of the block gives it back.
  */
 export class Permit implements Disposable {
   readonly #machine: BreakerMachine;

@@ -12,7 +12,7 @@ export type BreakerState =
       readonly kind: 'open';
       /** Opened by `open()`, until `close()`. */
       readonly forced: boolean;
-      /** Time on the breaker's clock of the next probe; infinite if forced. */
+      /** Time of the next probe, on the breaker's clock; infinite if forced. */
       readonly untilMs: number;
       /** Openings since the breaker was last closed; 0 if forced. */
       readonly openings: number;
@@ -30,7 +30,7 @@ export interface BreakerStatistics {
   readonly succeeded: number;
   /** Counted failures, including timeouts. */
   readonly failed: number;
-  /** Cancelled calls, errors that are no failures, and permits that were returned. */
+  /** Cancelled calls, errors that are not failures, and permits that were returned. */
   readonly ignored: number;
   readonly timedOut: number;
   /** Calls that were refused. */

@@ -51,7 +51,7 @@ function check(nodes: readonly string[], { quorum, timeoutMs }: FanOutOptions): 
   );
 }
 
-/** After the end there is no timer or listener, and calls without an answer were aborted. */
+/** One fan-out. When it ends, it removes its timer and listener and aborts unanswered calls. */
 class Gathering<T, Node extends string> {
   readonly #nodes: readonly Node[];
   readonly #options: FanOutOptions;

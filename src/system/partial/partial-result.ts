@@ -3,7 +3,7 @@ import { assert } from '../../runtime/assert.ts';
 /**
  * - complete: every node answered.
  * - partial: a quorum answered, but not every node.
- * - failed: too few nodes answered. What the others did is not undone.
+ * - failed: too few nodes answered. Nothing is rolled back.
  *
  * Maps and lists are in the order in which the nodes were given.
  */

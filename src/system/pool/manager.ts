@@ -1,8 +1,8 @@
-/** Makes, checks and destroys the resources of a pool, in the words of Rust's deadpool. */
+/** Makes, checks and destroys the resources of a pool, using the terms of Rust's deadpool. */
 export interface Manager<T> {
   /**
-   * Makes a resource. Should reject soon after `signal` is aborted. Until the call settles it takes
-   * a place in the pool, because the resource may exist.
+   * Makes a resource. Should reject soon after `signal` is aborted. Until the call settles it
+   * occupies a slot in the pool, because the resource may exist.
    */
   create(signal: AbortSignal): Promise<T>;
   /**

@@ -23,7 +23,7 @@ export class PoolMeter {
     if (type === 'timed-out') registry.inc('distributed_pool_timeouts_total', this.#labels);
   };
 
-  /** Reads the pool's levels at every collection. Returns a function that ends this. */
+  /** Reads the pool's gauges at every scrape. Returns a function that stops watching. */
   watch(pool: { readonly statistics: PoolStatistics }): () => void {
     const stops = [
       this.#registry.collect('distributed_pool_size', this.#labels, () => pool.statistics.size),

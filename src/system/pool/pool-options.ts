@@ -11,15 +11,15 @@ export interface PoolOptions {
   /** The most resources at any time, including those being made or destroyed. >= 1, default 10. */
   readonly max?: number;
   /**
-   * The most callers that wait for a release, without those for whom a resource is being made or
-   * checked. The next one fails at once. An integer >= 0 or Infinity, default 1,000.
+   * Maximum number of callers waiting for a release, excluding those for whom a resource is being
+   * made or checked. The next one fails at once. An integer >= 0 or Infinity, default 1,000.
    */
   readonly maxWaiters?: number;
   /** Time limit of `acquire`, including `create`. Default 30,000. */
   readonly acquireTimeoutMs?: number;
   /** Idle time after which resources above `min` are destroyed. Default 60,000. */
   readonly idleTimeoutMs?: number;
-  /** Age at which use ends, less up to 10 % so that it varies. Default Infinity. */
+  /** Age at which a resource is retired, minus up to 10 % of jitter. Default Infinity. */
   readonly maxLifetimeMs?: number;
   /** Time limit of one `create`. Default 10,000. */
   readonly createTimeoutMs?: number;
@@ -34,7 +34,7 @@ export interface PoolOptions {
   /** Longest pause between background creates. Default 10,000. */
   readonly warmRetryCapMs?: number;
   readonly clock?: Clock;
-  /** Varies lifetimes and pauses. Default: a new seed. */
+  /** Source of jitter for lifetimes and pauses. Default: a new seed. */
   readonly random?: Random;
   /** Called synchronously after each event. Exceptions are only counted. */
   readonly onEvent?: (event: PoolEvent) => void;

@@ -6,7 +6,7 @@ export type PoolEvent =
   | { readonly type: 'created'; readonly tookMs: number }
   | { readonly type: 'create-failed'; readonly error: unknown }
   | { readonly type: 'recycle-failed'; readonly error: unknown }
-  /** `detail` is the reason given to `discard`. 'late' came after its create had timed out. */
+  /** `detail` is the reason given to `discard`. 'late' means that `create` had timed out. */
   | { readonly type: 'destroyed'; readonly reason: DestroyReason; readonly detail?: unknown }
   | { readonly type: 'destroy-failed'; readonly error: unknown }
   /** A caller stopped waiting, because of its deadline or its signal. */

@@ -66,7 +66,7 @@ export class Stock<T> {
     };
   }
 
-  /** Whether one more waiter would get a resource without anybody's release. */
+  /** Whether one more waiter would get a resource without waiting for a release. */
   get canSupply(): boolean {
     return this.#shelf.size > 0 || this.size < this.#options.max || this.#demand.line.hasSpare;
   }
@@ -89,7 +89,7 @@ export class Stock<T> {
     this.#leased++;
   }
 
-  /** Takes a lease's resource back. `suspect` has it checked before its next use. */
+  /** Takes a lease's resource back. If `suspect`, it is checked before its next use. */
   giveBack(entry: Entry<T>, suspect: boolean): void {
     this.#leased--;
     const now = this.#options.clock.now();
@@ -107,7 +107,7 @@ export class Stock<T> {
 
   /** Starts a create or a check for everybody in line, as far as `max` allows. */
   supply(): void {
-    // Destroying a resource leads here again, but the loop below sees the free place anyway.
+    // Destroying a resource re-enters this method, but the loop below sees the free slot anyway.
     if (this.#supplying) return;
     this.#supplying = true;
     const { line } = this.#demand;
@@ -126,7 +126,7 @@ export class Stock<T> {
     }
   }
 
-  /** Makes the resources that are missing to `min`, unless a create failed recently. */
+  /** Creates resources until there are `min`, unless a create failed recently. */
   fill(): void {
     if (this.#closed || this.#cancelWarmRetry !== undefined) return;
     const { min, max } = this.#options;
@@ -154,7 +154,7 @@ export class Stock<T> {
     this.#creates.add(job);
     this.#demand.line.announce(job);
     job.start(clock, 'create', createTimeoutMs, (signal) => this.#manager.create(signal), {
-      // The place stays taken until the call settles, because the resource may exist.
+      // The slot stays taken until the call settles, because the resource may exist.
       overdue: (error) => this.#createFailed(job, error),
       succeeded: (value) => this.#created(job, value),
       failed: (error) => {
@@ -279,7 +279,7 @@ export class Stock<T> {
     if (this.#closed || this.#cancelWarmRetry !== undefined || this.#options.min === 0) return;
     const { clock, random, warmRetryBaseMs, warmRetryCapMs } = this.#options;
     const pauseMs = Math.min(warmRetryCapMs, warmRetryBaseMs * 2 ** this.#warmFailures++);
-    // Half random, so that the pools of many clients do not return together.
+    // Equal jitter, so that the pools of many clients do not retry in lockstep.
     this.#cancelWarmRetry = clock.scheduleBackground(pauseMs * (0.5 + 0.5 * random.float()), () => {
       this.#cancelWarmRetry = undefined;
       this.fill();

@@ -92,7 +92,7 @@ function open(endpoint: Endpoint, timeoutMs: number, clock: Clock, signal: Abort
       signal.removeEventListener('abort', onAbort);
     };
     signal.addEventListener('abort', onAbort, { once: true });
-    // Stays for the socket's life: an error on an idle connection must not end the process.
+    // This listener is never removed: an error on an idle connection must not end the process.
     let connected = false;
     socket.on('error', (error) => {
       if (!connected) fail(error.message, error);

@@ -2,7 +2,7 @@ import { LONGEST_TIMER_MS } from '../../runtime/clock.ts';
 import { assert, unreachable } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
 
-/** How delays vary, so that callers that failed together do not return together. */
+/** How delays vary, so that callers that failed together do not retry together. */
 export type Jitter = 'none' | 'full' | 'equal' | 'decorrelated';
 
 export interface BackoffOptions {
@@ -16,7 +16,7 @@ export interface BackoffOptions {
 
 const JITTERS: readonly string[] = ['none', 'full', 'equal', 'decorrelated'] satisfies Jitter[];
 
-/** Fills in the default. Throws AssertionError with the wrong value. */
+/** Fills in the default. Throws AssertionError naming the invalid value. */
 export function checkedBackoff({ baseMs, capMs, jitter = 'full' }: BackoffOptions): Required<BackoffOptions> {
   assert(Number.isFinite(baseMs) && baseMs > 0, `baseMs is a number of milliseconds above 0, not ${baseMs}`);
   assert(capMs >= baseMs && capMs <= LONGEST_TIMER_MS, `capMs is baseMs (${baseMs}) to ${LONGEST_TIMER_MS}, not ${capMs}`);

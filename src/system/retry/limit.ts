@@ -17,7 +17,7 @@ export class Limit {
   #controller: AbortController | undefined;
   #interrupt: (() => void) | undefined;
 
-  /** @param deadlineMs from now, at most 2^31 - 1. 0 or less has passed, Infinity is none */
+  /** @param deadlineMs time from now, at most 2^31 - 1; <= 0 means expired, Infinity no limit */
   constructor(clock: Clock, signal: AbortSignal | undefined, deadlineMs: number) {
     this.#clock = clock;
     this.#dueMs = deadlineMs === Number.POSITIVE_INFINITY ? deadlineMs : clock.now() + deadlineMs;

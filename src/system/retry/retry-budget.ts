@@ -14,7 +14,7 @@ export interface RetryBudgetOptions {
 
 /**
  * A token bucket that limits the retries of all callers of a service, as in Finagle's RetryBudget
- * and gRPC's throttling (gRFC A6). Over any time, retries <= capacity + ratio * operations +
+ * and gRPC's throttling (gRFC A6). Over any period, retries <= capacity + ratio * operations +
  * refillPerSecond * seconds.
  */
 export class RetryBudget {

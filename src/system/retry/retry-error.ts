@@ -1,6 +1,6 @@
 /**
  * Why there was no further attempt:
- * - 'attempts': the most attempts were made.
+ * - 'attempts': the attempt limit was reached.
  * - 'deadline': it passed, or would have before the next attempt.
  * - 'budget': the shared retry budget is used up.
  * - 'fatal': the last error says that another attempt cannot help.

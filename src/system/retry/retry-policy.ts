@@ -34,7 +34,7 @@ export interface RetryEvent {
 }
 
 export interface RetryPolicyOptions extends BackoffOptions {
-  /** The most attempts, including the first. An integer >= 1 or Infinity. */
+  /** Maximum number of attempts, including the first. An integer >= 1 or Infinity. */
   readonly attempts: number;
   readonly random: Random;
   /** Shared by all callers of one service. Default: no limit. */
@@ -44,7 +44,7 @@ export interface RetryPolicyOptions extends BackoffOptions {
   /**
    * Milliseconds that the service asked to wait (>= 0), instead of the backoff. May exceed capMs,
    * but not the deadline. 0 is the next turn of the event loop. Unless jitter is 'none', up to
-   * baseMs is added to other values, so that callers do not return together. Default:
+   * baseMs is added to other values, so that callers do not retry together. Default:
    * `retryAfterMs` of the error.
    */
   readonly retryAfterMs?: (error: unknown) => number | undefined;
@@ -57,7 +57,10 @@ export interface RetryCallOptions {
   /** Whether it may be applied twice. If not (default), a 'maybe' attempt is the last one. */
   readonly idempotent?: boolean;
   readonly signal?: AbortSignal;
-  /** Milliseconds for all attempts and waits, at most 2^31 - 1. <= 0 has passed. Default: none. */
+  /**
+   * Milliseconds for all attempts and waits, at most 2^31 - 1. A value <= 0 means that the deadline
+   * has passed. Default: none.
+   */
   readonly deadlineMs?: number;
 }
 
