@@ -18,7 +18,7 @@ export const AGENT_OPTIONS = grouped('Load from other machines', {
     type: 'string',
     placeholder: 'FILE',
     description: 'token of the agents',
-    defaultText: 'the one that this user has on this machine',
+    defaultText: "this user's local token",
   },
   'agent-ca': {
     type: 'string',

@@ -22,7 +22,7 @@ export const agent: Command = {
       type: 'string',
       placeholder: 'FILE',
       description: 'token that runs must present',
-      defaultText: 'the one that this user has on this machine',
+      defaultText: "this user's local token",
     },
     'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate (PEM); turns TLS on' },
     'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
@@ -34,7 +34,7 @@ export const agent: Command = {
     },
     insecure: { type: 'boolean', description: 'listen on any address without TLS; for closed networks' },
   },
-  notes: `A run brings its scenario with it, and the agent carries out the functions in it: whoever has the token can run any program here.
+  notes: `A run brings its scenario with it, and the agent executes its code: whoever has the token can run any program here.
 Scenarios find the packages that are installed in the agent's working directory.
 
 Examples:

@@ -48,7 +48,7 @@ export const check: Command = {
     initial: {
       type: 'string',
       placeholder: 'VALUE',
-      description: 'what the object held in the beginning, as JSON',
+      description: 'initial value of the object, as JSON',
       defaultText: 'nothing; 0 where only that fits',
     },
     nil: {
@@ -63,10 +63,10 @@ export const check: Command = {
       description: 'give up, with the verdict unknown, after this long for one file',
       defaultText: '5m',
     },
-    json: { type: 'boolean', description: 'print JSON, one object a file' },
+    json: { type: 'boolean', description: 'print JSON, one object per file' },
     html: { type: 'string', placeholder: 'FILE', description: 'draw the violations on one page' },
   },
-  notes: `HISTORY is a file, a folder such as Jepsen's store/, or - for standard input; each may be compressed with gzip. Known are
+  notes: `HISTORY is a file, a folder such as Jepsen's store/, or - for standard input; each may be compressed with gzip. Supported formats are
 Windtunnel's own format (results/*/*/history-*.jsonl), Jepsen's history.edn and its logs, and operations as JSON.
 docs/histories.md describes them, and how to write one.
 

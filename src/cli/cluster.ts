@@ -28,7 +28,7 @@ export const cluster: Command = {
     voters: {
       type: 'string',
       placeholder: 'N',
-      description: 'how many of them vote in the beginning; the others wait to be added',
+      description: 'how many of them start as voters; the others wait to be added',
       defaultText: 'all',
     },
     data: {
@@ -52,7 +52,7 @@ export const cluster: Command = {
   transfer [NODE]  NODE leads from now on, or whichever node is best prepared: no write waits for an election timeout
   add NODE         NODE gets the data, and does not vote
   promote NODE     NODE votes from now on; waits until it has caught up
-  remove NODE      NODE leaves the cluster, also when it leads; its process goes on and can be added again
+  remove NODE      NODE leaves the cluster, even if it leads; its process keeps running and can be added again
 
 --tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them.
 

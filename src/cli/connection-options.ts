@@ -7,7 +7,7 @@ export const CONNECTION_OPTIONS = grouped('Connection', {
   connections: {
     type: 'string',
     placeholder: 'N',
-    description: 'most connections at a time; requests wait for one',
+    description: 'maximum number of connections; requests wait for one',
     defaultText: 'as many as it takes',
   },
   insecure: { type: 'boolean', short: 'k', description: 'accept any server certificate' },

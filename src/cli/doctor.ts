@@ -72,7 +72,7 @@ async function clean(): Promise<number> {
     remove: () => rm(name, { recursive: true, force: true }),
   }));
   const { leftovers, images } = await findInEngine().catch((error: unknown) => {
-    process.stderr.write(`not looked for containers: ${errorMessage(error)}\n`);
+    process.stderr.write(`could not look for containers: ${errorMessage(error)}\n`);
     return { leftovers: [], images: [] };
   });
   const all = [...folders, ...leftovers, ...images];
@@ -132,7 +132,7 @@ async function examine(): Promise<Finding[]> {
       what: 'frequency governor',
       value: governor ?? 'not visible',
       ...(governor !== undefined &&
-        governor !== 'performance' && { warning: 'the clock rate changes with the load; performance keeps it' }),
+        governor !== 'performance' && { warning: 'the clock rate changes with the load; the performance governor keeps it steady' }),
     },
     { what: 'container', value: containerised ? 'yes' : 'no' },
     {

@@ -43,7 +43,7 @@ export const history: Command = {
   },
   notes: `Results are those of runs and of gates. Medians are corrected by the yardstick of the run, for how fast the machine was. Results of
 different machines, and scenarios of different configurations, are different series. Change points are found by E-divisive with a permutation
-test: of series that only scatter, at most 1 % show one. This is not a gate: the exit code is 0.
+test: at most 1 % of series that are pure noise show one. This is not a gate: the exit code is 0.
 The schema of the JSON is results/history.schema.json.
 
 Examples:

@@ -15,7 +15,7 @@ export const links: Command = {
   internal: true,
   options: {
     cluster: { type: 'string', placeholder: 'ID', description: 'name of the cluster, shown in the process list' },
-    seed: { type: 'string', placeholder: 'N', description: 'of jitter and loss', defaultText: 'a fresh one' },
+    seed: { type: 'string', placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },
   },
   async run(invocation) {
     const seed = wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed();

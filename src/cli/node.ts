@@ -46,7 +46,7 @@ export const node: Command = {
     'kept-log': {
       type: 'string',
       placeholder: 'BYTES',
-      description: 'how much of the log stays for followers that are behind; one that lacks more gets a copy of the database',
+      description: 'how much log to keep for lagging followers; one that is further behind gets a copy of the database',
       defaultText: '8 MiB',
     },
     'lease-clock-ratio': {
@@ -59,8 +59,8 @@ export const node: Command = {
     'secret-file': {
       type: 'string',
       placeholder: 'FILE',
-      description: 'secret by which the nodes of a cluster know one another, the same for all of them',
-      defaultText: 'one that this user has on this machine',
+      description: 'secret that authenticates the nodes of a cluster, the same for all of them',
+      defaultText: "this user's local secret",
     },
     'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate of this node (PEM); turns TLS on' },
     'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
@@ -184,7 +184,7 @@ async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secr
 function clockRatioOf(invocation: Invocation): number | undefined {
   const given = text(invocation, 'lease-clock-ratio');
   if (given === undefined) return undefined;
-  if (!(Number(given) >= 1)) throw new UsageError(`--lease-clock-ratio takes a number from 1 on, not '${given}'`);
+  if (!(Number(given) >= 1)) throw new UsageError(`--lease-clock-ratio takes a number of at least 1, not '${given}'`);
   return Number(given);
 }
 

@@ -43,7 +43,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
       type: 'string',
       short: 'c',
       placeholder: 'N',
-      description: 'N users, who send the next request after the last answer; with --rate the most requests at a time',
+      description: 'N users, who send the next request after the last answer; with --rate, the limit on concurrent requests',
     },
     duration: {
       type: 'string',
@@ -173,7 +173,7 @@ function loadOf({ workload }: Request, invocation: Invocation, timeout: string):
   const rest = { gracefulStop: timeout, workload };
   if (iterations !== undefined) {
     if (invocation.options['rate'] !== undefined)
-      throw new UsageError('--iterations sends as fast as answers come; with --rate, say with --duration when the load ends');
+      throw new UsageError('--iterations sends as fast as answers come; with --rate, use --duration to end the load');
     const users = Math.min(vus ?? DEFAULT_VUS, iterations);
     return {
       load: {
@@ -256,13 +256,13 @@ const IDEAS = {
   http: [
     'Makes each request; what it leaves out is as above.',
     'request: ({ random }) => ({ path: `/items/${random.integer(1, 100)}` }),',
-    'Judges each answer; a text says what is wrong with it.',
+    'Judges each answer; return a string to say what is wrong with it.',
     "check: (answer) => answer.json().id !== undefined || 'it has no id',",
   ],
   grpc: [
     'Makes each request.',
     'request: ({ random }) => ({ id: random.integer(1, 100) }),',
-    'Judges each reply; a text says what is wrong with it.',
+    'Judges each reply; return a string to say what is wrong with it.',
     "check: (reply) => reply.id !== undefined || 'it has no id',",
   ],
 };
@@ -275,13 +275,13 @@ export function requestSource(scenario: PlainScenario, file: string): string {
   return scenarioSource(scenario, {
     file,
     module: moduleFor(file),
-    heading: [`Run it: npx windtunnel run ${asArgument(file)}`, 'An editor knows every option: each type has its documentation.'],
+    heading: [`Run it: npx windtunnel run ${asArgument(file)}`, 'Your editor shows the documentation of every option.'],
     comments: {
       name: ['Later runs of this name are compared with it: npx windtunnel history'],
-      system: ['A service that runs already. It is loaded and left as it is.'],
+      system: ['A service that is already running. The run only sends it requests.'],
       operationTimeout: [`A request without an answer after ${formatDuration(parseDuration(operationTimeout))} has failed.`],
-      warmup: ["The first part of the load, measured apart. '0s' measures a cold start."],
-      loads: ['Any number of loads, by names of your own. They run side by side.'],
+      warmup: ["The first part of the load, measured separately. '0s' measures a cold start."],
+      loads: ['Any number of loads, named as you like. They run side by side.'],
       'loads.requests.executor': [
         'How requests are started: constant-arrival-rate, ramping-arrival-rate, constant-vus,',
         'ramping-vus and shared-iterations, as in k6.',

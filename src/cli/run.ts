@@ -47,7 +47,7 @@ export const run: Command = {
       links: {
         type: 'string',
         placeholder: 'on|off',
-        description: 'whether traffic goes through links, which faults of the network need',
+        description: 'whether traffic goes through links, which network faults need',
         defaultText: "the scenario's",
       },
     }),

@@ -23,7 +23,7 @@ export function scenarioNameOf(file: string, command: string): string {
   if (match === null || /\.d\.[cm]?ts$/.test(file))
     throw new UsageError(`${command} writes a module such as my.scenario.ts, not '${file}'`);
   const name = asScenarioName(match[1] ?? '');
-  if (name === '') throw new UsageError(`'${file}' must have a letter or digit in its name: the scenario is called by it`);
+  if (name === '') throw new UsageError(`'${file}' must have a letter or digit in its name: the scenario is named after it`);
   return name;
 }
 

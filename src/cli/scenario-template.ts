@@ -56,7 +56,7 @@ ${others(systemKinds, 2, 'processes')}
     },
   }),
 
-  // Any number of loads, by names of your own. They run side by side.
+  // Any number of loads, named as you like. They run side by side.
   loads: {
     orders: {
       // Operations begin on schedule, whether or not earlier ones have been answered.
@@ -64,7 +64,7 @@ ${others(executors, 6, 'constant-arrival-rate')}
       executor: 'constant-arrival-rate',
       rate: 100, // operations per second
       duration: '20s',
-      // How many operations may wait at once. While nobody answers, 100 more do every second.
+      // How many operations may wait at once. During an outage, 100 more pile up every second.
       preAllocatedVUs: 50,
       maxVUs: 1_000,
       workload: {
@@ -119,7 +119,7 @@ ${others(systemKinds, 2, 'reference')}
   // How long after a fault the phase 'recovery' lasts.
   recovery: '3s',
 
-  // Any number of loads, by names of your own; they run side by side.
+  // Any number of loads, named as you like; they run side by side.
   loads: {
     registers: {
       // Open loop: operations begin on schedule, whether or not earlier ones have been answered.
@@ -148,7 +148,7 @@ ${others(workloadKinds, 6, 'registers', 'set')}
 ${others(faultKinds, 2, 'crash')}
   faults: [{ kind: 'crash', target: 'leader', at: '5s', duration: '3s' }],
 
-  // Or let chance choose: faults from the mix, planned from the seed of the run.
+  // Or inject random faults from the mix, planned from the seed of the run.
   // nemesis: {
   //   mix: [{ kind: 'pause', target: 'leader' }, { kind: 'partition', shape: 'halves' }],
   //   every: ['8s', '12s'],

@@ -28,13 +28,13 @@ export const TARGET_OPTIONS = grouped('System', {
   cpus: {
     type: 'string',
     placeholder: 'N',
-    description: 'limit of cores for each container of a node: 0.5',
+    description: 'CPU limit for each node container, in cores: 0.5',
     defaultText: 'no limit',
   },
   memory: {
     type: 'string',
     placeholder: 'SIZE',
-    description: "limit of memory for each container of a node: '512MiB'",
+    description: "memory limit for each node container: '512MiB'",
     defaultText: 'no limit',
   },
   'net-admin': { type: 'boolean', description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },

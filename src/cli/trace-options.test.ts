@@ -27,8 +27,8 @@ describe('what becomes of traces', () => {
   });
 
   test.each([
-    [{ traces: OTLP, sample: '0' }, "--sample takes a number above 0, to 1, not '0'"],
-    [{ traces: OTLP, sample: '' }, "--sample takes a number above 0, to 1, not ''"],
+    [{ traces: OTLP, sample: '0' }, "--sample takes a number above 0 and at most 1, not '0'"],
+    [{ traces: OTLP, sample: '' }, "--sample takes a number above 0 and at most 1, not ''"],
     [{ sample: '0.5' }, '--sample goes with --traces'],
     [{ traces: 'off', sample: '0.5' }, '--sample goes with --traces'],
     [{ 'trace-page': 'http://a/{traceId}' }, '--trace-page goes with --traces'],

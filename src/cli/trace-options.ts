@@ -38,7 +38,7 @@ export function tracesOf(invocation: Invocation, environment: NodeJS.ProcessEnv)
   const sample = text(invocation, 'sample');
   const share = sample === undefined ? DEFAULT_SAMPLE : Number(sample);
   if (!(share > 0 && share <= 1) || sample?.trim() === '')
-    throw new UsageError(`--sample takes a number above 0, to 1, not '${sample}'`);
+    throw new UsageError(`--sample takes a number above 0 and at most 1, not '${sample}'`);
   if (sample !== undefined && !isSent)
     throw new UsageError('--sample goes with --traces: it says which share of the requests is sent there');
   const page = text(invocation, 'trace-page');

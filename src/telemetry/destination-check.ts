@@ -16,7 +16,7 @@ export async function checkDestination(destination: TraceDestination): Promise<v
   const problem = await problemOf(destination);
   if (problem === undefined) return;
   throw new TraceDestinationError(
-    `no traces can be sent to ${formatTraceDestination(destination)}: ${problem}${adviceFor(destination)}; --traces off runs without`,
+    `no traces can be sent to ${formatTraceDestination(destination)}: ${problem}${adviceFor(destination)}; --traces off runs without tracing`,
   );
 }
 
@@ -42,7 +42,7 @@ function adviceFor(destination: TraceDestination): string {
   switch (destination.kind) {
     case 'otlp':
       return new URL(destination.url).port === '4317'
-        ? '; port 4317 is for OTLP over gRPC: give that for OTLP over HTTP, usually 4318'
+        ? '; port 4317 is for OTLP over gRPC: use the port for OTLP over HTTP, usually 4318'
         : '; collectors take OTLP over HTTP on port 4318 (4317 is for gRPC): does one run there?';
     case 'jaeger':
       return '; Jaeger takes Thrift over HTTP on port 14268, and OTLP on 4318 (otlp=URL): does it run there?';

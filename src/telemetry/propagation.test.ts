@@ -163,7 +163,7 @@ describe('traceparent', () => {
     const metadata = new Metadata();
     metadata.add('traceparent', GOOD);
     metadata.add('traceparent', GOOD);
-    expect(extractFromMetadata(metadata)).toMatchObject({ remote: false, problem: '2 traceparent headers, one is the most' });
+    expect(extractFromMetadata(metadata)).toMatchObject({ remote: false, problem: '2 traceparent headers, only one is allowed' });
     expect(extractFromHeaders({ traceparent: [GOOD, GOOD] }).remote).toBe(false);
   });
 

@@ -93,7 +93,7 @@ function assemble(
   const fresh = (...problems: (string | undefined)[]) =>
     extracted(newRoot(options, baggage), false, [...problems, baggageProblem]);
   if (traceparent === undefined) return fresh();
-  if (traceparents.length > 1) return fresh(`${traceparents.length} traceparent headers, one is the most`);
+  if (traceparents.length > 1) return fresh(`${traceparents.length} traceparent headers, only one is allowed`);
   const parent = parseTraceparent(traceparent);
   // Without a valid traceparent, its tracestate is dropped too (Trace Context, section 3.2.2).
   if (!parent.ok) return fresh(parent.problem);

@@ -73,7 +73,7 @@ export function parseTracestate(headers: readonly string[]): Parsed<string> {
     .map(trimOptionalSpace)
     .filter((member) => member !== '');
   const refuse = (why: string): Parsed<string> => ({ ok: false, problem: `tracestate ${quote(headers.join(','))}: ${why}` });
-  if (members.length > MOST_MEMBERS) return refuse(`${members.length} members, ${MOST_MEMBERS} is the most`);
+  if (members.length > MOST_MEMBERS) return refuse(`${members.length} members, the limit is ${MOST_MEMBERS}`);
   const keys = new Set<string>();
   for (const member of members) {
     const key = MEMBER.exec(member)?.[1];

@@ -36,7 +36,7 @@ test.each<[string, TraceDestination]>([
 });
 
 test.each([
-  ['zipkin=http://127.0.0.1', "'zipkin=http://127.0.0.1' is no destination"],
+  ['zipkin=http://127.0.0.1', "'zipkin=http://127.0.0.1' is not a destination"],
   ['otlp=collector:4318', "'collector:4318' is not an http:// or https:// address"],
   ['otlp=', "'' is not an address"],
   ['jaeger=ftp://host', "'ftp://host' is not an http:// or https:// address"],

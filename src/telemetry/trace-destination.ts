@@ -46,7 +46,7 @@ export function parseTraceDestination(text: string, environment: NodeJS.ProcessE
       return { kind, path: resolve(where) };
     default:
       throw new TraceDestinationError(
-        `'${text}' is no destination for traces; there are otlp=URL, jaeger=URL, jaeger=udp://HOST:PORT and file=PATH`,
+        `'${text}' is not a destination for traces; the choices are otlp=URL, jaeger=URL, jaeger=udp://HOST:PORT and file=PATH`,
       );
   }
 }
@@ -61,7 +61,7 @@ export function traceDestinationOf(environment: NodeJS.ProcessEnv): TraceDestina
   if (wanted === 'none') return 'off';
   if (wanted === 'otlp' || wanted === 'jaeger') return parseTraceDestination(wanted, environment);
   throw new TraceDestinationError(
-    `OTEL_TRACES_EXPORTER='${wanted}': there are otlp, jaeger and none; to others send it through an OpenTelemetry collector`,
+    `OTEL_TRACES_EXPORTER='${wanted}': the choices are otlp, jaeger and none; for other backends, use an OpenTelemetry collector`,
   );
 }
 
