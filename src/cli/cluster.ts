@@ -28,7 +28,7 @@ export const cluster: Command = {
     voters: {
       type: 'string',
       placeholder: 'N',
-      description: 'how many of them vote in the beginning; the others wait to be added',
+      description: 'how many of them start as voters; the others wait to be added',
       defaultText: 'all',
     },
     data: {
@@ -52,7 +52,7 @@ export const cluster: Command = {
   transfer [NODE]  NODE leads from now on, or whichever node is best prepared: no write waits for an election timeout
   add NODE         NODE gets the data, and does not vote
   promote NODE     NODE votes from now on; waits until it has caught up
-  remove NODE      NODE leaves the cluster, also when it leads; its process goes on and can be added again
+  remove NODE      NODE leaves the cluster, even if it leads; its process keeps running and can be added again
 
 --tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them.
 
@@ -73,7 +73,7 @@ Examples:
   },
 };
 
-/** Normally takes a fraction of a second. */
+/** An operator command normally takes a fraction of a second. */
 const OPERATOR_TIMEOUT_MS = 10_000;
 
 async function transfer(invocation: Invocation, to: string | undefined): Promise<number> {
@@ -187,8 +187,8 @@ function tellOfRecovery(event: ClusterEvent, print: (line: string) => void): voi
 }
 
 /**
- * Refuses another number of nodes than the data has, because that would lose writes. Returns
- * whether the cluster is new.
+ * Refuses a node count that differs from the one in the data folder, because that would lose
+ * writes. Returns whether the cluster is new.
  */
 async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {
   const path = join(data, 'cluster.json');

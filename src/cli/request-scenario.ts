@@ -43,7 +43,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
       type: 'string',
       short: 'c',
       placeholder: 'N',
-      description: 'N users, who send the next request after the last answer; with --rate the most requests at a time',
+      description: 'N users, who send the next request after the last answer; with --rate, the limit on concurrent requests',
     },
     duration: {
       type: 'string',
@@ -90,7 +90,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   }),
 };
 
-/** Names in wrk, hey, vegeta and k6. */
+/** Maps option names from wrk, hey, vegeta and k6 to ours. */
 export const LOAD_OPTIONS_ELSEWHERE: Readonly<Record<string, string>> = {
   '-z': '--duration',
   '-q': '--rate',
@@ -101,7 +101,7 @@ export const LOAD_OPTIONS_ELSEWHERE: Readonly<Record<string, string>> = {
   '--stage': 'a scenario with ramping-arrival-rate; --write FILE.ts begins one',
 };
 
-/** One request and its receiver. */
+/** One request and the system that it is sent to. */
 export interface Request {
   /** Names the scenario, so that later runs of the same request are compared with it. */
   readonly name: string;
@@ -149,7 +149,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
 export function requestScenario(request: Request, invocation: Invocation, file?: string): PlainScenario {
   const timeout = durationOf(invocation, 'timeout') ?? DEFAULT_TIMEOUT;
   const { load, how } = loadOf(request, invocation, timeout);
-  // Iterations may end at any time, and the user asked for each of them.
+  // No warm-up for --iterations: the load may end at any time, and every request should count.
   const warmup = durationOf(invocation, 'warmup') ?? (load.executor === 'shared-iterations' ? '0s' : undefined);
   const generators = generatorsOf(invocation);
   return {
@@ -173,7 +173,7 @@ function loadOf({ workload }: Request, invocation: Invocation, timeout: string):
   const rest = { gracefulStop: timeout, workload };
   if (iterations !== undefined) {
     if (invocation.options['rate'] !== undefined)
-      throw new UsageError('--iterations sends as fast as answers come; with --rate, say with --duration when the load ends');
+      throw new UsageError('--iterations sends as fast as answers come; with --rate, use --duration to end the load');
     const users = Math.min(vus ?? DEFAULT_VUS, iterations);
     return {
       load: {
@@ -228,7 +228,7 @@ function durationOf(invocation: Invocation, name: string): string | undefined {
   try {
     if (parseDuration(word) > 0 || name === 'warmup') return word;
   } catch {
-    // Mostly a bare number. Tools disagree on its unit.
+    // Usually a bare number. Tools disagree on its unit.
   }
   throw new UsageError(`--${name} takes a time such as '500ms', '30s' or '5m', not '${word}'`);
 }
@@ -256,13 +256,13 @@ const IDEAS = {
   http: [
     'Makes each request; what it leaves out is as above.',
     'request: ({ random }) => ({ path: `/items/${random.integer(1, 100)}` }),',
-    'Judges each answer; a text says what is wrong with it.',
+    'Judges each answer; return a string to say what is wrong with it.',
     "check: (answer) => answer.json().id !== undefined || 'it has no id',",
   ],
   grpc: [
     'Makes each request.',
     'request: ({ random }) => ({ id: random.integer(1, 100) }),',
-    'Judges each reply; a text says what is wrong with it.',
+    'Judges each reply; return a string to say what is wrong with it.',
     "check: (reply) => reply.id !== undefined || 'it has no id',",
   ],
 };
@@ -275,13 +275,13 @@ export function requestSource(scenario: PlainScenario, file: string): string {
   return scenarioSource(scenario, {
     file,
     module: moduleFor(file),
-    heading: [`Run it: npx windtunnel run ${asArgument(file)}`, 'An editor knows every option: each type has its documentation.'],
+    heading: [`Run it: npx windtunnel run ${asArgument(file)}`, 'Your editor shows the documentation of every option.'],
     comments: {
       name: ['Later runs of this name are compared with it: npx windtunnel history'],
-      system: ['A service that runs already. It is loaded and left as it is.'],
+      system: ['A service that is already running. The run only sends it requests.'],
       operationTimeout: [`A request without an answer after ${formatDuration(parseDuration(operationTimeout))} has failed.`],
-      warmup: ["The first part of the load, measured apart. '0s' measures a cold start."],
-      loads: ['Any number of loads, by names of your own. They run side by side.'],
+      warmup: ["The first part of the load, measured separately. '0s' measures a cold start."],
+      loads: ['Any number of loads, named as you like. They run side by side.'],
       'loads.requests.executor': [
         'How requests are started: constant-arrival-rate, ramping-arrival-rate, constant-vus,',
         'ramping-vus and shared-iterations, as in k6.',

@@ -56,7 +56,7 @@ const VALUE = '[\\x20-\\x2b\\x2d-\\x3c\\x3e-\\x7e]{0,255}[\\x21-\\x2b\\x2d-\\x3c
 const MEMBER = new RegExp(`^(${KEY})=${VALUE}$`);
 
 const MOST_MEMBERS = 32;
-/** The length that everybody should pass on (section 3.3.1.5). Longer states are shortened. */
+/** The length that vendors should propagate (section 3.3.1.5). Longer states are shortened. */
 const LONGEST_TRACESTATE = 512;
 const LARGE_MEMBER = 128;
 
@@ -73,7 +73,7 @@ export function parseTracestate(headers: readonly string[]): Parsed<string> {
     .map(trimOptionalSpace)
     .filter((member) => member !== '');
   const refuse = (why: string): Parsed<string> => ({ ok: false, problem: `tracestate ${quote(headers.join(','))}: ${why}` });
-  if (members.length > MOST_MEMBERS) return refuse(`${members.length} members, ${MOST_MEMBERS} is the most`);
+  if (members.length > MOST_MEMBERS) return refuse(`${members.length} members, the limit is ${MOST_MEMBERS}`);
   const keys = new Set<string>();
   for (const member of members) {
     const key = MEMBER.exec(member)?.[1];
