@@ -52,7 +52,7 @@ const SAMPLES = 10;
 /**
  * Checks `add` operations against the last successful `read-all`. Adds under way when it began may
  * be missing. Returns `unknown` without a final read, or if no add was acknowledged.
- * @throws HistoryStructureError for other functions, or for a `read-all` that is no array
+ * @throws HistoryStructureError for other functions, or for a `read-all` that is not an array
  */
 export function checkAcknowledgedWrites(operations: readonly Operation[]): AcknowledgedWritesResult {
   const elements = new Interner();

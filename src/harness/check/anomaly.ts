@@ -7,7 +7,7 @@ import type { Operation } from './operation.ts';
 
 /**
  * Names the violation, such as 'a stale read on key "7": ...'. Undefined if it has no name.
- * @param operations all on the violated register, except failed ones
+ * @param operations all operations on the register, except failed ones
  */
 export function anomalyOf(operations: readonly Operation[], { key, stuck }: Explanation): string | undefined {
   const read = stuck.operation;
@@ -32,7 +32,8 @@ export function anomalyOf(operations: readonly Operation[], { key, stuck }: Expl
 }
 
 /**
- * A later read of the new value shows that it was kept. Another read of the old one: it was lost.
+ * A later read of the new value means that the write survived. Another read of the old value means
+ * that it was lost.
  */
 function nameOf(read: Operation, newer: Operation, operations: readonly Operation[]): string {
   const others = operations.filter(({ f, outcome, index }) => f === 'read' && outcome === 'ok' && index !== read.index);

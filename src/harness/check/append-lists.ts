@@ -141,7 +141,7 @@ function contradictionIn(list: List): Contradiction | undefined {
   return contraryRead(list) ?? impossibleElement(list, longest) ?? outOfOrder(list, longest);
 }
 
-/** Finds two reads whose lists disagree: neither is the beginning of the other. */
+/** Finds two reads whose lists disagree: neither is a prefix of the other. */
 function contraryRead({ reads }: List): Contradiction | undefined {
   const read = reads.find(({ output }) => !(output instanceof ListPrefix));
   if (read === undefined) return undefined;

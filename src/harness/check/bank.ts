@@ -47,12 +47,12 @@ interface Read {
   readonly balances: readonly number[];
 }
 
-/** Most subsets of transfers to try for one read. Takes about a millisecond. */
+/** Maximum subsets of transfers to try for one read. Takes about a millisecond. */
 const MAX_TRIES = 20_000;
 const BREATHE_AFTER_READS = 200;
-/** Most steps in the search for one order of a whole small history. Takes less than a second. */
+/** Step limit of the search for a total order of a small history. Takes less than a second. */
 const MAX_STEPS = 200_000;
-/** Most transfers under way during the first read, if the initial balances are unknown. */
+/** Maximum transfers in flight during the first read, if the initial balances are unknown. */
 const MAX_UNDECIDED = 8;
 
 /** @throws HistoryStructureError if the initial balances are missing or invalid */
@@ -115,7 +115,7 @@ function decimalsOf(amount: unknown): number {
   return typeof amount === 'number' ? (/\.(\d+)$/.exec(String(amount))?.[1]?.length ?? 0) : 0;
 }
 
-/** Returns undefined if the amount is no number, or is not a whole number of coins. */
+/** Returns undefined if the amount is not a number, or not a whole number of coins. */
 function coinsIn(amount: unknown, { coins }: Money): number | undefined {
   const exact = typeof amount === 'number' ? amount * coins : Number.NaN;
   const whole = Math.round(exact);
@@ -188,7 +188,7 @@ class Bank {
     let returned = 0;
     for (const [at, read] of reads.entries()) {
       if (clock.now() >= deadline) {
-        const reason = `the time was over with ${reads.length - at} of ${reads.length} reads not compared with the transfers`;
+        const reason = `time ran out with ${reads.length - at} of ${reads.length} reads not compared with the transfers`;
         return { checker: 'bank', counts, verdict: 'unknown', reason };
       }
       while ((byReturn[returned]?.operation.returnedAt ?? Number.POSITIVE_INFINITY) < read.operation.calledAt) returned++;

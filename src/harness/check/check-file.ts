@@ -66,7 +66,7 @@ export interface CheckedFile {
   /** What the verdict leaves out, and how to include it. */
   readonly note?: string;
   readonly results: readonly CheckerResult[];
-  /** Lines for people, without a final newline. */
+  /** Human-readable text, without a final newline. */
   readonly summary: string;
 }
 
@@ -127,10 +127,10 @@ function nilReadsWords(count: number): string {
 
 function refuseBadOptions({ model, consistency, timeLimitMs }: CheckFileOptions): void {
   if (model !== undefined && !HISTORY_MODELS.includes(model)) {
-    throw new RangeError(`unknown model: ${model}; known are ${HISTORY_MODELS.join(', ')}`);
+    throw new RangeError(`unknown model: ${model}; expected one of ${HISTORY_MODELS.join(', ')}`);
   }
   if (consistency !== undefined && !CONSISTENCY_MODELS.includes(consistency)) {
-    throw new RangeError(`unknown consistency model: ${consistency}; known are ${CONSISTENCY_MODELS.join(', ')}`);
+    throw new RangeError(`unknown consistency model: ${consistency}; expected one of ${CONSISTENCY_MODELS.join(', ')}`);
   }
   if (timeLimitMs !== undefined && !(timeLimitMs > 0)) throw new RangeError(`timeLimitMs must be > 0, not ${timeLimitMs}`);
 }
@@ -192,7 +192,7 @@ function worstOf(results: readonly CheckerResult[]): CheckedFile['verdict'] {
   return has('violated') ? 'violated' : has('unknown') ? 'unknown' : 'valid';
 }
 
-/** Formats a result for people. @param mostShown operations to print; default: about a screen */
+/** Formats a result as text. @param mostShown operations to print; default: about a screen */
 export function summaryOf(result: CheckerResult, mostShown?: number): string {
   if ('steps' in result) return explain(result, mostShown);
   return 'samples' in result ? explainAcknowledgedWrites(result) : explainVerdict(result);

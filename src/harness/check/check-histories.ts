@@ -14,7 +14,7 @@ import { type Limits, readOperations, runOwnCheck } from './own-checks.ts';
 import type { NodeEvent } from './raft-invariants.ts';
 import { checkRaftInvariants } from './raft-invariants.ts';
 
-/** Most operations in one explanation. It is meant to be read. */
+/** Maximum operations in one explanation, to keep it readable. */
 const MOST_EXPLAINED = 500;
 
 /**

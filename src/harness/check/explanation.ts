@@ -35,7 +35,7 @@ export interface Explanation {
   readonly prefix: LinearizablePrefix | undefined;
   /** Operations that cannot be ordered, sorted by their calls. */
   readonly witness: readonly ExplainedOperation[];
-  /** What else one must know to see that `witness` is impossible. */
+  /** Extra fact needed to see that `witness` is impossible. */
   readonly note: string | undefined;
   /** Whether `witness` is impossible in every initial state, and so explains itself. */
   readonly selfContained: boolean;

@@ -10,7 +10,7 @@ import type { Operation } from './operation.ts';
 import { checkQueue, describeQueueOperation } from './queue.ts';
 import { type CheckerVerdict, contradicted } from './verdict.ts';
 
-/** Most operations to search. The search copies the queue for every step. */
+/** Maximum operations to search. The search copies the queue for every step. */
 const MOST_SEARCHED = 2_000;
 const MAX_STEPS = 200_000;
 
@@ -53,7 +53,7 @@ function findOvertaken(operations: readonly Operation[]): Operation[] | undefine
   const passages = passagesOf(operations);
   const byReturn = passages.toSorted((a, b) => a.enqueue.returnedAt - b.enqueue.returnedAt);
   let returned = 0;
-  /** The value enqueued before whose dequeue was called last. */
+  /** Among the values enqueued earlier, the one whose dequeue was called last. */
   let latest: Passage | undefined;
   const calledAt = ({ dequeue }: Passage) => dequeue?.calledAt ?? Number.POSITIVE_INFINITY;
   for (const passage of passages) {

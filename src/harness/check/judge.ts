@@ -1,4 +1,4 @@
-// Produces the printed verdict on one history, even if the file turns out to be no history.
+// Produces the printed verdict on one history, even if the file turns out not to be one.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import type { CheckedHistory } from '../result/checked-history.ts';
@@ -9,11 +9,11 @@ import { systemClock } from '../../runtime/clock.ts';
 
 export interface Judgement {
   readonly report: CheckedHistory;
-  /** Lines for people, with a final newline. */
+  /** Human-readable text, with a final newline. */
   readonly text: string;
 }
 
-/** Resolves even if the file is no history. @throws the signal's reason when aborted */
+/** Resolves even if the file is not a history. @throws the signal's reason when aborted */
 export async function judge(path: string, options: Omit<CheckFileOptions, 'clock'>): Promise<Judgement> {
   const startMs = systemClock.now();
   try {

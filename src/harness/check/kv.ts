@@ -38,7 +38,7 @@ function describe(operation: Operation): string {
 }
 
 /**
- * One state for all texts that are not the beginning of any text that was read. No get can see them
+ * One state for all strings that are not a prefix of any string that was read. No get can see them
  * until the next put. Otherwise each order of unread appends would be a state.
  */
 const UNREAD = 0;

@@ -28,7 +28,7 @@ export interface LinearizabilityOptions {
   readonly model: Model;
   /** Milliseconds, > 0. Default: no limit. */
   readonly timeLimitMs?: number;
-  /** Most search steps, at least 1. The limit is the same on every machine. Default: no limit. */
+  /** Limit on search steps, at least 1. Acts the same on every machine. Default: no limit. */
   readonly maxSteps?: number;
   /** Memory for remembered configurations, in bytes, above 0. Default: 512 MiB. */
   readonly maxCacheBytes?: number;

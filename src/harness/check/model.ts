@@ -34,7 +34,7 @@ export interface Machine {
   /** Returns the state after `operation`, or ILLEGAL. Must be deterministic. */
   step(state: number, operation: number): number;
   effect(operation: number): Effect;
-  /** Returns the same number for operations that do the same. */
+  /** Returns the same number for operations with the same effect. */
   symbol(operation: number): number;
   /**
    * For each of `operations`, whether it could make one of `among` possible. If not, it can never
@@ -43,9 +43,9 @@ export interface Machine {
   helpful(operations: readonly number[], among: readonly number[]): readonly boolean[];
   /** Shows the search when it leaves a state that is still needed and never comes back. */
   readonly flow: Flow | undefined;
-  /** Returns states that cover all possible beginnings. Undefined if they are infinite. */
+  /** Returns states that cover every possible start. Undefined if there are infinitely many. */
   startStates(): readonly number[] | undefined;
-  /** Returns the state as text for people. Undefined if it stands for many. */
+  /** Returns the state as readable text. Undefined if it stands for many. */
   describeState(state: number): string | undefined;
 }
 
@@ -101,7 +101,7 @@ function inOrder(_key: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Returns a value as text for people, with at most about `limit` characters. */
+/** Returns a value as readable text, with at most about `limit` characters. */
 export function describeValue(value: unknown, limit = 60): string {
   const text =
     value === null || value === undefined ? 'nil' : isSet(value) ? `#${JSON.stringify(value['#set'])}` : JSON.stringify(value);

@@ -1,6 +1,6 @@
 // Checks that reads of growing lists do not go back in time: a process never sees fewer elements
 // than before (monotonic reads: Terry et al., Session guarantees, PDIS 1994), and the list of an
-// earlier read is the beginning of a later one's.
+// earlier read is a prefix of a later one's.
 
 import { showName } from '../history/value.ts';
 import type { Operation } from './operation.ts';
@@ -22,7 +22,7 @@ export function checkMonotonicReads(operations: readonly Operation[]): CheckerVe
     const fewer = lengthOf(read) < lengthOf(earlier);
     const what = fewer
       ? `saw ${lengthOf(earlier)} elements${where} and then ${lengthOf(read)}`
-      : `saw another beginning of the list${where} than before`;
+      : `saw a different prefix of the list${where} than before`;
     return violated('monotonic-reads', { compared }, `process ${read.process} ${what}`, [earlier, read]);
   }
   if (compared === 0) return undefined;

@@ -1,4 +1,4 @@
-// Formats one operation as a line for people: when, who, what.
+// Formats one operation as a line of text: when, who, what.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import type { Operation } from './operation.ts';

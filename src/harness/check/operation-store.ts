@@ -24,7 +24,7 @@ const INTEGERS = 6;
 class Block {
   readonly integers = new Int32Array(INTEGERS * BLOCK_ROWS);
   readonly calledNs = new Float64Array(BLOCK_ROWS);
-  /** Duration of the operation. Single precision (seven digits) is enough to show to people. */
+  /** Duration of the operation. Single precision (seven digits) is enough for display. */
   readonly tookNs = new Float32Array(BLOCK_ROWS);
   readonly input: unknown[] = [];
   readonly output: unknown[] = [];

@@ -5,14 +5,14 @@ import type { Timeline } from './timeline.ts';
 
 /** Operations grouped by state, with the progress within each group. */
 interface Ranked {
-  /** Operation to state, or -1. */
+  /** State of each operation, or -1. */
   readonly stateOf: Int32Array;
-  /** State to the start of its operations in `operations`, with an extra entry for the end. */
+  /** Offset in `operations` where each state's group starts, plus one entry for the end. */
   readonly begin: Int32Array;
   readonly operations: Int32Array;
-  /** Operation to its position in `operations`, or -1. */
+  /** Position of each operation in `operations`, or -1. */
   readonly rank: Int32Array;
-  /** State to a position before which all its operations are placed. May be too low until used. */
+  /** For each state, a position before which all its operations are placed. Advanced lazily. */
   readonly front: Int32Array;
 }
 

@@ -5,7 +5,7 @@ import type { CheckerVerdict } from './verdict.ts';
 
 /**
  * A report from a node. Each node's reports are sorted by time. The wall-clock time, in
- * milliseconds, only serves explanations.
+ * milliseconds, is used only in explanations.
  */
 export type NodeEvent =
   | { readonly type: 'role'; readonly node: string; readonly wallMs: number; readonly role: string; readonly term: number }

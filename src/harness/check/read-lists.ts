@@ -30,7 +30,7 @@ export class ReadLists {
 
   /**
    * Replaces a read's list by a prefix of its key's longest list, unless it contradicts that.
-   * @throws HistoryStructureError for a result that is no list
+   * @throws HistoryStructureError for a result that is not a list
    */
   readonly shorten = (operation: Operation): Operation => {
     const { f, outcome, output, key } = operation;
@@ -68,7 +68,7 @@ export function lengthOf({ output }: Operation): number {
   return Array.isArray(output) ? output.length : 0;
 }
 
-/** Formats an operation on a list for people. Of a long list only the end is shown. */
+/** Formats an operation on a list. Shows only the end of a long list. */
 export function describeListOperation(operation: Operation): string {
   if (operation.f === 'append') return `append ${describeValue(operation.input)}`;
   if (operation.outcome !== 'ok') return 'read -> ?';

@@ -1,4 +1,4 @@
-// Formats the results of checks for people.
+// Formats the results of checks as text.
 
 import { showName } from '../history/value.ts';
 import type { AcknowledgedWritesResult } from './acknowledged-writes.ts';

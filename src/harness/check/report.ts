@@ -36,7 +36,7 @@ export function refusalOf(path: string, error: string): CheckedHistory {
   return { version: CHECKED_HISTORY_VERSION, path, verdict: 'refused', error };
 }
 
-/** Most operations to draw for one violation: those nearest to the stuck one. */
+/** Maximum operations to draw for one violation: those nearest to the stuck one. */
 const MOST_DRAWN = 60;
 
 function picturesOf(result: CheckerResult): ViolationPicture[] {

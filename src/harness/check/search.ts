@@ -105,7 +105,7 @@ export class Search {
     return this.#taken.map((operation) => this.#timeline.operations[operation] as Operation);
   }
 
-  /** Returns the current state as text for people. Undefined if nobody observed it. */
+  /** Returns the current state as readable text. Undefined if nobody observed it. */
   describeState(): string | undefined {
     return this.#machine.describeState(this.#state);
   }

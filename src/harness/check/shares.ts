@@ -10,7 +10,7 @@ import type { LinearizabilityResult } from './linearizability.ts';
 import type { Share } from './operation-store.ts';
 import type { ShareRequest } from './share-worker.ts';
 
-/** Least size of a file for which a thread saves more time than it takes to start. */
+/** Smallest file size for which a thread saves more time than it takes to start. */
 const LONG_BYTES = 32 * 1024 * 1024;
 /** Each thread reads everything, so a third would save little and need as much memory. */
 const MOST_THREADS = 2;

@@ -32,7 +32,7 @@ export type CheckerVerdict =
       readonly verdict: 'violated';
       /** One sentence. */
       readonly reason: string;
-      /** Lines for people: the shortest explanation found, with times. */
+      /** The shortest explanation found, with times. */
       readonly explanation: readonly string[];
       readonly contradictions?: readonly Contradiction[];
       /** Operation that shows when the error happened, if any does. */
@@ -46,7 +46,7 @@ export function contradicted(reason: string, involved: readonly Operation[], des
   return { verdict: 'violated', reason, explanation, culprit: culpritOf(involved) } as const;
 }
 
-/** Returns the operation that began last. A read of everything counts only if it is alone. */
+/** Returns the operation that began last. A `read-all` counts only if there is nothing else. */
 export function culpritOf(involved: readonly Operation[]): Operation | undefined {
   const others = involved.filter(({ f }) => f !== 'read-all');
   return (others.length > 0 ? others : involved).toSorted((a, b) => b.calledAt - a.calledAt)[0];

@@ -1,4 +1,4 @@
-// Fills in what recorders leave out: numbers of named clients, and functions of ends.
+// Fills in what recorders leave out: numbers for named clients, and `f` for completions.
 
 import type { HistoryEvent } from './event.ts';
 import { NO_FUNCTION } from './foreign-event.ts';
@@ -28,7 +28,7 @@ export class Clients {
     else if (event.f === NO_FUNCTION) change.f = this.#invoked.get(client) ?? NO_FUNCTION;
   }
 
-  /** 'worker-3' is client 3. A process that only informs is no client, and has no number. */
+  /** 'worker-3' is client 3. A process with only `info` events is not a client: it has no number. */
   #numberOf(name: string, type: HistoryEvent['type']): number | undefined {
     const known = this.#numbers.get(name);
     if (known !== undefined || name === NEMESIS || type === 'info') return known;
@@ -41,8 +41,8 @@ export class Clients {
 }
 
 /**
- * Gives each operation a client of its own. An end belongs to the earliest invocation that it can
- * answer. Returns an end that fits no invocation, if there is one.
+ * Gives each operation a client of its own. A completion belongs to the earliest invocation that it
+ * matches. Returns a completion that matches no invocation, if there is one.
  */
 export function giveClients(events: readonly HistoryEvent[]): HistoryEvent | undefined {
   let clients = 0;

@@ -8,7 +8,7 @@ import { HistoryFormatError } from './event.ts';
 import { eventOf, NotAnEventError } from './foreign-event.ts';
 import type { HistorySource } from './source.ts';
 
-/** About a megabyte of text at a time. @throws HistoryFormatError with the line */
+/** Yields events in batches. @throws HistoryFormatError with the line */
 export async function* readEdnHistory(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
   const parser = new Parser(source.name);
   const decoder = new StringDecoder('utf8');
@@ -27,14 +27,14 @@ const SHOWN = 150;
 class Parser {
   readonly #name: string;
   readonly #keywords = new Map<string, string>();
-  /** Text after the last end of a line. */
+  /** Text after the last newline. */
   #pieces: string[] = [];
   #text = '';
   /** Lines before the first of `text`. */
   #lines = 0;
   /** Characters before `text` in its first line. */
   #column = 0;
-  /** Ends the vector of operations; undefined without one, and before the first value. */
+  /** Closing bracket of the vector of operations. Undefined unless one has been opened. */
   #close: ']' | ')' | undefined;
   #begun = false;
   #ended = false;

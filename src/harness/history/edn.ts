@@ -44,7 +44,7 @@ const SET_TAG = /(^|[./])(ordered)?set$/i;
 const RECORD = /#[\w./-]+\s*(?=[[(])/y;
 const SYMBOL = /^[\p{L}\p{N}.*+!\-_?$%&=<>|:#'/]+$/u;
 
-// A table instead of an expression, because this runs for every character of a file.
+// A table instead of a regular expression, because this runs for every character of a file.
 const SPACE = 1;
 const DELIMITER = 2;
 const KINDS = new Uint8Array(128);

@@ -4,7 +4,7 @@
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
 /**
- * `error` of a compare-and-set that failed because it found another value than expected, which
+ * `error` of a compare-and-set that failed because it found an unexpected value, which
  * checkers can use. Any other `fail` says only that nothing happened.
  */
 export const MISMATCH = 'mismatch';
@@ -14,13 +14,13 @@ export interface NewHistoryEvent {
   /** A process does one operation at a time. Checkers ignore those with names ('nemesis'). */
   readonly process: number | string;
   readonly type: EventType;
-  /** The function: 'read', 'write', 'cas', 'txn' and others, by the model. */
+  /** The function: 'read', 'write', 'cas', 'txn' and others, depending on the model. */
   readonly f: string;
   /** Names one of several independent objects. Absent if there is only one. */
   readonly key?: string;
-  /** JSON: the argument of an `invoke`, the result of an `ok`. That of a `cas` is [from, to]. */
+  /** JSON: the argument of an `invoke`, the result of an `ok`. For a `cas`: [from, to]. */
   readonly value: unknown;
-  /** Nanoseconds since the start of the run, for people: the order is that of the file. */
+  /** Nanoseconds since the start of the run, for display only. File order is what counts. */
   readonly timeNs: number;
   readonly node?: string;
   /** Stable error code of a `fail` or `info`. */
@@ -90,7 +90,7 @@ export class HistoryFormatError extends Error {
   override readonly name = 'HistoryFormatError';
   readonly code = 'history_format';
   readonly path: string;
-  /** From 1. */
+  /** Line number, from 1. */
   readonly line: number;
   /** The offending line, shortened. */
   readonly text: string;
@@ -106,7 +106,7 @@ export class HistoryFormatError extends Error {
 
 const TYPES: ReadonlySet<unknown> = new Set<EventType>(['invoke', 'ok', 'fail', 'info']);
 
-/** Undefined for an event. A recorder may leave out `index` and `timeNs`. */
+/** Why the value is not an event, or undefined if it is. `index` and `timeNs` are optional. */
 export function whyNotAnEvent(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return 'an event is a JSON object';
   const event = value as Partial<Record<keyof HistoryEvent, unknown>>;

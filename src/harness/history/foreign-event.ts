@@ -44,7 +44,7 @@ export function eventOf(form: unknown): HistoryEvent {
   );
 }
 
-/** A field's name without namespace, and in lower case as Go's `Type` for `type`. */
+/** A field's name without namespace, in lower case: Go's `Type` becomes `type`. */
 function plainName(name: string): string {
   const plain = name.replace(/^:?(.*\/)?/, '');
   return /[a-z]/.test(plain) ? plain.charAt(0).toLowerCase() + plain.slice(1) : plain.toLowerCase();
@@ -113,6 +113,6 @@ function withoutColon(name: string): string {
 
 function timeOf(value: unknown): number {
   if (typeof value === 'number') return value;
-  // Nanoseconds of a wall clock exceed 2^53 and lose digits. Times are only for people.
+  // Nanoseconds of a wall clock exceed 2^53 and lose digits. Times are only for display.
   return Number((typeof value === 'string' ? largeNumberIn(value) : undefined) ?? Number.NaN);
 }

@@ -23,7 +23,7 @@ export async function* readJsonLines(source: HistorySource, last: boolean): Asyn
 
 const TOKEN = /"[^"\\]*(?:\\[^][^"\\]*)*"|[{}]/g;
 
-/** For an array, or objects that share or fill several lines. @throws HistoryFormatError */
+/** Reads an array, or objects that are not one per line. @throws HistoryFormatError */
 export async function* readJsonObjects(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
   const chunks: Buffer[] = [];
   for await (const chunk of source.chunks(last)) chunks.push(chunk);

@@ -3,7 +3,7 @@
 import { wholeNumberOf } from './value.ts';
 
 const WHOLE = /^-?\d+$/;
-/** Times may lose their last digits, because they are only for people. */
+/** Times may lose their last digits, because they are only for display. */
 const TIMES: ReadonlySet<string> = new Set(['timeNs', 'time']);
 
 /** Like JSON.parse, but whole numbers beyond a double become text, as value.ts describes. */

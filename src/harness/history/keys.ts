@@ -14,7 +14,7 @@ import { is } from './verbs.ts';
  */
 export type Keys = 'none' | 'tuples' | 'bare' | 'asked' | 'maps';
 
-/** All invocations must agree. */
+/** Detects how values name their key. All invocations must agree. */
 export function keysIn(events: readonly HistoryEvent[]): Keys {
   const invocations = events.filter(({ process, type }) => typeof process === 'number' && type === 'invoke');
   if (invocations.length === 0) return 'none';

@@ -7,7 +7,7 @@ import { sourceOf } from './source.ts';
 
 export interface Line {
   readonly text: string;
-  /** From 1. */
+  /** Line number, from 1. */
   readonly number: number;
   /** False for a last line without a newline, which its writer did not finish. */
   readonly terminated: boolean;
@@ -17,7 +17,7 @@ export interface Line {
 const MAX_LINE_CHARACTERS = 128 * 1024 * 1024;
 
 /**
- * One batch for each read. @throws HistoryFormatError for a line that is too long
+ * Yields one batch per chunk. @throws HistoryFormatError for a line that is too long
  * @param last see HistorySource.chunks
  */
 export async function* readLineBatches(source: string | HistorySource, last = false): AsyncGenerator<Line[]> {

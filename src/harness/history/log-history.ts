@@ -62,7 +62,7 @@ function eventOfWords(words: RegExpExecArray, isEtcd: boolean): HistoryEvent {
   };
 }
 
-/** Value and error. If it did not succeed, a keyword in place of the value is the error. */
+/** Parses value and error. In a `fail` or `info`, a keyword in place of the value is the error. */
 function valuesIn(text: string, type: EventType): [value: unknown, error: string | undefined] {
   const reader = new EdnReader(text);
   if (reader.next() === undefined) return [null, undefined];

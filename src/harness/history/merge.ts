@@ -10,7 +10,7 @@ import { HistoryWriter } from './writer.ts';
  * one part keep their order.
  *
  * This is sound although clocks agree only to a microsecond. An invocation is timed before anything
- * is sent, and an end after the answer was received. So an operation takes effect well inside its
+ * is sent, and a completion after the answer arrives. So an operation takes effect well inside its
  * two times, and two operations that do not overlap here took effect in this order.
  *
  * @param parts at least one, with the same model and seed; the header is that of the first
@@ -44,7 +44,7 @@ export async function mergeHistories(parts: readonly string[], into: string, err
   }
 }
 
-/** Distance between the processes of one client whose widened operations overlap. */
+/** Gap between the process numbers of one client whose widened operations overlap. */
 const LANE = 2 ** 40;
 
 /**

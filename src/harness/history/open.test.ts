@@ -211,7 +211,7 @@ describe('neither', () => {
   });
 
   test('other text is refused with its first line', async () => {
-    await expect(open('\nhello')).rejects.toThrow(":2: not a history; known are Windtunnel's and other JSON lines");
+    await expect(open('\nhello')).rejects.toThrow(":2: not a history; supported formats are Windtunnel's and other JSON lines");
     await expect(openHistory(join(folder, 'missing'))).rejects.toThrow('ENOENT');
     await expect(open('{"type":"started"}')).rejects.toThrow(':type must be :invoke, :ok, :fail or :info, not "started"');
   });

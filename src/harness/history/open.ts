@@ -1,4 +1,4 @@
-// Opens a history of any known format, which its content shows, and finds out what it means.
+// Opens a history in any known format. Detects the format and the model from the content.
 
 import { Clients } from './clients.ts';
 import { readEdnHistory } from './edn-history.ts';
@@ -27,7 +27,7 @@ export interface OpenedHistory {
   readonly seed?: number;
   /** Possible initial values of the object. */
   readonly initial: readonly unknown[];
-  /** Whether a read of nil says nothing, instead of that there was no value. */
+  /** Whether a read of nil means "result unknown" rather than "no value". */
   readonly nilReadIsUnknown: boolean;
   readonly batches: AsyncIterable<readonly HistoryEvent[]> | Iterable<readonly HistoryEvent[]>;
 }
@@ -106,7 +106,7 @@ function formatOf(source: HistorySource, { first, others }: Beginning): [History
   if (/^(INFO|WARN|ERROR|DEBUG)\s+jepsen\.\w+\s+-\s/.test(text)) return ['etcd-log', readLog];
   if ([first, ...others.slice(0, SEARCHED_LINES)].some((line) => isLogLine(line.text))) return ['log', readLog];
   const known = "Windtunnel's and other JSON lines, JSON arrays, Jepsen's EDN and its logs; docs/histories.md describes them";
-  throw new HistoryFormatError(source.name, number, text, `not a history; known are ${known}`);
+  throw new HistoryFormatError(source.name, number, text, `not a history; supported formats are ${known}`);
 }
 
 async function openForeign(
@@ -172,7 +172,7 @@ async function* streamed(
   yield seen.map((event) => translate(event, workload));
   for await (const batch of rest) {
     for (const event of batch) {
-      if (!isAfter(event, last, isNumbered)) throw new MisfitError(event, 'it is not in its place');
+      if (!isAfter(event, last, isNumbered)) throw new MisfitError(event, 'it is out of order');
       last = event;
     }
     if (!isNumbered) count = number(batch, count);
@@ -180,7 +180,7 @@ async function* streamed(
   }
 }
 
-/** The custom of a format and a model, where the history itself says nothing. */
+/** Conventional defaults for a format and model, which the history itself does not state. */
 function meaningOf(
   format: HistoryFormat,
   model: HistoryModel,
@@ -188,15 +188,15 @@ function meaningOf(
 ): Pick<OpenedHistory, 'initial' | 'nilReadIsUnknown'> {
   const isTransactional = model === 'list-append' || model === 'rw-register';
   const nilReadIsUnknown = format !== 'etcd-log' && !isTransactional;
-  // In its recorded histories, Knossos' registers begin with 0, and others with nothing.
+  // In its recorded histories, Knossos' registers start at 0. Other tools start at nil.
   if (model === 'register' && format !== 'etcd-log') return { initial: [0, null], nilReadIsUnknown };
-  // Reads alone may be of registers or of counters.
+  // A history with only reads could come from registers or counters.
   const isOnlyRead = model === 'register-map' && seen.every((event) => !isClient(event) || is('read', event.f));
   const mayBeZero = isOnlyRead || seen.some((event) => beginsWithZero(model, event));
   return { initial: mayBeZero ? [null, 0] : [null], nilReadIsUnknown };
 }
 
-/** Whether the event's tool begins with 0 where others begin with nothing. */
+/** Whether the event's tool starts registers at 0 rather than nil. */
 function beginsWithZero(model: HistoryModel, { f, value }: HistoryEvent): boolean {
   // Jepsen's causal registers.
   if (model === 'register-map') return f === 'read-init';

@@ -12,7 +12,7 @@ export interface Operation {
   /** Names one of several independent objects; undefined if there is only one. */
   readonly key: string | undefined;
   readonly input: unknown;
-  /** Only if `ok`. */
+  /** The result, if the outcome is `ok`. */
   readonly output: unknown;
   readonly outcome: Outcome;
   readonly error: string | undefined;

@@ -1,4 +1,4 @@
-// Orders a foreign history's events: by index, else by time, else as the lines are.
+// Orders a foreign history's events: by index, else by time, else by line.
 
 import { giveClients } from './clients.ts';
 import type { HistoryEvent } from './event.ts';
@@ -61,7 +61,7 @@ function byTime(events: readonly HistoryEvent[]): readonly HistoryEvent[] | unde
   return isMerged ? [...Map.groupBy(sorted, ({ timeNs }) => timeNs).values()].flatMap(atOnce) : events;
 }
 
-/** At one instant, invocations come before ends, unless the log of one process disagrees. */
+/** At one instant, invocations precede completions, unless the log of one process disagrees. */
 function atOnce(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   if (events.length === 1) return events;
   const ordered: HistoryEvent[] = [];
@@ -89,7 +89,7 @@ function concurrently(results: readonly HistoryEvent[]): HistoryEvent[] {
 
 const ANSWERING: readonly Verb[] = ['read', 'dequeue', 'drain', 'generate'];
 
-/** The argument, by the result. @param isKeyed whether every result is [key, value] */
+/** Infers the argument from the result. @param isKeyed whether every result is [key, value] */
 function askedFor({ f, value }: HistoryEvent, isKeyed: boolean): unknown {
   if (isSteps(value)) return value.map(([name, key, result]) => [name, key, is('read', String(name)) ? null : result]);
   if (!ANSWERING.some((verb) => is(verb, f))) return value;

@@ -14,12 +14,12 @@ export async function readHistoryHeader(source: string | HistorySource): Promise
   throw new HistoryFormatError(path, 1, '', 'the file is empty; a history begins with a header');
 }
 
-/** In order, in constant memory. @throws HistoryFormatError at the first malformed line */
+/** Streams the events in order. @throws HistoryFormatError at the first malformed line */
 export async function* readHistory(path: string): AsyncGenerator<HistoryEvent> {
   for await (const batch of readHistoryBatches(path)) yield* batch;
 }
 
-/** About a megabyte at a time, because a generator's step costs as much as reading a line. */
+/** Yields events in batches, because a generator step costs as much as reading a line. */
 export async function* readHistoryBatches(source: string | HistorySource): AsyncGenerator<readonly HistoryEvent[]> {
   const path = typeof source === 'string' ? source : source.name;
   let begun = false;

@@ -54,16 +54,16 @@ interface Seen {
   readonly reads: readonly Usage[];
   /** Functions that are not reads. */
   readonly others: readonly Usage[];
-  /** Shapes of what reads answered. */
+  /** Shapes of the results of reads. */
   readonly answered: ReadonlySet<Shape>;
-  /** Shapes of what other functions were given. */
+  /** Shapes of the arguments of other functions. */
   readonly given: ReadonlySet<Shape>;
   readonly has: (...verbs: readonly string[]) => boolean;
 }
 
 const isCollection = (shapes: ReadonlySet<Shape>) => shapes.has('list') || shapes.has('set');
 const only = (shapes: ReadonlySet<Shape>, ...allowed: readonly Shape[]) => [...shapes].every((shape) => allowed.includes(shape));
-/** A missing balance is for the check to find. */
+/** Ignores missing balances, which the checker reports. */
 const areBalances = (value: unknown) => {
   const balances = Object.values(value as object).filter((each) => each !== null);
   return balances.length > 0 && balances.every((each) => typeof each === 'number');
@@ -71,7 +71,7 @@ const areBalances = (value: unknown) => {
 const hasFields = (value: unknown, fields: readonly string[]) =>
   typeof value === 'object' && value !== null && fields.every((field) => field in value || `:${field}` in value);
 
-/** The first rule that fits decides, so a rule may rely on all before it not to fit. */
+/** The first rule that fits decides, so a rule may assume that no earlier one fits. */
 const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen) => boolean }[] = [
   // Without operations, any model will do.
   { model: 'register', fits: ({ usages }) => usages.size === 0 },
@@ -82,7 +82,7 @@ const RULES: readonly { readonly model: HistoryModel; readonly fits: (seen: Seen
   { model: 'rw-register', fits: ({ usages }) => stepsIn(usages).length > 0 },
   { model: 'semaphore', fits: ({ has, given }) => has('acquire', 'release') && given.has('number') },
   { model: 'mutex', fits: () => true },
-  // Unknown steps of transactions, such as Kafka's, are no elements of a queue.
+  // Unknown steps of transactions, such as Kafka's, are not queue elements.
   { model: 'queue', fits: ({ others }) => !others.some(({ someGiven }) => someGiven.some(isOtherSteps)) },
   {
     model: 'bank',
@@ -173,7 +173,7 @@ function isOtherSteps(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every((step) => Array.isArray(step) && isName(step[0]));
 }
 
-/** Whether reads answer something else than what went in, such as records with more in them. */
+/** Whether reads return something other than what was added, such as records with extra fields. */
 function isForeignToReads({ given, reads }: Seen): boolean {
   const elements = reads.flatMap(({ someAnswered }) => someAnswered.flatMap((value) => elementsOf(value) ?? []));
   return elements.length > 0 && only(given, 'number', 'text') && !elements.some(isScalar);
@@ -191,7 +191,7 @@ function isPutTogether(others: readonly Usage[], reads: readonly Usage[]): boole
 }
 
 /**
- * @param wanted the model, if known; what is left to find out is how values are written
+ * @param wanted the model, if known; then only the notation of values is detected
  * @throws UnknownWorkloadError
  */
 export function recognise(events: readonly HistoryEvent[], wanted?: HistoryModel): Workload {
@@ -217,7 +217,7 @@ export function recognise(events: readonly HistoryEvent[], wanted?: HistoryModel
 /** Models whose reads have an argument. */
 const TAKES_QUESTIONS: ReadonlySet<HistoryModel> = new Set<HistoryModel>(['list-append', 'rw-register', 'versioned-register']);
 
-/** Whether a read had an argument. Knossos repeats results in invocations, which are none. */
+/** Whether a read had an argument. Results that Knossos copies into invocations do not count. */
 function isQuestion({ someGiven, someAnswered }: Usage): boolean {
   const answers = new Set(someAnswered.map((value) => JSON.stringify(value)));
   return someGiven.some((value) => !answers.has(JSON.stringify(value)));
@@ -246,7 +246,7 @@ function nameIn(model: HistoryModel, f: string, { given, answered }: Usage): str
   return Object.entries(FUNCTIONS[model]).find(([, verb]) => is(verb, f))?.[0];
 }
 
-/** For a wanted model: an unknown function either takes something, or only answers. */
+/** Maps an unknown function to one of the model's, by whether it takes an argument. */
 function nameByShape(model: HistoryModel, f: string, { given, answered }: Usage): string | undefined {
   if (isVerb(f)) return undefined;
   const isAnswering = (verb: Verb) => verb === 'read' || verb === 'dequeue' || verb === 'generate';

@@ -75,7 +75,7 @@ async function* plain(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   }
 }
 
-/** The first chunk, of at least `length` bytes if there are so many, and everything with it. */
+/** The first chunk, of at least `length` bytes if available, and the whole stream including it. */
 async function begin(bytes: AsyncIterable<Buffer>, length: number): Promise<[first: Buffer, all: AsyncIterable<Buffer>]> {
   const iterator = bytes[Symbol.asyncIterator]();
   let first: Buffer = Buffer.alloc(0);

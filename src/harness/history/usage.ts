@@ -1,4 +1,4 @@
-// Summarises what a history's functions were given and answered, as shapes of values.
+// Summarises the shapes of the arguments and results of a history's functions.
 
 import type { HistoryEvent } from './event.ts';
 import { isSet } from './value.ts';
@@ -6,10 +6,10 @@ import { isSet } from './value.ts';
 export type Shape = 'nil' | 'number' | 'text' | 'list' | 'set' | 'map' | 'steps';
 
 export interface Usage {
-  /** nil is left out. */
+  /** Shapes of the arguments, except nil. */
   readonly given: ReadonlySet<Shape>;
   readonly answered: ReadonlySet<Shape>;
-  /** Up to a hundred of each. */
+  /** Sample arguments and results, up to 100 of each. */
   readonly someGiven: readonly unknown[];
   readonly someAnswered: readonly unknown[];
 }
@@ -25,7 +25,7 @@ export function isSteps(value: unknown): value is readonly (readonly unknown[])[
 }
 
 export function isPair(value: unknown): value is readonly [unknown, unknown] {
-  // Two steps are no pair. The first check is a shortcut.
+  // A transaction of two steps is not a pair. The first check is a shortcut.
   return Array.isArray(value) && value.length === 2 && !(Array.isArray(value[0]) && isSteps(value));
 }
 

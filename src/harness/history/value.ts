@@ -27,14 +27,13 @@ const NEEDS_QUOTES = /^(-?\d.*|true|false|null|["[{].*)$/s;
 export function nameOf(value: unknown): string {
   if (typeof value === 'number') return String(value);
   if (typeof value !== 'string') return JSON.stringify(value);
-  // A shortcut, because most names are keywords or begin with other letters than true, false and
-  // null.
+  // Fast path: most names are keywords, or their first letter rules out true, false and null.
   const first = value.charCodeAt(0);
   if (first === 0x3a || (first >= 0x61 && first <= 0x7a && first !== 0x74 && first !== 0x66 && first !== 0x6e)) return value;
   return NEEDS_QUOTES.test(value) ? JSON.stringify(value) : value;
 }
 
-/** A key's name for people, with texts in quotation marks. */
+/** A key's display name, with strings in quotes. */
 export function showName(name: string): string {
   return name.startsWith(':') || NEEDS_QUOTES.test(name) ? name : JSON.stringify(name);
 }

@@ -15,7 +15,7 @@ export interface HistoryFile {
 }
 
 export interface HistoryWriterOptions {
-  /** Characters that make a chunk, at least 1. Default: 65,536. */
+  /** Chunk size in characters, at least 1. Default: 65,536. */
   readonly chunkSize?: number;
   /** Characters that may wait for a slow disk before `append` returns false. Default: 16 Mi. */
   readonly maxBuffered?: number;
@@ -92,7 +92,7 @@ export class HistoryWriter {
   /**
    * Returns false when the disk is behind: await `drained()` before appending much more.
    * @throws HistoryWriteError when a write failed, the writer is closed, or twice `maxBuffered`
-   * waits; the event is then not recorded
+   * is buffered; the event is then not recorded
    */
   append(event: NewHistoryEvent): boolean {
     if (this.#failure !== undefined) throw this.#failure;
@@ -106,14 +106,14 @@ export class HistoryWriter {
     return this.#buffered < this.#maxBuffered;
   }
 
-  /** Resolves when less than half of `maxBuffered` waits. @throws HistoryWriteError */
+  /** Resolves when the buffer is below half of `maxBuffered`. @throws HistoryWriteError */
   async drained(): Promise<void> {
     while (this.#failure === undefined && this.#buffered >= this.#maxBuffered / 2) await this.#flush();
     if (this.#failure !== undefined) throw this.#failure;
   }
 
   /**
-   * Writes what waits, syncs and closes the file. Repeated calls wait for the first.
+   * Flushes, syncs and closes the file. Repeated calls wait for the first.
    * @throws HistoryWriteError when any write failed: the file then has only the beginning
    */
   close(): Promise<void> {

@@ -1,4 +1,4 @@
-// Clients that append to lists and read them, and repeat failed operations as the real client does.
+// Clients that append to lists and read them, and retry failed operations as the real client does.
 // A list shows its whole history, so few errors stay hidden.
 
 import type { Clock } from '../../runtime/clock.ts';
@@ -67,7 +67,7 @@ export class Clients {
     this.#isOver = true;
   }
 
-  /** Appends one element. Repeats this until it succeeds. */
+  /** Appends one element. Retries until it succeeds. */
   async append(process: number): Promise<void> {
     while (!(await this.#append(process, this.#newSessions(), 'plain'))) await sleep(this.#options.clock, 20);
   }

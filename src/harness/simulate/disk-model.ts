@@ -40,7 +40,7 @@ export class DiskModel {
       if (next === undefined)
         fail(
           'keeps what was durable',
-          `${id} finds term ${hardState.term}, vote ${hardState.votedFor}, ${entries.length} entries after ${base.index}:${base.term}; durable were ${wanted}`,
+          `${id} finds term ${hardState.term}, vote ${hardState.votedFor}, ${entries.length} entries after ${base.index}:${base.term}; the durable state was ${wanted}`,
         );
       this.#store(next);
     }

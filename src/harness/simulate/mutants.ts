@@ -166,7 +166,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'old-terms-ignored',
-    about: 'nobody says to the leader of an old term that it is one',
+    about: 'nobody tells a stale leader that its term is over',
     file: 'system/raft/core',
     change: ['if (message.term < state.term) this.#refuseOldTerm(message);', 'if (message.term < state.term) return;'],
   },
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'stalled-disk-leads',
-    about: 'a leader goes on whose disk does not answer',
+    about: 'a leader with a stalled disk does not step down',
     file: 'system/raft/roles',
     change: [
       'if (owedTicks > STALLED_DISK_TIMEOUTS * settings.electionMaxTicks) becomeFollower(state, state.term, undefined);',
@@ -281,13 +281,13 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'ousted-leader-stays',
-    about: 'a leader that does not belong to the cluster any more leads on',
+    about: 'a leader that was removed from the cluster does not step down',
     file: 'system/raft/membership',
     change: ['if (!isVoter(configuration, state.settings.id)) makeWay(state);', ''],
   },
   {
     name: 'changes-overlap',
-    about: 'who belongs to the cluster changes again before the last change is committed',
+    about: 'the membership changes again before the last change is committed',
     file: 'system/raft/membership',
     change: [
       "if (configurationIndex > state.commitIndex || configuration.outgoing !== undefined) return 'another change is under way';",
@@ -457,7 +457,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'lost-writes-definite',
-    about: 'a leader that loses its office reports its open writes as not applied',
+    about: 'a leader that steps down reports its pending writes as not applied',
     file: 'system/node/raft-host',
     change: ["new RpcError('leadership-lost',", "new RpcError('not-leader',"],
   },
@@ -472,7 +472,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'trusts-page-cache',
-    about: 'what a start finds in memory is taken for durable',
+    about: 'a restarted node treats data in the page cache as durable',
     file: 'system/node/log',
     change: [
       'await this.#file.write(tail.doubtfulFrom, await this.#file.read(tail.doubtfulFrom, tail.size - tail.doubtfulFrom));\n    await this.#file.sync();',
@@ -582,7 +582,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'sessions-in-other-order',
-    about: 'a restarted node forgets other sessions than the rest',
+    about: 'a restarted node evicts different sessions from its peers',
     file: 'system/store/sessions',
     change: ['FROM _windtunnel_sessions ORDER BY last_index', 'FROM _windtunnel_sessions ORDER BY id'],
   },

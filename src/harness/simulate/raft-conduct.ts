@@ -49,7 +49,7 @@ interface Memory {
   readonly asked: Map<string, Read>;
   // Only used while the node leads:
   round: number;
-  /** True time of each broadcast, by its number less 1. */
+  /** True time of each broadcast, indexed by its number minus 1. */
   readonly broadcastsMs: number[];
   hasAskedHeir: boolean;
   readonly followers: Map<NodeId, Heard>;
@@ -151,10 +151,10 @@ export class RaftConduct {
     if (input.type === 'tick' && view.role === 'leader' && this.#checkQuorum) {
       const heard = this.#who(view, memory, ({ tick }) => memory.tick - tick <= this.#electionMaxTicks);
       if (!this.#properties.canDecide(view, heard))
-        fail('leads with a majority', `${view.id} leads on and reaches only ${[...heard].join(' ')}`);
+        fail('leads with a majority', `${view.id} still leads and reaches only ${[...heard].join(' ')}`);
       const owedTicks = memory.tick - (memory.owed[0]?.tick ?? memory.tick);
       if (owedTicks > LONGEST_STALL_TIMEOUTS * this.#electionMaxTicks && view.commitIndex > view.disk.entries.length)
-        fail('leads with its disk', `${view.id} leads on, and its disk has not answered for ${owedTicks} ticks`);
+        fail('leads with its disk', `${view.id} still leads, and its disk has not answered for ${owedTicks} ticks`);
     }
   }
 
@@ -175,7 +175,7 @@ export class RaftConduct {
     };
   }
 
-  /** Returns the last broadcast whose answers promise nothing any more at this true time. */
+  /** Returns the last broadcast whose answers no longer support a lease at this true time. */
   #expiredRound({ broadcastsMs, hasAskedHeir }: Memory, atMs: number): number {
     const oldestMs = this.#promisedMs === undefined || hasAskedHeir ? Infinity : atMs - this.#promisedMs;
     return broadcastsMs.findLastIndex((sentMs) => sentMs < oldestMs) + 1;
@@ -400,7 +400,7 @@ export class RaftConduct {
     const isOusted = view.role === 'leader' && outgoing === undefined && !voters.includes(view.id) && view.commitIndex >= index;
     memory.oustedTicks = isOusted ? memory.oustedTicks + 1 : 0;
     if (memory.oustedTicks > this.#electionMaxTicks + 1)
-      fail('knows its cluster', `${view.id} leads on, and has not belonged to the cluster for ${memory.oustedTicks} ticks`);
+      fail('knows its cluster', `${view.id} still leads, and has not belonged to the cluster for ${memory.oustedTicks} ticks`);
   }
 
   /** Returns this node and the followers that satisfy the condition, except recovering ones. */

@@ -154,7 +154,7 @@ export class RaftProperties {
     if (input.type === 'persisted') view.disk.persisted(input.sequence);
     if (input.type === 'compact' && input.index > this.#databaseOf(view.id).syncedIndex)
       fail('forgets nothing', `${view.id} may forget the log up to ${input.index}, which its database can still lose`);
-    // The persist effect stands where it was first needed, but its entries belong to the role in
+    // The persist effect appears where it was first needed, but its entries belong to the role in
     // which the step ended.
     for (const effect of effects) if (effect.type === 'event' && effect.event.type === 'role') view.role = effect.event.role;
     for (const effect of effects) {

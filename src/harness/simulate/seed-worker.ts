@@ -1,4 +1,4 @@
-// Simulates seeds in a thread. It confines a mutant, and can be ended in an endless loop.
+// Simulates seeds in a thread. The thread isolates a mutant and can be terminated if it hangs.
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { known } from '../../runtime/assert.ts';

@@ -46,7 +46,7 @@ export interface Outcome {
 }
 
 /**
- * Time limit after the last fault until all nodes agree. Usually they need some hundred
+ * Time limit after the last fault until all nodes agree. Usually they need a few hundred
  * milliseconds. In a storm, leaders change for seconds.
  */
 const RECOVERY_MS = 20_000;
@@ -63,8 +63,8 @@ export async function simulate(options: SimulationOptions): Promise<Outcome> {
 }
 
 /**
- * Waits for all promises that need no timer. Only if a promise calls it does the next tick come
- * after all of them.
+ * Waits for all promises that need no timer. Call it from a promise callback: only then does the
+ * next tick run after all of them.
  */
 const settled = () => new Promise<void>((resolve) => process.nextTick(resolve));
 

@@ -1,4 +1,4 @@
-// Keeps events as functions and formats them only for a reader, because most seeds have none.
+// Keeps events as functions and formats them on demand, because most transcripts are never read.
 
 import type { Clock } from '../../runtime/clock.ts';
 

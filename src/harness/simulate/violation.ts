@@ -16,7 +16,7 @@ export const INVARIANTS = {
   'elected by a majority': 'A candidate stands after a majority would vote for it, and leads when a majority did.',
   'loyal to its leader': 'A node that hears its leader does not help to replace it.',
   'hands over':
-    'A leader that is asked to hand over has a node take over that has its whole log. All being well, that takes no time; else the leader soon works on.',
+    'A leader that is asked to hand over does so to a node that has its whole log. Normally that is immediate; otherwise the leader soon resumes.',
   'knows its cluster':
     'The log says who belongs to the cluster, also where it was compacted. One change is committed before the next one begins. A leader that has left makes way.',
   'leads with a majority': 'A leader that no majority answers steps down.',
@@ -26,18 +26,18 @@ export const INVARIANTS = {
     'What a node deletes from its log is in its database, durably. A node that lost its database gets another one before it leads.',
   'applies in order': 'Every committed entry is applied once, in the order of the log.',
   'reads are confirmed':
-    'A read index is given out after a majority was in the term of the leader since the question, or has promised not to vote until then.',
+    'A read index is given out only if a majority has confirmed the term of the leader since the request, or has promised not to vote until then.',
   'bounded backlog':
     'A leader takes a proposal if, and only if, the entries that it has not applied are below its limit in bytes.',
   'reads see what was visible': 'A read sees everything that was acknowledged or read before it began.',
   'recovers from a lost disk': 'A node that lost its disk counts again when nothing that it forgot can matter any more.',
   'histories are linearizable':
     'What clients saw could have been seen if each operation had taken effect at one moment between its call and its answer.',
-  'answers are right': 'The answer to a write tells what that write did, also when it is repeated.',
+  'answers are right': 'The answer to a write reports what that write did, even after a retry.',
   'tried out before': 'A write that may take long is applied to the very state on which a leader has tried it out.',
   'equal databases': 'All nodes have the same database at the same index.',
   'available again': 'When all faults have ended, the cluster serves within seconds, and every node catches up.',
-  undisturbed: 'A node that was cut off and comes back does not end the work of the leader.',
+  undisturbed: 'A node that was cut off and comes back does not depose the leader.',
   'time goes on': 'No node keeps itself busy for ever while no time passes.',
   'no node fails': 'No message, crash or client makes a node fail by itself.',
 } as const;

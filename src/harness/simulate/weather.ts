@@ -169,7 +169,7 @@ export function drawWeather(random: Random, nodes: number | undefined): Weather 
   return { ...weather, settings: { ...weather.settings, ...drawOptions(random.fork('options'), weather) } };
 }
 
-/** Draws flow control and leases. The bound of the leases is just what the clocks keep. */
+/** Draws flow control and leases. The lease clock ratio is exactly the worst case of the drift. */
 function drawOptions(random: Random, { drift, settings }: Weather) {
   return {
     maxUnappliedBytes: random.pick([700, 3_000, 1 << 30, 1 << 30]),

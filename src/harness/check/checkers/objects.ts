@@ -26,5 +26,5 @@ export const semaphore: Checker = {
   examine: ({ initial: [first] }) =>
     typeof first === 'number'
       ? linearizable(new OperationStore(), [semaphoreModel('semaphore', first)])
-      : undecidable('how many permits there are is not known: --initial N'),
+      : undecidable('the number of permits is not known: --initial N'),
 };

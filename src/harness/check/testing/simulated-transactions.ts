@@ -19,7 +19,7 @@ export interface TransactionSimulationOptions {
   readonly transactions: number;
   readonly clients: number;
   readonly keys: number;
-  /** Most steps of a transaction, at least 1. Default: 4. */
+  /** Maximum steps in a transaction, at least 1. Default: 4. */
   readonly maxSteps?: number;
   readonly unknownRate?: number;
   readonly failRate?: number;

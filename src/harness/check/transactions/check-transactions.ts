@@ -22,7 +22,7 @@ export interface TransactionOptions {
   readonly consistency?: ConsistencyModel;
   /** Milliseconds, above 0. Default: no limit. */
   readonly timeLimitMs?: number;
-  /** Most dependencies to visit per kind of cycle, at least 1. Default: a second's work. */
+  /** Maximum dependencies to visit per kind of cycle, at least 1. Default: a second's work. */
   readonly maxSteps?: number;
   readonly clock?: Clock;
   readonly signal?: AbortSignal;
@@ -30,7 +30,7 @@ export interface TransactionOptions {
 
 const MAX_STEPS = 20_000_000;
 const EVERYTHING = WW | WR | RW | REAL_TIME | ONWARD;
-/** Most anomalies to explain, each of a different kind. */
+/** Maximum anomalies to explain, each of a different kind. */
 const MAX_EXPLAINED = 4;
 
 /**
@@ -135,7 +135,7 @@ class Check {
     return {
       ...this.#examined,
       verdict: 'violated',
-      reason: `not ${adjectiveOf(this.#consistency)}: ${names.join(', ') || 'there is a cycle, too long to be found out'}`,
+      reason: `not ${adjectiveOf(this.#consistency)}: ${names.join(', ') || 'there is a cycle, but it is too long to trace'}`,
       explanation: this.#explanationOf(first),
       contradictions: first.map((anomaly) => this.#contradictionOf(anomaly)),
       culprit: culpritOf((first[0]?.involved ?? []).map((at) => this.#transactions.at(at))),

@@ -19,7 +19,7 @@ export type ConsistencyModel =
   | 'monotonic-writes'
   | 'writes-follow-reads';
 
-/** The order of two transactions of a process counts if they do this. */
+/** The kinds of two transactions of one process whose order must be preserved. */
 export type SessionOrder = readonly [earlier: 'reads' | 'writes', later: 'reads' | 'writes'];
 
 export interface Forbidden {

@@ -29,7 +29,7 @@ export interface Reason {
 
 /** Data of transactions, which are numbered from 0 in the order of their invocation. */
 export interface TransactionData {
-  /** Such as 'list-append'. */
+  /** Name of the checker, such as 'list-append'. */
   readonly name: string;
   /** Numbers of keys and of successful reads. */
   readonly counts: Readonly<Record<'keys' | 'reads', number>>;

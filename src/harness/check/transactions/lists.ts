@@ -24,7 +24,7 @@ class List {
   longest: unknown[] = [];
   /** Transaction that read the longest list, or -1. */
   reader = -1;
-  /** Element to the step that appended it. */
+  /** Maps each element to the step that appended it. */
   readonly appends = new Map<unknown, number>();
   /** Steps that read a list which contradicts the longest. */
   readonly odd: number[] = [];

@@ -7,7 +7,7 @@ import type { TransactionSink } from './sink.ts';
 
 /** Adds a chain of moments, from returned transactions to later calls. The cost is linear. */
 export function connectRealTime(graph: DependencyGraph, transactions: TransactionSink, data: TransactionData): void {
-  // Position in the history to transaction + 1 for a call, -transaction - 1 for a return.
+  // For each position in the history: transaction + 1 for a call, -transaction - 1 for a return.
   const events = new IntList();
   const note = (position: number, what: number) => {
     while (events.length <= position) events.push(0);

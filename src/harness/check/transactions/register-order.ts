@@ -15,7 +15,7 @@ import { CONSISTENCY_MODELS } from './consistency.ts';
 import { RegisterTransactions, type RegisterTransactionsOptions } from './registers.ts';
 import { stepsOf } from './steps.ts';
 
-/** Limit of the search in changed registers. Takes a few seconds. */
+/** Work limit for the search: roughly steps times registers. Takes a few seconds. */
 const MAX_WORK = 10_000_000;
 
 type State = Readonly<Record<string, unknown>>;

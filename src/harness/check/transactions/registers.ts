@@ -59,7 +59,7 @@ export class RegisterTransactions implements TransactionData {
   readonly #initial: unknown;
   readonly #nilIsUnknown: boolean;
   readonly #inSessionOrder: boolean;
-  /** Transaction to process. Only used with session order. */
+  /** Process of each transaction. Only used with session order. */
   readonly #processes: number[] = [];
   readonly #seen = new Set<number>();
   #outcomeOf: (transaction: number) => Operation['outcome'] = () => 'ok';

@@ -41,7 +41,7 @@ class GrowingSet {
   }
 }
 
-/** Most contradictory reads to compare with every element. More would show nothing new. */
+/** Maximum number of contradictory reads to compare with every element. More add nothing. */
 const MAX_ODD_READS = 100;
 
 export class SetTransactions implements TransactionData {

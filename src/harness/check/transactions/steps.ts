@@ -53,14 +53,14 @@ export function stepsOf(operation: Operation): readonly Step[] {
   const asked = namedSteps(input, index);
   if (!isKnown) return asked;
   const answered = namedSteps(output, index);
-  // A read of everything shows only in its answer what there was.
+  // A read of all keys is invoked without steps. Only its result lists them.
   const isSame =
     asked.length === 0
       ? answered.every(([name]) => name === 'r')
       : asked.length === answered.length && asked.every((step, at) => isAnswerTo(step, answered[at] as Step));
   return isSame
     ? answered
-    : refuse(index, `${describeValue(output)} answers something else than was asked: ${describeValue(input)}`);
+    : refuse(index, `${describeValue(output)} does not match the request: ${describeValue(input)}`);
 }
 
 function isAnswerTo([f, key, value]: Step, [name, itsKey, itsValue]: Step): boolean {

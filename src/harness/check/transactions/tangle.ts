@@ -53,8 +53,8 @@ export class Tangle {
   readonly #maxSteps: number;
 
   /**
-   * @param component nodes of `whole`; transactions are below `count` @param maxSteps edges per
-   * search
+   * @param component nodes of `whole`; transactions are below `count`
+   * @param maxSteps edges per search
    */
   constructor(
     whole: DependencyGraph,
