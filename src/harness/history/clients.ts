@@ -28,7 +28,7 @@ export class Clients {
     else if (event.f === NO_FUNCTION) change.f = this.#invoked.get(client) ?? NO_FUNCTION;
   }
 
-  /** 'worker-3' is client 3. A process with only `info` events is not a client: it has no number. */
+  /** 'worker-3' is client 3. A process with only `info` events gets no client number. */
   #numberOf(name: string, type: HistoryEvent['type']): number | undefined {
     const known = this.#numbers.get(name);
     if (known !== undefined || name === NEMESIS || type === 'info') return known;
