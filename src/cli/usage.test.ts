@@ -185,7 +185,7 @@ describe('invalid configurations: exit 104, the option named', () => {
       /names the code 'deadline-exceded', which no error has; did you mean 'deadline-exceeded'\?/,
     ],
     ['errors{operation:ad}', /names the operation 'ad', but there are add; did you mean 'add'\?/],
-    ['recovered', /thresholds\['recovered'\] is measured of faults, and the scenario has none/],
+    ['recovered', /thresholds\['recovered'\] measures faults, but the scenario has none/],
   ])('a threshold on %s', async (metric, message) => {
     const expression = metric.startsWith('errors') ? 'count<1' : 'max<1';
     const more = `loads: { a: { ${LOAD}, rate: 5 } }, thresholds: { '${metric}': ['${expression}'] }`;

@@ -1,4 +1,4 @@
-// Collects what generators on other machines need of a scenario: its module with all imports, and
+// Collects the scenario files that remote generators need: its module with all imports, and
 // the files that its loads name.
 
 import { readFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ const RUN_FOLDER = 'run-folder:';
 
 export interface Shipment {
   readonly files: readonly ShippedFile[];
-  /** With the paths that the files have at the agent. */
+  /** The scenario, with its paths rewritten for the agent. */
   readonly scenario: ValidScenario;
 }
 

@@ -107,7 +107,7 @@ class AgentRun {
     const ended = Promise.withResolvers<void>();
     for (const event of ['end', 'cancelled', 'error', 'close']) stream.on(event, () => ended.resolve());
     let how: 'is over' | 'broke off' = 'broke off';
-    // In order, because a generator needs its files. Only questions for the time skip the queue.
+    // In order, because a generator needs its files. Only clock requests skip the queue.
     let before = Promise.resolve();
     stream.on('data', (message: ToAgent) => {
       if (message.type === 'time?') return this.#say({ type: 'time', machineMs: machineTimeMs() });

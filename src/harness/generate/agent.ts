@@ -25,7 +25,7 @@ export interface AgentAddress {
 const READINGS = 30;
 const READ_EVERY_MS = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
-/** Bytes on their way from an agent. HTTP/2's 64 KiB allow only 350 operations per round trip. */
+/** Flow-control window for an agent. HTTP/2's 64 KiB allow only 350 operations per round trip. */
 const WINDOW_BYTES = 1 << 20;
 
 const AgentClient = makeClientConstructor(agentService, 'Agent');
@@ -44,7 +44,7 @@ export class Agent {
   /** Files that are being received, by their path at the agent. */
   readonly #files = new Map<string, { readonly part: (content: Uint8Array) => void; readonly fail: (error: Error) => void }>();
   #facts: AgentFacts | undefined;
-  /** When the unanswered questions for the time were asked. Answers may wait behind batches. */
+  /** Send times of pending clock requests. Answers may wait behind batches. */
   readonly #askedMs: number[] = [];
   #heardTime = () => {};
   #first: ClockOffset | undefined;
@@ -72,7 +72,7 @@ export class Agent {
   }
 
   /**
-   * @param version ours, which the agent must share
+   * @param version our version, which the agent must match
    * @throws GeneratorError that names the agent
    */
   static async connect(address: AgentAddress, version: string, clock: Clock): Promise<Agent> {

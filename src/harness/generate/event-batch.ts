@@ -1,5 +1,5 @@
 // Carries a generator's events to the thread that counts for all generators: numbers in one buffer,
-// and the words they refer to. So histograms are exact, and phases are decided where faults begin
+// and the strings they refer to. So histograms are exact, and phases are decided where faults begin
 // and end.
 
 import { assert, known } from '../../runtime/assert.ts';
@@ -9,14 +9,14 @@ import { type EndEvent, type Exchange, type LoadEvent, type PlannedOperation, ty
 import { countedAs, type Ended } from '../load/ended.ts';
 import type { Recorder } from '../load/recorder.ts';
 
-/** What operations with the same end share. */
+/** Fields shared by operations that ended the same way. */
 export type Label = Pick<Ended, 'load' | 'operation' | 'isRead' | 'outcome' | 'code' | 'message' | 'stack'>;
 
 /** The events since the last batch. Times are milliseconds since the start of the scenario. */
 export interface EventBatch {
   /** The events in order. Each is its kind, followed by its numbers. */
   readonly values: Float64Array<ArrayBuffer>;
-  /** New words. Events refer to them by their index among all words of the generator. */
+  /** New entries. Events refer to them by their index among all entries of the generator. */
   readonly loads: readonly string[];
   readonly labels: readonly Label[];
   /** Request lines of requests with a trace. Events refer to them by their index in this batch. */
@@ -27,7 +27,7 @@ const SCHEDULED = 0;
 const DROPPED = 1;
 const STARTED = 2;
 const ENDED = 3;
-/** Like ENDED, followed by the use of the network. */
+/** Like ENDED, followed by the network measurements. */
 const EXCHANGED = 4;
 /** A step of the operation that ended just before. */
 const STEP = 5;
@@ -43,7 +43,7 @@ const ABSENT = -1;
 const FIRST_CAPACITY = 4_096;
 
 /**
- * Number of messages kept for otherwise equal ends. Messages may contain an id or a time, so that
+ * Number of messages kept for otherwise equal labels. Messages may contain an id or a time, so that
  * each is new. The rest is counted without a message.
  */
 const MOST_MESSAGES = 5;
@@ -160,7 +160,7 @@ export class EventBatchWriter implements LoadRecorder {
     return at;
   }
 
-  /** Looks labels up by their words, without building a key, because most already exist. */
+  /** Looks labels up by their fields, without building a key, because most already exist. */
   #labelOf(event: EndEvent): number {
     const { code, message, stack } = event;
     const { load, operation } = event.operation;
@@ -193,7 +193,7 @@ export class EventBatchWriter implements LoadRecorder {
 
 export type BatchReceiver = Pick<Recorder, 'scheduled' | 'dropped' | 'started' | 'ended' | 'stepEnded'>;
 
-/** The counting end. Each generator needs its own. */
+/** Reads batches in the counting thread. Each generator needs its own. */
 export class EventBatchReader {
   readonly #loads: string[] = [];
   readonly #labels: Label[] = [];
@@ -228,7 +228,7 @@ export class EventBatchReader {
     const label = known(this.#labels[first], 'a label of the batch is known');
     const third = values[at + 3] as number;
     if (kind === STEP) return receiver.stepEnded({ ...label, scheduledMs: second, sentMs: second, atMs: third });
-    // To spread the label would take longer than to count the operation.
+    // Spreading the label would take longer than counting the operation.
     receiver.ended({
       load: label.load,
       operation: label.operation,

@@ -5,7 +5,7 @@ import type { GeneratorInstrument, GeneratorMoment } from '../result/schema.ts';
 import { lagOf, type ThreadLoad } from '../load/instrument.ts';
 import type { ThreadSample } from './protocol.ts';
 
-/** Even. When it is reached, neighbours are merged, so a day takes no more than half an hour. */
+/** Maximum series length; must be even. At the limit, neighbours are merged to bound memory. */
 const MOST_MOMENTS = 1_800;
 
 interface Stretch {

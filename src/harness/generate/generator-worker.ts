@@ -33,7 +33,7 @@ import { warmUp } from './warm-up.ts';
 const BATCH_EVERY_MS = 20;
 const SAMPLE_EVERY_MS = 1_000;
 const READ_AGAIN_AFTER_MS = 200;
-/** Time to send the last spans. */
+/** Time limit for sending the last spans. */
 const TRACES_TIMEOUT_MS = 2_000;
 
 type Post = (message: FromGenerator, transfer?: ArrayBuffer[]) => void;
@@ -83,7 +83,7 @@ class GeneratorHost {
     const { scenario, addresses, seed, share, target, folder, historyPart } = data;
     await loadOwnKinds(scenario);
     const random = new Random(seed);
-    // With a shared stream, the retries of all generators would wait in step.
+    // With a shared stream, the retries of all generators would run in lockstep.
     const clientRandom = random.fork(share.of === 1 ? 'client' : `client/${share.index}`);
     const functionRandom = random.fork('client');
     const connect = target === undefined ? connectTarget : await importTarget(target);

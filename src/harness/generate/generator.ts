@@ -1,4 +1,5 @@
-// The controlling end of one generator. A crash, an end or a long silence also counts as an answer.
+// The controlling end of one generator. A crash, an exit or a long silence also counts as an
+// answer.
 
 import { assert } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, every } from '../../runtime/clock.ts';

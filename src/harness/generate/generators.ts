@@ -93,7 +93,7 @@ export class Generators {
     this.#threads = threads;
   }
 
-  /** @throws GeneratorError if a generator cannot connect; then none is left */
+  /** @throws GeneratorError if a generator cannot connect; all are then terminated */
   static async start(options: GeneratorsOptions): Promise<Generators> {
     const {
       addresses,

@@ -61,7 +61,7 @@ const IDLE_CPU = 0.5;
 /**
  * Reasons why the run's numbers must not be used. One bad generator is enough.
  * @param wholeP99Ms lag of all operations. It counts for generators that reached it and have too
- *   few operations for a p99, so that a run does not become valid by having more of them.
+ *   few operations for a p99, so that a run does not become valid by having more generators.
  */
 export function generatorProblems(
   generators: readonly GeneratorInstrument[],

@@ -50,14 +50,14 @@ export type ToGenerator =
   | { readonly type: 'begin'; readonly sharedOriginMs: number }
   /** Begins nothing new. Operations under way have their graceful stop. */
   | { readonly type: 'stop' }
-  /** Asks for the spans of these traces. Allowed at any time, but not before the last answer. */
+  /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */
   | { readonly type: 'take-spans'; readonly traceIds: readonly string[] }
   /** Reads everything that was changed, for the end of the history. */
   | { readonly type: 'read-back'; readonly reads: readonly PlannedOperation[]; readonly timeoutMs: number }
   | { readonly type: 'close' };
 
 export type FromGenerator =
-  /** Connected. From now on, fifty batches a second are the generator's sign of life. */
+  /** Connected. From now on, fifty batches a second are the generator's heartbeat. */
   | { readonly type: 'ready' }
   | GeneratorBatch
   | { readonly type: 'warm'; readonly report: WarmUp }
@@ -70,7 +70,7 @@ export type FromGenerator =
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }
   /** The histories are on disk, the spans are sent, and the connections are closed. */
   | { readonly type: 'closed'; readonly histories: readonly string[]; readonly traces: TraceCounts | undefined }
-  /** The generator can do nothing any more. */
+  /** The generator has failed permanently. */
   | { readonly type: 'failed'; readonly reason: string };
 
 export interface GeneratorBatch {

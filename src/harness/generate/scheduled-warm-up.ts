@@ -9,7 +9,7 @@ import { isFalling } from './settling.ts';
 
 /** Number of seconds without improvement that end the warm-up. */
 const LOOK = 2;
-/** Largest share of the scenario. The rest is measured. */
+/** Largest share of the scenario that the warm-up may take. The rest is measured. */
 const LARGEST_SHARE = 1 / 3;
 
 export class ScheduledWarmUp {

@@ -1,5 +1,6 @@
 // Tests whether a baseline was steady. If response times rise or fall throughout, they show
-// something else than the system at work, such as its compiler, a filling cache or a growing queue.
+// something other than the system at work, such as its compiler, a filling cache or a growing
+// queue.
 
 import { known } from '../../runtime/assert.ts';
 import { medianOf } from '../../runtime/median.ts';
@@ -72,7 +73,7 @@ export function judge(series: readonly number[]): Omit<Steadiness, 'load'> {
     const [from, to] = [at, at + 1].map((edge) => Math.floor((edge * series.length) / count));
     return medianOf(series.slice(from, to));
   });
-  // Compares ratios, because a fall from 300 to 6 ms is no straight line. 0 has no ratio.
+  // Compares ratios, because a fall from 300 to 6 ms is not linear. 0 has no ratio.
   const { probability, change } = trendOf(stretches.map((ms) => Math.log(Math.max(ms, 0.001))));
   return {
     isSteady: probability > MOST_PROBABLE || Math.abs(change) < Math.log(SMALLEST_RATIO),

@@ -17,7 +17,7 @@ import { EventBatchWriter } from './event-batch.ts';
 import type { FromGenerator, GeneratorData, ToGenerator } from './protocol.ts';
 
 const BATCH_EVERY_MS = 20;
-/** Limit for the duration of an operation. What was due earlier has ended. */
+/** Limit for the duration of an operation. Any operation due longer ago has ended. */
 const LONGEST_MS = 100;
 const MEAN_MS = 5;
 /** Share of the response time that passes before an operation is sent. */

@@ -17,8 +17,8 @@ export class Availability {
 
   /**
    * Milliseconds within [fromMs, toMs] in which an operation was due and none succeeded, without
-   * stretches up to `gapMs`. A stretch begins with the first operation due after a success: where
-   * nobody asks, nothing is unavailable.
+   * stretches up to `gapMs`. A stretch begins with the first operation due after a success: idle
+   * time does not count as unavailable.
    */
   unavailable(fromMs: number, toMs: number, gapMs: number): number {
     let sum = 0;

@@ -22,7 +22,7 @@ export class Deadlines {
   #last: Timed | undefined;
   #cancelTimer: Cancel | undefined;
 
-  /** @param timeoutMs time of each member, from `add` on */
+  /** @param timeoutMs timeout of each member, counted from `add` */
   constructor(clock: Clock, timeoutMs: number) {
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
@@ -38,7 +38,7 @@ export class Deadlines {
     if (this.#cancelTimer === undefined) this.#wait(this.#timeoutMs);
   }
 
-  /** Does nothing for a member of no list. */
+  /** Does nothing if the member is not in a list. */
   remove(member: Timed): void {
     if (member.dueMs === undefined) return;
     const { before, behind } = member;
@@ -51,7 +51,7 @@ export class Deadlines {
     member.behind = undefined;
   }
 
-  /** Members before their deadline, the oldest first. */
+  /** Members that have not expired, oldest first. */
   members(): Timed[] {
     const members: Timed[] = [];
     for (let member = this.#first; member !== undefined; member = member.behind) members.push(member);

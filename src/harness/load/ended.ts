@@ -1,4 +1,4 @@
-// What is counted: ended operations, one by one and in groups.
+// Types for ended operations, individually and in groups.
 
 import type { LatencyHistogram } from '../result/histogram.ts';
 import type { Outcome, Phase } from '../result/schema.ts';

@@ -1,4 +1,4 @@
-// What each fault of a run has cost, at the end or so far.
+// The cost of each fault of a run, at the end or so far.
 
 import type { FaultMetric } from '../scenario/thresholds.ts';
 import type { FaultSpan } from './fault-spans.ts';
@@ -8,7 +8,7 @@ import type { Recorder } from './recorder.ts';
 /** Shorter stretches without an answer do not count as unavailability. */
 export const UNAVAILABLE_GAP_MS = 200;
 
-/** Milliseconds; a lower bound while what is waited for has not come. */
+/** Milliseconds; a lower bound until the awaited event occurs. */
 export interface Figure {
   readonly ms: number;
   readonly isFinal: boolean;
@@ -18,7 +18,7 @@ export interface FaultFigures {
   readonly span: FaultSpan;
   /** End of its recovery, or of the run. */
   readonly windowEndMs: number;
-  /** Whether another fault or its recovery fell into the same time. */
+  /** Whether another fault or its recovery overlapped with this one. */
   readonly overlaps: boolean;
   /** By the names that thresholds use; absent if there is nothing to measure. */
   readonly figures: Readonly<Partial<Record<FaultMetric, Figure>>>;
@@ -62,7 +62,7 @@ function firstWrite({ carriedOutMs }: FaultSpan, { writes }: FigureSource): numb
   return carriedOutMs === undefined ? undefined : writes.firstSentAfter(carriedOutMs);
 }
 
-/** Only until the next fault, which may have caused the rest. */
+/** Looks for recovery only until the next fault, which could explain any later slowness. */
 function recoveryOf(
   { endMs }: FaultSpan,
   spans: readonly FaultSpan[],

@@ -1,4 +1,4 @@
-// Times of a run's faults, and how many operations each met. Also known during the run.
+// Times of a run's faults, and how many operations each affected. Also available during the run.
 
 /** Compared by identity. */
 export interface FaultName {
@@ -9,7 +9,7 @@ export interface FaultName {
 /** All instants are milliseconds from the start of the scenario. */
 export interface FaultSpan extends FaultName {
   readonly startMs: number;
-  /** When it took effect: to kill a container takes some 30 ms, in which it still answers. */
+  /** When it took effect: killing a container takes about 30 ms, during which it still answers. */
   readonly carriedOutMs: number | undefined;
   /** Undefined while it lasts. */
   readonly endMs: number | undefined;

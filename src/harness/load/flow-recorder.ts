@@ -35,7 +35,7 @@ export class FlowRecorder {
     cell.serviceTime.record((atMs - scheduledMs) * 1_000);
   }
 
-  /** In order of appearance. Live: do not change. */
+  /** Step measurements in order of appearance. Live: do not change. */
   measured(): Measured[] {
     return [...this.#cells.values()];
   }

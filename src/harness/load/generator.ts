@@ -1,5 +1,5 @@
-// Runs the loads of a scenario: issues operations on schedule, times and records them, and ends in
-// order.
+// Runs the loads of a scenario: issues operations on schedule, times and records them, and shuts
+// down cleanly.
 
 import { type SetAlarm, timersOf } from '../../runtime/alarms.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -22,9 +22,9 @@ export type LoadRecorder = Pick<Recorder, 'record' | 'scheduled' | 'dropped'> &
 export interface RunLoadsOptions {
   readonly scenario: ValidScenario;
   readonly clock?: Clock;
-  /** Wakes arrival rates. Default: timers of `clock`. */
+  /** Wakes the arrival-rate executors. Default: timers of `clock`. */
   readonly setAlarm?: SetAlarm | undefined;
-  /** What `clock` read at the start of the scenario, from which faults count. Default: now. */
+  /** Reading of `clock` at the start of the scenario, from which faults count. Default: now. */
   readonly originMs?: number;
   /** Only its seed matters, not how many numbers were drawn before. */
   readonly random: Random;
@@ -49,7 +49,7 @@ export interface LoadReport {
   readonly stopped: boolean;
   readonly processes: number;
   readonly loads: readonly LoadSummary[];
-  /** Reads of each object that was changed, for when no fault is left. */
+  /** Reads of each object that was changed, to run after all faults have ended. */
   readonly finalReads: readonly PlannedOperation[];
 }
 
@@ -190,7 +190,7 @@ class LoadRun {
   }
 }
 
-/** Loads of one kind, and all generators, work on the same objects. */
+/** Removes duplicate reads. Loads of one kind, and all generators, share the same objects. */
 export function withoutRepetitions(reads: readonly PlannedOperation[]): PlannedOperation[] {
   const objects = new Map(
     reads.map((read) => [read.kind === 'call' ? `${read.workload} ${read.operation} ${read.key}` : read, read]),

@@ -9,8 +9,8 @@ import type { LoadTimes } from './load-times.ts';
 import type { Dropped, Recorder } from './recorder.ts';
 
 /**
- * By phase, in order of time, and below each by load if there are several. The warm-up is left out,
- * unless there is nothing else. @param phases those so far
+ * One row per phase, in order, each followed by a row per load if there are several. The warm-up is
+ * left out, unless there is nothing else. @param phases the phases so far
  */
 export function headlineOf(
   recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>,

@@ -9,7 +9,7 @@ import type { Call } from '../scenario/workloads/action.ts';
 import { workloadKind } from '../scenario/workloads/registry.ts';
 import { type Answer, isRefusal, type LoadEvent } from './operation.ts';
 
-/** First process of operations after the load, far above those of the generator. */
+/** First process number for operations after the load, far above the generator's numbers. */
 const FINAL_PROCESS = 1_000_000_000;
 
 export class HistorySink {

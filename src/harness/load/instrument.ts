@@ -45,7 +45,7 @@ export function nodeSources(): InstrumentSources {
   };
 }
 
-/** What the thread measures about itself. How late it issued operations is in the events. */
+/** The thread's measurements of itself. How late it issued operations is in the events. */
 export type ThreadLoad = Pick<Instrument, 'eventLoopDelay' | 'utilization' | 'cpu'>;
 
 /** Measures from construction, or from the last `begin`, until `stop`. */

@@ -11,7 +11,7 @@ export function onlyInWarmup(recorder: Pick<Recorder, 'measured' | 'droppedByPha
   return new Set(counted.map(({ load }) => load).filter((load) => !later.has(load)));
 }
 
-/** In the order of the scenario. Only a load that ended in the warm-up has that counted. */
+/** Results per load, in scenario order. The warm-up counts only for loads that ended in it. */
 export function loadResults(
   scenario: Pick<ValidScenario, 'loads'>,
   recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>,

@@ -35,7 +35,7 @@ export class NetworkRecorder implements Listener {
     network.resent += exchange.resent ?? 0;
     network.bytesSent += exchange.bytesSent ?? 0;
     network.bytesReceived += exchange.bytesReceived ?? 0;
-    // Only successes are timed: a failure is no fast answer.
+    // Only successes are timed: a failure is not a fast answer.
     if (outcome !== 'ok') return;
     const { times } = network;
     if (exchange.waitMs !== undefined) times.wait.record(exchange.waitMs * 1_000);

@@ -1,5 +1,4 @@
-// An operation, from plan to answer: the interface between what issues load and what carries it
-// out.
+// An operation, from plan to answer: the interface between load generator and target.
 
 import type { RequestLine } from '../../telemetry/request-span.ts';
 import type { Outcome } from '../result/schema.ts';
@@ -67,7 +66,7 @@ export interface Step {
 interface AnswerDetails {
   readonly exchange?: Exchange;
   readonly steps?: readonly Step[];
-  /** Think time in milliseconds, which is no latency. */
+  /** Think time in milliseconds, which does not count as latency. */
   readonly pausedMs?: number;
 }
 
@@ -82,7 +81,7 @@ export type Answer = AnswerDetails &
     | {
         readonly outcome: 'fail' | 'info';
         readonly code: string;
-        /** The reason in words. One sample per code is kept. */
+        /** Error message. One sample per code is kept. */
         readonly message?: string;
         /** Where it was thrown, one frame per line. Only the first of similar errors has it. */
         readonly stack?: string;
@@ -127,7 +126,7 @@ export interface Target {
   readonly invoke: Invoke;
   /** Carries out http operations; without it, `invoke` does. */
   readonly send?: Send | undefined;
-  /** The answer so far, if the operation only pauses: it need not end for that to be known. */
+  /** The answer so far, if the operation is currently in think time. */
   readonly answerOfPausing?: ((operation: PlannedOperation) => Answer | undefined) | undefined;
   /** For loads that run on an engine of their own, if the target has one. */
   readonly saturate?: Saturate | undefined;
@@ -158,7 +157,7 @@ export interface EndEvent {
   readonly value: unknown;
   /** Error code of `fail` and `info`. */
   readonly code: string | undefined;
-  /** The code in words, if the target knows any. */
+  /** Error message, if the target provides one. */
   readonly message?: string | undefined;
   readonly stack?: string | undefined;
   /** Think time, by which `scheduledMs` and `sentMs` are later than they really were. */

@@ -1,7 +1,7 @@
-// When response times were back to normal after a fault: p99 within 20 % of that before the first.
+// When response times were back to normal after a fault: p99 within 20 % of the baseline.
 //
 // An operation is slow if it took longer than that, failed, was dropped or has no answer yet, so
-// only due and fast ones are counted. The p99 of one second is an accident of single samples. So
+// only due and fast ones are counted. The p99 of one second depends on too few samples. So
 // the test is whether more than one in a hundred were slow, beyond chance.
 
 import { formatDuration } from '../../runtime/duration.ts';
@@ -16,11 +16,11 @@ const SLICE_MS = 100;
 const WINDOW_SLICES = 10;
 /** All windows within this time must be normal. */
 const HOLD_SLICES = 20;
-/** Fewer operations a second do not show a percentile. */
+/** Minimum operations per second for a meaningful percentile. */
 const FEWEST_PER_SECOND = 20;
-/** Fewer operations have no p99 to compare with. */
+/** Minimum operations for a baseline p99. */
 const FEWEST_IN_BASELINE = 100;
-/** A normal window looks too slow by chance in one of so many cases. */
+/** A normal window looks too slow by chance once in this many cases. */
 const FALSE_ALARMS = 1_000;
 
 export type RecoveryTime =
@@ -38,7 +38,7 @@ export class P99Recovery {
   #baselineToMs = 0;
   /** In microseconds. Fixed by the first operation due after a fault began. */
   #limitUs: number | undefined;
-  /** By slices of their due time, after the baseline. A day takes 7 MB. */
+  /** Operations due in each slice, after the baseline. A day takes 7 MB. */
   #due = new Uint32Array(1_024);
   #lastDueMs = 0;
   #fast = new Uint32Array(1_024);

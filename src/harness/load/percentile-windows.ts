@@ -1,4 +1,4 @@
-// A percentile over time, in windows of as few seconds as have enough samples.
+// A percentile over time, in the shortest whole-second windows that have enough samples.
 
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { Phase } from '../result/schema.ts';
@@ -9,7 +9,7 @@ export interface PercentileWindow {
   readonly toS: number;
   /** Response time at the percentile, in microseconds. */
   readonly us: number;
-  /** Seconds with its samples. These may be more than the window has: see PercentileWindows. */
+  /** Seconds that its samples span, which may exceed the window: see PercentileWindows. */
   readonly seconds: number;
 }
 
@@ -18,7 +18,7 @@ interface Chunk {
   readonly times: LatencyHistogram;
 }
 
-/** Most parts into which a window's samples are divided. */
+/** Maximum number of chunks into which a window's samples are divided. */
 const CHUNKS = 8;
 
 /**

@@ -37,7 +37,7 @@ export interface RecorderSnapshot {
   readonly second: Second | undefined;
 }
 
-/** Receives what became of every arrival. */
+/** Receives the outcome of every arrival. */
 export interface Listener {
   scheduled?(atMs: number): void;
   started?(scheduledMs: number, sentMs: number): void;
@@ -216,7 +216,7 @@ export class Recorder {
     return this.#timeline.unfinished;
   }
 
-  /** By load, in order of appearance, and by operation name. Live: do not change. */
+  /** Measurements by load (in order of appearance) and operation name. Live: do not change. */
   measured(): Measured[] {
     return [...this.#groups.values()]
       .flatMap((operations) => [...operations].sort(([a], [b]) => (a < b ? -1 : 1)))
@@ -267,7 +267,7 @@ export class Recorder {
     return this.#failures.toSorted(byFrequency);
   }
 
-  /** Number of each error code, the most frequent first. */
+  /** Count for each error code, the most frequent first. */
   errors(): Errors {
     const sums = new Map<string, Errors[number]>();
     for (const { code, outcome, count } of this.#failures) {

@@ -45,7 +45,7 @@ const COLUMNS = [
   'bytesReceived',
 ] as const satisfies readonly (keyof Entry)[];
 
-/** Characters that may wait in memory. */
+/** Buffer size in characters. */
 const MOST_WAITING = 64 * 1_024;
 
 export class RequestLog {

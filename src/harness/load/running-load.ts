@@ -1,4 +1,4 @@
-// One load of a run, from its start until nothing of it is under way.
+// One load of a run, from its start until its last operation has ended.
 
 import { setMaxListeners } from 'node:events';
 import { known } from '../../runtime/assert.ts';

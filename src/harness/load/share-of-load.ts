@@ -3,8 +3,8 @@ import type { Share } from '../executors/share.ts';
 import type { ValidLoad } from '../scenario/valid-scenario.ts';
 
 /**
- * Part of a load that a generator issues, if any: a load with few users has as few generators. The
- * n-th load starts with the n-th generator, so that small loads do not all meet on the first.
+ * Part of a load that a generator issues, if any: a load with few users needs fewer generators. The
+ * n-th load starts with the n-th generator, so that small loads do not all land on the first.
  * @param position index of the load in the scenario
  */
 export function shareOfLoad(load: ValidLoad, position: number, generator: Share): Share | undefined {

@@ -32,7 +32,7 @@ export class Silences {
       this.#loads.set(name, load);
     }
     load.ended++;
-    // Generators report in turn, each a little of its past.
+    // Generators report in turn, so events arrive slightly out of order.
     load.lastMs = Math.max(load.lastMs, atMs);
     if (!failed) {
       load.successMs = Math.max(load.successMs, atMs);
@@ -51,7 +51,7 @@ export class Silences {
   }
 }
 
-/** Share of a load's time. Thresholds judge shorter silences. */
+/** Share of a load's duration at which a silence is long. Thresholds judge shorter silences. */
 const LONG = 0.1;
 /** With more failures, the default threshold does not hold anyway. */
 const FEW_FAILURES = 0.01;

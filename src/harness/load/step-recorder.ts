@@ -13,7 +13,7 @@ export interface MeasuredStep extends RateStep {
   /** Operations due in the step that ended in an error. */
   readonly errors: number;
   readonly dropped: number;
-  /** Microseconds, of successes that were due in the step, for the chosen operation. */
+  /** Response times in microseconds of the chosen operation's successes due in the step. */
   readonly responseTime: LatencyHistogram;
   /** Microseconds by which operations due in the step began late. */
   readonly lag: LatencyHistogram;

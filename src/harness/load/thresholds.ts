@@ -45,9 +45,9 @@ export interface Knee {
 }
 
 /**
- * In the order of the thresholds. Unless they say otherwise, the warm-up is left out, and times are
- * those of successes. Without any measurement, a threshold fails and `observed` is absent: silence
- * is no pass. With too few operations, it may be undecided.
+ * Evaluates the thresholds in order. Unless they say otherwise, the warm-up is left out, and times
+ * are those of successes. Without any measurement, a threshold fails and `observed` is absent. With
+ * too few operations, it may be undecided.
  * @param aborted thresholds that ended the run, from LiveThresholds
  */
 export function evaluateThresholds(
@@ -187,7 +187,7 @@ function kneeFor(knee: Knee | undefined, { operator }: ThresholdExpression): num
   return knee.exact || operator === '>' || operator === '>=' ? knee.rate : undefined;
 }
 
-/** Undefined if any of the faults lacks a final figure: what never came is no pass. */
+/** Undefined if any of the faults lacks a final figure, so that the threshold fails. */
 function ofFaults(
   metric: FaultMetric,
   tags: ThresholdTags,
@@ -195,7 +195,7 @@ function ofFaults(
   aggregation: Aggregation,
 ): number | undefined {
   const figures = faults.filter((fault) => concerns(fault, tags)).map((fault) => fault.figures[metric]);
-  // Most faults cause no election, which is no gap in the measurements.
+  // Most faults cause no election, which is not a gap in the measurements.
   const wanted = metric === 'election' ? figures.filter((figure) => figure !== undefined) : figures;
   const values = wanted.flatMap((figure) => (figure?.isFinal === true ? [figure.ms] : [])).sort((a, b) => a - b);
   if (values.length === 0 || values.length < wanted.length) return undefined;
@@ -245,7 +245,7 @@ function sumOf(cells: readonly { readonly count: number }[]): number {
   return cells.reduce((sum, cell) => sum + cell.count, 0);
 }
 
-/** A number, or a rate. Undefined if no load ran: zero of nothing is no measurement. */
+/** A count or a rate. Undefined if no load ran, because then nothing was measured. */
 function counted(
   { count, completed }: { readonly count: number; readonly completed: number },
   aggregation: Aggregation,
@@ -277,8 +277,8 @@ function trend(histograms: readonly LatencyHistogram[], expression: ThresholdExp
 }
 
 /**
- * With fewer than 10 samples above it, a percentile is an accident, so the threshold is judged by
- * bounds. It holds if every sample keeps it, and fails if so many break it that the true percentile
+ * With fewer than 10 samples above it, a percentile is too noisy, so the threshold is judged by
+ * bounds. It holds if every sample meets it, and fails if so many break it that the true percentile
  * does too, with 97.5 % confidence. In between, it is undecided.
  */
 function percentileOrBound(
@@ -311,7 +311,7 @@ function percentileOrBound(
   return { ...proving, undecided: true, note: `${proving.note}: a run ${times} times as long decides it` };
 }
 
-/** What was dropped would have waited as long or longer, so a percentile becomes a lower bound. */
+/** Dropped arrivals would have waited as long or longer, so a percentile becomes a lower bound. */
 function withDrops(observation: Observation | undefined, dropped: number): Observation | undefined {
   if (observation === undefined || dropped === 0) return observation;
   const { bound, note, ...rest } = observation;

@@ -15,7 +15,7 @@ interface OpenSecond {
   lagMaxMs: number | undefined;
   responseTime: LatencyHistogram | undefined;
   distribution: Distribution | undefined;
-  /** Remains of the histograms after the second. */
+  /** Summary that replaces the histograms once the second is closed. */
   latencies: Latencies | undefined;
 }
 

@@ -106,7 +106,7 @@ export class VirtualUsers implements Users {
     answer.then(user.onAnswer, user.onRejection);
   }
 
-  /** Ends every operation under way, as `info` unless it only pauses. Ignores later answers. */
+  /** Ends every operation under way, as `info` unless it is pausing. Ignores later answers. */
   cutOff(): void {
     for (const user of this.#users) if (user.operation !== undefined) this.#cutOff(user);
   }
@@ -150,7 +150,7 @@ export class VirtualUsers implements Users {
       process,
       atMs,
       operation,
-      // Think time is no latency, so the operation counts as if it had begun later.
+      // Think time is not latency, so the operation counts as if it had begun later.
       scheduledMs: Math.min(atMs, scheduledMs + pausedMs),
       // Service begins when the client has a connection.
       sentMs: Math.min(atMs, user.sentMs + pausedMs + (exchange?.waitMs ?? 0)),

@@ -40,7 +40,7 @@ export type CheckFunction = (history: readonly CheckedOperation[]) => CheckAnswe
 export interface SequentialModel {
   /** The kind of the workload to check. Required if the loads have several checked kinds. */
   readonly workload?: string;
-  /** The first state, as JSON. */
+  /** The initial state, as JSON. */
   readonly init: unknown;
   /**
    * Returns the state after an operation, or undefined if its result is impossible in this state.

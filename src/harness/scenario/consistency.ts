@@ -136,7 +136,7 @@ function secondWipeProblems({ faults, nemesis }: ScenarioData): string[] {
   return [...others, ...drawn].map((path) => `${path} must not be a second wipe: a cluster survives one loss at a time`);
 }
 
-/** With more faults, nobody could follow a run of a day. */
+/** Minimum interval between faults. With more faults, nobody could follow a day-long run. */
 const SHORTEST_EVERY_MS = 1_000;
 
 function nemesisProblems(scenario: ScenarioData): string[] {
@@ -178,10 +178,10 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
     const kinds = [...faults, ...(nemesis?.mix ?? [])].map(({ kind }) => kind);
     if (name === 'knee' && saturation === undefined)
       return [`${option} needs the option saturation: { p99: '250ms' }, which says what a knee is`];
-    if (isFaultMetric(name) && kinds.length === 0) return [`${option} is measured of faults, and the scenario has none`];
+    if (isFaultMetric(name) && kinds.length === 0) return [`${option} measures faults, but the scenario has none`];
     return [
       ...unknownName(option, 'load', tags.load, Object.keys(loads)),
-      // The steps of a function have names that only a run shows.
+      // A function's step names are only known at run time.
       ...(ofLoads.length === 0 || ofLoads.some(([, { workload }]) => workload.kind === 'function')
         ? []
         : unknownName(option, 'operation', tags.operation, operations)),

@@ -1,16 +1,16 @@
 import { executorOf } from '../executors/registry.ts';
 import { keepsData, type ValidLoad } from './valid-scenario.ts';
 
-/** What one thread can do: requests per second, and virtual users. Measured over HTTP. */
+/** Capacity of one thread: requests per second, and virtual users. Measured over HTTP. */
 const RATE_PER_GENERATOR = 10_000;
 const VUS_PER_GENERATOR = 16;
 
 const MOST = 8;
 
 /**
- * At most half of the cores, because the service may need the others. Loads on our own tables have
- * one thread, because their operations depend on the number, and a seed must repeat them on any
- * machine. `cores` are those of this machine, >= 1.
+ * Default thread count: at most half of the cores, because the service may need the others. Loads
+ * on our own tables have one thread, because their operations depend on the count, and a seed must
+ * reproduce them on any machine. `cores` is this machine's core count, >= 1.
  */
 export function defaultGenerators(loads: readonly ValidLoad[], cores: number): number {
   if (loads.some(({ workload }) => keepsData(workload))) return 1;

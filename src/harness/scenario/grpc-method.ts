@@ -52,7 +52,7 @@ export function findMethod(
 }
 
 /**
- * Encodes the messages of a call, of which a stream has several. Throws ScenarioError with all
+ * Encodes the messages of a call. A stream may have several. Throws ScenarioError with all
  * problems. `path` names the request in them.
  */
 export function encodeRequest(

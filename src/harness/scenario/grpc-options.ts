@@ -16,7 +16,7 @@ export const grpc = options({
   request: z
     .union([message, z.array(message), aFunction()], 'must be an object, a list of objects, or a function that returns either')
     .default({}),
-  metadata: z.record(z.string(), z.string('must be text'), 'must be an object of texts').default({}),
+  metadata: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
   replies: integer(1, MAX_REPLIES).optional(),
   ...requestOptions,
   tls: z.union([z.boolean(), tlsOptions], "must be true, or an object such as { ca: 'ca.pem' }").default(false),

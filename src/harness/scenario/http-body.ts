@@ -37,7 +37,7 @@ function isIterable(value: unknown): value is AsyncIterable<Uint8Array> {
 function formBody(form: FormData): HttpBody {
   const entries = [...form];
   const texts = entries.flatMap(([, value]) => (typeof value === 'string' ? [value] : []));
-  // Not random, so that a seed repeats requests. Longer if a text contains it.
+  // Not random, so that a seed reproduces requests. Extended if a field contains it.
   let boundary = 'windtunnel-form-boundary';
   while (texts.some((text) => text.includes(boundary))) boundary += '-x';
   const pieces = entries.flatMap(([name, value]): (string | Blob)[] => {

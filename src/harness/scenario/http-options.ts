@@ -12,7 +12,7 @@ const body = z.unknown().transform((value, context): HttpBody | undefined => {
   const message =
     found === undefined
       ? 'must be text, bytes, a form or JSON'
-      : 'must be something that can be sent again, and streams and files cannot: return it from a function `request`; it is';
+      : 'must be reusable (return streams and files from a `request` function)';
   context.issues.push({ code: 'custom', message, input: value });
   return z.NEVER;
 });
@@ -24,7 +24,7 @@ export const http = options({
     'must be a URL',
   ),
   method: oneOf('GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE').optional(),
-  headers: z.record(z.string(), z.string('must be text'), 'must be an object of texts').default({}),
+  headers: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
   body: body.optional(),
   request: aFunction().optional(),
   expectStatus: z

@@ -26,7 +26,7 @@ export type Load<Executor extends string = never> = (ExecutorLoad<Workload> | Ow
 export interface StepsOptions {
   /** Rate of the first step, > 0. */
   readonly from: number;
-  /** Highest rate. The last step has it if the steps lead to it. */
+  /** Highest rate. It is reached only if a step lands on it. */
   readonly to: number;
   /** Difference between steps, > 0. */
   readonly by: number;

@@ -5,13 +5,13 @@ import type { FaultTemplate } from '../faults/registry.ts';
 import { duration, durationRange, integer, options } from './options.ts';
 import type { ValidNemesis } from './valid-scenario.ts';
 
-/** A duration > 0, or a range from which durations are chosen evenly. */
+/** A duration > 0, or a range from which durations are drawn uniformly. */
 export type DurationRange = Duration | readonly [shortest: Duration, longest: Duration];
 
 /**
  * Faults at random times, one after another. The seed decides them before the run. None begins in
  * the warm-up, and all end at least `recovery` before the end. One that is impossible at its time
- * (nobody leads, or the previous fault lasts) is skipped, and the result says why.
+ * (there is no leader, or the previous fault is still active) is skipped, and the result says why.
  */
 export interface Nemesis<Kind extends string = never> {
   /** One or more faults to choose from, without `at` and `duration`. */
@@ -20,7 +20,7 @@ export interface Nemesis<Kind extends string = never> {
   readonly every: DurationRange;
   /** Duration of each fault, shorter than `every`, so that the cluster is whole before the next. */
   readonly lasts: DurationRange;
-  /** A seed of its own gives every run the same schedule. Default: the seed of the run. */
+  /** A fixed seed gives every run the same schedule. Default: the seed of the run. */
   readonly seed?: number;
   /** Earliest time, from the start of the scenario. Default: the end of the warm-up. */
   readonly from?: Duration;

@@ -17,7 +17,7 @@ export function faultsOf(scenario: Planned, seed: number): PlannedFault[] {
   ];
 }
 
-/** Period in which the nemesis may have faults. */
+/** Period in which the nemesis may inject faults. */
 export function hoursOf(
   nemesis: ValidNemesis,
   { warmupMs, recoveryMs, totalDurationMs }: Omit<Planned, 'faults' | 'nemesis'>,
@@ -46,7 +46,7 @@ interface Times {
   readonly durationMs: number;
 }
 
-/** Only one fault may delete data, and none may meet another or its recovery. */
+/** Only one fault may delete data, and none may overlap another or its recovery. */
 function hasRoom(template: UntimedFault, times: Times, { faults, recoveryMs }: Planned, drawn: readonly ValidFault[]): boolean {
   if (deletesData(template) && drawn.some(deletesData)) return false;
   return faults.every(

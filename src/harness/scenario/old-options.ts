@@ -10,7 +10,7 @@ export interface Modern {
   readonly advice?: string;
 }
 
-/** Replaces `target` and `cluster` by `system`. A scenario with both is left for refusal. */
+/** Replaces `target` and `cluster` with `system`. A mix of old and new fails validation later. */
 export function modernised(value: unknown): Modern {
   if (typeof value !== 'object' || value === null || !('target' in value || 'cluster' in value)) return { scenario: value };
   if ('system' in value) return { scenario: value };
@@ -19,7 +19,7 @@ export function modernised(value: unknown): Modern {
   const system = systemFor(target, (cluster ?? {}) as Options);
   const { kind, ...own } = system;
   const call = `${String(kind)}(${Object.keys(own).length === 0 ? '' : inspect(own, { depth: null, breakLength: Infinity })})`;
-  return { scenario: { ...same, system }, advice: `write \`system: ${call}\` instead of ${old}, which will go` };
+  return { scenario: { ...same, system }, advice: `write \`system: ${call}\` instead of ${old}, which will be removed` };
 }
 
 function systemFor(target: unknown, cluster: Options): Options {

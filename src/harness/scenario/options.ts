@@ -1,4 +1,4 @@
-// Parts of schemas. Messages begin with 'must', and get the option's path and value.
+// Schema helpers. Messages begin with 'must', and get the option's path and value.
 
 import { inspect } from 'node:util';
 import { z } from 'zod';
@@ -34,7 +34,7 @@ export function oneOf<const T extends readonly [string, ...string[]]>(...values:
   return z.enum(values, { error: ({ input }) => mustBeOneOf(values, input) });
 }
 
-/** Objects that one of their options distinguishes. `what` describes them to users. */
+/** A union of objects, discriminated by `option`. `what` describes it to users. */
 function variants<const T extends readonly [z.core.$ZodTypeDiscriminable, ...z.core.$ZodTypeDiscriminable[]]>(
   option: string,
   kinds: readonly string[],
@@ -154,7 +154,7 @@ function readDuration(input: Duration): number | undefined {
   }
 }
 
-/** An object with these options only. Messages about others list these. */
+/** An object with these options only. The error for an unknown option lists the valid ones. */
 export function options<const S extends z.ZodRawShape>(shape: S, what = 'an object') {
   return z.strictObject(shape, {
     error: (issue) =>
@@ -179,7 +179,7 @@ function unknownOption(key: string, known: readonly string[]): string {
 }
 
 export interface Descriptor {
-  /** Such as 'fault'. */
+  /** Category, such as 'fault'. */
   readonly describes: string;
   /** Name in scenarios, such as 'slow-disk'. */
   readonly kind: string;
@@ -199,7 +199,7 @@ export class Kinds<T extends Descriptor> {
     this.#kinds = new Map(builtIn.map((each) => [each.kind, each]));
   }
 
-  /** In the order of the registry, followed by those of scenario files. */
+  /** Built-in kinds in registry order, followed by those from scenario files. */
   all(): readonly T[] {
     return [...this.#kinds.values()];
   }

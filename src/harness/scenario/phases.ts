@@ -1,6 +1,6 @@
 // Phases depend only on when faults began and ended, so that they never change afterwards.
 
-/** In the order of a run. */
+/** Phase names, in the order in which they occur. */
 export const PHASE_NAMES = ['warmup', 'baseline', 'fault', 'recovery', 'after'] as const;
 export type PhaseName = (typeof PHASE_NAMES)[number];
 
@@ -62,7 +62,7 @@ export class PhaseTracker {
     return this.#lengths.warmupMs;
   }
 
-  /** Ends the warm-up later. It must still last, because reported phases do not change. */
+  /** Extends the warm-up. It must not have ended yet, because reported phases do not change. */
   extendWarmUp(untilMs: number): void {
     this.#lengths = { ...this.#lengths, warmupMs: untilMs };
     this.#segments = segmentsOf(this.#lengths, this.#faults);
@@ -81,7 +81,7 @@ export class PhaseTracker {
     this.#segments = segmentsOf(this.#lengths, this.#faults);
   }
 
-  /** Returns the phase of an instant. A fault that lasts counts as endless. */
+  /** Returns the phase of an instant. An ongoing fault counts as endless. */
   phaseAt(ms: number): PhaseName {
     for (let at = this.#segments.length - 1; at > 0; at--) {
       const segment = this.#segments[at] as Segment;

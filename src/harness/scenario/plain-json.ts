@@ -13,7 +13,7 @@ export function isPlainJson(value: unknown): boolean {
   return isRecord(value) && Object.values(value).every((each) => each === undefined || isPlainJson(each));
 }
 
-/** Maps, sets, promises and the like have no properties, so JSON would make {} of them. */
+/** Maps, sets, promises and the like have no properties, so JSON would turn them into {}. */
 function isRecord(value: object): boolean {
   return Object.prototype.toString.call(value) === '[object Object]';
 }

@@ -22,8 +22,8 @@ export function servicesOfDescriptors(files: readonly FileDescriptorProto[]): Se
 
 /**
  * Completes the descriptors of servers on Node, which come from protobufjs. They lack imports and
- * JSON names. Their type names are those of the .proto file, which mean the nearest type, from the
- * inside to the outside (google/protobuf/descriptor.proto, type_name).
+ * JSON names. Their type names are those of the .proto file, and resolve from the innermost scope
+ * outwards (google/protobuf/descriptor.proto, type_name).
  */
 function complete(files: readonly FileDescriptorProto[]): void {
   const homes = new Map<string, FileDescriptorProto>();

@@ -198,7 +198,7 @@ const SCALARS: Readonly<Record<ScalarType, Scalar>> = {
   [ScalarType.FIXED64]: uint64,
 };
 
-/** Requires exact numbers. Beyond 2^53, only text and bigint are. */
+/** An integer scalar. Values must be exact, so beyond 2^53 they must be text or bigint. */
 function whole(low: bigint, high: bigint, local: (value: bigint) => number | bigint): Scalar {
   return {
     what: `a whole number from ${low} to ${high}`,

@@ -1,4 +1,4 @@
-// What scenario modules import. Each has a default export that `defineScenario` made.
+// The API for scenario modules. Each module default-exports the result of `defineScenario`.
 
 import type { Duration } from '../../runtime/duration.ts';
 import type { Fault } from '../faults/registry.ts';
@@ -77,8 +77,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    */
   readonly warmup?: Duration;
   /**
-   * The most time for response times to stop falling, while programs compile what they run. A
-   * cluster that is started for the run warms up before its load, on tables of its own. For a
+   * Maximum time to wait for response times to stop falling, while programs compile what they run.
+   * A cluster that is started for the run warms up before its load, on tables of its own. For a
    * running system the phase `warmup` is extended instead, up to a third of the scenario. Default
    * '15s'.
    */

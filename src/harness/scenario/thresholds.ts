@@ -59,9 +59,9 @@ const OF_FAULTS = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['fault'] 
 
 /** Aggregations and tags of each metric. */
 const METRICS = {
-  /** Milliseconds from the due time to the answer. Of successes, unless `outcome` is given. */
+  /** Milliseconds from the due time to the answer. Successes only, unless `outcome` is given. */
   response_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load', 'outcome'] },
-  /** Milliseconds from sending to the answer. Of successes, unless `outcome` is given. */
+  /** Milliseconds from sending to the answer. Successes only, unless `outcome` is given. */
   service_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load', 'outcome'] },
   /** Operations that ended: their number, and their rate per second while their load ran. */
   operations: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome'] },
@@ -199,7 +199,7 @@ export function liveProblem({ name }: MetricSelector, { aggregation, operator }:
   if (name === 'operations_lost') return 'what was lost is known only when the run is over';
   if (name === 'metric') return 'the metrics of members are judged only after the run';
   if (!isFaultMetric(name) || (aggregation.kind === 'max' && (operator === '<' || operator === '<='))) return undefined;
-  return `of the figures of faults only the upper limit of the largest, such as 'max<3000', can be crossed before the run is over`;
+  return `for fault metrics, only an upper limit on the maximum, such as 'max<3000', can be crossed before the run is over`;
 }
 
 function parseAggregation(name: string, argument: string | undefined, text: string, metric: MetricName): Aggregation {

@@ -37,9 +37,9 @@ export interface ValidHttp {
   readonly isMade?: boolean | undefined;
   /** Whether a function in the scenario's module judges the answers. */
   readonly isChecked?: boolean | undefined;
-  /** Undefined for that of the scenario. */
+  /** Undefined to use the scenario's timeout. */
   readonly timeoutMs?: number | undefined;
-  /** The most connections to each endpoint. Undefined for as many as needed. */
+  /** Maximum connections per endpoint. Undefined for as many as needed. */
   readonly connections?: number | undefined;
   readonly http2?: boolean | undefined;
   readonly tls?: ValidTls | undefined;
@@ -61,7 +61,7 @@ export interface ValidGrpc {
   /** Whether a function in the scenario's module judges the replies. */
   readonly isChecked: boolean;
   readonly replies?: number | undefined;
-  /** Undefined for that of the scenario. */
+  /** Undefined to use the scenario's timeout. */
   readonly timeoutMs: number | undefined;
   readonly connections?: number | undefined;
   /** Undefined for no encryption. */

@@ -35,7 +35,7 @@ export function isChecked({ kind }: ValidWorkload): boolean {
   return workloadKind(kind).checked !== undefined;
 }
 
-/** Whether the system stores the workload's data through a client of ours. */
+/** Whether the system stores the workload's data through a built-in client. */
 export function keepsData(workload: ValidWorkload): boolean {
   return workload.kind === 'sql' || (isChecked(workload) && !hasFunctions(workload));
 }
@@ -88,7 +88,7 @@ export interface ScenarioData {
   readonly generators: number;
   readonly operationTimeoutMs: number;
   readonly warmupMs: number;
-  /** The most time for response times to stop falling. */
+  /** Maximum time to wait for response times to stop falling. */
   readonly warmupLimitMs: number;
   readonly recoveryMs: number;
   readonly loads: Readonly<Record<string, ValidLoad>>;

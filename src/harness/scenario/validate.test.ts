@@ -202,7 +202,7 @@ describe('an invalid scenario is refused by path and value', () => {
       { 'errors{operation:wirte}': ['count==0'] },
       "thresholds['errors{operation:wirte}'] names the operation 'wirte', but there are read, write, cas; did you mean 'write'?",
     ],
-    [['thresholds'], { first_write: ['max<3000'] }, "thresholds['first_write'] is measured of faults, and the scenario has none"],
+    [['thresholds'], { first_write: ['max<3000'] }, "thresholds['first_write'] measures faults, but the scenario has none"],
     [
       ['thresholds'],
       { operations_lost: [{ threshold: 'count==0', abortOnFail: true }] },

@@ -136,7 +136,7 @@ export function validateScenario(value: unknown, origin: string, module?: string
   );
 }
 
-/** What the command line may change. */
+/** Options that the command line can override. */
 export interface ScenarioOverrides {
   /**
    * Duration of every load in milliseconds, > 0. Ramps are stretched in proportion. For shared
@@ -151,7 +151,7 @@ export interface ScenarioOverrides {
   readonly links?: boolean | undefined;
   /** Number of threads that issue the load, 1 to 16. */
   readonly generators?: number | undefined;
-  /** Another system. If both are clusters of nodes, it has the same number of them. */
+  /** Replacement system. If both systems are clusters, the node count carries over. */
   readonly system?: System | undefined;
 }
 

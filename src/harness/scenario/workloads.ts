@@ -42,7 +42,7 @@ export interface TlsOptions {
   readonly serverName?: string;
 }
 
-/** One request. The workload has what is left out here. Headers are added to the workload's. */
+/** One request. Omitted fields come from the workload. Headers are added to the workload's. */
 export interface HttpRequest {
   /** With the query, such as '/items?page=2'. */
   readonly path?: string;
@@ -65,7 +65,7 @@ export interface HttpAnswer {
 
 /**
  * HTTP requests to the system's endpoints in turn, or to a URL. Connections are reused.
- * Redirections are not followed.
+ * Redirects are not followed.
  *
  * An unexpected status is an error with a code such as HTTP_503. It is a definite failure, except
  * for 500, 502, 504 and the like, after which the request may have been carried out. The same is
@@ -102,7 +102,7 @@ export interface HttpWorkload {
   /** Time limit of a request. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;
   /**
-   * The most connections from each generator to each endpoint. Requests wait for one. Default: one
+   * Maximum connections from each generator to each endpoint. Requests wait for one. Default: one
    * for each running request, or for every 100 with HTTP/2.
    */
   readonly connections?: number;
@@ -164,7 +164,7 @@ export interface GrpcWorkload {
   readonly timeout?: Duration;
   /** Connections from each generator to each endpoint. Default: one, or as many as calls need. */
   readonly connections?: number;
-  /** Encrypts. `true` trusts the usual authorities. Default false. */
+  /** Enables TLS. `true` trusts the default certificate authorities. Default false. */
   readonly tls?: boolean | TlsOptions;
 }
 
@@ -186,7 +186,7 @@ export interface FunctionContext {
   readonly httpEndpoints: readonly string[];
   /** Runs a statement through Windtunnel's client, on targets with its SQL interface. */
   execute(sql: string, params?: readonly (number | string | null)[]): Promise<{ readonly rows: readonly (readonly unknown[])[] }>;
-  /** Aborted when nobody waits for the operation any more. */
+  /** Aborted when the operation is abandoned. */
   readonly signal: Signal;
   /**
    * Runs a named part of the operation, such as 'login', and returns its result. Each step has a
@@ -198,7 +198,7 @@ export interface FunctionContext {
   readonly step: <T>(name: string, carryOut: () => T | Promise<T>) => Promise<T>;
   /**
    * Waits for the user's think time, which counts neither for the operation nor for its steps. The
-   * virtual user stays busy. Await it alone, because anything beside it is not counted either.
+   * virtual user stays busy. Await it alone, because concurrent work is not counted either.
    */
   readonly pause: (duration: Duration) => Promise<void>;
 }

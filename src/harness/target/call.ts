@@ -1,4 +1,4 @@
-// Calls a client and translates its answer into Jepsen's words.
+// Calls a client and translates its answer into a Jepsen outcome.
 
 import type { Answer } from '../load/operation.ts';
 import { isPlainJson } from '../scenario/plain-json.ts';
@@ -21,7 +21,7 @@ export function definitionOf({ workload, operation }: Call) {
   return known(checked?.operations[operation], `${workload} has an operation ${operation}`);
 }
 
-/** Turns what JSON cannot express into a text that no checker takes for a written value. */
+/** Turns non-JSON values into a string that no checker mistakes for a written value. */
 function recordable(value: unknown): unknown {
   if (typeof value === 'number' && Number.isFinite(value)) return value;
   return isPlainJson(value) ? value : inspect(value, { depth: 1, breakLength: Infinity }).slice(0, 200);

@@ -34,7 +34,7 @@ export interface ConnectOptions extends TargetAddresses {
   readonly random: Random;
   /** Equal in all generators, so that each operation has its own draws. Default: `random`. */
   readonly functionRandom?: Random;
-  /** Whether the scenario's clients set up the system here, as in one generator. Default true. */
+  /** Whether this generator's clients set up the system. Only one does. Default true. */
   readonly preparesSystem?: boolean;
   readonly tracer?: Tracer | undefined;
   /** Receives the smart client's metrics. Default: none are kept. */

@@ -1,4 +1,4 @@
-// Translates planned operations for an etcd cluster, and its answers into Jepsen's words. A
+// Translates planned operations for an etcd cluster, and its answers into Jepsen outcomes. A
 // register, an element of the set and an account of the bank are one key each, and so is a whole
 // list. An append or a transfer reads, writes if nothing has changed since, and else tries again.
 // The checkers rely on what is reported as certain: see etcd-errors.ts.
@@ -116,7 +116,7 @@ class EtcdTarget implements Target {
     };
   }
 
-  /** Reads, decides, and writes if nothing has changed since. Retries while others are faster. */
+  /** Reads, decides, and writes if nothing has changed since. Retries on conflict. */
   async #change(keys: readonly Uint8Array[], decide: Parameters<KeyValueStore['change']>[1], limits: Limits): Promise<boolean> {
     for (const delayMs of backoffDelays(BACKOFF, this.#random)) {
       const found = await this.#readTogether(keys, limits);
@@ -130,7 +130,7 @@ class EtcdTarget implements Target {
       if (await this.#writeIf(same, writes, limits)) return true;
       if (!(await this.#pause(delayMs, limits))) break;
     }
-    throw new EtcdError('conflict', 'others were faster until the time was up', { maybeApplied: false });
+    throw new EtcdError('conflict', 'concurrent writes kept conflicting until the deadline', { maybeApplied: false });
   }
 
   async #put(key: Uint8Array, value: string, limits: Limits): Promise<void> {

@@ -56,7 +56,7 @@ export function refuseErrorStatus(result: unknown): void {
   throw Object.assign(new Error(`the response has the status ${status} ${statusText}`.trim()), { code: `HTTP_${status}` });
 }
 
-/** Further errors are alike, or contain something new each time. */
+/** Maximum stack traces kept. Further errors are similar, or have a unique message each time. */
 const MOST_STACKS = 100;
 const MOST_FRAMES = 8;
 
@@ -73,7 +73,7 @@ export class StackTraces {
   }
 }
 
-/** Frames between the user's own lines. */
+/** Internal frames to omit from the user's stack traces. */
 const INTERNAL = [
   'node:',
   '/node_modules/@opentelemetry/',

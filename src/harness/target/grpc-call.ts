@@ -18,7 +18,7 @@ import { FrameError, FrameReader } from './grpc-frames.ts';
 export interface GrpcCallOptions {
   readonly channel: GrpcChannel;
   readonly clock: Clock;
-  /** Time on `clock` at which the call was wanted. Default: now. */
+  /** Time on `clock` at which the call was requested. Default: now. */
   readonly beganMs?: number;
   /** '/package.Service/Method' */
   readonly path: string;

@@ -223,7 +223,7 @@ function answerOf({ code, message, wasSent, exchange }: GrpcResult, lacksReply: 
   };
 }
 
-/** What the check reports as wrong with the replies, if anything. */
+/** The problem that the check finds in the replies, if any. */
 async function problemOf(
   check: NonNullable<GrpcWorkload['check']>,
   { reply, replyStream }: Method,

@@ -1,4 +1,4 @@
-// Translates the result of an HTTP request into Jepsen's words, for every engine.
+// Translates the result of an HTTP request into a Jepsen outcome, for every engine.
 
 import type { Answer } from '../load/operation.ts';
 import type { ValidHttp } from '../scenario/valid-scenario.ts';
@@ -6,7 +6,7 @@ import { plainMessage } from './tls.ts';
 
 export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'>;
 
-/** Codes without an answer, beside the operating system's (ECONNREFUSED, ECONNRESET, ...). */
+/** Codes for unanswered requests, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
 export const DEADLINE_EXCEEDED = 'deadline-exceeded';
 export const CANCELLED = 'cancelled';
 /** The received bytes are not HTTP. */
@@ -27,7 +27,7 @@ export function answered(request: JudgedRequest, status: number, explanation?: B
 /** In characters. */
 const LONGEST_MESSAGE = 200;
 
-/** Beginning of a body on one line. Undefined for HTML and for what is no text. */
+/** Beginning of a body on one line. Undefined for HTML and binary data. */
 function readable(body: Buffer): string | undefined {
   // A character has at most four bytes, and the last one may be cut.
   const text = body
@@ -67,7 +67,7 @@ export function isLengthMismatch(error: Error & { readonly code?: unknown }): bo
   return error.code === 'UND_ERR_RES_CONTENT_LENGTH_MISMATCH';
 }
 
-/** Whether the server switched to another protocol unasked. undici reports it only in words. */
+/** Whether the server switched to another protocol unasked. undici reports it only by message. */
 export function isUpgrade({ message }: Error): boolean {
   return message === 'bad upgrade';
 }
@@ -78,7 +78,7 @@ function outcomeOf({ method }: JudgedRequest, maybeApplied: boolean): 'fail' | '
 }
 
 /**
- * Whether a status leaves open if the request was processed. Redirections, 4xx, 501 (not
+ * Whether a status leaves open if the request was processed. Redirects, 4xx, 501 (not
  * implemented), 503 (unavailable) and 505 (wrong version) mean that it was not. Any other 5xx means
  * that a server failed on the way (RFC 9110, section 15.6).
  */

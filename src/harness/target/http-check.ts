@@ -33,7 +33,7 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
   };
 }
 
-/** What a check reports as wrong, if anything. Returned errors count like thrown ones. */
+/** The problem that a check reports, if any. Returned errors count like thrown ones. */
 export function complaintOf(verdict: unknown): string | undefined {
   if (verdict === false) return 'the check returned false';
   return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : undefined;

@@ -33,13 +33,13 @@ export interface Waiting {
 const STREAMS = 100;
 
 /**
- * Limit for connections that are being made. When a server stalls, hundreds of requests find no
+ * Limit on concurrent connection attempts. When a server stalls, hundreds of requests find no
  * free connection. That many new connections would overflow its queue, take a second each, and keep
  * it slow. Connections that become free serve most of these requests sooner.
  */
 const MOST_AT_A_TIME = 32;
 
-/** Makes connections on demand, up to the limits. Beyond them, requests wait in their order. */
+/** Makes connections on demand, up to the limits. Beyond them, requests wait in order. */
 export class HttpConnections {
   readonly idleCloses = new IdleCloses();
   readonly #options: HttpConnectionsOptions;
@@ -56,7 +56,7 @@ export class HttpConnections {
   /** Calls `request.connected`, at once if there is room or a new connection is allowed. */
   take(request: Waiting): void {
     const { http2 } = this.#options;
-    // With HTTP/1.1, reuse the latest. So few connections stay busy, and the others may idle.
+    // With HTTP/1.1, reuse the most recent, so that few connections stay busy and the rest idle.
     const free = http2 ? this.#free.shift() : this.#free.pop();
     if (free !== undefined) request.connected(free);
     else if (this.#mayMake) request.connected(this.#make());

@@ -191,7 +191,7 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
     }
   }
 
-  /** Rethrows later. undici would take the error for one of the request, and hide a bug. */
+  /** Rethrows later. undici would mistake the error for a request failure and hide a bug. */
   #tell(answer: Answer): void {
     try {
       this.#caller.answered(answer);

@@ -21,7 +21,7 @@ export class Outgoing {
   readonly expectStatus: readonly number[] | undefined;
   readonly line: RequestLine;
   readonly #plain: Dispatcher.DispatchOptions;
-  /** With two more headers entries, for `traceparent` and its value. */
+  /** Options with two more header entries, for `traceparent` and its value. */
   readonly #traced: Dispatcher.DispatchOptions;
   readonly #tracedHeaders: string[];
 

@@ -1,4 +1,4 @@
-// Sends HTTP requests as operations, over persistent connections. Redirections are not followed,
+// Sends HTTP requests as operations, over persistent connections. Redirects are not followed,
 // because we measure the server's own answer.
 
 import { known } from '../../runtime/assert.ts';
@@ -62,7 +62,7 @@ export function prepareHttp(options: HttpTargetOptions): HttpTarget {
 interface Destination {
   readonly url: URL;
   readonly connections: HttpConnections;
-  /** What is sent, unless a function makes each request. */
+  /** The request to send, unless a function makes each request. */
   readonly request: Outgoing;
 }
 

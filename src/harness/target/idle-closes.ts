@@ -9,7 +9,7 @@ const SAME = 0.1;
 /** After hanging up on a request, a server is expected to do so again for this long. */
 const SUSPICION_MS = 10_000;
 
-/** What is known of the connections to one server. All times are in milliseconds. */
+/** Observations about the connections to one server. All times are in milliseconds. */
 export class IdleCloses {
   #longestSurvivedMs = 0;
   #roundTripMs = Infinity;
@@ -27,7 +27,7 @@ export class IdleCloses {
 
   /**
    * Whether a connection that broke without an answer had been closed before the request arrived.
-   * In doubt, returns false:
+   * If in doubt, returns false:
    * - it must have been idle for as long as servers keep connections, and longer than any that
    * still worked;
    * - its end must have arrived sooner than an answer could, so that it was already under way;

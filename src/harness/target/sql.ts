@@ -1,5 +1,5 @@
 // Translates planned operations into SQL for Windtunnel's smart client, and its answers into
-// Jepsen's words. The checkers rely on what is reported as certain.
+// Jepsen outcomes. The checkers rely on what is reported as certain.
 
 import { assert, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';

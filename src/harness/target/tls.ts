@@ -20,7 +20,7 @@ export function plainMessage(error: Error & { readonly code?: unknown; readonly 
   return typeof code === 'string' && code.startsWith('ERR_SSL_') && typeof reason === 'string' ? reason : message;
 }
 
-/** @throws ScenarioError if a file cannot be read, or is no certificate or key */
+/** @throws ScenarioError if a file cannot be read, or is not a certificate or key */
 export function tlsOptionsOf(load: string, { ca, cert, key, insecure, serverName }: ValidTls): TlsClientOptions {
   const read = (option: string, path: string | undefined) => {
     if (path === undefined) return {};

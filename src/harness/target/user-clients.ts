@@ -37,13 +37,13 @@ export interface UserClientsOptions {
   readonly tracer?: Tracer | undefined;
 }
 
-/** For making a client and its `setup`, before the load. */
+/** Time limit for creating a client and running its `setup`, before the load. */
 const SETUP_TIMEOUT_MS = 30_000;
-/** For closing all clients at the end. */
+/** Time limit for closing all clients at the end. */
 const CLOSE_TIMEOUT_MS = 2_000;
 /** User number of the client that reads everything back. */
 const NOBODY = -1;
-/** Answer of an operation that nobody waits for any more. */
+/** Answer for an abandoned operation. */
 const GIVEN_UP: Answer = { outcome: 'fail', code: DEADLINE_EXCEEDED };
 
 export class UserClients {
@@ -72,7 +72,7 @@ export class UserClients {
     return clients;
   }
 
-  /** Adds to each load what its clients lack. */
+  /** Annotates each load with the functions that its clients lack. */
   fitted(loads: ValidScenario['loads']): ValidScenario['loads'] {
     return Object.fromEntries(
       Object.entries(loads).map(([name, load]) => {

@@ -6,12 +6,12 @@ import { CANCELLED, DEADLINE_EXCEEDED } from './http-answer.ts';
 export interface TimeLimit {
   readonly clock: Clock;
   readonly timeoutMs: number;
-  /** When aborted, nobody waits any more. */
+  /** Aborting it abandons the work. */
   readonly signal?: AbortSignal;
   readonly giveUp?: () => void;
 }
 
-/** The work took too long, or nobody waits for it any more. */
+/** The work took too long, or was abandoned. */
 export class OutOfTime extends Error {
   override readonly name = 'OutOfTime';
   readonly code: string;
@@ -32,7 +32,7 @@ export function within<T>({ clock, timeoutMs, signal, giveUp }: TimeLimit, work:
     const stop = (code: string) => {
       reason = code;
       giveUp?.();
-      // Leaves the work time to end with an error of its own, which tells more.
+      // Gives the work a chance to fail with its own, more informative error.
       clock.scheduleImmediate(() => reject(new OutOfTime(code)));
     };
     const cancelTimer = clock.schedule(timeoutMs, () => stop(DEADLINE_EXCEEDED));

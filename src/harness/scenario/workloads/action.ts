@@ -6,9 +6,9 @@ import type { ValidGrpc, ValidHttp } from '../valid-requests.ts';
  */
 export interface Call {
   readonly kind: 'call';
-  /** Such as 'registers'. */
+  /** Workload kind, such as 'registers'. */
   readonly workload: string;
-  /** Such as 'read'. */
+  /** Operation name, such as 'read'. */
   readonly operation: string;
   readonly key?: number;
   /** The argument as in the history: a number, or [from, to] for a cas. */

@@ -18,7 +18,7 @@ export const bank = defineWorkload({
   options: {
     /** Number of accounts, 2 to 1,000. Default 10. */
     accounts: integer(2, 1_000).default(10),
-    /** Balance of each at the beginning, an integer >= 0. Default 100. */
+    /** Starting balance of each account, an integer >= 0. Default 100. */
     initialBalance: integer(0, 1_000_000_000).default(100),
     /** The most that one transfer moves, an integer >= 1. Default 5. */
     maxTransfer: integer(1, 1_000_000_000).default(5),

@@ -21,7 +21,7 @@ type PlannedCall = Pick<Call, 'operation' | 'key' | 'value'>;
 type Options<Shape extends z.ZodRawShape> = z.output<z.ZodObject<Shape>>;
 
 export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawShape, Client> {
-  /** Such as 'registers'. Kinds of your own have a '-' in their names: 'shop-stock'. */
+  /** Name, such as 'registers'. Custom kinds have a '-' in their names: 'shop-stock'. */
   readonly kind: Kind;
   /** One line that says what the operations do and what is checked. */
   readonly summary: string;
@@ -38,7 +38,7 @@ export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawS
   readonly sql?: SqlSupport<Client, Options<Shape>>;
   /** Support for etcd. */
   readonly etcd?: (store: KeyValueStore) => Client;
-  /** The beginning of the history, whose model chooses a checker. Default: no checker. */
+  /** The history header, whose model selects the checker. Default: no checker. */
   readonly history?: (workload: Options<Shape>) => HistoryHeader;
   /** Further checks, by name. */
   readonly checks?: Readonly<Record<string, Check>>;

@@ -25,7 +25,7 @@ export interface ClientOperation<Client> {
   readonly refusal?: Refusal;
 }
 
-/** Names of the functions, one of which a client needs. */
+/** Function names for an operation. A client needs one of them. */
 export function functionsOf({ usage }: Pick<ClientOperation<never>, 'usage'>): string[] {
   return [...usage.matchAll(/(\w+)\(/g)].map(([, name = '']) => name);
 }
@@ -50,7 +50,7 @@ export interface CheckedParts<Valid, Client = unknown> {
   /** Windtunnel's own clients. Without one, the workload needs a user's client on that system. */
   readonly sql: SqlSupport<Client, Valid> | undefined;
   readonly etcd: ((store: KeyValueStore) => Client) | undefined;
-  /** The beginning of the history, whose model chooses a checker. */
+  /** The history header, whose model selects the checker. */
   history(workload: Valid): HistoryHeader;
   /** Further checks, by name. */
   readonly checks: Readonly<Record<string, Check>>;

@@ -1,4 +1,4 @@
-// What Windtunnel's own clients need of the systems that it knows.
+// Database interfaces that Windtunnel's built-in clients use.
 
 /** A cluster with Windtunnel's SQL interface. */
 export interface SqlDatabase {

@@ -22,7 +22,7 @@ export const http: WorkloadKind<z.output<typeof schema>, ValidHttp> = {
       return isHeader(name, value) ? [] : [`${path}.headers['${name}'] must be a header that HTTP allows, not '${value}'`];
     });
     if (/^\w+:\/\/[^/?#]*@/.test(url))
-      problems.push(`${path}.url must have no name and password, which are sent as the header authorization`);
+      problems.push(`${path}.url must have no name and password, which are sent as the Authorization header`);
     if (!url.startsWith('/') && service !== undefined)
       problems.push(`${path}.url must be a path on the service '${service}', not '${url}'`);
     if (url.startsWith('/') && service === undefined && httpEndpoints?.length === 0)
@@ -33,7 +33,7 @@ export const http: WorkloadKind<z.output<typeof schema>, ValidHttp> = {
   },
   plan(request, { numberInLoad }) {
     const every = { kind: 'http', operation: request.method, request, iteration: 0, user: 0 } as const;
-    // One object is enough for all equal requests, of which there are many.
+    // Identical requests share one object, because there are so many.
     if (!request.isMade) return { every, next: () => every };
     let taken = 0;
     return { next: (user) => ({ ...every, iteration: numberInLoad(taken++), user: numberInLoad(user) }) };

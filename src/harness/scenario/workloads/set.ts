@@ -34,7 +34,7 @@ export const set = defineWorkload({
   }),
 });
 
-/** Rows of one page, far fewer than the most that a node returns. */
+/** Rows per page, far below a node's row limit. */
 const PAGE = 10_000;
 
 async function readPages({ table, execute }: SqlDatabase): Promise<unknown[]> {

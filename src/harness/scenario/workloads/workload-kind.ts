@@ -9,13 +9,13 @@ import type { CheckedParts } from './client-operation.ts';
 
 /** Values for the plan of one load in one generator. */
 export interface PlanContext {
-  /** A stream of its own, so that the same seed gives the same operations. */
+  /** The plan's own random stream, so that the same seed gives the same operations. */
   readonly random: Random;
   /** Returns an integer >= 1 that no other operation of the run has. */
   readonly freshValue: () => number;
   /** Returns a number for the `at`-th object of this plan, which no other plan uses. */
   readonly ownKey: (at: number) => number;
-  /** Returns the number in the whole load of an iteration or a user of this generator. */
+  /** Maps this generator's iteration or user index to its index in the whole load. */
   readonly numberInLoad: (at: number) => number;
 }
 
