@@ -36,7 +36,7 @@ describe('gate --validate --from', () => {
     });
     const mixed = await judge(folder);
     expect([mixed.code, mixed.out]).toEqual([1, '']);
-    expect(mixed.err).toContain('c.json was recorded under another rule than a.json: judge it alone');
+    expect(mixed.err).toContain('c.json was recorded under a different rule from a.json: judge it alone');
   });
 
   test('what is no validation is named', async () => {

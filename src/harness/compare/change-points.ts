@@ -9,7 +9,7 @@ import type { Random } from '../../runtime/random.ts';
 /** Fewer points are outliers rather than a level. */
 const LEAST_SEGMENT = 3;
 
-/** Fewer points have too few orders for any to be rare. */
+/** Fewer points have too few permutations to reach significance. */
 export const LEAST_POINTS = 10;
 
 const PERMUTATIONS = 999;
@@ -23,7 +23,7 @@ export interface ChangePoint {
   readonly p: number;
 }
 
-/** In ascending order. Fewer than `LEAST_POINTS` values have none. */
+/** Change points in ascending order. Fewer than `LEAST_POINTS` values have none. */
 export function changePoints(values: readonly number[], random: Random): ChangePoint[] {
   assert(values.every(Number.isFinite), 'every value is a finite number');
   if (values.length < LEAST_POINTS) return [];
@@ -37,7 +37,7 @@ export function changePoints(values: readonly number[], random: Random): ChangeP
   ];
 }
 
-/** Stops at 1 once p exceeds `FALSE_RATE`. In a quiet series, that takes a few permutations. */
+/** Permutation p-value. Returns 1 once p exceeds `FALSE_RATE`, which is soon in a quiet series. */
 function chanceOf(statistic: number, values: readonly number[], random: Random): number {
   let asLarge = 1;
   for (let permutation = 0; permutation < PERMUTATIONS; permutation++) {
@@ -51,7 +51,7 @@ function chanceOf(statistic: number, values: readonly number[], random: Random):
 /** The split with the largest energy distance between its parts, scaled by their sizes. */
 function bestSplit(values: readonly number[]): { at: number; statistic: number } {
   const n = values.length;
-  // Sums of distances between the parts, and within each. A point that moves takes its own along.
+  // Sums of distances between the parts, and within each. Updated as each point changes sides.
   let [between, left, right] = [0, 0, 0];
   for (let i = 0; i < n; i++) for (let j = i + 1; j < n; j++) right += distance(values, i, j);
   let best = { at: LEAST_SEGMENT, statistic: -Infinity };

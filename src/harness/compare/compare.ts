@@ -98,7 +98,7 @@ function sideOf({ id, startedAt, environment: { git } }: Run): Comparison['base'
   return { id, startedAt, ...(git !== undefined && { commit: git.commit, dirty: git.dirty }) };
 }
 
-/** In the order of BASE. Repeated names are numbered, so the first is compared with the first. */
+/** Pairs items by name, in BASE's order. Repeated names are numbered and paired in order. */
 function pair<T>(base: readonly T[], head: readonly T[], nameOf: (each: T) => string) {
   const named = (all: readonly T[]) => {
     const seen = new Map<string, number>();

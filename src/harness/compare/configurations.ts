@@ -2,7 +2,7 @@
 
 import type { ScenarioResult } from '../result/schema.ts';
 
-/** These judge or explain what was measured, and do not change it. */
+/** Configuration keys that do not affect the measurements. */
 const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds']);
 
 /** The part of a scenario's configuration that its times depend on. */
@@ -18,7 +18,7 @@ export function loadOf({ configuration, target, nodes, seed }: ScenarioResult): 
   return { ...kept, ...howReached(cluster), target, nodes: nodes.length, ...drawn };
 }
 
-/** Earlier results have these in `cluster`, not in `system`. */
+/** Older results have `reads` and `links` in `cluster`, not in `system`. */
 function howReached(cluster: unknown): Record<string, unknown> {
   const { reads, links } = (cluster ?? {}) as Record<string, unknown>;
   return { reads, links };

@@ -6,8 +6,8 @@ import type { Environment } from '../result/schema.ts';
 const GIB = 2 ** 30;
 
 /**
- * What times depend on. Each container has a new host name, so that is left out. Memory is rounded,
- * because kernels of one build keep slightly different amounts for themselves.
+ * Machine properties that affect times. Each container has a new host name, so that is left out.
+ * Memory is rounded, because kernels of one build keep slightly different amounts for themselves.
  */
 export function fingerprintOf(environment: Environment): Readonly<Record<string, string>> {
   return {
@@ -33,7 +33,7 @@ const MATTERS: Readonly<Record<string, Difference['matters']>> = {
   memory: 'little',
 };
 
-/** Another patch of the kernel or of Node hardly changes times; another series may. */
+/** A different kernel or Node patch hardly changes times; a different release series may. */
 function weigh(what: string, base: string, head: string): Difference['matters'] {
   const seriesOf = (version: string) => version.split('.', what === 'Node' ? 1 : 2).join('.');
   return MATTERS[what] ?? (seriesOf(base) === seriesOf(head) ? 'little' : 'some');

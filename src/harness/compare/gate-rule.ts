@@ -17,7 +17,7 @@
 // use a smaller first share: if all are slower, p = 2^-10 = 0.098 %, and 0.5 % * 0.2 = 0.1 %.
 //
 // Ranks cannot tell a factor of 100 from one of 1.01. So huge changes have a rule of their own
-// (`HUGE`), which needs only four rounds, and so has memory (`GROWN`), which hardly varies.
+// (`HUGE`), which needs only four rounds, and so does memory (`GROWN`), which hardly varies.
 
 import { known } from '../../runtime/assert.ts';
 import { holm } from './holm.ts';
@@ -60,7 +60,7 @@ export interface Leap {
   readonly chance: number;
 }
 
-/** Probability that a gate calls anything slower that did not change. The same again for faster. */
+/** Probability that a gate calls any unchanged benchmark slower. Likewise for faster. */
 export const CHANGE_LEVEL = 0.005;
 
 /** Probability that a difference of `CLOSELY` is called the same. */
@@ -82,16 +82,16 @@ export interface Judgement {
   readonly measured: number;
   /** Estimated ln(HEAD / BASE) of those rounds, or of all before the first look. */
   readonly estimate: PairedEstimate | undefined;
-  /** Adjusted for all looks so far and all benchmarks; 1 before the first look. */
+  /** p-values, adjusted for all looks so far and all benchmarks; 1 before the first look. */
   readonly pSlower: number;
   readonly pFaster: number;
 }
 
-/** ln of the ratio from which a benchmark counts as slower. Smaller differences are the same. */
+/** ln of the smallest ratio that counts as slower. Smaller differences count as the same. */
 export type LeastChanges = (id: string) => number;
 
 interface State {
-  /** Over the looks so far, not yet adjusted for the number of benchmarks. */
+  /** p-values over the looks so far, not yet adjusted for the number of benchmarks. */
   pSlower: number;
   pFaster: number;
   judgement: Judgement;
@@ -132,8 +132,8 @@ const HARMLESS = Math.log(1.2);
 const HARMLESS_CONFIDENCE = 0.93;
 
 /**
- * Whether undecided rounds exclude a slowdown by more than 20 %, or more than what counts, and do
- * not point to one either. That takes at least four rounds.
+ * Whether undecided rounds exclude a slowdown above 20 % (or `leastChange`, if larger), and do not
+ * suggest a smaller one either. That takes at least four rounds.
  */
 export function isHarmless(rounds: readonly number[], leastChange = LEAST_CHANGE): boolean {
   if (rounds.length === 0) return false;
@@ -145,8 +145,8 @@ export function isHarmless(rounds: readonly number[], leastChange = LEAST_CHANGE
 export type CutShort = 'the budget' | 'the interruption';
 
 /**
- * The final verdict. A slowdown counts only if fresh rounds confirm it, judged by themselves. What
- * one measurement saw and the next did not is undecided.
+ * The final verdict. A slowdown counts only if fresh rounds confirm it, judged by themselves. An
+ * unconfirmed slowdown is undecided.
  * @param by what ended the measuring, if it was cut short
  */
 export function conclude(

@@ -1,5 +1,5 @@
-// How often the gate was right in recorded gates whose truth is known, and how often other methods
-// would have been right on the same data.
+// How often the gate was right in recorded gates with a known ground truth, and how often other
+// methods would have been right on the same data.
 
 import { known } from '../../runtime/assert.ts';
 import { medianOf } from '../../runtime/median.ts';

@@ -3,7 +3,7 @@
 
 import { assert } from '../../runtime/assert.ts';
 
-/** The adjusted p of each. Those of at most alpha are rejected together at the level alpha. */
+/** Adjusted p-values. Rejecting those up to alpha keeps the family-wise error rate within alpha. */
 export function holm(probabilities: readonly number[]): number[] {
   assert(
     probabilities.every((p) => p >= 0 && p <= 1),

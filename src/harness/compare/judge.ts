@@ -1,6 +1,6 @@
 // Turns two recordings of a quantity into a verdict. Recordings of the same code differ by far more
-// than their intervals say, which do not contain what else the machine did. Of 896 comparisons of
-// one commit (32 benchmarks, some beside a busy neighbour), four lay beyond a factor of 2 with
+// than their intervals suggest, because these ignore other load on the machine. Of 896 comparisons
+// of one commit (32 benchmarks, some beside a busy neighbour), four lay beyond a factor of 2 with
 // their whole interval, with the yardstick's correction and without; the largest was 2.3. Hence the
 // factor: a verdict that is often wrong is worth nothing.
 
@@ -10,7 +10,7 @@ import type { Measurement, Quantity, VerdictWord } from '../result/comparison.ts
 /** 'slower' and 'faster' need the whole interval beyond this factor. */
 const CLEARLY = 2.5;
 
-/** For results without a yardstick: a benchmark differed by 2.5 between two of one commit. */
+/** Factor for results without a yardstick, where two runs of one commit differed by 2.5. */
 export const CLEARLY_WITHOUT_YARDSTICK = 3;
 
 /** 'same' needs the whole interval within this factor. */
@@ -49,7 +49,7 @@ export function driftOf(measurements: readonly Measurement[]): { ratio: number; 
 export interface MachineSpeed {
   /** HEAD / BASE of the time for the same work, above 1 if the machine was slower. */
   readonly ratio: number;
-  /** The benchmarks all moved alike, which may also be due to the code. */
+  /** Source of the ratio. 'benchmarks' is their common drift, which may also be due to the code. */
   readonly by: 'yardstick' | 'benchmarks';
 }
 

@@ -6,7 +6,7 @@ import type { Run, Speed } from '../result/schema.ts';
  * The kernels of the yardstick that say most about benchmarks. In eight recordings of one commit
  * (32 benchmarks, some beside a busy neighbour), nine pairs of medians in ten differed by less than
  * 1.78 without this correction, and by less than 1.47 with it. 4.1 % differed by more than 2
- * without it, and 0.7 % with it. Memory and allocation scatter more than they would correct.
+ * without it, and 0.7 % with it. The memory and allocation kernels add more noise than they remove.
  */
 const TELLING = ['arithmetic', 'systemCall'] as const;
 

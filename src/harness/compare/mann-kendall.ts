@@ -1,5 +1,5 @@
 // Whether a series rises or falls: H. Mann, "Nonparametric tests against trend", 1945, with the
-// slope of P. Sen, 1968. Neither minds single outliers, nor how the noise is distributed.
+// slope of P. Sen, 1968. Both are distribution-free and robust to single outliers.
 
 import { assert } from '../../runtime/assert.ts';
 import { medianOf } from '../../runtime/median.ts';
@@ -12,7 +12,7 @@ export interface Trend {
   readonly change: number;
 }
 
-/** @param series 8 or more finite values, in the order of time, at equal distances */
+/** @param series 8 or more finite values, in time order and evenly spaced */
 export function trendOf(series: readonly number[]): Trend {
   const n = series.length;
   assert(n >= 8, `a trend takes at least 8 values, not ${n}`);

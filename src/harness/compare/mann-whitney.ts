@@ -1,5 +1,5 @@
 // H. Mann, D. Whitney, "On a test of whether one of two random variables is stochastically larger
-// than the other", 1947. benchstat uses it. Here it only shows what it says about dependent data.
+// than the other", 1947. benchstat uses it. Here it only shows how it behaves on dependent data.
 
 import { assert } from '../../runtime/assert.ts';
 

@@ -38,9 +38,9 @@ const MOST_CROWDED = 0.2;
 const STILL_FAST = 1.5;
 
 /**
- * Whether a busy neighbour may have made the difference. Times do not include what this thread
- * waited for a processor. They do include what others waited: processes that the benchmark waits
- * for, and V8's own threads, without which code stays slow for longer.
+ * Whether a busy neighbour may have made the difference. Times exclude this thread's wait for a
+ * processor, but include the waits of others: processes that the benchmark waits for, and V8's own
+ * threads, without which code stays slow for longer.
  *
  * In ten recordings of one commit beside some ten programs on two processors (65 benchmarks, 5,850
  * comparisons), 40 were called slower without this check, and none with it.
@@ -79,7 +79,7 @@ export function compareCounts([base, head]: readonly [Counted, Counted]): CountC
   });
 }
 
-/** What `other` no longer counts cannot be gated, such as 'raft/read-index-round messages'. */
+/** Counts that `other` lacks, such as 'raft/read-index-round messages'. They cannot be gated. */
 export function countsMissing(one: Microbenchmark, other: Microbenchmark): string[] {
   const names = Object.keys(one.counts?.counted ?? {});
   return names.filter((name) => other.counts?.counted[name] === undefined).map((name) => `${one.id} ${name}`);

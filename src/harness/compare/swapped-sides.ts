@@ -1,8 +1,8 @@
 // How often the gate would call the same code changed, from far more gates than can be measured.
-// Chance decides which of two fresh processes is BASE, so swapping them gives a round that could as
-// well have been measured. The machine gives the sizes of the differences, a coin their signs. The
-// signed-rank test rests on this (R. A. Fisher, "The design of experiments", 1935). Here it covers
-// the whole rule, with its looks, its least change and its rerun.
+// Which of two fresh processes is BASE is random, so swapping them gives an equally likely round.
+// The machine gives the sizes of the differences, a coin their signs. The signed-rank test rests on
+// this (R. A. Fisher, "The design of experiments", 1935). Here it covers the whole rule, with its
+// looks, its least change and its rerun.
 
 import { known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';

@@ -21,7 +21,7 @@ const DEVIATIONS = 3;
 /** Fixed, so that the same results always have the same changes. */
 const SEED = 1;
 
-/** Older points are left out: they say little, and the search takes the square of their number. */
+/** Older points are left out: they say little, and the search takes quadratic time. */
 const MOST_POINTS = 200;
 
 interface Reading {
@@ -154,7 +154,7 @@ function ofScenario(scenario: ScenarioResult): Reading[] {
 
 function finish({ points: all, ...series }: Growing): Trend {
   const points = all.slice(-MOST_POINTS);
-  // Times scatter in proportion, so their logarithms are used. A series with a 0 has none.
+  // Noise is proportional to the value, so use logarithms, unless the series contains a 0.
   const hasLogarithm = points.every(({ value }) => value > 0);
   const scaled = points.map(({ value }) => (hasLogarithm ? Math.log(value) : value));
   const unscaled = (value: number) => (hasLogarithm ? Math.exp(value) : Math.max(0, value));
@@ -179,7 +179,7 @@ function finish({ points: all, ...series }: Growing): Trend {
   };
 }
 
-/** Puts a tiny number in the place of 0, which has no ratio to anything. */
+/** Replaces 0 with a tiny number, so that the ratio is finite and positive. */
 function ratioOf(after: number, before: number): number {
   return Math.max(after, Number.EPSILON) / Math.max(before, Number.EPSILON);
 }

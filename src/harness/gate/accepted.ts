@@ -1,4 +1,4 @@
-// results/accepted.json lists slowdowns that were wanted, reviewed like code. Each holds for gates
+// results/accepted.json lists intended slowdowns, reviewed like code. Each applies to gates
 // whose HEAD contains the commit that it names and whose BASE does not.
 
 import { z } from 'zod';
@@ -20,7 +20,7 @@ export function readAccepted(path: string): Promise<Acceptance[]> {
   return readReviewed(path, acceptanceSchema);
 }
 
-/** Reads a JSON list that people write. A missing file is an empty list. @throws ResultError */
+/** Reads a hand-written JSON list. A missing file is an empty list. @throws ResultError */
 export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promise<T[]> {
   try {
     return await readChecked(path, z.array(schema), 'list');
@@ -30,7 +30,7 @@ export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promi
   }
 }
 
-/** Those whose commit only HEAD has. @throws AcceptanceError when a shallow clone cannot tell */
+/** Acceptances of commits only in HEAD. @throws AcceptanceError if a shallow clone cannot tell */
 export async function acceptancesBetween(
   accepted: readonly Acceptance[],
   base: Tree,
@@ -54,7 +54,7 @@ export async function acceptancesBetween(
 
 /**
  * Accepts a slower subject whose estimate exceeds an accepted ratio by at most 3 %, because no two
- * runs say exactly the same. The interval does not count: the wider it is, the more would pass.
+ * runs agree exactly. The interval does not count: the wider it is, the more would pass.
  */
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
   const { verdict, better, first, id } = subject;

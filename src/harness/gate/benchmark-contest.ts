@@ -13,7 +13,7 @@ import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 export interface BenchmarkContestOptions {
   readonly projects: Projects;
   readonly injection: Injection | undefined;
-  /** ln of the ratio from which its time counts as changed. Default: `LEAST_CHANGE`. */
+  /** ln of the smallest time ratio that counts as a change. Default: `LEAST_CHANGE`. */
   readonly leastChange?: number | undefined;
   /** Receives the samples of every round, so that they can be judged in other ways. */
   readonly onRound?: (which: RoundKind, samples: DuetSamples) => void;
@@ -24,8 +24,8 @@ interface Figure extends Metric {
 }
 
 /**
- * The median time comes first. The mean shows what is slow but rare, and memory what speed may have
- * cost. Metrics that vary more must change by more.
+ * The median time comes first. The mean reveals rare slow calls, and memory the possible cost of a
+ * speedup. Metrics that vary more must change by more.
  */
 function figuresOf(id: string, leastChange: number | undefined): readonly Figure[] {
   const lower = { better: 'lower' } as const;

@@ -15,7 +15,7 @@ import { textOf } from './manifests.ts';
 
 export interface CommonBenchmark {
   readonly id: string;
-  /** File that has it on each side, relative to the project. */
+  /** File that defines the benchmark on each side, relative to the project. */
   readonly files: Readonly<Record<Side, string>>;
   /** Whether the two files differ, so that they may measure different operations. */
   readonly edited: boolean;
@@ -71,7 +71,7 @@ interface SideList {
   readonly broken: readonly BrokenSuite[];
 }
 
-/** Loads all files in one process. A file that ends it, or hangs, costs only itself. */
+/** Loads all files in one process. A file that crashes or hangs it does not affect the others. */
 async function listSide(
   side: Side,
   projects: Projects,
@@ -125,13 +125,13 @@ export interface PreparedBenchmark {
 }
 
 /**
- * Sides get the same number of calls per sample unless a call takes so many times as long on one of
- * them. The first calls of a sample cost more than the others: with a third of the calls, the same
- * code of one benchmark differed by 5 %.
+ * Sides get the same number of calls per sample unless a call takes this many times as long on one
+ * of them. The first calls of a sample cost more than the others: with a third of the calls, the
+ * same code of one benchmark differed by 5 %.
  */
 const MUCH_LONGER = 50;
 
-/** Times per call that are alike: within this factor. */
+/** Times per call within this factor count as alike. */
 const ALIKE = 1.5;
 
 /**
@@ -168,7 +168,7 @@ export async function prepareBenchmark(
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');
     return { work, counts, side: { ...measured, injected: { injection, units } } };
   };
-  // At once if each side has a core. If both fail, BASE's error is thrown.
+  // In parallel if each side has a core. If both fail, BASE's error is thrown.
   const [first, second] = await both(begin('base', core), () => begin('head', spareCore ?? core), spareCore !== undefined);
   const size = sizeBeside(first.own, second.own);
   const [base, head] = await both(
@@ -192,7 +192,7 @@ function requireWork(base: Work, head: Work): void {
   throw new DuetError(`in head: ${head.doubt}`);
 }
 
-/** At once, it waits for both even if one fails, and prefers the error of the first. */
+/** With `atOnce`, waits for both even if one fails, and prefers the error of `first`. */
 async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
   if (!atOnce) return [await first, await second()];
   const [a, b] = await Promise.allSettled([first, second()]);

@@ -6,7 +6,7 @@ import { exists } from './manifests.ts';
 import { runProgram, TreeError } from './run-program.ts';
 
 export interface CheckOut {
-  /** Root of the checkout to take it from, which stays as it is. */
+  /** Root of the source checkout, which is not modified. */
   readonly repository: string;
   readonly tree: string;
   readonly commit: string;
@@ -42,7 +42,7 @@ export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): P
   return isChanged;
 }
 
-/** Copes with half a worktree, which git leaves when a second Ctrl-C ends it. */
+/** Also handles the partial worktree that git leaves when a second Ctrl-C kills it. */
 async function removeTree(repository: string, tree: string): Promise<void> {
   const remove = () => runProgram('git', ['worktree', 'remove', '--force', tree], { cwd: repository });
   await remove().catch(async () => {

@@ -11,25 +11,25 @@ export interface Contest {
   readonly metrics: readonly Metric[];
   /**
    * Plays one round. Resolves with a pair for each metric.
-   * @throws ContestError when this contest cannot be measured, and leaves the gate; DisturbedError
-   * when only this round says nothing; the signal's reason when aborted
+   * @throws ContestError when this contest cannot be measured and must be dropped; DisturbedError
+   * when only this round is unusable; the signal's reason when aborted
    */
   play(which: RoundKind, surroundings: Surroundings): Promise<readonly Pair[]>;
 }
 
 export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure'> {
-  /** As the gate prints it: 'suite/name', or scenario and metric. */
+  /** Name that the gate prints: 'suite/name', or scenario and metric. */
   readonly id: string;
-  /** ln of the ratio from which a change counts. Default: `LEAST_CHANGE`. */
+  /** ln of the smallest ratio that counts as a change. Default: `LEAST_CHANGE`. */
   readonly leastChange?: number;
 }
 
-/** Memory hardly varies between processes, so a change of it needs no rerun. */
+/** Memory hardly varies between processes, so a memory change needs no rerun. */
 export function isMemory({ measure }: Pick<Metric, 'measure'>): boolean {
   return measure === 'allocated' || measure === 'prepared' || measure === 'retained';
 }
 
-/** What one round measured, in the metric's unit, above 0. */
+/** Measurements of one round, in the metric's unit, above 0. */
 export interface Pair {
   readonly base: number;
   readonly head: number;

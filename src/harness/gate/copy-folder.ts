@@ -5,7 +5,7 @@ import { copyFile, link, mkdir, readdir, readlink, realpath, symlink } from 'nod
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
 export interface FolderCopy {
-  /** Below `root`. */
+  /** Source folder, inside `root`. */
   readonly from: string;
   readonly to: string;
   /** Links into this folder become links into `toRoot`. */

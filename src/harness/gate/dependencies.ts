@@ -12,7 +12,7 @@ import { runProgram, TreeError } from './run-program.ts';
 interface Manager {
   readonly name: string;
   readonly lockFiles: readonly string[];
-  /** Must accept an outdated lock file, because nobody can repair that of an old commit. */
+  /** Must accept an outdated lock file, because it cannot be fixed in an old commit. */
   readonly install: readonly string[];
 }
 
@@ -113,7 +113,7 @@ function hasInstallScript({ manifest }: Declared): boolean {
   );
 }
 
-/** The first with a lock file, preferably the one that package.json names. Else that, or npm. */
+/** Prefers a manager with a lock file, then the one that package.json names, then npm. */
 async function managerOf(folder: string): Promise<{ readonly manager: Manager; readonly isLocked: boolean }> {
   const { packageManager } = await manifestOf(folder);
   const named = MANAGERS.find(({ name }) => String(packageManager).startsWith(`${name}@`));

@@ -105,7 +105,7 @@ export class DuetProcess {
     const pending = Promise.withResolvers<DuetAnswer>();
     this.#pending = pending;
     const cancel = clock.schedule(limitMs, () =>
-      pending.reject(new DuetError(`the process of ${side} did not answer to '${command.do}' within ${limitMs} ms`)),
+      pending.reject(new DuetError(`the process of ${side} did not answer '${command.do}' within ${limitMs} ms`)),
     );
     const onAbort = () => pending.reject(signal.reason);
     if (command.do !== 'close') signal.addEventListener('abort', onAbort, { once: true });

@@ -1,5 +1,5 @@
-// Runs the benchmarks of one tree, as the gate asks. It is part of the Windtunnel that gates: of
-// the tree it loads only benchmark files.
+// Runs the benchmarks of one tree, as the gate asks. It belongs to the Windtunnel that runs the
+// gate, and loads only benchmark files from the tree.
 //
 // Started in the project's folder as `node duet-program.ts FOLDER [CHECKOUT]`, with an IPC channel,
 // and ends when the channel does. It refuses modules below CHECKOUT, which belong to no commit.
@@ -26,7 +26,7 @@ const SAMPLE_MS = 3;
 
 const CALIBRATION_MS = 120;
 
-/** In the process's own time, because on a busy machine it may do nothing for a while. */
+/** Minimum warm-up, measured with `ownTime` because a busy machine may stall the process. */
 const WARM_UP_MS = 100;
 const LONGEST_WARM_UP_MS = 8 * WARM_UP_MS;
 
@@ -91,7 +91,7 @@ async function warm(calls: number, injected?: Injected): Promise<void> {
 
 const SIZE_ATTEMPTS = 10;
 
-/** Tries out what `calibrate` finds: on a busy machine it may have seen only a few batches. */
+/** Verifies the result of `calibrate`: on a busy machine it may have seen only a few batches. */
 async function sizeOfSample(): Promise<{ readonly calls: number; readonly sampleMs: number }> {
   await warm(1);
   const each = theBenchmark();
@@ -105,7 +105,7 @@ async function sizeOfSample(): Promise<{ readonly calls: number; readonly sample
   return { calls, sampleMs };
 }
 
-/** True once enough was done, and the last third of it was not faster than the third before. */
+/** True after the minimum warm-up, if its last third was no faster than the third before. */
 function isWarm(batches: readonly { readonly endMs: number; readonly tookMs: number }[]): boolean {
   const workedMs = batches.at(-1)?.endMs ?? 0;
   if (workedMs < WARM_UP_MS) return false;
@@ -125,7 +125,7 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   const before = process.resourceUsage();
   const clockStartMs = clock.now();
   const startMs = ownTime.now();
-  // Awaiting a value that is no promise would cost a turn of the microtask queue.
+  // Awaiting a value that is not a promise would cost a turn of the microtask queue.
   if (each.kind === 'async') await batch();
   else void batch();
   work?.();
@@ -133,7 +133,7 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   const clockMs = clock.now() - clockStartMs;
   const after = process.resourceUsage();
   const helpedMs = Math.max(0, helperTimeMs() - helpedBeforeMs);
-  // Own time lacks what helpers did while this thread was ready to run.
+  // `ownTime` excludes the work that helpers did while this thread was ready to run.
   const elapsedMs = Math.min(clockMs, ownMs + helpedMs);
   operations += calls * each.operationsPerCall;
   return {
@@ -143,7 +143,7 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   };
 }
 
-/** Node offers this only behind a flag, which can be set for contexts that are made later. */
+/** Node exposes `gc` only behind a flag. Setting it at run time affects new contexts. */
 function collectGarbage(): void {
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();
@@ -159,7 +159,7 @@ function measureMemory(): Memory {
 /** Compiling and measuring allocate some tens of KiB themselves. */
 const ALLOCATION_NOISE_BYTES = 128 * 1_024;
 
-/** Adds what was collected to the growth of the heap. V8's own total moves in steps of 256 KiB. */
+/** Measures heap growth plus collected bytes. V8's own total moves in steps of 256 KiB. */
 async function measureAllocation(calls: number): Promise<number> {
   const each = theBenchmark();
   const batch = batchOf(each, calls);

@@ -36,33 +36,33 @@ export type DuetAnswer =
   | { readonly is: 'listed'; readonly suite?: ListedSuite }
   | { readonly is: 'prepared' }
   | { readonly is: 'missing' }
-  /** `sampleMs` is about the time that so many calls take. */
+  /** `sampleMs` is roughly how long that many calls take. */
   | { readonly is: 'calibrated'; readonly calls: number; readonly sampleMs: number }
   | { readonly is: 'warm' }
-  /** `doubt` says why this cannot have been work. */
+  /** `doubt` says why the benchmark seems to do no work. */
   | { readonly is: 'checked-work'; readonly nanoseconds: number; readonly doubt?: string }
   | { readonly is: 'counted'; readonly counts?: Counts }
   /** `units` of extra work take as long as a batch. */
   | { readonly is: 'calibrated-injection'; readonly units: number }
   | { readonly is: 'sampled'; readonly sample: Sample }
   | { readonly is: 'memory'; readonly memory: Memory }
-  /** Per operation, or the least that can be told from nothing. */
+  /** Bytes allocated per operation, or the noise floor if that is higher. */
   | { readonly is: 'allocated'; readonly bytes: number }
   | { readonly is: 'profiled'; readonly profile: Profiler.Profile }
   | { readonly is: 'closed' }
   | { readonly is: 'failed'; readonly error: string };
 
 export interface Sample {
-  /** Per operation. */
+  /** Time per operation. */
   readonly nanoseconds: number;
   /** Whether another process took the core during the sample, so that its time is included. */
   readonly preempted: boolean;
 }
 
 export interface Memory {
-  /** On the heap and in buffers, after garbage collection. */
+  /** Bytes on the heap and in buffers, after garbage collection. */
   readonly usedBytes: number;
-  /** Performed since the process started. */
+  /** Operations performed since the process started. */
   readonly operations: number;
 }
 

@@ -11,17 +11,17 @@ export type Side = (typeof SIDES)[number];
 
 const SAMPLES = 24;
 
-/** Limit for the samples of one side. Slow calls get fewer samples, but at least three. */
+/** Sampling time limit per side. Slow calls get fewer samples, but at least three. */
 const MOST_SAMPLING_MS = 250;
 const LEAST_SAMPLES = 3;
 
 /** If samples are disturbed, at most this many times as many are taken. */
 const MOST_TIMES_AS_MANY = 3;
 
-/** Share of the wanted samples. With fewer undisturbed ones, all samples count. */
+/** If less than this share of the wanted samples is undisturbed, all samples count. */
 const LEAST_UNDISTURBED = 1 / 3;
 
-/** Allocation is measured over the calls of so many samples. */
+/** Allocation is measured over the calls of this many samples. */
 const ALLOCATION_SAMPLES = 8;
 
 export interface Projects extends Readonly<Record<Side, string>> {
@@ -30,7 +30,7 @@ export interface Projects extends Readonly<Record<Side, string>> {
 }
 
 export interface DuetSide {
-  /** Relative to the project. */
+  /** Benchmark file, relative to the project. */
   readonly file: string;
   readonly calls: number;
   readonly sampleMs: number;
@@ -51,11 +51,11 @@ export interface DuetRound {
 }
 
 interface MemoryUse {
-  /** Per operation, or the least that can be told from nothing. */
+  /** Bytes allocated per operation, or the noise floor if that is higher. */
   readonly allocatedBytes: number;
-  /** In use once the suite is prepared, Node included. */
+  /** Memory in use once the suite is prepared, Node included. */
   readonly preparedBytes: number;
-  /** In use after the same number of operations on both sides, Node included. */
+  /** Memory in use after the same number of operations on both sides, Node included. */
   readonly finalBytes: number;
 }
 
@@ -86,7 +86,7 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
     await ready(first, core);
     await ready(second, core);
   } else {
-    // Both prepare at once, in half the time. Chance decides which one then moves to the other's
+    // Both prepare at once, in half the time. A randomly chosen one then moves to the other's
     // core. A discarded sample of each refills the caches.
     const [, moved] = await Promise.all([ready(first, core), ready(second, spareCore)]);
     await moved.moveTo(core);
@@ -95,12 +95,12 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   const samples: Record<Side, Sample[]> = { base: [], head: [] };
   const wanted = Math.min(samplesFor(duet.base), samplesFor(duet.head));
   const isEnough = (side: Side) => undisturbed(samples[side]).length >= wanted;
-  // Always in pairs. A sample is faster after one of the same side, whose caches and core it finds.
+  // Always sample in pairs: after a sample of the same side, caches and core are still warm.
   while (!SIDES.every(isEnough) && samples.base.length < MOST_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
   const after = { base: await memoryOf(processOf('base')), head: await memoryOf(processOf('head')) };
   const operations = Math.min(after.base.operations, after.head.operations);
-  // The same number for both sides, because the least that can be measured depends on it.
+  // The same number for both sides, because the noise floor depends on it.
   const calls = ALLOCATION_SAMPLES * Math.min(duet.base.calls, duet.head.calls);
   const memoryUse = async (side: Side): Promise<MemoryUse> => {
     const before = known(prepared.get(side), 'it is ready');
@@ -136,7 +136,7 @@ function undisturbed(samples: readonly Sample[]): Sample[] {
 
 /**
  * Leaves out samples in which the process lost its core, unless too few others remain: the threads
- * of one benchmark take their single core from one another.
+ * of one benchmark compete for a single core.
  */
 function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: number): DuetSamples {
   const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < LEAST_UNDISTURBED * wanted);

@@ -11,7 +11,7 @@ import { layOut } from '../result/layout.ts';
 import { writeWhole } from '../result/whole-file.ts';
 import type { GateOutcome } from './gate.ts';
 
-/** Writes each file completely or not at all. Resolves with the gate under its folder's name. */
+/** Writes each file atomically. The id of the returned gate is the name of its folder. */
 export async function writeGate(
   results: string,
   { gate, profiles }: GateOutcome,

@@ -62,7 +62,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly scenarios: readonly ValidScenario[];
   /** Environment of HEAD's nodes in scenarios, to start known-bad variants. */
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
-  /** Slowdown that HEAD gets on purpose, in every benchmark. */
+  /** Slowdown injected into every benchmark of HEAD. */
   readonly injection: Injection | undefined;
   readonly checkout: string;
   /** Shell command that runs in both trees before anything is measured. */
@@ -153,7 +153,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   return { gate: { ...result, exit: gateExit(result, options.strict) }, profiles };
 }
 
-/** Adds the functions that take more time to what got slower. Profiles are by file name. */
+/** Profiles slower subjects to find the functions that grew. Profiles are keyed by file name. */
 async function profileSlower(
   judged: readonly GateSubject[],
   benchmarks: readonly BenchmarkContest[],
@@ -190,7 +190,7 @@ function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] 
 }
 
 /**
- * Subjects for all metrics. Those besides the time are listed only if they seem to have changed.
+ * Subjects for all metrics. Metrics other than time are listed only if they seem to have changed.
  * @param by what ended the measuring, for metrics with too few rounds
  */
 export function subjectsOf(all: readonly Series[], benchmarks: readonly BenchmarkContest[], by: CutShort): GateSubject[] {
@@ -230,8 +230,8 @@ export function subjectsOf(all: readonly Series[], benchmarks: readonly Benchmar
 }
 
 /**
- * Whether another subject says the same already: the median of a mean, or the prepared memory of a
- * suite, which all its benchmarks share and memory after the run includes.
+ * Whether another subject already reports this change. A median covers its mean. A suite's prepared
+ * memory covers the prepared and retained memory of all its benchmarks.
  */
 function isRepetition({ id, measure, verdict }: GateSubject, all: readonly GateSubject[]): boolean {
   const suiteOf = (name: string) => name.split('/', 1)[0];
@@ -241,7 +241,7 @@ function isRepetition({ id, measure, verdict }: GateSubject, all: readonly GateS
   return (measure === 'prepared' || measure === 'retained') && prepared !== undefined && prepared.id !== id;
 }
 
-/** An undecided contest that was given up because it was disturbed gives that as its reason. */
+/** If an undecided contest was abandoned as disturbed, the disturbance becomes its reason. */
 function verdictOf(
   { error, idle, disturbed }: Pick<Series, 'error' | 'idle' | 'disturbed'>,
   concluded: ReturnType<typeof conclude>,
@@ -271,7 +271,7 @@ function ratiosOf(
   };
 }
 
-/** The most serious first: a slowdown stays one, whatever else is undecided. */
+/** Exit codes, most serious first. A slowdown outranks anything undecided. */
 const SERIOUSNESS = [EXIT.violated, EXIT.interrupted, EXIT.regression, EXIT.error, EXIT.invalid];
 
 export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean): Gate['exit'] {

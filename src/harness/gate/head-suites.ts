@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { suiteFiles } from '../micro/discover.ts';
 import type { Projects } from './duet.ts';
 
-/** Copies a folder named after benchmarks as a whole, with its helpers and data. */
+/** Copies suite files, and whole `bench` or `benchmark(s)` folders with their helpers and data. */
 export async function shareHeadSuites({ base, head }: Projects, patterns: readonly string[] | undefined): Promise<void> {
   const files = await suiteFiles(head, patterns);
   const folders = files.map((file) => dirname(file)).filter((folder) => /(^|\/)(bench|benchmarks?)$/.test(folder));

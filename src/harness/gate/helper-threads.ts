@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { processTree, threadsOf } from './cores.ts';
 
 /**
- * Finds the helpers that exist now. V8's background threads are none: they would have other cores.
+ * Finds the current helpers, except V8's background threads, which normally run on other cores.
  * @returns a function that reads their processor time in milliseconds; 0 outside Linux
  */
 export function watchHelperThreads(): () => number {

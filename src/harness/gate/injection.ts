@@ -76,7 +76,7 @@ function lowerQuartile(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[numbers.length >>> 2] as number;
 }
 
-/** Extra work of a batch. Draws its chance now, because the returned function is timed. */
+/** Extra work of a batch. Draws random numbers now, because the returned function is timed. */
 export function injectedWork({ kind, share }: Injection, units: UnitsPerBatch, calls: number, random: Random): () => void {
   const work = workOf(kind);
   if (kind !== 'tail') return () => work(Math.round(share * units));

@@ -1,7 +1,7 @@
-// Plays rounds of every contest until each metric can be judged, and again for what is slower, all
+// Plays rounds of every contest until each metric can be judged, and reruns slowdowns, all
 // within a budget.
 //
-// Contests take turns, one round each, so the rounds of a contest lie minutes apart, and a busy
+// Contests take turns, one round each, so the rounds of a contest are minutes apart, and a busy
 // minute affects only one of them. When the budget ends, all have about as many rounds.
 
 import { known } from '../../runtime/assert.ts';
@@ -31,7 +31,7 @@ export interface GateProgress {
 
 export interface PlayOptions {
   readonly budgetMs: number;
-  /** Rounds use them in turn. If empty, nothing is pinned. */
+  /** Cores that rounds use in turn. If empty, nothing is pinned. */
   readonly cores: readonly number[];
   readonly random: Random;
   readonly clock: Clock;
@@ -78,7 +78,7 @@ const STAGES: readonly number[] = [HUGE.rounds, ...LOOKS.map(({ rounds }) => rou
 /** Share of the budget that is kept for reruns. */
 export const RERUN_SHARE = 0.15;
 
-/** A contest is given up after so many consecutive disturbed rounds: the machine is too busy. */
+/** A contest is abandoned after this many disturbed rounds in a row: the machine is too busy. */
 const MOST_DISTURBANCES = 5;
 
 /** A series per metric, in the order of the contests. A budget or an abort leaves fewer rounds. */
@@ -123,7 +123,7 @@ class RoundKeeper {
     return this.#play(rounds, this.#entries.filter(isOpen), 'first');
   }
 
-  /** Measures contests that got slower afresh, until the slowdown is confirmed or refuted. */
+  /** Reruns contests that got slower until the slowdown is confirmed or refuted. */
   async confirm(): Promise<void> {
     const judged = this.#judged();
     for (const entry of this.#entries) {
@@ -262,12 +262,12 @@ function logRatio({ base, head }: Pair): number {
   return Math.log(head / base);
 }
 
-/** What the rule judges: above 0 where HEAD is worse. @param rounds ln(HEAD / BASE) of each */
+/** Input for the rule: above 0 where HEAD is worse. @param rounds ln(HEAD / BASE) of each */
 export function worseningsOf(better: Metric['better'], rounds: readonly number[]): number[] {
   return rounds.map((round) => (better === 'lower' ? round : -round));
 }
 
-/** One-sided level at which a metric is worth more rounds. It is no verdict. */
+/** One-sided level at which a metric is worth more rounds. It is not a verdict. */
 const SUSPICION_LEVEL = 0.07;
 
 /** Whether rounds suggest that HEAD is worse. Two or three never do. */

@@ -8,7 +8,7 @@ import type { Surroundings } from './contest.ts';
 import type { Duet, Side } from './duet.ts';
 import { DuetProcess } from './duet-process.ts';
 
-/** Share of an operation's time. Functions that grew by less are left out. */
+/** Functions that grew by less than this share of an operation's time are left out. */
 const LEAST_GROWTH = 0.01;
 const MOST_FUNCTIONS = 5;
 
@@ -53,7 +53,7 @@ export async function profileBenchmark(
   return { grown, profiles: { base: base.profile, head: head.profile } };
 }
 
-/** Nanoseconds per operation in each function itself, without those of the harness. */
+/** Self time of each function, in nanoseconds per operation. Excludes harness functions. */
 function timesOf({ nodes, samples = [], timeDeltas = [] }: Profiler.Profile, median: number, project: string) {
   const names = new Map(nodes.map(({ id, callFrame }) => [id, nameOf(callFrame, project)]));
   const times = new Map<string, number>();

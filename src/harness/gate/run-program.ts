@@ -10,17 +10,17 @@ export class TreeError extends Error {
 
 export interface ProgramOptions {
   readonly cwd: string;
-  /** Absent for what must happen even after an interruption. */
+  /** Absent for programs that must run even after an interruption. */
   readonly signal?: AbortSignal;
   /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Characters of a failed program's output that its error ends with. */
+/** Number of trailing characters of a failed program's output to include in the error. */
 const LAST_WORDS_LENGTH = 2_000;
 const MOST_OUTPUT_BYTES = 64 * 2 ** 20;
 
-/** Resolves with standard output. @throws TreeError with its last words, or the signal's reason */
+/** Resolves with stdout. @throws TreeError with the end of the output, or the signal's reason */
 export async function runProgram(program: string, words: readonly string[], options: ProgramOptions): Promise<string> {
   const { cwd, signal, environment } = options;
   try {

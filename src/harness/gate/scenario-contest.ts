@@ -1,6 +1,6 @@
 // A scenario as a contest of the gate. Each round plays it on a fresh cluster of BASE and on one of
-// HEAD, in turn. Both get the same seed, so they meet the same arrivals, keys and faults, and the
-// same harness. They alternate in who is first (ABBA), so that a trend of the machine favours
+// HEAD, in turn. Both get the same seed, so they see the same arrivals, keys and faults, and the
+// same harness. They take turns going first (ABBA), so that machine drift favours
 // neither.
 
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -12,15 +12,15 @@ import type { Tree, Trees } from './trees.ts';
 
 export interface ScenarioSide {
   readonly system: SystemData;
-  /** Where relative paths of the system begin. */
+  /** Folder against which the system's relative paths are resolved. */
   readonly systemFolder?: string | undefined;
   /** The bin/windtunnel.js that starts our own nodes. */
   readonly program?: string | undefined;
 }
 
 /**
- * Load, faults and thresholds are those of the checkout for both sides; only the system is each
- * commit's own. If BASE lacks the scenario, it starts the system of the checkout.
+ * Both sides use the checkout's load, faults and thresholds; only the system comes from each
+ * commit. If BASE lacks the scenario, it starts the system of the checkout.
  * @throws DuetError when the system does not come from the commits, so that both sides would be the
  * same; ScenarioError when a commit's scenario is invalid
  */
@@ -38,7 +38,7 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
     );
   const path = relative(trees.checkout, scenario.module);
   if (path.startsWith('..'))
-    throw new DuetError(`the scenario ${scenario.name} cannot be gated: ${scenario.module} lies outside of the repository`);
+    throw new DuetError(`the scenario ${scenario.name} cannot be gated: ${scenario.module} is outside the repository`);
   const side = async (tree: Tree): Promise<ScenarioSide> => {
     const file = join(tree.folder, path);
     return { system: existsSync(file) ? await systemIn(file) : scenario.system, systemFolder: dirname(file) };

@@ -19,7 +19,7 @@ export function readThresholds(path: string): Promise<Threshold[]> {
   return readReviewed(path, thresholdSchema);
 }
 
-/** Least change that counts, as ln of a ratio, by the first matching threshold; else undefined. */
+/** Smallest change that counts, as ln of a ratio, from the first matching threshold, if any. */
 export function leastChangeFor(id: string, thresholds: readonly Threshold[]): number | undefined {
   const found = thresholds.find(({ benchmark }) => benchmark === id || matchesGlob(id, benchmark));
   return found && Math.log(1 + Number.parseFloat(found.change) / 100);

@@ -1,6 +1,5 @@
-// Records gates whose truth is known: of the same code, alone and beside a busy neighbour, and of
-// code that was slowed down by a known share. Chance decides which benchmarks of a gate are slowed
-// down.
+// Records gates with a known ground truth: of the same code, alone and beside a busy neighbour, and
+// of code that was slowed down by a known share. The benchmarks to slow down are chosen at random.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdir, stat } from 'node:fs/promises';
@@ -53,7 +52,7 @@ export interface ValidationOptions {
   readonly checkout: string;
   readonly filter: string | undefined;
   readonly gates: number;
-  /** For all gates. One that does not end in time is not recorded. */
+  /** Time budget for all gates. A gate that does not finish in time is not recorded. */
   readonly budgetMs: number;
   readonly seed: number;
   readonly clock: Clock;
@@ -100,7 +99,7 @@ export async function validateGate(options: ValidationOptions): Promise<Validati
   return validation;
 }
 
-/** Undefined if time ran out or the signal aborted: a cut gate would count as undecided. */
+/** Undefined if time ran out or the signal aborted: a partial gate would count as undecided. */
 async function recordWholeGate(
   condition: Condition,
   random: Random,
@@ -207,7 +206,7 @@ export async function readValidations(path: string): Promise<Pick<Validation, 'r
   if (other >= 0)
     throw new ResultError(
       'invalid',
-      `${join(path, known(files[other], 'it was read'))} was recorded under another rule than ${files[0]}: judge it alone`,
+      `${join(path, known(files[other], 'it was read'))} was recorded under a different rule from ${files[0]}: judge it alone`,
     );
   return { rule: first.rule, gates: read.flatMap(({ gates }) => gates) };
 }

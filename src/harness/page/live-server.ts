@@ -1,4 +1,4 @@
-// Serves the page of a running run on this machine only. Builds it only while somebody looks.
+// Serves the live page of a run, on loopback only. Builds it only while there are viewers.
 
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -71,7 +71,7 @@ export class LiveServer {
       const { code, message } = error as NodeJS.ErrnoException;
       const why = code === 'EADDRINUSE' ? 'another program listens there' : message;
       throw new LivePageError(
-        `the page cannot be served at ${HOST}:${port}: ${why}; name another port, or none for one that is free`,
+        `the page cannot be served at ${HOST}:${port}: ${why}; name another port, or omit it to use a free one`,
         { cause: error },
       );
     }

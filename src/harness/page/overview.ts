@@ -12,7 +12,7 @@ import { headlinePart } from './headline-part.ts';
 import { type RunningState, runningBoard } from './live-part.ts';
 import { type Markup, markup } from './markup.ts';
 
-/** @param isRunning whether the run still goes on */
+/** @param isRunning whether the run is still in progress */
 export function pageHeader({ id, profile, startedAt, finishedAt, environment: on }: Run, isRunning: boolean): Markup {
   const facts = [
     ...(profile === undefined ? [] : [`profile ${profile}`]),

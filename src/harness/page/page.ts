@@ -14,11 +14,11 @@ import { runPart } from './run-part.ts';
 import { scenarioPart } from './scenario-part.ts';
 import type { ScenarioSpans } from './trace-part.ts';
 
-/** Limit of points on the time axes of all scenarios, and the least for one of them. */
+/** Maximum number of points on the time axes of all scenarios, and the minimum per scenario. */
 const ALL_POINTS = 12_000;
 const LEAST_POINTS = 200;
 
-/** Fewer points while the run goes on, because the page is built every second. */
+/** Fewer points during the run, because the page is built every second. */
 const LIVE_POINTS = 2_400;
 
 /** Limit in characters up to which waterfalls are added. Keeps the page below 2 MB. */
@@ -27,7 +27,7 @@ const MOST_CHARACTERS = 1_900_000;
 export interface PageOptions {
   /** Whether the page will be next to run.json, so that it can link to files there. */
   readonly isBesideResult: boolean;
-  /** State of a run that still goes on or has just ended. */
+  /** State of a run that is still in progress or has just ended. */
   readonly live?: LiveState;
   /** Spans of the kept traces, by scenario. Without them there are no waterfalls. */
   readonly spans?: readonly (ScenarioSpans | undefined)[];

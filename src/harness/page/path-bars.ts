@@ -25,7 +25,7 @@ export function pathBars(paths: readonly CriticalPath[]): Part {
 const MEANINGS: Record<KnownPart, string> = {
   'generator wait': 'from the instant the schedule wanted the request until it was sent: nobody was free to send it',
   'retry pause': 'between a failed attempt and the next one',
-  'failed attempts': 'attempts that failed, whole',
+  'failed attempts': 'the full duration of failed attempts',
   'pool wait': 'for a connection',
   network: 'between client and node, both ways',
   'event loop': 'for a process that was busy: the request, or its answer, had arrived and was not read yet',
@@ -38,7 +38,7 @@ const MEANINGS: Record<KnownPart, string> = {
   'peer fsync': 'making it durable there',
   quorum: 'what is left of the wait for a majority',
   apply: 'from the commit until the transaction that applies it is over',
-  'read-index': 'for a majority to confirm the leader of a read, and for the store to be that far',
+  'read-index': 'for a majority to confirm the leader of a read, and for the store to catch up',
   'reader wait': 'for a reader of the store',
   read: 'running the statement',
   other: 'the rest, such as work in the client after the answer',

@@ -16,7 +16,7 @@ const MOST_ROWS = 20;
 /** Characters that fit in the column of names. */
 const LONGEST_NAME = 8;
 
-/** Most changes to list. run.json has all. */
+/** Maximum number of changes to list. run.json has them all. */
 const LISTED = 400;
 
 interface Stretch {

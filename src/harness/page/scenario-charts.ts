@@ -14,13 +14,13 @@ import {
 } from '../result/schema.ts';
 import type { ChartData, ChartRequest, ChartSeries, ColourName, Moments, Shade } from './client/chart-data.ts';
 
-/** Least value on a log axis: one microsecond, in milliseconds. */
+/** Minimum value on a log axis: one microsecond, in milliseconds. */
 const LEAST_MS = 0.001;
 
 /** Points on a percentile curve per doubling of the rarity. */
 const POINTS_PER_DOUBLING = 8;
 
-/** Least number of samples above a percentile that is shown. */
+/** Minimum number of samples above a percentile that is shown. */
 const SAMPLES_ABOVE = 10;
 
 export function momentsOf({ durationMs, phases, faults, roles }: ScenarioResult): Moments {
@@ -32,7 +32,7 @@ export function momentsOf({ durationMs, phases, faults, roles }: ScenarioResult)
       toS: seconds(endMs),
       label: `${kind} of ${nodes.length > 0 ? namesInShort(nodes) : target}`,
     })),
-    // The first leader is no change.
+    // The initial leader is not a leader change.
     leaders: roles
       .filter(({ role, atMs }) => role === 'leader' && atMs > 0)
       .map(({ atMs, node, term }) => ({ atS: seconds(atMs), label: `${node} leads term ${term}` })),

@@ -35,7 +35,7 @@ export interface ScenarioContext {
   /** Index of the scenario in the run. */
   readonly number: number;
   readonly charts: ChartPlaces;
-  /** Most points in a chart over time. Keeps the page of a long run small. */
+  /** Maximum number of points in a chart over time. Keeps the page of a long run small. */
   readonly mostPoints: number;
   readonly link: FileLink;
   readonly traces: TraceContext;
@@ -146,7 +146,7 @@ function chartParts(
     members:
       members.length > 0 &&
       parts(
-        ['Members ', markup`<span class="note">what they say of themselves</span>`],
+        ['Members ', markup`<span class="note">metrics that they report</span>`],
         markup`<div class="columns">${members}</div>`,
       ),
     saturation: knee,

@@ -142,7 +142,7 @@ describe('a waterfall', () => {
     const bars = (text: string) => [...text.matchAll(/<rect class="part-[^>]*>/g)].map(([rect]) => rect);
     // Both are moved to the end of the span that waited for them.
     expect(bars(rectsOf(2))).toEqual(bars(rectsOf(900)));
-    expect(rectsOf(900)).toContain('<dt>clock</dt><dd>moved by -898ms, so that it lies within what waited for it</dd>');
+    expect(rectsOf(900)).toContain('<dt>clock</dt><dd>moved by -898ms, so that it lies within the span that waited for it</dd>');
     expect(rectsOf(0.5)).not.toContain('<dt>clock</dt>');
   });
 

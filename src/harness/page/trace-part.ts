@@ -68,7 +68,7 @@ export function shownTraces(scenario: ScenarioResult, { spans, mostBytes }: Trac
     if (bytes > mostBytes) break;
     shown.push({ kept, part });
   }
-  // The warm-up comes last, because nobody waited for it. The faults are open.
+  // The warm-up comes last, because nobody waited for it. The fault phase starts expanded.
   const order = [...new Set(phases.map(({ phase }) => phase))].filter((phase) => shown.some(({ kept }) => kept.phase === phase));
   order.sort((a, b) => Number(a === 'warmup') - Number(b === 'warmup'));
   const open = order.includes('fault') ? 'fault' : order[0];
@@ -92,7 +92,7 @@ function byUse(list: readonly KeptTrace[]): KeptTrace[] {
   return ranked.sort((a, b) => a.rank - b.rank).map(({ kept }) => kept);
 }
 
-/** Links a trace's id to its page, but only on the web: a result may be manipulated. */
+/** Links a trace's id to its page, but only over HTTP(S): results are untrusted input. */
 function traceLink(page: string | undefined): (traceId: string) => Part {
   return (traceId) =>
     page !== undefined && /^https?:\/\//.test(page)

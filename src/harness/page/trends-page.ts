@@ -11,7 +11,7 @@ import { renderDocument } from './document.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, figures } from './tables.ts';
 
-/** Most plots on the page, because each takes milliseconds to draw. The table has all series. */
+/** Maximum number of plots, because each takes milliseconds to draw. The table has all series. */
 const MOST_CHARTS = 60;
 const HEIGHT = 180;
 
@@ -49,7 +49,7 @@ function machinePart(trends: Trends, machine: number, plotted: ReadonlySet<Trend
   return markup`<section><h2>Machine ${machine + 1}</h2>
 ${figures(Object.entries(trends.machines[machine] ?? {}))}
 ${shown.map((each) => charts.add(chartOf(each), changesText(each)))}
-${shown.length < series.length && markup`<p class="note">${series.length - shown.length} of its series are not plotted, because they are single points or the page has ${MOST_CHARTS} plots already: --metric chooses.</p>`}
+${shown.length < series.length && markup`<p class="note">${series.length - shown.length} of its series are not plotted, because they are single points or the page has ${MOST_CHARTS} plots already: select series with --metric.</p>`}
 ${tableOf(series)}</section>`;
 }
 

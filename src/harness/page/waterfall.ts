@@ -11,7 +11,7 @@ import { kindOf, type ReceivedSpan } from '../traces/received-span.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 import { partClass } from './path-bars.ts';
 
-/** Most spans in a waterfall, and most steps of indentation. */
+/** Maximum number of spans in a waterfall, and maximum indentation depth. */
 const MOST_ROWS = 200;
 const MOST_DEPTH = 9;
 /** Units of the axis, and the least width of a bar. */
@@ -102,7 +102,7 @@ function attributeList({ span, shiftMs }: Placed, { fromMs }: Stretch): Markup {
     ...Object.entries(attributes),
     ...(Math.abs(movedMs) < MOVED_MS
       ? []
-      : [['clock', `moved by ${signed(movedMs)}, so that it lies within what waited for it`] as [string, string]]),
+      : [['clock', `moved by ${signed(movedMs)}, so that it lies within the span that waited for it`] as [string, string]]),
   ];
   return markup`<dl>${entries.map(([key, value]) => markup`<dt>${key}</dt><dd>${String(value)}</dd>`)}${events.map(({ name, timeMs, attributes: own }) => markup`<dt>${signed(timeMs + shiftMs)}</dt><dd>${name}${Object.entries(own).map(([key, value]) => ` ${key}=${value}`)}</dd>`)}${entries.length + events.length === 0 && markup`<dt>no attributes</dt>`}</dl>`;
 }

@@ -23,10 +23,10 @@ const ALLOCATION_SCATTER = 0.05;
 /** Columns for the numbers. If the longest label does not fit beside them, drops the interval. */
 const NUMBERS_WIDTH = 69;
 
-/** Most names to list of what only one side has. The JSON has all. */
+/** Maximum number of names to list that only one side has. The JSON has them all. */
 const MOST_MISSING = 20;
 
-/** Most inconclusive results to list. Only large ones are. */
+/** Maximum number of inconclusive results to list. Only large differences qualify. */
 const MOST_UNCLEAR = 10;
 const CLOSELY = Math.log(1.25);
 

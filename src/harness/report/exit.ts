@@ -60,7 +60,7 @@ export function exitOf(run: Pick<Run, 'status' | 'microbenchmarks' | 'scenarios'
   return exitFor(reasons);
 }
 
-/** A failure counts as one even if the generator was late or something is unknown. */
+/** Failures decide the exit code even if the generator was late or something is unknown. */
 function failuresFirst(reasons: readonly Reason[]): Reason[] {
   const unjudged = reasons.filter(({ code }) => code === EXIT.invalid);
   const others = reasons.filter(({ code }) => code !== EXIT.invalid);

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Gate, GATE_WORDS, type GateSubject } from '../result/gate.ts';
 
-/** Such as '+5.2%', or 'x2.1' from 2 on. */
+/** Formats a ratio as '+5.2%', or as 'x2.1' if it is 2 or more. */
 export function changeText(ratio: number | undefined): string {
   if (ratio === undefined) return '–';
   if (ratio >= 2) return `x${ratio.toFixed(ratio >= 9.95 ? 0 : 1)}`;
@@ -39,7 +39,7 @@ export function contestOf({ id }: Pick<GateSubject, 'id'>): string {
   return id.split(' ', 1)[0] ?? id;
 }
 
-/** Returns the verdict. Memory is not slower, but more. */
+/** Returns the verdict, worded as 'more memory' or 'less memory' for memory metrics. */
 export function wordText({ verdict, unit }: Pick<GateSubject, 'verdict' | 'unit'>): string {
   if (unit !== 'bytes') return verdict;
   return verdict === 'slower' ? 'more memory' : verdict === 'faster' ? 'less memory' : verdict;
@@ -77,7 +77,7 @@ function counted(count: number, noun: string): string {
 
 const MINUTE_SECONDS = 60;
 
-/** Returns advice to decide what is undecided. Undefined if more time would not help. */
+/** Advice on getting a verdict for undecided or new benchmarks, if there is any. */
 export function adviceText({ subjects, added, budgetSeconds, startedAt, finishedAt }: Gate): string | undefined {
   if (subjects.length === 0 && added.length > 0) return '--suites head measures them on the code of BASE.';
   const open = new Map(subjects.flatMap((each) => (each.verdict === 'undecided' ? [[contestOf(each), each]] : [])));
@@ -95,7 +95,7 @@ export function adviceText({ subjects, added, budgetSeconds, startedAt, finished
   return `--budget ${needed}m gives every benchmark the rounds that it may need.`;
 }
 
-/** Most rounds of a benchmark. See the looks of the decision rule. */
+/** Maximum number of rounds of a benchmark. See the looks of the decision rule. */
 const MOST_ROUNDS = 30;
 
 export function methodText(gate: Gate): string {

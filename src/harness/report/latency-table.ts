@@ -12,7 +12,7 @@ export const COLUMNS = [
   ['p99.9', 99.9],
 ] as const;
 
-/** Least width to show response and service time side by side. */
+/** Minimum width to show response and service time side by side. */
 const WIDE = 118;
 
 const INDENT = 2;

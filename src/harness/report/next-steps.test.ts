@@ -26,9 +26,9 @@ test('a command stands there once, with its most serious reason; what must be me
   scenario.verdicts = { ...scenario.verdicts, correct: 'violated', fast: 'failed' };
   expect(nextSteps(run).map(({ why }) => why)).toEqual(['the same operations again']);
   scenario.verdicts = { ...scenario.verdicts, correct: 'valid', fast: 'invalid' };
-  expect(nextSteps(run).map(({ why }) => why)).toEqual(['once what INVALID names is mended']);
+  expect(nextSteps(run).map(({ why }) => why)).toEqual(['after fixing the INVALID reasons']);
   scenario.variables = ['RATE', 'URL'];
-  expect(nextSteps(run)[0]?.why).toBe('once what INVALID names is mended, with the same RATE, URL in the environment');
+  expect(nextSteps(run)[0]?.why).toBe('after fixing the INVALID reasons, with the same RATE, URL in the environment');
   delete scenario.variables;
   scenario.verdicts = { ...scenario.verdicts, fast: 'unknown' };
   expect(nextSteps(run).map(({ why }) => why)).toEqual(['with a longer duration, for more evidence']);

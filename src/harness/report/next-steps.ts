@@ -22,9 +22,9 @@ export function nextSteps(run: Run): NextStep[] {
   const violated = find(({ verdicts }) => verdicts.correct === 'violated' || verdicts.nodes === 'violated');
   if (violated !== undefined) again(violated, 'the same operations again');
   const broken = find(({ status }) => status === 'failed');
-  if (broken !== undefined) again(broken, 'once the reason is gone');
+  if (broken !== undefined) again(broken, 'after fixing the cause');
   const invalid = find(({ verdicts, status }) => status === 'complete' && verdicts.fast === 'invalid');
-  if (invalid !== undefined) again(invalid, 'once what INVALID names is mended');
+  if (invalid !== undefined) again(invalid, 'after fixing the INVALID reasons');
   const undecided = find(
     ({ verdicts, status }) => status === 'complete' && (verdicts.fast === 'unknown' || verdicts.correct === 'unknown'),
   );

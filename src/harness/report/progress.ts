@@ -15,7 +15,7 @@ const SHORTEST_BAR = 6;
 
 const CLEAR_LINE = '\r\u001b[2K';
 
-/** Output of the progress. process.stderr fits. */
+/** Stream to write progress to, such as process.stderr. */
 interface ProgressStream {
   readonly isTTY?: boolean | undefined;
   readonly columns?: number | undefined;

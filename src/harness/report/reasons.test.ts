@@ -64,7 +64,7 @@ describe('in a few sentences', () => {
     const [, , slowness] = of(({ traces }) => {
       for (const path of traces?.criticalPaths ?? []) path.shares = [{ part: 'other', share: 1 }];
     });
-    expect(slowness).toMatch(/: why is not known, because the system sends no spans$/);
+    expect(slowness).toMatch(/: cause unknown, because the system sends no spans$/);
   });
 
   test('nothing where there is nothing to say', () => {

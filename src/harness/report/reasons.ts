@@ -50,7 +50,7 @@ function outageWords({ timeline }: ScenarioResult): string | undefined {
   return `no operation succeeded from ${formatDuration(first.atMs)} to the end of the run`;
 }
 
-/** Not for loads without any success. The exit code's reasons cover them. */
+/** Describes the failures, unless a load had no success: the exit code's reasons cover that. */
 function failureWords(scenario: ScenarioResult): string | undefined {
   const { headline = [], faults } = scenario;
   const all = headline.filter(({ load }) => load === undefined);
@@ -85,5 +85,5 @@ function slownessWords(scenario: ScenarioResult): string | undefined {
 }
 
 function whereItWent(path: CriticalPath): string {
-  return isUnexplained(path) ? 'why is not known, because the system sends no spans' : mostOf(path.shares);
+  return isUnexplained(path) ? 'cause unknown, because the system sends no spans' : mostOf(path.shares);
 }

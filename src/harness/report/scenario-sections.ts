@@ -94,7 +94,7 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
   return lines;
 }
 
-/** Most lines of an explanation to show. A file has the rest. */
+/** Maximum number of lines of an explanation to show. A file has the rest. */
 const MOST_EXPLANATION_LINES = 40;
 
 function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, width: number, folder: string): string[] {

@@ -6,7 +6,7 @@ import type { Second } from '../result/schema.ts';
 const NAMES = ['p99', 'p95', 'p50'] as const;
 export type OverTime = (typeof NAMES)[number];
 
-/** Returns the highest percentile of a second. Undefined if too little succeeded. */
+/** Returns the highest percentile of a second. Undefined if too few operations succeeded. */
 export function tailOf(second: Second): { readonly name: OverTime; readonly ms: number; readonly seconds: number } | undefined {
   for (const name of NAMES) {
     const ms = second[name];

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 
-/** Such as 'warmed up in 7.5s'. Undefined if the end of the warm-up was not looked for. */
+/** Such as 'warmed up in 7.5s'. Undefined without a warm-up, or if its length was fixed. */
 export function warmUpWords({ warmUp }: Pick<ScenarioResult, 'warmUp'>): string | undefined {
   if (warmUp === undefined) return undefined;
   const time = formatDuration(warmUp.durationMs);

@@ -8,7 +8,7 @@ import { NARROWEST, WIDEST } from './summary.ts';
 import { type Cell, hang, plainDeep, type Style, styleOf, table } from './text.ts';
 import { trendName, trendValueText } from './trend-words.ts';
 
-/** Most points in a sparkline. Shows the latest. */
+/** Maximum number of points in a sparkline. Shows the latest. */
 const MOST_BARS = 24;
 const CHANGE = '┊';
 const ROUNDING = 1e-9;
@@ -75,7 +75,7 @@ function standing({ points, band, changes }: Trend, style: Style): Cell {
   const latest = points.at(-1)?.value ?? 0;
   if (changes !== undefined && changes.length > 0) return { text: 'changed?', paint: style.doubtful };
   if (band === undefined) return { text: 'too few', paint: style.faint };
-  // The logarithm and back cause small rounding errors.
+  // Converting to logarithms and back causes small rounding errors.
   const isOutside = latest < band.low * (1 - ROUNDING) || latest > band.high * (1 + ROUNDING);
   return isOutside ? { text: 'outside', paint: style.doubtful } : { text: 'within', paint: style.faint };
 }

@@ -45,7 +45,7 @@ function isCutOff(text: string, reason: string): boolean {
   );
 }
 
-/** Such as 'scenarios[0].totals.ok: ...', for the first few. */
+/** Lists the first few problems, such as 'scenarios[0].totals.ok: ...'. */
 export function problems(error: z.ZodError): string {
   const shown = error.issues.slice(0, 3).map(({ path, message }) => `${z.core.toDotPath(path) || 'the whole'}: ${message}`);
   const more = error.issues.length - shown.length;

@@ -5,7 +5,7 @@ import { z } from 'zod';
 /** Raise it when a reader of the old shape would misread the new one. */
 export const COMPARISON_VERSION = 2;
 
-/** What needs attention comes first. */
+/** Verdicts, with those that need attention first. */
 export const VERDICT_WORDS = ['slower', 'faster', 'inconclusive', 'incomparable', 'same'] as const;
 export type VerdictWord = (typeof VERDICT_WORDS)[number];
 

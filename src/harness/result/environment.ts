@@ -15,13 +15,13 @@ const GIT_TIMEOUT_MS = 2_000;
 export interface EnvironmentOptions {
   /** Folder whose checkout is described. Default: the working directory. */
   readonly folder?: string;
-  /** Default: those of the process. */
+  /** Environment variables. Default: `process.env`. */
   readonly variables?: Readonly<Record<string, string | undefined>>;
-  /** Text of a file of the operating system; undefined if it cannot be read. */
+  /** Reads an operating system file; undefined if it cannot be read. */
   readonly readSystemFile?: (path: string) => string | undefined;
 }
 
-/** Describes this machine, this process and the checkout. What cannot be found out is absent. */
+/** Describes this machine, this process and the checkout. Omits facts that are unavailable. */
 export async function captureEnvironment(clock: Clock, options: EnvironmentOptions = {}): Promise<Environment> {
   const { folder = process.cwd(), variables = process.env, readSystemFile = readTextFile } = options;
   const governor = readSystemFile('/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor')?.trim();

@@ -1,4 +1,4 @@
-// What the verdicts of a scenario rest on.
+// The evidence for a scenario's verdicts.
 
 import type { CheckResult, CriticalPath, LoadResult, ScenarioResult, ScenarioTraces, ThresholdResult } from './schema.ts';
 

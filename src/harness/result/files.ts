@@ -1,4 +1,4 @@
-// Result folders: results/<UTC>-<commit>/run.json. Only what fits the schema is written or read.
+// Result folders: results/<UTC>-<commit>/run.json. Every read and write is validated.
 
 import { mkdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ export async function createResultFolder(root: string, id: string): Promise<{ re
 }
 
 /**
- * Writes run.json into `folder`, completely or not at all, and returns its path.
+ * Writes run.json into `folder`, atomically, and returns its path.
  * @throws ResultError 'not-written' when the run does not fit the schema, as with NaN and Infinity
  */
 export async function writeRun(folder: string, run: Run): Promise<string> {
@@ -48,7 +48,7 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
   if (!checked.success) {
     throw new ResultError('not-written', `${path} was not written, the run does not fit its schema: ${problems(checked.error)}`);
   }
-  // What a user configured stays exact; measurements are rounded.
+  // The user's configuration stays exact; measurements are rounded.
   await writeWhole(path, (file) => file.writeFile(layOut(checked.data, ['configuration'])));
   return path;
 }

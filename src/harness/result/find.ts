@@ -70,7 +70,7 @@ async function ofCommit(spec: string, root: string, results: readonly Found[], o
   }
   const commits = [...new Set(matching.map(({ commit }) => commit))];
   if (commits.some((commit) => !isSameCommit(commit, commits[0] as string))) {
-    throw new ResultError('ambiguous', `'${spec}' may be any of the commits ${commits.join(', ')}: write more of it`);
+    throw new ResultError('ambiguous', `'${spec}' may be any of the commits ${commits.join(', ')}: use a longer prefix`);
   }
   return matching.find(({ isDirty }) => !isDirty) ?? (matching[0] as Found);
 }

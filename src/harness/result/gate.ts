@@ -9,7 +9,7 @@ export const GATE_VERSION = 2;
 
 export const GATE_FILE = 'gate.json';
 
-/** What needs attention comes first. */
+/** Verdicts, with those that need attention first. */
 export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed', 'same'] as const;
 export type GateWordShown = (typeof GATE_WORDS)[number];
 

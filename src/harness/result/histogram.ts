@@ -9,7 +9,7 @@ import { quantileRanks95 } from './quantile-ranks.ts';
 /** An hour. Longer latencies are recorded as this, and counted in `clipped`. */
 const HIGHEST_US = 3_600_000_000;
 
-/** With fewer samples above it, a percentile is the accident of one sample. */
+/** With fewer samples above it, a percentile is too noisy to report. */
 const SAMPLES_ABOVE = 10;
 
 /** Each doubling of the latency has 2^10 buckets. Below 2^11 us, each microsecond has its own. */
@@ -27,9 +27,9 @@ function startOf(bucket: number): number {
   return (bucket - (shift << BITS)) * (1 << shift);
 }
 
-/** In microseconds, from 1 us to 1 h, with 3 significant digits. */
+/** Latencies in microseconds, from 1 us to 1 h, with 3 significant digits. */
 export class LatencyHistogram {
-  /** Grows with the maximum. 32 bits would overflow within hours. */
+  /** Count per bucket; grows with the maximum. 32 bits would overflow within hours. */
   #counts = new Float64Array(0);
   /** The first bucket with a sample, if there is any. */
   #first = bucketOf(HIGHEST_US);
@@ -103,12 +103,12 @@ export class LatencyHistogram {
     return Math.ceil(Math.round((SAMPLES_ABOVE * 1e8) / (100 - p)) / 1e6);
   }
 
-  /** 95 % interval of percentile `p` (above 0, below 100), in us; undefined if that is. */
+  /** 95 % interval of percentile `p` (above 0, below 100), in us; undefined if samples are few. */
   interval95(p: number): [number, number] | undefined {
     return this.percentile(p) === undefined ? undefined : this.enclosing95(p);
   }
 
-  /** The same even with few samples, as nearly as they allow. Needs at least one. */
+  /** Like `interval95`, but approximate if there are few samples. Needs at least one. */
   enclosing95(p: number): [number, number] {
     const [low, high] = quantileRanks95(this.count, p / 100);
     return [this.#ofRank(low), this.#ofRank(high)];

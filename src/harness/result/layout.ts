@@ -8,7 +8,7 @@ export function layOut(value: unknown, exact: readonly string[] = []): string {
   return `${render(JSON.parse(JSON.stringify(value)), '', exact)}\n`;
 }
 
-/** To three decimals from 1 on, else to four significant digits. Integers stay as they are. */
+/** Rounds to three decimals, or to four significant digits below 1. Integers stay as they are. */
 export function roundNumber(value: number): number {
   if (Number.isInteger(value)) return value;
   return Math.abs(value) >= 1 ? Number(value.toFixed(3)) : Number(value.toPrecision(4));

@@ -2,7 +2,7 @@
 
 import { assert } from '../../runtime/assert.ts';
 
-/** On either side of a 95 % interval. */
+/** Tail probability on each side of a 95 % interval. */
 const TAIL = 0.025;
 
 /**

@@ -453,7 +453,7 @@ export const PATH_PARTS = [
   'other',
 ] as const;
 const pathPart = z.union([z.enum(PATH_PARTS), z.templateLiteral([z.string(), ': ', z.string()])]);
-/** One of those, or a span that the system itself made, with its service: 'api: SELECT orders'. */
+/** One of `PATH_PARTS`, or a span of the system itself, with its service: 'api: SELECT orders'. */
 export type PathPart = z.infer<typeof pathPart>;
 
 /** Groups of requests: those nearest to a percentile, and the slowest. */
@@ -648,7 +648,7 @@ const scenarioResult = z.strictObject({
 });
 export type ScenarioResult = z.infer<typeof scenarioResult>;
 
-/** How the load is watched: without traces, as always, or with this share exported as well. */
+/** Tracing modes: off, the default, or the default plus this share of traces exported. */
 export const OBSERVERS = ['off', 'kept', '1 %', '100 %'] as const;
 export type Observer = (typeof OBSERVERS)[number];
 export const OBSERVER_WORDS: Readonly<Record<Observer, string>> = {

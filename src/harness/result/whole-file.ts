@@ -1,4 +1,4 @@
-// Writes files completely or not at all, even if this process ends meanwhile.
+// Writes files atomically, even if this process ends meanwhile.
 
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 

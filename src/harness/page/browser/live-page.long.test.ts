@@ -133,7 +133,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     const { microbenchmarks: _, ...rest } = sampleRun();
     await server.finish({ run: { ...rest, microbenchmarks: [] }, live: { kind: 'over', page: 'results/x/report.html' } });
     await page.waitForSelector('.over');
-    expect(await page.locator('.over').textContent()).toContain('Its page stays as results/x/report.html');
+    expect(await page.locator('.over').textContent()).toContain('Its page is saved as results/x/report.html');
     expect(await page.locator('#verdicts article dl').count()).toBe(2);
     expect(await page.locator('#scenario-2').getByText('proven by').count()).toBe(1);
     expect(await page.locator('#scenario-2 canvas').count()).toBe(6);

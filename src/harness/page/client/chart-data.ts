@@ -14,7 +14,7 @@ export interface ChartSeries {
 
 /** A request with a trace on the page. */
 export interface ChartRequest {
-  /** Id of the trace. The element's id is `trace-` and this. */
+  /** Id of the trace. The element's id is this id prefixed with `trace-`. */
   readonly trace: string;
   /** Position on the axes. */
   readonly at: number;
@@ -63,7 +63,7 @@ export interface HeatMap {
   /** Lowest and highest bucket that is not empty. */
   readonly lowest: number;
   readonly highest: number;
-  /** Least count of each colour, ascending from 1. */
+  /** Minimum count of each colour, ascending from 1. */
   readonly levels: readonly { readonly from: number; readonly colour: number }[];
 }
 
@@ -79,11 +79,11 @@ export interface PageData {
   readonly groups: readonly Moments[];
   readonly charts: readonly ChartData[];
   readonly heatMaps: readonly HeatMap[];
-  /** Whether the run still goes on, so that the server has more data. */
+  /** Whether the run is still in progress, so that the server has more data. */
   readonly isLive?: true;
 }
 
-/** New content for the page of a running run. */
+/** New content for the page of a run in progress. */
 export interface LiveEvent {
   readonly title: string;
   /** HTML of the page without its scripts. */
@@ -92,7 +92,7 @@ export interface LiveEvent {
   readonly isOver: boolean;
 }
 
-/** Data that is drawn now. It changes while the run goes on. */
+/** Data that is drawn now. It changes during the run. */
 export interface Shown<T> {
   data: T;
   moments: Moments | undefined;

@@ -27,6 +27,6 @@ function sayThatItIsLost(): void {
   const alarm = document.createElement('p');
   alarm.className = 'alarm';
   alarm.role = 'alert';
-  alarm.textContent = 'The connection to the run was lost: this is what was known then. Its result folder may hold more.';
+  alarm.textContent = 'The connection to the run was lost: this is the last known state. Its result folder may hold more.';
   document.querySelector('main')?.prepend(alarm);
 }
