@@ -1,4 +1,4 @@
-// What lending costs: with and without a promise, to a waiter, and for a TCP connection.
+// What acquiring costs: with and without a promise, as a waiter, and for a TCP connection.
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
@@ -67,7 +67,7 @@ async function prepare(): Promise<PreparedSuite> {
   };
 }
 
-/** Lending when a resource is idle. `checked` recycles it each time. */
+/** Acquiring an idle resource. `checked` recycles it each time. */
 function idleBenchmarks(fast: Pool<Counter>, checked: Pool<Counter>): Benchmark[] {
   return [
     {

@@ -1,4 +1,4 @@
-// What consensus costs: three cores in one process, whose disk and network take no time.
+// What consensus costs: three Raft cores in one process, whose disk and network take no time.
 
 import type { Counts, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { assert, known } from '../src/runtime/assert.ts';
@@ -9,13 +9,13 @@ import type { Effect, Input, Message, NodeId, Proposal } from '../src/system/raf
 const PEERS: readonly NodeId[] = ['a', 'b', 'c'];
 /** The log is in memory, so begin a new cluster before it gets too long. */
 const MOST_ENTRIES = 200_000;
-/** Enough for what happens only every few times. */
+/** Enough calls to include work that happens only occasionally. */
 const COUNTED_TIMES = 100;
 
 class Cluster {
   readonly #cores: ReadonlyMap<NodeId, RaftCore>;
   readonly #messages: Message[] = [];
-  /** That of the leader. */
+  /** The leader's applied index. */
   appliedIndex = 0;
   readsReady = 0;
   /** Messages that the three nodes have sent since the leader was elected. */

@@ -280,7 +280,7 @@ function faultWindows(): AnnotationQueryBuilder {
     .tagKeys('kind,target');
 }
 
-/** Uses the highest term, because a node that returns with an old term is no election. */
+/** Uses the highest term, because a node that returns with an old term is not an election. */
 function elections(): AnnotationQueryBuilder {
   const term = (offset: string) => `max by (scenario, run) (distributed_raft_term{${CLUSTER}}${offset})`;
   return new AnnotationQueryBuilder()

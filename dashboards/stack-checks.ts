@@ -19,7 +19,7 @@ export interface Stack {
   readonly patienceMs?: number;
 }
 
-/** Most delay of the last scrape. */
+/** Maximum delay of the last scrape. */
 const MARGIN_MS = 5_000;
 
 /** @param result scenario in which nodes, including the leader, crashed and came back */

@@ -1,5 +1,5 @@
 // Teaches that no answer depends on the time. The leader's clock jumps half a minute ahead and runs
-// at half its rate, so its heartbeats come twice as late as the others expect. A quorum confirms
+// at half its rate, so its heartbeats come half as often as the others expect. A quorum confirms
 // reads, not a lease, so they must stay linearizable. Look for the verdict `valid`, and for latency
 // that hardly changes.
 

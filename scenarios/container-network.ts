@@ -1,6 +1,6 @@
 // Teaches what a partition is without a proxy in the way. The nodes are containers. The kernel
-// drops the leader's packets, then some of a follower's, and at last the leader loses its network.
-// Nothing is reset or refused: the others notice only silence, and TCP resends later and later.
+// drops the leader's packets, then some of a follower's, and finally the leader loses its network.
+// Nothing is reset or refused: the others notice only silence, and TCP backs off.
 // Look for longer gaps than in partition-leader, for p99 while packets are lost, and for the
 // verdict `valid`.
 //

@@ -1,7 +1,7 @@
-// Teaches what a node costs that was away for too long. Nodes keep only a short tail of their logs,
-// so nobody has the entries that the follower missed. It fetches a copy of another node's database,
-// and then the entries that follow. Look for a load that does not notice, and for the threshold on
-// `distributed_snapshots_total`, which counts the copies.
+// Teaches what it costs when a node is away for too long. Nodes keep only a short tail of their
+// logs, so nobody has the entries that the follower missed. It fetches a copy of another node's
+// database, and then the entries that follow. Look for a load that does not notice, and for the
+// threshold on `distributed_snapshots_total`, which counts the copies.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 

@@ -1,12 +1,12 @@
 // Shows what a node does when it cannot make writes durable. The leader's disk is full, and a write
-// to its log ends in the middle. The leader exits, and comes back when there is space again. Look
+// to its log is cut short. The leader exits, and comes back when there is space again. Look
 // for one gap in the writes, about as long as an election, and for no acknowledged write lost.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
 export default defineScenario({
   name: 'full-disk',
-  description: "The leader's disk is full under load: it must end itself rather than go on, and come back when there is room.",
+  description: "The leader's disk is full under load: it must exit rather than go on, and come back when there is room.",
   system: reference({ nodes: 3 }),
   operationTimeout: '5s',
   warmup: '2s',

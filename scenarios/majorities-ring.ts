@@ -1,14 +1,14 @@
-// Teaches that a majority is not enough if everybody has another one. Five nodes in a circle reach
-// only their neighbours, so each reaches a majority, and no two the same. Look for few elections or
-// none: a leader keeps its two followers, and pre-vote keeps the other two from disturbing. Those
-// two refuse reads, which others answer. The verdict must be `valid`.
+// Teaches that a majority is not enough if each node sees a different one. Five nodes in a circle
+// reach only their neighbours, so each reaches a majority, and no two the same. Look for few
+// elections or none: a leader keeps its two followers, and pre-vote keeps the other two from
+// disrupting it. Those two refuse reads, which others answer. The verdict must be `valid`.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
 export default defineScenario({
   name: 'majorities-ring',
   description:
-    'Five nodes in a circle reach only their neighbours: whether a leader comes out of it, and whether everybody agrees.',
+    'Five nodes in a circle reach only their neighbours: whether a leader emerges, and whether everybody agrees.',
   system: reference({ nodes: 5 }),
   operationTimeout: '5s',
   warmup: '2s',

@@ -8,7 +8,7 @@ import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 export default defineScenario({
   name: 'packet-loss',
   description:
-    'Packets between the leader and its followers are lost and sent again: how long the tail gets, and whether the leader is given up.',
+    'Packets between the leader and its followers are lost and sent again: how long the tail gets, and whether the leader is replaced.',
   system: reference({ nodes: 3 }),
   operationTimeout: '5s',
   warmup: '2s',

@@ -1,15 +1,16 @@
 // Teaches what a stalled leader costs, and that it cannot lie. The leader is stopped under load
 // (SIGSTOP), as by a long garbage collection or a frozen virtual machine. Its connections stay
 // open, so clients notice only by their deadlines. The others elect a new leader. When the old one
-// goes on, it still believes that it leads, but must not answer reads from its old state. Look for
-// a gap in the writes of an election and an attempt's deadline, and for the verdict `valid`.
+// resumes, it still believes that it leads, but must not answer reads from its old state. Look for
+// a gap in the writes as long as an election plus an attempt's deadline, and for the verdict
+// `valid`.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
 export default defineScenario({
   name: 'pause-leader',
   description:
-    'The leader is stopped under load and goes on later, believing that it still leads: whether anybody is told old news.',
+    'The leader is stopped under load and goes on later, believing that it still leads: whether any client reads stale data.',
   system: reference({ nodes: 3 }),
   operationTimeout: '5s',
   warmup: '2s',

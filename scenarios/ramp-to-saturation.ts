@@ -1,8 +1,8 @@
-// Teaches how much a cluster takes. The rate rises in steps until the system can no longer keep up,
-// and beyond. The knee is the highest step whose p99 stays below the limit, with everything
-// answered and nothing dropped. Look at the table of steps: latency is flat up to the knee, and
-// beyond it a queue grows for as long as the step lasts. "Not reached" means that the steps must go
-// higher, and "at least" that the generator gave out before the system did.
+// Teaches how much load a cluster can take. The rate rises in steps until the system can no longer
+// keep up, and beyond. The knee is the highest step whose p99 stays below the limit, with
+// everything answered and nothing dropped. Look at the table of steps: latency is flat up to the
+// knee, and beyond it a queue grows for as long as the step lasts. "Not reached" means that the
+// steps must go higher, and "at least" that the generator gave out before the system did.
 
 import { defineScenario, reference, steps } from '../src/harness/scenario/scenario.ts';
 

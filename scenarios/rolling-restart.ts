@@ -1,14 +1,14 @@
 // Teaches what a planned restart costs, and what an unplanned one would cost. Every node is
 // restarted in turn: SIGTERM, exit code 0, and a start on the same data. A leader that is asked to
-// end first has an up-to-date follower take over, so its turn is as quiet as the others. At the end
-// the leader is killed instead, and writes wait for an election timeout. Compare the longest gap of
-// the last fault with the others. No operation fails.
+// stop first hands over to an up-to-date follower, so its turn is as quiet as the others. At the
+// end the leader is killed instead, and writes wait for an election timeout. Compare the longest
+// gap of the last fault with the others. No operation fails.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
 export default defineScenario({
   name: 'rolling-restart',
-  description: 'Every node is restarted in turn, in good order, under load; then the leader crashes: what planning saves.',
+  description: 'Every node is restarted in turn, gracefully, under load; then the leader crashes: what planning saves.',
   system: reference({ nodes: 3 }),
   operationTimeout: '5s',
   warmup: '2s',

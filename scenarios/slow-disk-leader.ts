@@ -2,7 +2,7 @@
 // of its log takes seconds, while its network is fine. Its heartbeats go out, so nobody would
 // depose it. But it cannot apply what its own disk does not have, so writes would wait as long as
 // the stall lasts. Look for one gap in the writes, of a second or two: the leader finds that the
-// others have on disk what its own fails to take, and steps down. As a follower, it hurts nobody.
+// others have persisted entries that it has not, and steps down. As a follower, it hurts nobody.
 //
 // Clients repeat what the old leader left unanswered. With WINDTUNNEL_CANARY_NODE='*=lost-dedup',
 // nodes apply it a second time, which the checks find.
@@ -12,7 +12,7 @@ import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 export default defineScenario({
   name: 'slow-disk-leader',
   description:
-    'The disk of the leader stalls under load while its network is fine: whether the cluster gets itself another leader.',
+    'The disk of the leader stalls under load while its network is fine: whether the cluster elects another leader.',
   system: reference({ nodes: 3 }),
   operationTimeout: '5s',
   warmup: '2s',

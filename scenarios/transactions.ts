@@ -1,7 +1,7 @@
 // Teaches what atomic means when the leader dies in the middle of transfers between accounts,
 // appends to lists and compare-and-sets. Look for the same total in every read of the bank, for no
 // element of a list lost, repeated or out of order, and for the verdict `valid`. Transfers that are
-// refused for want of money are answers, not errors.
+// refused for insufficient funds are answers, not errors.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 

@@ -1,11 +1,11 @@
-// Teaches what a user flow is: a function whose steps are timed apart, with pauses in which the
-// user thinks. Look at the rows of the steps, and at the response time of the flow, which is that
-// of its steps without the second of thinking. Twenty users make hardly twenty requests a second,
-// because each of them reads before it buys.
+// Teaches what a user flow is: a function whose steps are timed separately, with pauses in which
+// the user thinks. Look at the rows of the steps, and at the response time of the flow, which is
+// that of its steps without the second of thinking. Twenty users make hardly twenty requests a
+// second, because each of them reads before it buys.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
-/** Runs a statement over HTTP. @throws Error with what the server says is wrong */
+/** Runs a statement over HTTP. @throws Error with the server's message */
 async function query(server: string, text: string, signal: AbortSignal): Promise<void> {
   const headers = { 'content-type': 'application/json' };
   const answer = await fetch(`http://${server}/query`, {

@@ -1,4 +1,4 @@
-// Synthetic agents in a process of their own. Prints their ports, and its busy share when asked.
+// Synthetic agents in a process of their own. Prints their ports, and its utilization when asked.
 
 import { performance } from 'node:perf_hooks';
 import { startSyntheticAgent } from '../../src/harness/generate/synthetic-agent.ts';
@@ -7,7 +7,7 @@ import { systemClock } from '../../src/runtime/clock.ts';
 const [version = '', count = '1'] = process.argv.slice(2);
 const agents = await Promise.all(Array.from({ length: Number(count) }, () => startSyntheticAgent(version, systemClock)));
 process.stdout.write(`${JSON.stringify(agents.map(({ port }) => port))}\n`);
-// Each line asks for the busy share since the line before.
+// Each line asks for the event loop utilization since the previous line.
 let since = performance.eventLoopUtilization();
 process.stdin.on('data', () => {
   const now = performance.eventLoopUtilization();

@@ -26,12 +26,12 @@ const HELP = `Measures how many operations a second one run can take from its ag
 Usage: npm run bench:agents -- [options]
 
 Options:
-  --agents N       how many (default: 50)
+  --agents N       number of agents (default: 50)
   --rates N,N      operations a second of all agents together (default: 100000,500000,700000)
   --seconds N      how long each rate lasts (default: 20)
   --rounds N       how often each rate is measured (default: 3)
   --results DIR    where the result is written (default: results/agents)
-  --processes N    that the agents share (default: one less than there are cores)
+  --processes N    processes that host the agents (default: one less than there are cores)
 
 A round ends after the first rate that is too much. The machine should do nothing else meanwhile.
 `;
@@ -60,7 +60,7 @@ function wholeNumber(option: string, given: string): number {
 interface AgentsProcess {
   readonly child: ChildProcess;
   readonly ports: readonly number[];
-  /** Share of the time since the last question in which its event loop was busy. */
+  /** Event loop utilization since the last call. */
   busy(): Promise<number>;
 }
 
@@ -85,14 +85,14 @@ interface Step {
   readonly counted: number;
   /** How far counting was behind the schedule at its end. The agents hold back 100 ms. */
   readonly behindMs: number;
-  /** Busy shares of the event loops of the run, and of the busiest process of agents. */
+  /** Event loop utilization of the run, and of the busiest agent process. */
   readonly busy: number;
   readonly agentsBusy: number;
   /** Processor time of the run's process for a million operations. */
   readonly cpuSeconds: number;
   /** Memory that the statistics of all counted operations keep in use. */
   readonly keptBytes: number;
-  /** The most memory that the run had. */
+  /** Peak resident memory of the run. */
   readonly residentBytes: number;
 }
 
@@ -122,7 +122,7 @@ function bytesInUse(): number {
   return heapUsed + arrayBuffers;
 }
 
-/** Returns a function that tells what has been used since this call. */
+/** Returns a function that reports resource usage since this call. */
 function watchUse(processes: readonly AgentsProcess[]) {
   const [bytes, cpu, loop] = [bytesInUse(), process.cpuUsage(), performance.eventLoopUtilization()];
   for (const each of processes) void each.busy();
@@ -165,7 +165,7 @@ async function measure(rate: number, seconds: number, processes: readonly Agents
   }
 }
 
-/** What was too slow; undefined if nothing was. */
+/** The bottleneck, or undefined if the run kept up. */
 function limitOf({ behindMs, busy, agentsBusy }: Step): string | undefined {
   if (behindMs <= MOST_BEHIND_MS) return undefined;
   if (busy >= BUSY) return 'the event loop of the run';

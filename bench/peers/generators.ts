@@ -1,5 +1,6 @@
 // Compares Windtunnel with other HTTP load generators, on this machine and against one server. They
-// take turns, and each round begins with another one, so that a busy minute affects all of them.
+// take turns, and each round begins with a different one, so that a busy minute affects all of
+// them.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +10,7 @@ import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
 import { type Load, PEERS, undici } from './peers.ts';
 import { addRound, type Contest } from './result.ts';
 
-/** Half of them compile while they run, which delays their slowest requests at first. */
+/** Half of the generators are JIT-compiled, which delays their slowest requests at first. */
 const WARM_UP_SECONDS = 10;
 
 export interface GeneratorOptions {

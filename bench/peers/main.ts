@@ -11,7 +11,7 @@ import { speedPage } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
 import { compareStores, versionsOfStores } from './stores.ts';
 
-const HELP = `Measures Windtunnel beside what others use for the same.
+const HELP = `Measures Windtunnel against comparable tools.
 
 Usage: npm run bench:peers -- [generators] [stores] [options]
 
@@ -21,8 +21,8 @@ Usage: npm run bench:peers -- [generators] [stores] [options]
 
 Options:
   --rounds N         number of rounds (default: 3)
-  --seconds N        how long each time, after a warm-up (default: 6)
-  --connections N    generators: of the closed loop (default: 32)
+  --seconds N        duration of each measurement, after a warm-up (default: 6)
+  --connections N    generators: connections of the closed loop (default: 32)
   --rates N,N        generators: requests a second of the open loops (default: 5000,12000)
   --clients N,N      stores: how many clients read or write in a closed loop (default: 1,16,64,256)
   --values N,N       stores: further sizes of values for the reference cluster, in bytes (default: 256,4096,32768)

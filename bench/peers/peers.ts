@@ -14,7 +14,7 @@ export interface Load {
   readonly n: number;
   readonly warmUpSeconds: number;
   readonly seconds: number;
-  /** For files that a generator writes. */
+  /** Folder for files that a generator writes. */
   readonly folder: string;
 }
 
@@ -22,14 +22,14 @@ export interface Peer {
   readonly name: string;
   /** '' if it has none. */
   version(): Promise<string>;
-  /** Undefined if it has no such load. */
+  /** Undefined if the generator does not support this load. */
   measure(load: Load): Promise<Measurement> | undefined;
 }
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const require = createRequire(import.meta.url);
 
-/** Some would open thousands while a new server is slow, and then measure what these cost. */
+/** Without a limit, some generators open thousands of connections while a new server is slow. */
 export const OPEN_CONNECTIONS = 100;
 
 /** Time for a generator to start and to report. */
@@ -107,7 +107,7 @@ const autocannon: Peer = {
   },
 };
 
-/** The first line is of the warm-up. */
+/** The first line of the output belongs to the warm-up. */
 export function ofAutocannon(output: string): Measurement {
   const { requests, latency } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as {
     readonly requests: { readonly average: number };

@@ -26,7 +26,7 @@ const NODES = 3;
 const KEYS = 100;
 /** Clients while the size of the values or of the cluster varies. */
 const GROWTH_CLIENTS = 64;
-/** Before each measurement, to make connections and to let the previous load end. */
+/** Lead-in before each measurement, to open connections and to let the previous load end. */
 const LEAD_SECONDS = 0.5;
 
 export interface StoreOptions {

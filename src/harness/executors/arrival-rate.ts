@@ -13,7 +13,7 @@ export const ARRIVAL_OPTIONS = {
   timeUnit: duration({ zero: 'refused' }).default(1_000),
   /** Concurrent operations at the start, >= 1. */
   preAllocatedVUs: integer(1, MAX_VIRTUAL_USERS),
-  /** The most concurrent operations. Further arrivals are dropped. Default preAllocatedVUs. */
+  /** Maximum concurrent operations. Further arrivals are dropped. Default preAllocatedVUs. */
   maxVUs: integer(1, MAX_VIRTUAL_USERS).optional(),
   /** Default 'even'. */
   arrivals: oneOf('even', 'poisson').default('even'),
@@ -31,7 +31,7 @@ export function userProblems(path: string, { preAllocatedVUs, maxVUs }: ArrivalD
   return maxVUs < preAllocatedVUs ? [`${path}.maxVUs must be at least preAllocatedVUs (${preAllocatedVUs}), not ${maxVUs}`] : [];
 }
 
-/** Splits the users. Arrivals are dealt out one by one instead, to keep their instants. */
+/** Splits the users. Arrivals are dealt out one by one instead, to keep their timing. */
 export function partOfUsers<T extends ArrivalData>(load: T, share: Share): T {
   return { ...load, preAllocatedVUs: partOf(load.preAllocatedVUs, share), maxVUs: partOf(load.maxVUs, share) };
 }
@@ -45,7 +45,7 @@ export function perSecond(rate: number, { timeUnitMs }: ArrivalData): number {
 }
 
 /**
- * The most late arrivals that begin in one turn of the event loop, about 15 ms of work. With fewer,
+ * Maximum overdue arrivals to start in one turn of the event loop, about 15 ms of work. With fewer,
  * a generator that was once held up would never catch up, because its turns are long.
  */
 const MOST_DUE_PER_TURN = 1_024;

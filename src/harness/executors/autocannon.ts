@@ -9,14 +9,14 @@ export interface Connections {
   readonly connections: number;
   readonly pipelining: number;
   readonly durationMs: number;
-  /** Undefined for as many as there is time for. */
+  /** Total number of requests. Undefined means no limit. */
   readonly amount: number | undefined;
 }
 
 /**
  * Requests are timed and counted as in any other load, without autocannon's own statistics, which
  * make up samples. A closed loop waits for a slow server, so it cannot show what users would feel.
- * autocannon does not verify certificates, and does not know HEAD or 1xx answers.
+ * autocannon does not verify certificates, and does not support HEAD or 1xx answers.
  */
 export const autocannon = defineExecutor({
   kind: 'autocannon',
@@ -48,7 +48,7 @@ export const autocannon = defineExecutor({
   start: (load, context) => new EngineLoop(load, context),
 });
 
-/** Options of http workloads that autocannon lacks: names in the data, then names for users. */
+/** Options of http workloads that autocannon lacks: internal name to public name. */
 const UNKNOWN_TO_IT = {
   isMade: 'request',
   isChecked: 'check',

@@ -3,8 +3,8 @@ import { MOST_PER_TURN } from './executor.ts';
 import type { ExecutorContext, User } from './executor.ts';
 
 /**
- * Pause of a user that was refused at once. A system that is down refuses without delay, and the
- * users would take the processor time that it needs to recover.
+ * Pause after a request is refused immediately. A system that is down refuses without delay, and
+ * the users would take the processor time that it needs to recover.
  */
 export const REFUSED_PAUSE_MS = 10;
 const REFUSED_WITHIN_MS = 1;
@@ -44,7 +44,7 @@ export class ClosedLoop {
   /** Starts the next operation of a free user. */
   begin(user: User, freeAtMs: number): void {
     if (!this.#running || freeAtMs >= this.#endMs) return;
-    // Immediate answers, one after another in microtasks, would keep the event loop from turning.
+    // Immediate answers, one after another in microtasks, would starve the event loop.
     this.#cancelTurn ??= this.#context.clock.scheduleImmediate(() => this.#turn());
     if (this.#begunThisTurn >= MOST_PER_TURN) {
       this.#nextTurn.push({ user, freeAtMs });

@@ -39,7 +39,7 @@ export interface ExecutorDefinition<
   /** Whether the load changes by itself, so that its response times may change. Default false. */
   readonly isRamp?: boolean;
   data(options: z.output<z.ZodObject<Shape>>): Data;
-  /** Sentences about options that contradict each other. `path` is for example 'loads.orders'. */
+  /** Returns messages about conflicting options. `path` is for example 'loads.orders'. */
   problems?(path: string, load: Data & LoadData): string[];
   demand(load: Data): Demand;
   /** Returns one part of the users and iterations. The executor itself splits arrivals. */

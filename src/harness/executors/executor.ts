@@ -3,7 +3,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { Share } from './share.ts';
 
-/** The most operations that begin before the event loop turns, because answers must be read. */
+/** Maximum operations to start per turn of the event loop, so that responses still get read. */
 export const MOST_PER_TURN = 64;
 
 /** A virtual user. It has one operation at a time. */
@@ -12,7 +12,7 @@ export interface User {
   readonly index: number;
   /** Undefined while the user is free. */
   readonly operation: unknown;
-  /** Begin, end and failure of the last operation. */
+  /** Start, end and failure of the last operation. */
   readonly sentMs: number;
   readonly endedMs: number;
   readonly failed: boolean;
@@ -30,7 +30,7 @@ export interface Users {
   replace(user: User): User;
 }
 
-/** Sends a load's requests. Before each it calls `begin`, which returns no user to end it. */
+/** Sends a load's requests. Calls `begin` before each one, and stops when it returns undefined. */
 export type Engine = (begin: () => User | undefined) => Promise<void>;
 
 /** The run, as its executors see it. Instants are milliseconds from the start of the scenario. */
@@ -41,7 +41,7 @@ export interface ExecutorContext {
   elapsedMs(): number;
   /** Calls back at a time of `clock`, more exactly than its timers. */
   readonly setAlarm: SetAlarm;
-  /** The same numbers in all parts of the load. Each part takes what is its own. */
+  /** Yields the same sequence in all parts of the load. Each part uses only its share. */
   readonly random: Random;
   /** The part of the load that this generator runs. */
   readonly share: Share;
@@ -60,7 +60,7 @@ export interface ExecutorContext {
 export interface Executor {
   /** Called at the start of the scenario, which may be before the load's. */
   start(): void;
-  /** Begins no more operations, and reports `finished` unless it has. */
+  /** Begins no more operations, and reports `finished` unless it already has. */
   stop(): void;
   /** Called when a user's operation has ended. */
   freed(user: User): void;

@@ -140,7 +140,7 @@ class RampingVus implements Executor {
 
   #dismiss(index: number): void {
     const user = known(this.#users[index], 'a user that goes has come');
-    // If it only waits to begin, `#mayBegin` parks it.
+    // If the user is only waiting to begin, `#mayBegin` parks it.
     if (user.operation === undefined) return;
     const endMs = this.#context.elapsedMs() + this.#load.gracefulRampDownMs;
     this.#rampDowns.set(
@@ -151,7 +151,7 @@ class RampingVus implements Executor {
 
   #cutOff(user: User): void {
     this.#rampDowns.delete(user.index);
-    // It has answered and pauses, so there is nothing to cut off.
+    // The user is between operations, so there is nothing to cut off.
     if (user.operation === undefined) return;
     const successor = this.#context.users.replace(user);
     this.#users[user.index] = successor;

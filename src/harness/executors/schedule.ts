@@ -15,12 +15,12 @@ export type Arrivals = () => number | undefined;
 export function constantRate(ratePerMs: number, durationMs: number): RateProfile {
   return {
     expectedArrivals: ratePerMs * durationMs,
-    // A sum of intervals would be wrong after a day.
+    // Summing intervals would accumulate rounding errors.
     instantOf: (arrivals) => arrivals / ratePerMs,
   };
 }
 
-/** Smaller excesses are binary rounding: 0.07 x 700 is 49.00000000000001, and means 49. */
+/** Tolerance for floating-point error: 0.07 x 700 is 49.00000000000001, and means 49. */
 const ROUNDING = 1e-12;
 
 /** A straight piece of the rate over time. Expected arrivals count from the start of the load. */
@@ -35,8 +35,8 @@ interface Ramp {
 }
 
 /**
- * A rate in straight lines from target to target. An arrival at the beginning of a pause comes at
- * its end instead.
+ * A rate that changes linearly from target to target. An arrival at the beginning of a pause comes
+ * at its end instead.
  * @param startRate arrivals per `timeUnitMs`, like the stages' targets
  */
 export function rampingRate(startRate: number, stages: readonly ValidStage[], timeUnitMs: number): RateProfile {
@@ -77,8 +77,8 @@ export function evenArrivals(profile: RateProfile): Arrivals {
 }
 
 /**
- * A Poisson process, as of independent users. Gaps are exponential in expected arrivals, and the
- * profile turns them into time (the time-rescaling theorem). Mean and variance of the number of
+ * A Poisson process, which models independent users. Gaps are exponential in expected arrivals, and
+ * the profile turns them into time (the time-rescaling theorem). Mean and variance of the number of
  * arrivals are rate x duration.
  */
 export function poissonArrivals(profile: RateProfile, random: Random): Arrivals {

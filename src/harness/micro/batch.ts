@@ -48,12 +48,12 @@ export function primeLoops(): void {
 const COMPARED_CALLS = 20_000;
 const COMPARISONS = 21;
 
-/** They take turns, because a loop that always calls the same one is compiled to nothing. */
+/** Used in rotation, because a loop that always calls the same one is compiled to nothing. */
 const EMPTY_OPERATIONS: readonly (() => unknown)[] = [() => undefined, () => null, () => false, () => 0];
 
 /**
  * How many times as long as an empty call a synchronous call takes: the median of 21 comparisons,
- * each within a moment, because a shared machine may be half as fast in the next. Without
+ * each made back to back, because a shared machine's speed can halve at any moment. Without
  * `primeLoops`, an empty call would vanish.
  */
 export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): number {

@@ -13,7 +13,7 @@ interface Named {
   readonly name: string;
   /**
    * Performs a fixed number of operations, untimed, and returns what they cost. It must start anew
-   * on each call and be deterministic: `windtunnel compare` takes any increase for a regression.
+   * on each call and be deterministic: `windtunnel compare` treats any increase as a regression.
    */
   readonly count?: () => Counts | Promise<Counts>;
 }
@@ -25,7 +25,7 @@ export interface OperationBenchmark extends Named {
    * drop the work.
    */
   readonly operation: () => unknown;
-  /** Whether `operation` returns a promise, to be awaited. Default: as its first call does. */
+  /** Whether `operation` returns a promise to await. Default: inferred from the first call. */
   readonly kind?: 'sync' | 'async';
   /** Operations in one call, such as 64 for a batch of 64 appends. Default: 1. */
   readonly operationsPerCall?: number;

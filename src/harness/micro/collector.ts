@@ -38,7 +38,7 @@ export interface Collected {
   readonly describing: Promise<unknown>[];
   /** Bodies of `test()`, which may register benchmarks when they run. */
   readonly tests: Deferred[];
-  /** The `afterEach` hooks that are due when the present test or benchmark ends. */
+  /** The `afterEach` hooks that are due when the current test or benchmark ends. */
   readonly afterEach: Hook[];
   readonly begun: PromiseWithResolvers<void>;
 }
@@ -46,12 +46,12 @@ export interface Collected {
 let current: Collected | undefined;
 const declaring = new AsyncLocalStorage<readonly Scope[]>();
 
-/** From the file inwards. */
+/** The enclosing scopes, outermost first. */
 function presentScopes(): readonly Scope[] {
   return declaring.getStore() ?? (current === undefined ? [] : [current.file]);
 }
 
-/** For a file that calls an async main() without awaiting it. */
+/** Time to wait for benchmarks from a file that calls an async main() without awaiting it. */
 const LATE_MS = 2_000;
 
 /**

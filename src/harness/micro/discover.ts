@@ -21,7 +21,7 @@ export class SuiteError extends Error {
   }
 }
 
-/** Files directly in `bench`, and those that vitest takes for benchmarks. */
+/** Files directly in `bench`, and those that vitest treats as benchmarks. */
 const DEFAULT_PATTERNS = ['bench/*', '**/*.{bench,benchmark}.*'];
 
 const MODULE = /\.[cm]?[jt]s$/;
@@ -95,7 +95,7 @@ function checked(path: string, suite: Partial<Suite>): Pick<Suite, 'prepare'> {
   return { prepare: () => prepare.call(suite) };
 }
 
-/** In packages/core/bench, it begins with 'core', so that names of suites may repeat. */
+/** Prefixes a suite's name with its folders ('core' for packages/core/bench) to avoid clashes. */
 function nameFor(path: string, own: string | undefined): string {
   const parts = path.split('/');
   const file = (parts.pop() as string).replace(/(\.(bench|benchmark))?\.[cm]?[jt]s$/, '');

@@ -16,7 +16,7 @@ import { summarise } from './statistics.ts';
 /** Share of the budget for compiling, and for finding the size of a batch. */
 const WARM_UP_SHARE = 0.25;
 
-/** Fewer samples have no 95 % interval of their median. */
+/** Minimum number of samples for a 95 % interval of the median. */
 const LEAST_SAMPLES = 6;
 
 /** V8 counts allocations in buffers of this size. */
@@ -32,7 +32,7 @@ const SURELY_WORK_NANOSECONDS = 100;
 const LIKE_NOTHING = 1.25;
 
 export interface MeasureOptions {
-  /** For warm-up and samples. A slower operation is still sampled 6 times. */
+  /** Time for warm-up and samples. A slower operation is still sampled 6 times. */
   readonly timeBudgetMs: number;
   /** A benchmark that has not ended by then has failed. */
   readonly timeLimitMs: number;
@@ -103,7 +103,7 @@ async function measureUntil(
 }
 
 /**
- * Why the median, in ns per operation, cannot be that of real work. Asynchronous calls are not
+ * Why the median, in ns per operation, is too low for real work. Asynchronous calls are not
  * compared with an empty one: if their answer is already there, they are as fast.
  */
 export function doubtOf(benchmark: ReadyBenchmark, median: number, clock: Clock): string | undefined {
@@ -153,7 +153,7 @@ function samplesOf(task: Task | undefined): readonly number[] {
   return samples;
 }
 
-/** Undefined if the step in which V8 counts hides so small an allocation. */
+/** Undefined if the allocation is too small for the resolution of V8's counter. */
 function heapBytes(allocatedBytes: number, operations: number): number | undefined {
   // Node counts allocated bytes from version 26 on.
   if (!Number.isFinite(allocatedBytes)) return undefined;

@@ -6,10 +6,10 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import type { Clock } from '../../runtime/clock.ts';
 import type { ThreadUse } from '../result/schema.ts';
 
-/** Linux's account of the main thread: ns on a processor, ns waiting for one, number of turns. */
+/** Scheduler statistics of the main thread: ns running, ns waiting to run, time slices. */
 const ACCOUNT = '/proc/self/schedstat';
 
-/** Each has its own origin. */
+/** The counters have different origins, so only differences are meaningful. */
 interface Account {
   readonly clockMs: number;
   readonly ranMs: number;
@@ -44,7 +44,7 @@ export class OwnTime {
     return this.#ownMs;
   };
 
-  /** The result says how the thread spent its time since; undefined outside Linux. */
+  /** Returns a function that reports how the thread spent its time since this call (Linux only). */
   readonly watch = (): (() => ThreadUse | undefined) => {
     const file = this.#file;
     if (file === undefined) return () => undefined;

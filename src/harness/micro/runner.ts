@@ -26,7 +26,7 @@ export interface MicroProgress {
 export interface MicroOptions {
   /** Milliseconds for warm-up and samples of each benchmark, above 0. Default: 500. */
   readonly timeBudgetMs?: number;
-  /** When a benchmark that hangs is given up. Default: 10,000 ms, or 20 budgets if that is more. */
+  /** Timeout for each benchmark. Default: 10,000 ms, or 20 budgets if that is more. */
   readonly timeLimitMs?: number;
   /** Text that 'suite/name' contains, or an expression that matches it. Default: all. */
   readonly filter?: string | RegExp;
@@ -35,7 +35,7 @@ export interface MicroOptions {
   readonly now?: () => number;
   /** Measures the speed of the machine, before and after each benchmark. */
   readonly speedNow?: () => Speed;
-  /** Starts to watch this thread. The result says how it spent its time since. */
+  /** Returns a function that reports how this thread spent its time since the call. */
   readonly watchThread?: () => () => ThreadUse | undefined;
   readonly onProgress?: (progress: MicroProgress) => void;
   /** Ends the run. Finished benchmarks are returned. */
@@ -43,8 +43,8 @@ export interface MicroOptions {
 }
 
 /**
- * Measures every benchmark that passes the filter. Failures are results with status 'failed', also
- * those of 'suite/prepare' and 'suite/close', whatever the filter says.
+ * Measures every benchmark that passes the filter. Failures are results with status 'failed',
+ * including those of 'suite/prepare' and 'suite/close', whatever the filter says.
  * @throws RangeError for a bad time budget
  */
 export async function runSuites(suites: readonly Suite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
@@ -118,7 +118,7 @@ async function withPrepared(suite: Suite, results: Microbenchmark[], use: (prepa
   }
 }
 
-/** Bad names become failed results, because what reads a result finds a benchmark by its name. */
+/** Bad names become failed results, because benchmarks are looked up by name later. */
 function selected(
   suite: Suite,
   { benchmarks }: PreparedSuite,

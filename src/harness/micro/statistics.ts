@@ -6,7 +6,7 @@ import { medianOf } from '../../runtime/median.ts';
 import { quantileRanks95 } from '../result/quantile-ranks.ts';
 import type { Microbenchmark } from '../result/schema.ts';
 
-/** With fewer samples above it, a percentile is the accident of one sample. */
+/** Minimum number of samples above a percentile. With fewer, it is mostly noise. */
 const SAMPLES_ABOVE = 10;
 
 /** @param samples nanoseconds per operation, at least one, in any order */
@@ -33,7 +33,7 @@ function percentileOf(sorted: readonly number[], p: number): number {
   return sorted[Math.max(0, Math.ceil((p / 100) * sorted.length) - 1)] as number;
 }
 
-/** 95 % interval of the median. With fewer than 6 samples, which cannot give that, their range. */
+/** 95 % interval of the median. Falls back to the range if there are fewer than 6 samples. */
 export function medianInterval95(sorted: readonly number[]): [number, number] {
   const [low, high] = quantileRanks95(sorted.length, 0.5);
   return [sorted[low - 1] as number, sorted[high - 1] as number];

@@ -6,7 +6,7 @@ import { addHook, type ForeignOptions, register, within } from './collector.ts';
 type Operation = () => unknown;
 type Body = (context: unknown) => unknown;
 
-/** Can be called, constructed and asked for any property, which gives itself. It is no promise. */
+/** A stub that returns itself from any call, `new` or property access. It is not thenable. */
 const ignored: unknown = new Proxy(function ignore() {}, {
   get: (_, key) => (key === 'then' ? undefined : key === Symbol.toPrimitive ? () => 0 : ignored),
   apply: () => ignored,
@@ -40,7 +40,7 @@ function modified<T extends (name: unknown, ...words: never[]) => unknown>(call:
   return Object.assign(call, { only: call, concurrent: call, sequential: call, shuffle: call, ...more });
 }
 
-/** The body is the last function, because options may stand on either side of it. */
+/** The body is the last function, because options may come on either side of it. */
 function bodyOf(words: readonly unknown[]): Body {
   return (words.findLast((each) => typeof each === 'function') as Body | undefined) ?? (() => undefined);
 }

@@ -1,5 +1,6 @@
-// How fast this machine is right now, by a few fixed pieces of work. They take longer on a slower
-// or busier machine, as benchmarks do, so results of different hours and machines can be compared.
+// Measures this machine's current speed with a few fixed pieces of work. They take longer on a
+// slower or busier machine, as benchmarks do, so results from different times and machines can be
+// compared.
 
 import { closeSync, fdatasyncSync, fstatSync, openSync, rmSync, writeSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -33,7 +34,7 @@ function allocation(): void {
 
 const MEMORY_STEPS = 10_000;
 
-/** One cycle through 8 MiB, more than most second-level caches have. Each place names the next. */
+/** One cycle through 8 MiB, more than most L2 caches hold. Each slot points to the next. */
 const chain = new Int32Array(2 ** 21);
 
 /** A linear congruential generator of full period visits each place once (Hull, Dobell, 1962). */

@@ -39,12 +39,12 @@ export interface FinishOptions {
   /** Returns spans of a chosen operation that are known without asking a process. Default: none. */
   readonly ownSpans?: (operation: EndedOperation) => readonly ReceivedSpan[];
   readonly onKept?: (spans: readonly ReceivedSpan[]) => void;
-  /** Milliseconds to wait for spans on their way. Default 10 s. */
+  /** Milliseconds to wait for spans in flight. Default 10 s. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
 
-/** Silence after which no more spans are expected. Foreign systems send them at any time. */
+/** Silence after which no more spans are expected. Other systems send them at any time. */
 const QUIET_MS = 1_500;
 const POLL_MS = 50;
 /** Age up to which spans may be lost with a process, because nobody has asked for them yet. */
@@ -213,7 +213,7 @@ function explainedMissing(
 }
 
 /**
- * Returns 'complete' if no span was lost, most of the time at p99 has a name, and there is a
+ * Returns 'complete' if no span was lost, most of the time at p99 is accounted for, and there is a
  * complete trace of a slowest request for every load and phase after the warm-up that has any.
  */
 export function explainedBy(

@@ -37,7 +37,7 @@ class PathWalk {
     if (kind === 'retry.attempt' && failed(span)) return this.#spend('failed attempts', placed.fromUs, placed.toUs);
     const all = this.#children.of(span).map((child, _, siblings) => placeChild(child, placed, siblings));
     const own = ownPart(placed, all, isPeer);
-    // The span that read the message at the end of the next stretch of own time.
+    // The span that read the message at the end of the next stretch of self time.
     let reader = span;
     let endUs = placed.toUs;
     for (const left = new Set(all); endUs > placed.fromUs;) {
@@ -53,7 +53,7 @@ class PathWalk {
     this.#spendOwn(own(placed.fromUs, endUs), placed.fromUs, endUs, reader);
   }
 
-  /** At the end of its way, a message waits until the event loop is free to read it. */
+  /** On arrival, a message waits until the event loop is free to read it. */
   #spendOwn(part: PathPart, fromUs: number, toUs: number, reader: ReceivedSpan): void {
     const isOnTheWay = part === 'network' || part === 'peer network';
     const busyMs = isOnTheWay ? reader.attributes['windtunnel.event_loop.busy_ms'] : undefined;
@@ -67,7 +67,7 @@ class PathWalk {
   }
 }
 
-/** The span that ends last within the rest of the time, and of several the one that began last. */
+/** The span that ends last in the remaining time. Ties go to the one that began last. */
 function lastOf(all: readonly Placed[], endUs: number, fromUs: number): Placed | undefined {
   let found: Placed | undefined;
   for (const each of all) {
@@ -79,7 +79,7 @@ function lastOf(all: readonly Placed[], endUs: number, fromUs: number): Placed |
   return found;
 }
 
-/** Names the own time of a span, by where it lies between the children. */
+/** Classifies a span's self time by where it lies between the children. */
 function ownPart({ span }: Placed, children: readonly Placed[], isPeer: boolean): (fromUs: number, toUs: number) => PathPart {
   const kind = kindOf(span);
   if (kind === 'load.operation') {

@@ -15,7 +15,7 @@ export function decodeJson(text: string): unknown {
   }
 }
 
-/** One line without its end: TracesData with a resource for every process. */
+/** One line without a newline: TracesData with a resource for every process. */
 export function encodeJson(spans: readonly ReceivedSpan[]): string {
   return Buffer.from(JsonTraceSerializer.serializeRequest(readableSpans(spans)) ?? []).toString('utf8');
 }

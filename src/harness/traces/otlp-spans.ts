@@ -11,7 +11,7 @@ const STATUS_ERROR = 2;
 /** A flag of W3C Trace Context level 2. */
 const RANDOM = 2;
 
-/** Limit for texts. The rest is cut off. */
+/** Longer strings are truncated. */
 const MOST_CHARACTERS = 1_024;
 /** Limit for nested lists. Deeper ones are shown as '…'. */
 const MOST_DEPTH = 4;
@@ -89,7 +89,7 @@ function flagsOf(value: unknown = 0, at: string): number {
   return value;
 }
 
-/** Protobuf omits an absent id. JSON often has an empty text instead. */
+/** Protobuf omits an absent id. JSON often has an empty string instead. */
 function isEmptyId(value: unknown): boolean {
   return value === undefined || value === null || value === '' || (Buffer.isBuffer(value) && value.length === 0);
 }
@@ -167,7 +167,7 @@ function objectOf(value: unknown, at: string): Fields {
   return value as Fields;
 }
 
-/** The objects of a list, each with its place for messages. */
+/** The objects of a list, each with its path for error messages. */
 function itemsOf(fields: Fields, name: string, before: string): [Fields, string][] {
   const list = fields[name] ?? [];
   if (!Array.isArray(list)) throw new OtlpError(`${before}${name} must be a list, not ${shown(list)}`);

@@ -1,4 +1,4 @@
-// The shares of each part in the time of requests near each percentile, as means over the requests.
+// Breaks response time down by part, averaged over the requests near each percentile.
 
 import { inOrder, isKnownPart } from '../result/path-parts.ts';
 import { type CriticalPath, PATH_BUCKETS, PHASES } from '../result/schema.ts';

@@ -14,10 +14,10 @@ import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
 export interface ReceiverLimits {
-  /** Limits for one request, packed and unpacked. */
+  /** Limits for one request, compressed and uncompressed. */
   readonly bodyBytes: number;
   readonly unpackedBytes: number;
-  /** Limit for all requests that are being read, packed. */
+  /** Limit for all requests that are being read, before decompression. */
   readonly pendingBytes: number;
   /** Milliseconds from the first byte of a request to its last. */
   readonly requestMs: number;
@@ -33,7 +33,7 @@ export const RECEIVER_LIMITS: ReceiverLimits = {
 };
 
 export interface ReceiverOptions {
-  /** Returns how many of a request's spans had no room, for the answer to the sender. */
+  /** Returns how many of a request's spans were dropped, which is reported to the sender. */
   readonly onSpans: (spans: ReceivedSpan[]) => number;
   readonly limits?: Partial<ReceiverLimits>;
   /** Address of this machine to listen at. Default 127.0.0.1. */
@@ -168,7 +168,7 @@ class BodyReader {
     return encoding === 'gzip' ? this.#unpack(packed) : packed;
   }
 
-  /** Iteration would destroy the connection, which the refusal still needs. */
+  /** Uses events, because leaving `for await` would destroy the connection before we can refuse. */
   #receive(request: IncomingMessage): Promise<Buffer> {
     const { bodyBytes, pendingBytes } = this.#limits;
     const chunks: Buffer[] = [];

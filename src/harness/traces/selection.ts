@@ -1,7 +1,7 @@
 // Chooses the traces to keep during the load, before the percentiles are known. For each load and
 // phase these are the slowest requests, some failures, and a few requests from each narrow band of
-// response times. The latter are drawn evenly from the whole phase, so that in the end there are
-// some near every percentile.
+// response times. The latter are sampled uniformly from the whole phase, so that in the end there
+// are some near every percentile.
 
 import type { Random } from '../../runtime/random.ts';
 import type { KeptTrace, Phase } from '../result/schema.ts';
@@ -28,15 +28,15 @@ export interface ChosenTrace extends EndedOperation {
 }
 
 export interface SelectionLimits {
-  /** For each load and phase. */
+  /** Slowest requests to keep per load and phase. */
   readonly slowest: number;
-  /** For each band of response times. */
+  /** Requests to keep per band of response times. */
   readonly perBand: number;
-  /** For each outcome other than ok. */
+  /** Requests to keep per outcome other than ok. */
   readonly failed: number;
-  /** For each percentile, at the end. */
+  /** Requests to choose per percentile at the end. */
   readonly perPercentile: number;
-  /** For all loads and phases together. Beyond it, new bands stay empty. */
+  /** Limit on candidates across all loads and phases. Beyond it, new bands stay empty. */
   readonly candidates: number;
 }
 
@@ -50,7 +50,7 @@ const BAND = Math.log(1.08);
 /** Largest logarithmic distance from a percentile. */
 const NEAR = Math.log(1.25);
 
-/** A fixed number of items, drawn evenly from all that were offered (Vitter's algorithm R). */
+/** A fixed number of items, sampled uniformly from all that were offered (Vitter's algorithm R). */
 interface Reservoir {
   readonly items: EndedOperation[];
   seen: number;
@@ -68,7 +68,7 @@ export class TraceSelection {
   readonly #random: Random;
   readonly #limits: SelectionLimits;
   readonly #strata = new Map<string, Map<Phase, Stratum>>();
-  /** Number of places of each candidate, which may be among the slowest and in a band. */
+  /** Reference count of each candidate, which may be among the slowest and in a band. */
   readonly #places = new Map<string, number>();
   /** Candidates that `take` has not returned yet. */
   #fresh = new Set<string>();

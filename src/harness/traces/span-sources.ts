@@ -1,4 +1,4 @@
-// Asks processes for spans of the traces worth keeping. They keep spans for only some seconds.
+// Asks processes for spans of the traces worth keeping. They keep spans for only a few seconds.
 
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -7,7 +7,7 @@ export interface SpanSource {
   take(traceIds: readonly string[]): Promise<readonly ReceivedSpan[]>;
 }
 
-/** Asks a source one question at a time. Further traces wait for the next question. */
+/** Sends a source one request at a time. Further trace ids wait for the next request. */
 class Asked {
   readonly #source: SpanSource;
   readonly #onSpans: (spans: readonly ReceivedSpan[]) => void;

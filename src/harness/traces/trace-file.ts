@@ -40,7 +40,7 @@ export async function readTraces(path: string): Promise<Map<string, ReceivedSpan
 
 function spansOfLine(line: string, place: string): ReceivedSpan[] {
   try {
-    if (line.length > MOST_LINE) throw new OtlpError(`a line of ${line.length} characters is none of ours`);
+    if (line.length > MOST_LINE) throw new OtlpError(`a line of ${line.length} characters is too long`);
     return spansOf(decodeJson(line));
   } catch (error) {
     throw new OtlpError(`${place}: ${errorMessage(error)}`, { cause: error });

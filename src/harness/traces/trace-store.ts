@@ -5,10 +5,10 @@
 import type { ReceivedSpan } from './received-span.ts';
 
 export interface StoreLimits {
-  /** For wanted traces. */
+  /** Limits for wanted traces. */
   readonly spans: number;
   readonly bytes: number;
-  /** For traces that nobody wants yet. */
+  /** Limits for traces that nobody wants yet. */
   readonly waitingSpans: number;
   readonly waitingBytes: number;
   readonly spansOfOneTrace: number;
@@ -23,7 +23,7 @@ export const STORE_LIMITS: StoreLimits = {
 };
 
 export interface StoreCounts {
-  /** All spans that arrived, including repetitions. */
+  /** All spans that arrived, including duplicates. */
   readonly received: number;
   /** Spans of wanted traces for which there was no room. */
   readonly dropped: number;

@@ -15,7 +15,7 @@ export const EPOCH_MS = Date.UTC(2026, 10, 28);
 export interface SpanDetails {
   readonly name?: string;
   readonly kind?: ReceivedSpan['kind'];
-  /** For foreign spans. */
+  /** Service name, for third-party spans. */
   readonly service?: string;
   readonly attributes?: Readonly<Record<string, AttributeValue>>;
   readonly error?: string;
@@ -91,7 +91,7 @@ export interface WriteTimes {
   readonly failedAttempt?: number;
   readonly pause?: number;
   readonly poolWait?: number;
-  /** There and back, half each. */
+  /** Round trip, split evenly between the two directions. */
   readonly network?: number;
   readonly mailbox?: number;
   readonly append?: number;
