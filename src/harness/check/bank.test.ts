@@ -133,3 +133,14 @@ describe('simulated banks', () => {
       expect(await simulated(seed, { unknownRate: 0 }, forge)).toMatchObject({ verdict: 'violated' });
   });
 });
+
+test.each([
+  ['[90, 10]', 'unknown'],
+  ['[90, 11]', 'violated'],
+  ['[91, 9]', 'violated'],
+])('ten transfers overlap the first read, [90, 10], and a later read finds %s: %s', async (later, verdict) => {
+  const each = (event: string) => Array.from({ length: 10 }, (_, at) => `${at + 1} ${event}`).join('\n');
+  const read = (balances: string) => `0 invoke read-all \n 0 ok ${balances}`;
+  const text = [each(`invoke transfer ${transfer(0, 1, 1)}`), read('[90, 10]'), each('ok'), read(later)].join('\n');
+  expect(await checkBank(await pairOperations(transcript(text)), undefined)).toMatchObject({ verdict });
+});

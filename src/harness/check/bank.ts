@@ -80,15 +80,19 @@ export async function checkBank(
   options: BankOptions = {},
 ): Promise<CheckerVerdict> {
   const money = moneyOf(operations, start);
-  const starts =
-    start === undefined ? possibleStarts(operations, money) : [[...start.values()].map((each) => each * money.coins)];
+  const { starts, isComplete } =
+    start === undefined
+      ? possibleStarts(operations, money)
+      : { starts: [[...start.values()].map((each) => each * money.coins)], isComplete: true };
   let first: CheckerVerdict | undefined;
   for (const possible of starts) {
     const verdict = await new Bank(operations, money, possible, options).check();
     if (verdict.verdict !== 'violated') return verdict;
     first ??= verdict;
   }
-  return known(first, 'there is at least one start');
+  if (isComplete) return known(first, 'there is at least one start');
+  // The true start may be one that was not tried, so only what holds for every start counts.
+  return new Bank(operations, money, known(starts[0], 'there is at least one start'), options).check(false);
 }
 
 const isAnsweredRead = ({ f, outcome, output }: Operation) =>
@@ -122,11 +126,11 @@ function coinsIn(amount: unknown, { coins }: Money): number | undefined {
   return Number.isSafeInteger(whole) && Math.abs(exact - whole) < 1e-3 ? whole : undefined;
 }
 
-/** Returns all initial balances that are consistent with the first read. At least one. */
-function possibleStarts(operations: readonly Operation[], money: Money): (readonly number[])[] {
+/** Returns initial balances that are consistent with the first read. At least one. */
+function possibleStarts(operations: readonly Operation[], money: Money) {
   const first = operations.filter(isAnsweredRead).toSorted((a, b) => a.returnedAt - b.returnedAt)[0];
   const seen = money.names.map((name) => coinsIn((first?.output as Record<string, unknown> | undefined)?.[name], money) ?? 0);
-  if (first === undefined) return [seen];
+  if (first === undefined) return { starts: [seen], isComplete: true };
   const transfers = transfersOf(operations, money);
   const undone = (start: readonly number[], { from, to, amount }: Transfer) => {
     const balances = [...start];
@@ -140,7 +144,7 @@ function possibleStarts(operations: readonly Operation[], money: Money): (readon
   );
   let starts = [settled.reduce(undone, seen as readonly number[])];
   for (const transfer of underWay.slice(0, MAX_UNDECIDED)) starts = starts.flatMap((start) => [start, undone(start, transfer)]);
-  return starts;
+  return { starts, isComplete: underWay.length <= MAX_UNDECIDED };
 }
 
 class Bank {
@@ -161,7 +165,8 @@ class Bank {
     this.#transfers = transfersOf(operations, money);
   }
 
-  async check(): Promise<CheckerVerdict> {
+  /** @param trustsStart if false, only the total of the initial balances is known */
+  async check(trustsStart = true): Promise<CheckerVerdict> {
     const clock = this.#options.clock ?? systemClock;
     const deadline = clock.now() + (this.#options.timeLimitMs ?? Number.POSITIVE_INFINITY);
     const counts = this.#counts;
@@ -192,9 +197,13 @@ class Bank {
         return { checker: 'bank', counts, verdict: 'unknown', reason };
       }
       while ((byReturn[returned]?.operation.returnedAt ?? Number.POSITIVE_INFINITY) < read.operation.calledAt) returned++;
-      const contradiction = this.#contradiction(ledger, read, byReturn[returned - 1]);
+      const contradiction = this.#contradiction(ledger, read, byReturn[returned - 1], trustsStart);
       if (contradiction !== undefined) return contradiction;
       if (at % BREATHE_AFTER_READS === 0) await breathe(this.#options.signal);
+    }
+    if (!trustsStart) {
+      const reason = `the initial balances are unknown, because more than ${MAX_UNDECIDED} transfers overlap the first read`;
+      return { checker: 'bank', counts, verdict: 'unknown', reason };
     }
     const disorder = await this.#disorder();
     if (disorder !== undefined) return disorder;
@@ -206,8 +215,8 @@ class Bank {
     return { checker: 'bank', counts: this.#counts, ...contradicted(reason, involved, describe) };
   }
 
-  #contradiction(ledger: Ledger, read: Read, previous: Read | undefined): CheckerVerdict | undefined {
-    const explained = ledger.explains(read);
+  #contradiction(ledger: Ledger, read: Read, previous: Read | undefined, trustsStart: boolean): CheckerVerdict | undefined {
+    const explained = trustsStart ? ledger.explains(read) : undefined;
     if (explained === undefined) this.#counts.unexplained++;
     if (explained === false) {
       const { settled, underWay } = ledger.around(read.operation);
