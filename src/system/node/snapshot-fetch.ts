@@ -165,14 +165,15 @@ export class SnapshotFetch {
     if (!transfer.missing.has(offset) || transfer.writing.has(offset)) return;
     transfer.head = head;
     transfer.writing.add(offset);
-    transfer.file ??= await folder.create(transfer.name);
-    await transfer.file.write(offset, data);
-    if (this.#transfer !== transfer) {
-      await this.#delete(transfer);
-      return;
+    try {
+      transfer.file ??= await folder.create(transfer.name);
+      await transfer.file.write(offset, data);
+    } finally {
+      transfer.writing.delete(offset);
+      if (this.#transfer !== transfer) await this.#delete(transfer);
     }
+    if (this.#transfer !== transfer) return;
     transfer.missing.delete(offset);
-    transfer.writing.delete(offset);
     // The first piece sets the size for the rest.
     transfer.nextOffset = Math.max(transfer.nextOffset, offset + data.byteLength);
     while (transfer.missing.size < WINDOW && transfer.nextOffset < head.bytes) {

@@ -246,3 +246,13 @@ describe('a snapshot', () => {
     }
   });
 });
+
+test('a transfer that cannot be written leaves no file behind', async () => {
+  const { taker } = pair();
+  const create = taker.folder.create.bind(taker.folder);
+  taker.folder.create = async (name) => Object.assign(await create(name), { write: () => Promise.reject(new Error('no space')) });
+  taker.fetch.need('a', 60);
+  await clock.advanceAsync(600);
+  expect(taker.progress).toMatchObject([{ type: 'broken', problem: 'no space' }]);
+  expect(await taker.folder.list()).toEqual([]);
+});
