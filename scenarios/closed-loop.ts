@@ -6,8 +6,7 @@ import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
 export default defineScenario({
   name: 'closed-loop',
-  description:
-    'As many registers as 16 users in a closed loop can read and write: the throughput of a cluster at saturation.',
+  description: 'As many registers as 16 users in a closed loop can read and write: the throughput of a cluster at saturation.',
   system: reference({ nodes: 3 }),
   warmup: '2s',
   loads: {

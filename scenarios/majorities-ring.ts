@@ -7,8 +7,7 @@ import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
 export default defineScenario({
   name: 'majorities-ring',
-  description:
-    'Five nodes in a circle reach only their neighbours: whether a leader emerges, and whether everybody agrees.',
+  description: 'Five nodes in a circle reach only their neighbours: whether a leader emerges, and whether everybody agrees.',
   system: reference({ nodes: 5 }),
   operationTimeout: '5s',
   warmup: '2s',

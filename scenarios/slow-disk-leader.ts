@@ -11,8 +11,7 @@ import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 
 export default defineScenario({
   name: 'slow-disk-leader',
-  description:
-    'The disk of the leader stalls under load while its network is fine: whether the cluster elects another leader.',
+  description: 'The disk of the leader stalls under load while its network is fine: whether the cluster elects another leader.',
   system: reference({ nodes: 3 }),
   operationTimeout: '5s',
   warmup: '2s',

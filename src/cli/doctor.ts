@@ -132,7 +132,9 @@ async function examine(): Promise<Finding[]> {
       what: 'frequency governor',
       value: governor ?? 'not visible',
       ...(governor !== undefined &&
-        governor !== 'performance' && { warning: 'the clock rate changes with the load; the performance governor keeps it steady' }),
+        governor !== 'performance' && {
+          warning: 'the clock rate changes with the load; the performance governor keeps it steady',
+        }),
     },
     { what: 'container', value: containerised ? 'yes' : 'no' },
     {

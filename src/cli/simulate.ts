@@ -87,6 +87,7 @@ async function trust(invocation: Invocation): Promise<number> {
 
 async function hunt(invocation: Invocation, { name }: Mutant): Promise<number> {
   const { failed, done } = await find(invocation, name);
+  if (failed === undefined && done < rangeOf(invocation).seeds) return EXIT.interrupted;
   if (failed !== undefined) process.stdout.write(`${describe(failed, rangeOf(invocation).nodes, name)}\n`);
   process.stdout.write(`${name}: ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
   return failed === undefined ? EXIT.error : EXIT.passed;
@@ -97,6 +98,7 @@ async function huntAll(invocation: Invocation): Promise<number> {
   let missed = 0;
   for (const { name } of MUTANTS) {
     const { failed, done } = await find(invocation, name);
+    if (failed === undefined && done < rangeOf(invocation).seeds) return EXIT.interrupted;
     if (failed === undefined) missed++;
     process.stdout.write(`${name.padEnd(width)}  ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
   }

@@ -151,7 +151,9 @@ describe('checking a file', () => {
     await expect(checkFile(join(folder, 'missing'))).rejects.toMatchObject({ code: 'ENOENT' });
     const halfInvoked = '[{:process 0 :type :ok :f :read :value 1} {:process 0 :type :invoke :f :read}]';
     await expect(checkFile(file(halfInvoked))).rejects.toMatchObject({ code: 'history_structure' });
-    await expect(checkFile(file(''), { model: 'list' as 'set' })).rejects.toThrow('unknown model: list; expected one of register, ');
+    await expect(checkFile(file(''), { model: 'list' as 'set' })).rejects.toThrow(
+      'unknown model: list; expected one of register, ',
+    );
     await expect(checkFile(file(''), { timeLimitMs: -1 })).rejects.toThrow('timeLimitMs must be > 0, not -1');
     await expect(checkFile(file(''), { signal: AbortSignal.abort(new Error('stopped')) })).rejects.toThrow('stopped');
   });

@@ -43,3 +43,13 @@ test('a time without users is no silence, although the first operation after it 
   silences.ended('a', 9_001, 10_000, false);
   expect(silences.of('a')?.longest).toEqual({ fromMs: 9_000, toMs: 9_001 });
 });
+
+test('random faults explain a silence, as scheduled ones do', () => {
+  const silences = new Silences();
+  for (let atMs = 0; atMs < 1_000; atMs++) silences.ended('a', atMs, atMs + 1, false);
+  silences.ended('a', 1_000, 9_000, true);
+  const loads = { a: closedLoop(1, '60s') };
+  expect(silenceProblems(scenarioOf(loads), silences)).toHaveLength(1);
+  const nemesis = { every: ['9s', '14s'], lasts: ['3s', '5s'], mix: [{ kind: 'crash', target: 'all' }] } as const;
+  expect(silenceProblems(scenarioOf(loads, { nemesis }), silences)).toEqual([]);
+});

@@ -57,8 +57,11 @@ const LONG = 0.1;
 const FEW_FAILURES = 0.01;
 
 /** Why the run is invalid: closed loops that had no answer for long. Faults excuse them. */
-export function silenceProblems({ loads, faults }: Pick<ValidScenario, 'loads' | 'faults'>, silences: Silences): string[] {
-  if (faults.length > 0) return [];
+export function silenceProblems(
+  { loads, faults, nemesis }: Pick<ValidScenario, 'loads' | 'faults' | 'nemesis'>,
+  silences: Silences,
+): string[] {
+  if (faults.length > 0 || nemesis !== undefined) return [];
   return Object.entries(loads).flatMap(([name, { executor }]) => {
     const load = silences.of(name);
     if (executor.endsWith('-arrival-rate') || load === undefined || load.failed >= load.ended * FEW_FAILURES) return [];

@@ -1,6 +1,6 @@
 // Shows where and how the run was made, and how to repeat it.
 
-import { nextSteps } from '../report/next-steps.ts';
+import { commandLine, nextSteps } from '../report/next-steps.ts';
 import { formatBytes } from '../report/numbers.ts';
 import { commitText } from '../report/summary.ts';
 import type { Run } from '../result/schema.ts';
@@ -36,7 +36,7 @@ ${figures([
   ['CI', on.ci ? 'yes' : 'no'],
 ])}
 <h3>Repeat</h3>
-<p><code>npx windtunnel ${command.join(' ')}</code> <span class="note">the command of this run</span></p>
+<p><code>${commandLine(command)}</code> <span class="note">the command of this run</span></p>
 ${!isRunning && nextSteps(run).map(({ command: next, why }) => markup`<p><code>${next}</code> <span class="note">${why}</span></p>`)}
 ${!isRunning && markup`<p class="note">Everything that was measured: ${link('run.json')}.</p>`}</section>`;
 }

@@ -60,9 +60,8 @@ export function outcomeText(gate: Gate): string {
   if (gate.exit.code === 96) return 'undecided: something may have got slower';
   if (gate.exit.code !== 0) return 'failed';
   if (gate.subjects.length === 0) return `nothing to compare: ${counted(gate.added.length, 'benchmark')} only in HEAD`;
-  return gate.subjects.some(({ verdict }) => verdict === 'undecided')
-    ? 'nothing got slower by more than 20%'
-    : 'nothing got slower';
+  const has = (word: string) => gate.subjects.some(({ verdict }) => verdict === word);
+  return `nothing got slower${has('undecided') ? ' by more than 20%' : ''}${has('accepted') ? ', except for accepted changes' : ''}`;
 }
 
 function worseText({ subjects }: Gate): string {

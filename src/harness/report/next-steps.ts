@@ -17,8 +17,7 @@ export function nextSteps(run: Run): NextStep[] {
     // Only the first and most serious reason for a command is shown.
     if (!steps.some((step) => step.command === command)) steps.push({ command, why: why + withVariables(scenario) });
   };
-  if (run.exit.code === EXIT.interrupted)
-    steps.push({ command: `npx windtunnel ${run.command.join(' ')}`, why: 'from the beginning' });
+  if (run.exit.code === EXIT.interrupted) steps.push({ command: commandLine(run.command), why: 'from the beginning' });
   const violated = find(({ verdicts }) => verdicts.correct === 'violated' || verdicts.nodes === 'violated');
   if (violated !== undefined) again(violated, 'the same operations again');
   const broken = find(({ status }) => status === 'failed');
@@ -59,7 +58,12 @@ export function runAgain(
   scenario: Pick<ScenarioResult, 'name' | 'seed'>,
 ): string {
   const same = REPEATABLE.includes(name) ? [name, ...withoutSeedAndFile(words)] : ['run', scenario.name];
-  return ['npx windtunnel', ...same.map(quoted), '--seed', scenario.seed].join(' ');
+  return commandLine([...same, '--seed', String(scenario.seed)]);
+}
+
+/** Returns a windtunnel command that can be pasted into a shell. */
+export function commandLine(words: readonly string[]): string {
+  return ['npx windtunnel', ...words.map(quoted)].join(' ');
 }
 
 /** The file that --write created exists now, so the flag would fail. */

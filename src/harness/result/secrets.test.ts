@@ -29,8 +29,8 @@ test.each([
     ['-u', '***', '-u***', '--user=***'],
   ],
   [
-    ['http://me:123@a:1/x', 'me:123@a:1/x'],
-    ['http://***@a:1/x', '***@a:1/x'],
+    ['http://me:123@a:1/x', 'me:123@a:1/x', 'https://token@a/'],
+    ['http://***@a:1/x', '***@a:1/x', 'https://***@a/'],
   ],
   ...[
     ['-H', 'accept: text/html'],

@@ -27,6 +27,8 @@ export function commandWithoutSecrets(words: readonly string[]): string[] {
     if (['-u', '--user'].includes(words[at - 1] ?? '')) return HIDDEN;
     const [, start = '', name = ''] = /^((?:-H|--header=)?([\w-]+):)/.exec(word) ?? [];
     if (SECRET_NAME.test(name)) return `${start} ${HIDDEN}`;
-    return word.replace(/^(-u|--user=).+/, `$1${HIDDEN}`).replace(/^(https?:\/\/)?[^/@\s:]+:[^/@\s]+@/, `$1${HIDDEN}@`);
+    return withoutSecrets(word)
+      .replace(/^(-u|--user=).+/, `$1${HIDDEN}`)
+      .replace(/^(https?:\/\/)?[^/@\s:]+:[^/@\s]+@/, `$1${HIDDEN}@`);
   });
 }

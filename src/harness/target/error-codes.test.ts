@@ -17,3 +17,9 @@ test('a code that no error of the loads has is refused, with a suggestion', () =
   // This code means an answer, not an error.
   expect(problemsOf('errors{load:registers,code:cas-mismatch}').join()).toContain('which no error has; there are not-leader, ');
 });
+
+test("a user's client may have any code", () => {
+  const client = () => ({ read: () => Promise.resolve(1), write: () => Promise.resolve() });
+  const own = arrivals(10, '5s', { workload: { kind: 'registers', client } });
+  expect(codeProblems(scenarioOf({ own }, { thresholds: { 'errors{code:HTTP_503}': ['count==0'] } }))).toEqual([]);
+});

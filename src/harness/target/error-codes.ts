@@ -4,7 +4,7 @@ import { ERRORS } from '../../system/rpc/errors.ts';
 import { CUT_OFF } from '../load/virtual-users.ts';
 import { factsOf } from '../systems/kinds/registry.ts';
 import { didYouMean } from '../scenario/did-you-mean.ts';
-import type { ScenarioData, ValidWorkload } from '../scenario/valid-scenario.ts';
+import { hasFunctions, type ScenarioData, type ValidWorkload } from '../scenario/valid-scenario.ts';
 
 const CODES: readonly string[] = [...Object.keys(ERRORS), CUT_OFF];
 
@@ -24,6 +24,6 @@ export function codeProblems({ name, thresholds, loads, system }: ScenarioData):
   });
 }
 
-function hasOwnCodes({ kind }: ValidWorkload): boolean {
-  return kind === 'function' || kind === 'http' || kind === 'grpc';
+function hasOwnCodes(workload: ValidWorkload): boolean {
+  return hasFunctions(workload) || workload.kind === 'http' || workload.kind === 'grpc';
 }

@@ -88,7 +88,8 @@ export class ActorSystem {
     this.clock = options.clock ?? systemClock;
     this.#mailbox = defaults?.mailbox ?? DEFAULT_MAILBOX;
     checkMailboxOptions(this.#mailbox);
-    if (this.#mailbox.whenFull === 'wait') throw new RangeError("defaults.mailbox.whenFull cannot be 'wait'; set it per actor at spawn");
+    if (this.#mailbox.whenFull === 'wait')
+      throw new RangeError("defaults.mailbox.whenFull cannot be 'wait'; set it per actor at spawn");
     this.#supervision = resolveSupervision(defaults?.supervision);
     this.#onMailboxWait = options.onMailboxWait;
     if (options.onEvent !== undefined) this.#events.subscribe(options.onEvent);

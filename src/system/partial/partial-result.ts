@@ -20,7 +20,7 @@ export type PartialResult<T, Node extends string = string> =
 
 /** The smallest majority of `count` nodes (>= 1). Any two majorities have a node in common. */
 export function quorumOf(count: number): number {
-  assert(Number.isSafeInteger(count) && count >= 1, `a quorum is taken of at least 1 node, not ${count}`);
+  assert(Number.isSafeInteger(count) && count >= 1, `a quorum needs at least 1 node, not ${count}`);
   return majorityOf(count);
 }
 

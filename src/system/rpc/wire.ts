@@ -53,7 +53,10 @@ export function readQuery(wire: WireQueryRequest): Query {
     throw new RpcError('invalid-request', `timeout_ms is ${timeoutMs}; at most ${LONGEST_TIMEOUT_MS} is allowed`);
   const clientId = wire.clientId ?? '';
   if (clientId.length > LONGEST_CLIENT_ID) {
-    throw new RpcError('invalid-request', `client_id has ${clientId.length} characters; at most ${LONGEST_CLIENT_ID} are allowed`);
+    throw new RpcError(
+      'invalid-request',
+      `client_id has ${clientId.length} characters; at most ${LONGEST_CLIENT_ID} are allowed`,
+    );
   }
   const sequence = safeInteger(wire.sequence, 'sequence');
   const oldestPending = safeInteger(wire.oldestPending, 'oldest_pending');

@@ -58,9 +58,7 @@ export function stepsOf(operation: Operation): readonly Step[] {
     asked.length === 0
       ? answered.every(([name]) => name === 'r')
       : asked.length === answered.length && asked.every((step, at) => isAnswerTo(step, answered[at] as Step));
-  return isSame
-    ? answered
-    : refuse(index, `${describeValue(output)} does not match the request: ${describeValue(input)}`);
+  return isSame ? answered : refuse(index, `${describeValue(output)} does not match the request: ${describeValue(input)}`);
 }
 
 function isAnswerTo([f, key, value]: Step, [name, itsKey, itsValue]: Step): boolean {
