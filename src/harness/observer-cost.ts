@@ -36,7 +36,7 @@ const SCENARIO = validateScenario(
   {
     name: 'observer-cost',
     description: 'As many registers as 16 users in a closed loop can read and write.',
-    // Every variant warms up equally long. Before that, tracing costs more, because it is compiled.
+    // Every variant gets the same warm-up. Tracing costs more until the JIT has compiled it.
     warmup: '12s',
     warmupLimit: 0,
     loads: {

@@ -213,7 +213,7 @@ function speed(thresholds: readonly ThresholdResult[]): 'passed' | 'failed' | 'u
   return thresholds.some((result) => !isAboutFailures(result)) ? 'passed' : 'unchecked';
 }
 
-/** Adds to a violation when it happened, and the fault during or nearest to it. */
+/** Annotates a violation with its time and with the active or nearest fault. */
 export function withFault(
   check: CheckResult,
   faults: readonly Pick<FaultRecord, 'kind' | 'target' | 'startMs' | 'endMs'>[],

@@ -28,11 +28,11 @@ export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
   readonly folder: string;
   readonly onStep: (step: string) => void;
-  /** Environment of single nodes, for known-bad variants. */
+  /** Environment variables of each node, for known-bad variants. */
   readonly environment?: (node: string) => Readonly<Record<string, string>>;
   /** Default: nothing is traced. */
   readonly traces?: TraceOptions | undefined;
-  /** bin/windtunnel.js that nodes as processes are started with. Default: ours. */
+  /** Path of the bin/windtunnel.js that starts node processes. Default: ours. */
   readonly program?: string | undefined;
   /** Base of the system's relative paths. Default: the folder of the scenario's file. */
   readonly systemFolder?: string | undefined;
@@ -89,7 +89,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     faults: measured.faults,
     isAborted: signal.aborted,
   });
-  // After Ctrl-C the user wants an end. After a threshold ended the load, the data is still read.
+  // Ctrl-C skips the final reads. They still run if a threshold ended the load.
   if (!signal.aborted && generators.failures.length === 0) {
     onStep('reading everything back');
     const problem = await generators.readBack(measured.finalReads, FINAL_TIMEOUT_MS);

@@ -33,8 +33,8 @@ interface Meaning {
 const meaning = (code: string, certainty: 'definite' | 'maybe', retryable: boolean): Meaning => ({ code, certainty, retryable });
 
 /**
- * How the texts after 'etcdserver: ' begin, longest first. After a proposal to Raft, the request
- * may still be committed, so it is `maybe`. What is refused before that, or by the state machine,
+ * Message prefixes after 'etcdserver: ', longest first. After a proposal to Raft, the request
+ * may still be committed, so it is `maybe`. A request refused earlier, or by the state machine,
  * changes nothing, so it is `definite`.
  */
 const ETCD_TEXTS: readonly (readonly [text: string, meaning: Meaning])[] = [
@@ -79,7 +79,7 @@ function meaningOf({ code, details }: Pick<ServiceError, 'code' | 'details'>): M
   // etcd 3.4 reports this status if it notices the client's deadline before gRPC does.
   if (code === status.UNKNOWN && details === 'context deadline exceeded') return meaning('deadline-exceeded', 'maybe', false);
   const name = (status[code] ?? 'UNKNOWN').toLowerCase().replaceAll('_', '-');
-  // gRPC's own refusals, such as for an unknown method, are as definite.
+  // gRPC's own refusals, such as for an unknown method, are definite too.
   if (REFUSALS.has(code)) return meaning(name, 'definite', false);
   return meaning(name, 'maybe', code === status.UNAVAILABLE);
 }

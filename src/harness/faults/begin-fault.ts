@@ -16,7 +16,7 @@ interface FaultProof {
 
 export interface ActiveFault {
   readonly members: readonly string[];
-  /** Undoes the fault. Resolves when the system is whole again. */
+  /** Undoes the fault. Resolves when the system is restored. */
   end(): Promise<void>;
   /** Says whether the fault had its effect. Call it after `end`. */
   proof(): Promise<FaultProof>;

@@ -10,7 +10,7 @@ interface Skew {
   readonly drift: number;
 }
 
-/** A member's clocks beside ours, at the time of its answer. */
+/** A member's clocks compared with the harness's, at the time of its answer. */
 interface Compared {
   readonly aheadMs: number;
   readonly monotonicMs: number;
@@ -18,7 +18,7 @@ interface Compared {
 }
 
 const MAX_OFFSET_MS = 24 * 3_600_000;
-/** Tolerance for a corrected clock: the time of an answer from a busy machine. */
+/** Tolerance for a corrected clock: the response time of a busy machine. */
 const RIGHT_MS = 1_000;
 
 export const clockSkew = defineFault({
@@ -86,7 +86,7 @@ function offsetSeen(member: string, first: Compared, last: Compared, { offset, d
   };
 }
 
-/** Half of the drift is enough, because both readings are late by the time of an answer. */
+/** Half of the drift is enough, because both readings are delayed by the response time. */
 function driftSeen(member: string, first: Compared, last: Compared, { drift }: Skew): Evidence {
   const rate = (last.monotonicMs - first.monotonicMs) / Math.max(1, last.oursMs - first.oursMs);
   return {

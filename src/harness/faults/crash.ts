@@ -25,7 +25,7 @@ export const crash = defineFault({
           evidence(
             endings[at] === 'SIGKILL',
             `the process of ${leaders.title(member)} ended by SIGKILL`,
-            `the process of ${member} ended otherwise: ${endings[at]}`,
+            `the process of ${member} ended for another reason: ${endings[at]}`,
           ),
         ),
         ...leaders.replacement(without(members)),

@@ -4,7 +4,7 @@ export async function toEach<T>(
   act: (member: string) => Promise<T>,
   undo: (member: string) => Promise<unknown>,
 ): Promise<T[]> {
-  // Begins everywhere before it waits, so that no member sees another one fail first.
+  // Starts on all members before waiting, so that no member sees another one fail first.
   const done = await Promise.allSettled(members.map(act));
   const failed = done.find((each) => each.status === 'rejected');
   if (failed === undefined) return done.map((each) => (each as PromiseFulfilledResult<T>).value);

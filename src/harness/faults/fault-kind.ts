@@ -10,7 +10,7 @@ import type { Selector } from './selector.ts';
 import type { Capability, FaultSurroundings, Member } from './system-control.ts';
 import type { LinkScope } from './traffic.ts';
 
-/** What a fault acts on. Without it, the whole system, and there is no option `target`. */
+/** The scope of a fault. If omitted, it affects the whole system and has no `target` option. */
 export type Befalls =
   /** One or more members, chosen by the option `target`. */
   | 'members'
@@ -26,7 +26,7 @@ export interface FaultContext<Options = Readonly<Record<string, unknown>>> exten
   readonly members: readonly string[];
   /** Returns host:port of a member itself, so that no link is in the way. */
   readonly address: (member: string) => string;
-  /** The traffic of a fault of links, with both directions of each pair. */
+  /** The traffic that a link fault affects, with both directions of each pair. */
   readonly directions: readonly Direction[];
   /** Names for the two sides of that traffic. */
   readonly sides: readonly [string, string];
@@ -34,7 +34,7 @@ export interface FaultContext<Options = Readonly<Record<string, unknown>>> exten
 }
 
 export interface BegunFault {
-  /** Undoes the fault, if there is anything to undo. Resolves when the system is whole again. */
+  /** Undoes the fault, if there is anything to undo. Resolves when the system is restored. */
   end?(): Promise<unknown>;
   /** Called after `end`. The run is INVALID unless there is evidence and all of it holds. */
   proof(): readonly Evidence[] | Promise<readonly Evidence[]>;
@@ -52,7 +52,7 @@ export interface FaultDefinition<Kind extends string, Shape extends z.ZodRawShap
   readonly befalls?: B;
   /** A zod schema for each option of its own. Default: none. */
   readonly options?: Shape;
-  /** Default: only members. */
+  /** Capabilities that the system must have. Default: none. */
   readonly needs?: readonly Capability[];
   /**
    * What the members can still do. `out`: nothing, so no other fault can act on them. `disturbed`:
@@ -61,7 +61,7 @@ export interface FaultDefinition<Kind extends string, Shape extends z.ZodRawShap
   readonly impact?: 'out' | 'disturbed' | 'slower';
   /** Default of the option `links`. Default 'peers'. */
   readonly links?: LinkScope;
-  /** Sentences about options that contradict each other. `path` is for example 'faults[0]'. */
+  /** Returns error messages for conflicting options. `path` is for example 'faults[0]'. */
   problems?(path: string, options: z.output<z.ZodObject<Shape>>, everybody: readonly Member[]): string[];
   /** Names the target, as in the scenario. Default: `target`, or both sides of `between`. */
   subject?(options: z.output<z.ZodObject<Shape>>): string;

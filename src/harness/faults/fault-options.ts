@@ -35,7 +35,7 @@ function victimOptions({ befalls, links = 'peers' }: FaultKind): z.ZodRawShape {
   };
 }
 
-/** Sentences about options that contradict each other. `path` is for example 'faults[0]'. */
+/** Returns error messages for conflicting options. `path` is for example 'faults[0]'. */
 export function faultProblems(fault: UntimedFault, path: string, everybody: readonly Member[]): string[] {
   const kind = faultKind(fault.kind);
   const ofVictims = victimProblems(kind, fault, path, everybody);

@@ -4,10 +4,10 @@ import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
 
-/** The end of a node that had no space for its log: with an exit code and its reason. */
+/** Matches the exit code and reason of a node that ran out of space for its log. */
 const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
 
-/** The node must end itself, and removes the unfinished write at its next start. */
+/** The node must exit, and removes the unfinished write at its next start. */
 export const fullDisk = defineFault({
   kind: 'full-disk',
   summary: 'the next write to the log ends in the middle: no space. Started again afterwards, with room on its disk',
@@ -44,7 +44,7 @@ export const fullDisk = defineFault({
           return evidence(
             ENDED_FOR_IT.test(how),
             `${leaders.title(member)} ended by itself when its disk was full`,
-            `${member} ended otherwise: ${how}`,
+            `${member} ended for another reason: ${how}`,
           );
         }),
         ...leaders.replacement(without(members)),

@@ -20,7 +20,7 @@ export const latency = defineFault({
   options: {
     /** In each direction, > 0. */
     delay: duration({ zero: 'refused' }),
-    /** Up to this much more, evenly distributed. Default 0. */
+    /** Up to this much more, uniformly distributed. Default 0. */
     jitter: duration({ zero: 'allowed' }).default(0),
   },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, system, directions }) {
@@ -52,7 +52,7 @@ export const latency = defineFault({
   },
 });
 
-/** Returns the fastest of a few messages for each direction. Chance makes others slower. */
+/** Returns the fastest of a few messages for each direction. The slower ones are noise. */
 function fastest(links: LinkControl, directions: readonly Direction[], timeoutMs: number): Promise<(number | undefined)[]> {
   return Promise.all(
     directions.map(async (direction) => {

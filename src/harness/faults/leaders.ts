@@ -6,9 +6,9 @@ import type { FaultSurroundings } from './system-control.ts';
 /** Whether `from` cannot reach `to`. */
 export type IsCut = (from: string, to: string) => boolean;
 
-/** Who led before a fault, and whether it was replaced. */
+/** The leaders before a fault, and whether they were replaced. */
 export interface Leaders {
-  /** Returns the member's name, and that it led. */
+  /** Returns the member's name, followed by ", the leader," if it was leader. */
   title(member: string): string;
   /**
    * Evidence of a leader in a higher term. Empty unless the system elects leaders, the old one lost
@@ -17,7 +17,7 @@ export interface Leaders {
   replacement(isCut: IsCut): readonly Evidence[];
 }
 
-/** Reads who leads. Call it before the fault begins. */
+/** Records the current leaders. Call it before the fault begins. */
 export function leadersBefore({ system, everybody, witness }: FaultSurroundings): Leaders {
   const termBefore = witness.highestLeaderTerm();
   const services = servicesOf(everybody.filter(({ hasRoles }) => hasRoles));

@@ -59,7 +59,7 @@ export const partition = defineFault({
     if (members === undefined) {
       const services = servicesOf(everybody).join(', ');
       return service === undefined
-        ? [`${path}.service must say whom the shape '${shape}' divides: one of ${services}`]
+        ? [`${path}.service must name the service that the shape '${shape}' divides: one of ${services}`]
         : [`${path}.service must be one of ${services}, not '${service}'`];
     }
     const problems: string[] = [];

@@ -50,7 +50,7 @@ describe('a target', () => {
   test('that is a role must name its service where several could be meant, or none', () => {
     const plain = SHOP.map((member) => ({ ...member, hasRoles: false }));
     expect(faultProblems({ kind: 'crash', target: 'leader' }, 'faults[0]', plain)).toEqual([
-      "faults[0].target must say of which service, such as 'leader of db': there are db, api, cache",
+      "faults[0].target must name a service, such as 'leader of db': there are db, api, cache",
     ]);
   });
 

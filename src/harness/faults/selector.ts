@@ -10,7 +10,7 @@ type Role = (typeof ROLES)[number];
 export type Selector = Role | `${Role} of ${string}` | (string & {});
 
 interface Parsed {
-  /** Undefined if all of `pool` are meant. */
+  /** Undefined if the whole `pool` is selected. */
   readonly role: Role | undefined;
   /** Candidates. Undefined if the scenario must name a service. */
   readonly pool: readonly Member[] | undefined;
@@ -57,7 +57,7 @@ export interface Allowed {
   readonly also?: readonly string[];
 }
 
-/** Returns sentences about what is wrong with a selector. `path` names its option. */
+/** Returns error messages for an invalid selector. `path` names its option. */
 export function selectorProblems(
   path: string,
   selector: string,
@@ -74,7 +74,7 @@ export function selectorProblems(
   if (role === undefined) return [];
   if (pool === undefined) {
     const services = servicesOf(everybody);
-    return [`${path} must say of which service, such as '${role} of ${services[0]}': there are ${services.join(', ')}`];
+    return [`${path} must name a service, such as '${role} of ${services[0]}': there are ${services.join(', ')}`];
   }
   const cannot = `${path} cannot be '${selector}'`;
   if ((role === 'leader' || role === 'follower') && !pool.some(({ hasRoles }) => hasRoles))
@@ -108,7 +108,7 @@ export function meansOne(selector: string, everybody: readonly Member[]): boolea
 
 /**
  * Whether two selectors surely have a member in common, or possibly for a majority or minority.
- * Leaders, followers and random members may stand beside a single member, because they are known
+ * Leaders, followers and random members never conflict with a single member, because they are known
  * only when the fault begins.
  */
 export function mayMeet(one: string, other: string, everybody: readonly Member[]): boolean {
@@ -134,7 +134,7 @@ interface Choice {
  */
 export function chooseMembers(selector: string, { system, everybody, random }: Choice): string[] {
   const parsed = known(parse(selector, everybody), `no such member: ${selector}`);
-  const pool = known(parsed.pool, `'${selector}' must say of which service`);
+  const pool = known(parsed.pool, `'${selector}' must name a service`);
   const names = pool.map(({ id }) => id);
   const leader = () => {
     const [service] = servicesOf(pool);

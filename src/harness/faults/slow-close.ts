@@ -4,7 +4,7 @@ import { disturb, linksOf, oneOfEachPair, rise, withRule } from './disturbance.t
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
-/** Until then, the accepting side has a half-open connection, and talks to nobody. */
+/** During the delay, the accepting side has a half-open connection. */
 export const slowClose = defineFault({
   kind: 'slow-close',
   summary: 'connections break, and the side that accepted them notices `delay` later',

@@ -4,7 +4,7 @@ import { forAll, toEach } from './each-member.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
-/** Like a process that collects garbage. It answers in between, so nobody takes it for dead. */
+/** Mimics garbage collection pauses. The process answers in between, so it is not presumed dead. */
 export const stutter = defineFault({
   kind: 'stutter',
   summary: 'the process stands still for `pause` and goes on for `run`, again and again, as on an overcommitted machine',

@@ -39,7 +39,7 @@ export interface LinkControl {
   /** Resets every connection that carries one of the directions. Returns their number. */
   reset(directions: readonly Direction[]): Promise<number>;
   counters(): Promise<readonly DirectionCounters[]>;
-  /** Sends messages one after another. Returns the milliseconds of each that arrived in time. */
+  /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]>;
 }
 

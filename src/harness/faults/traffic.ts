@@ -25,7 +25,7 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: FaultS
   return { members, directions: bothWays(members, others), sides: [members.join(', '), OTHERS[scope]] };
 }
 
-/** Whoever is on both sides counts as the first: ['leader', 'all'] is the leader and the others. */
+/** A member on both sides stays on the first: ['leader', 'all'] is the leader and the others. */
 export function trafficBetween([one, other]: readonly [string, string], surroundings: FaultSurroundings): Traffic {
   const membersOf = (side: string) => (side === LOAD ? [CLIENT] : chooseMembers(side, surroundings));
   const first = membersOf(one);

@@ -28,7 +28,7 @@ export const wipe = defineFault({
         evidence(
           how === 'SIGKILL',
           `the process of ${leaders.title(member)} ended by SIGKILL, and its data was deleted`,
-          `the process of ${member} ended otherwise: ${how}`,
+          `the process of ${member} ended for another reason: ${how}`,
         ),
         ...leaders.replacement(without(members)),
         evidence(hasRejoined, `${member} caught up from nothing`, `${member} did not catch up`),

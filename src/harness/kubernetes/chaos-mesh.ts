@@ -17,7 +17,7 @@ export interface Chaos {
 }
 
 const KIND = { group: 'chaos-mesh.org', version: 'v1alpha1', plural: 'networkchaos' } as const;
-/** Chaos Mesh then ends the disturbance itself, in case this process has died. */
+/** Time after which Chaos Mesh ends the disturbance itself, in case this process has died. */
 const LONGEST = '15m';
 const LIMIT_MS = 30_000;
 const LOOK_EVERY_MS = 200;

@@ -7,15 +7,15 @@ export interface AgentJob {
   readonly name: string;
   /** Undefined: chosen by the user who applies the manifests. */
   readonly namespace: string | undefined;
-  /** Image of Windtunnel in the version of the run. */
+  /** Windtunnel image, of the same version as the run. */
   readonly image: string;
   /** Number of agents, 1 to 1,000. */
   readonly agents: number;
-  /** Required of every run. */
+  /** Token that every run must present to the agents. */
   readonly token: string;
-  /** Cores for each agent, in the notation of Kubernetes: '1', '500m'. */
+  /** Cores for each agent, as a Kubernetes quantity: '1', '500m'. */
   readonly cpu: string;
-  /** Memory for each agent, in the notation of Kubernetes: '512Mi'. */
+  /** Memory for each agent, as a Kubernetes quantity: '512Mi'. */
   readonly memory: string;
   /** Labels that the nodes must have. */
   readonly nodeSelector: Readonly<Record<string, string>>;

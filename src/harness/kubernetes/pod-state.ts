@@ -9,7 +9,7 @@ export interface Obstacle {
   readonly isFinal: boolean;
 }
 
-/** Reasons for a waiting container that do not pass by themselves. */
+/** Reasons for a waiting container that do not resolve on their own. */
 const IMAGE_PROBLEMS = ['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull'];
 const CONFIGURATION_PROBLEMS = ['CreateContainerConfigError', 'CreateContainerError', 'RunContainerError'];
 

@@ -21,7 +21,7 @@ const PACKET_BYTES = 1_460;
 /** TCP would soon give up too. */
 const MOST_RETRANSMISSIONS = 8;
 
-/** Time for which each piece takes the bandwidth, so that a limit is even within a second. */
+/** Transmission time of one piece. Short, so that throttled traffic flows evenly. */
 const PIECE_MS = 20;
 const LARGEST_PIECE_BYTES = 16_384;
 
@@ -97,7 +97,7 @@ export class DirectionState {
     return connections.length;
   }
 
-  /** Returns the delay of a chunk by delay, jitter and loss. Each call draws new random numbers. */
+  /** Returns a chunk's delay, including jitter and loss. Each call draws new random numbers. */
   drawDelay(bytes: number, counters: MutableCounters): number {
     const { delayMs = 0, jitterMs = 0, lossProbability = 0 } = this.#rule;
     const jitter = jitterMs > 0 ? this.#random.float() * jitterMs : 0;

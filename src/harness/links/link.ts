@@ -34,7 +34,7 @@ export class Link {
   listen(): Promise<number> {
     const { host, port } = this.#options.listen;
     return new Promise((resolve, reject) => {
-      // Stays, because a failed accept concerns one connection and not the link.
+      // The listener stays attached: a failed accept affects one connection, not the link.
       this.#server.on('error', reject);
       this.#server.listen({ host, port }, () => {
         const address = this.#server.address();

@@ -105,7 +105,7 @@ export class Pipe implements RuleFollower {
     this.#regulate();
   }
 
-  /** The receiver is gone. Drops what waits. */
+  /** The receiver is gone. Drops the queued data. */
   destroy(): void {
     if (this.#destroyed) return;
     this.#destroyed = true;

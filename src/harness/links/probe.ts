@@ -16,7 +16,7 @@ export interface ProbeOptions {
 }
 
 /**
- * Returns the milliseconds of each message that arrived within `timeoutMs`. The messages go through
+ * Returns the latency in ms of each message that arrived within `timeoutMs`. Messages go through
  * sockets and the direction's rules, but not through its counters.
  */
 export async function probe({ state, messages, timeoutMs, clock }: ProbeOptions): Promise<number[]> {

@@ -50,7 +50,7 @@ export class RemoteLinks {
     return this.#ask('counters', {});
   }
 
-  /** Sends messages one after another. Returns the milliseconds of each that arrived in time. */
+  /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
     return this.#ask('probe', { direction, messages, timeoutMs });
   }

@@ -10,13 +10,13 @@ export interface Direction {
   readonly to: string;
 }
 
-/** What happens to the bytes of a direction. No rule drops bytes of a stream that goes on. */
+/** What happens to the bytes of a direction. No rule drops bytes of a stream that stays open. */
 export interface LinkRule {
   /** `hold`: connections stay, bytes wait, new connections get no answer. `cut`: all are reset. */
   readonly block?: 'hold' | 'cut';
   /** Delay of every chunk, in order. Milliseconds >= 0. */
   readonly delayMs?: number;
-  /** Up to this much additional delay, evenly distributed. Milliseconds >= 0. */
+  /** Up to this much additional delay, uniformly distributed. Milliseconds >= 0. */
   readonly jitterMs?: number;
   /** For all connections of the direction together, > 0. */
   readonly bytesPerSecond?: number;
@@ -73,7 +73,7 @@ export function directionKey({ from, to }: Direction): string {
   return `${from}->${to}`;
 }
 
-/** Combines rules: the harder block, the sum of delays, the smaller bandwidth, any loss. */
+/** Combines rules: the stricter block, the sum of delays, the smaller bandwidth, any loss. */
 export function combineRules(rules: readonly LinkRule[]): LinkRule {
   const given = (name: Exclude<keyof LinkRule, 'block'>) =>
     rules.map((rule) => rule[name]).filter((value) => value !== undefined);

@@ -3,7 +3,7 @@
 import type { Random } from '../../runtime/random.ts';
 
 export interface Partition {
-  /** Description for people: 'n1 | n2 n3'. */
+  /** Human-readable description: 'n1 | n2 n3'. */
   readonly name: string;
   /** No message gets from the first node to the second. */
   readonly cuts: readonly (readonly [from: string, to: string])[];

@@ -44,7 +44,7 @@ export function errorOf(code: unknown): { readonly name: string; readonly isDefi
     : { name: known[0], isDefinite: known[1].isDefinite };
 }
 
-/** Undefined if the line is no message. */
+/** Undefined if the line is not a message. */
 export function packetOf(line: string): Packet | undefined {
   try {
     const { src, dest, body } = JSON.parse(line) as Partial<Packet>;

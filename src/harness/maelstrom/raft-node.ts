@@ -25,7 +25,7 @@ type Answer = { readonly type: string; readonly value?: unknown } | { readonly e
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Required fields of each operation, beside the key. */
+/** Required fields of each operation, besides the key. */
 const FIELDS: Readonly<Record<string, readonly string[]>> = { read: [], write: ['value'], cas: ['from', 'to'] };
 
 export class RaftNode {
@@ -37,7 +37,7 @@ export class RaftNode {
   #peers: readonly NodeId[] = [];
   #core: RaftCore | undefined;
   #nextId = 1;
-  /** By the ids that the core received. */
+  /** Pending requests, by the id passed to the core. */
   readonly #reads = new Map<number, Request>();
   readonly #proposals = new Map<number, Request>();
   /** Writes that were proposed here, by log index. */

@@ -2,11 +2,11 @@
 // has its OpenMetrics name, which lacks the '_total' of a counter.
 
 export interface Sample {
-  /** With its suffix: '..._total', '..._bucket'. */
+  /** Metric name with its suffix: '..._total', '..._bucket'. */
   readonly name: string;
-  /** As in the text, without the braces: 'method="read",outcome="ok"', or ''. */
+  /** Labels in exposition format, without the braces: 'method="read",outcome="ok"', or ''. */
   readonly labels: string;
-  /** As in the text, so that nothing is lost: '0.25', '1e+06', '+Inf', 'NaN'. */
+  /** The value as written, so that nothing is lost: '0.25', '1e+06', '+Inf', 'NaN'. */
   readonly value: string;
   /** '{trace_id="..."} 0.25 1796000000.1', or undefined. */
   readonly exemplar: string | undefined;
@@ -16,7 +16,7 @@ export interface Family {
   readonly name: string;
   /** counter, gauge, histogram, summary, or unknown. */
   readonly type: string;
-  /** Escaped as in the text. */
+  /** Help text, still escaped. */
   readonly help: string;
   readonly samples: readonly Sample[];
 }
@@ -93,7 +93,7 @@ function familyOf(sample: string, declared: ReadonlyMap<string, { type?: string;
   return sample.endsWith('_total') ? { key: stem, type, help } : { key: name, type: 'unknown', help };
 }
 
-/** In any case, because prom-client writes 'Nan' when it has measured nothing. */
+/** Case-insensitive, because prom-client writes 'Nan' when it has measured nothing. */
 function isValue(text: string): boolean {
   return /^(?:[+-]?inf|nan)$/i.test(text) || (text !== '' && Number.isFinite(Number(text)));
 }

@@ -94,7 +94,7 @@ export class HarnessMetrics implements Listener {
     this.#ended++;
     const { ended, response, service } = this.#operations.get(load)?.get(operation) ?? this.#meterOf(load, operation);
     ended[outcome][phase]++;
-    // Only successes are timed: a failure is no fast answer.
+    // Only successes are timed: a failure must not count as a fast response.
     if (outcome !== 'ok') return;
     response.observe((atMs - scheduledMs) / 1_000);
     service.observe((atMs - sentMs) / 1_000);

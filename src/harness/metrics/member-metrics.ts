@@ -9,9 +9,9 @@ import { HARNESS_JOB, type MetricsEndpoint, NODE_JOB } from './run-metrics.ts';
 
 export interface MemberSeries {
   readonly member: string;
-  /** With its suffix: 'http_requests_total'. */
+  /** Metric name with its suffix: 'http_requests_total'. */
   readonly name: string;
-  /** As in the text: 'method="get"'. */
+  /** Labels in exposition format: 'method="get"'. */
   readonly labels: string;
   readonly isCounter: boolean;
   /** Milliseconds from the start of the scenario, ascending, and about the same for all members. */
@@ -20,9 +20,9 @@ export interface MemberSeries {
   readonly values: readonly (number | null)[];
 }
 
-/** Metrics of runtimes are too many to look at, and seldom the reason. */
+/** Language runtime metrics: too many to chart, and seldom the cause of a problem. */
 const OF_RUNTIMES = /^(process|nodejs|go|python|jvm|ruby|dotnet|promhttp|scrape|target)_/;
-/** These say nothing about what happens. */
+/** Suffixes of series that are not worth charting. */
 const NOT_FIGURES = /_(created|info|bucket)$/;
 /** Charts on the page, besides those that thresholds name. */
 const MOST_CHARTS = 16;

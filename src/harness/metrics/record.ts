@@ -95,7 +95,7 @@ export class MetricsRecorder {
     const changed: [number, number | string, string?][] = [];
     for (const family of answer.families) {
       for (const { name, labels, value, exemplar } of family.samples) {
-        // A series mostly keeps its place, which spares the look-up.
+        // A series usually keeps its position, which saves a lookup.
         let last = before[state.order.length];
         if (last?.name !== name || last.labels !== labels) last = this.#stateOf(state, family, name, labels);
         state.order.push(last);
@@ -168,7 +168,7 @@ export async function readMetricsRecord(path: string): Promise<MetricsRecord> {
   lines.pop();
   const [head, ...rest] = lines.map((line, at) => parseLine(line, path, at));
   if (head === undefined || !('format' in head) || head.format !== FORMAT)
-    throw new MetricsRecordError(`${path} is no record of metrics: its first line lacks "format": "${FORMAT}"`);
+    throw new MetricsRecordError(`${path} is not a metrics record: its first line lacks "format": "${FORMAT}"`);
   if (head.version !== VERSION)
     throw new MetricsRecordError(`${path} has version ${head.version}, and this Windtunnel reads version ${VERSION}`);
   return {

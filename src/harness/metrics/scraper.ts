@@ -18,7 +18,7 @@ export interface ScraperOptions {
 const INTERVAL_MS = 1_000;
 /** Less than the interval, so that a paused target does not delay the next scrape of the others. */
 const TIMEOUT_MS = 900;
-/** After so many scrapes, the interval grows with the time passed: a day has some nine thousand. */
+/** After this many scrapes, the interval grows with elapsed time: about 9,000 scrapes in a day. */
 const SCRAPES_AT_FULL_RATE = 1_800;
 const LARGEST_ANSWER_BYTES = 8 << 20;
 
@@ -46,7 +46,7 @@ export class Scraper {
   scrapeNow(target: ScrapeTarget): Promise<void> {
     const before = this.#pending.get(target);
     if (before === undefined) return Promise.resolve();
-    // In turn, because the record needs a target's scrapes in order.
+    // Sequential, because the record needs a target's scrapes in order.
     const scrape = before.then(() => this.#scrape(target));
     this.#pending.set(target, scrape);
     return scrape;

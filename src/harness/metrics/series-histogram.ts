@@ -35,7 +35,7 @@ export class Series {
     this.#sum += value;
   }
 
-  /** As Prometheus has them: each bucket includes those below it. */
+  /** Buckets are cumulative, as in Prometheus. */
   samples(): Sample[] {
     let count = 0;
     return this.#heads.map(({ name, labels }, at) => {
@@ -58,7 +58,7 @@ export class SeriesHistogram {
     this.#guard = new LabelGuard(labels);
   }
 
-  /** Keep the series if you write it often. Labels beyond their bounds share one. */
+  /** Keep the series if you write it often. Labels over their cardinality limit share one. */
   series(labels: Readonly<Record<string, string>>): Series {
     const text = labelsText(this.#guard.fold(labels));
     let series = this.#series.get(text);

@@ -1,5 +1,5 @@
 // Counters and gauges that are read at every scrape. The harness scrapes itself once a second. The
-// way through prom-client's text took half a millisecond, which shows in the p99 on two cores.
+// detour through prom-client's text took half a millisecond, which shows in the p99 on two cores.
 
 import { type CounterName, type GaugeName, type LabelsOf, METRICS } from '../../telemetry/catalogue.ts';
 import { LabelGuard } from '../../telemetry/label-guard.ts';
@@ -9,7 +9,7 @@ type Name = CounterName | GaugeName;
 
 interface Metric extends Omit<Family, 'samples'> {
   readonly guard: LabelGuard;
-  /** By labels. Labels beyond their bounds share a series, which is the sum of its readers. */
+  /** By labels. Labels over their cardinality limit share a series that sums its readers. */
   readonly series: Map<string, (() => number)[]>;
 }
 

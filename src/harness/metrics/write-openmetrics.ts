@@ -16,7 +16,7 @@ const PIECE = 1 << 16;
 /**
  * Writes the recorded metrics of all scenarios, labelled with scenario, run and commit, and returns
  * the path. The file appears complete or not at all.
- * @param folder that of run.json
+ * @param folder the folder of run.json
  * @throws ResultError 'missing' when no metrics were recorded or kept; MetricsRecordError
  */
 export async function writeOpenMetrics(run: Run, folder: string, path = join(folder, OPENMETRICS_FILE)): Promise<string> {

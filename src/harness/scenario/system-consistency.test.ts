@@ -50,9 +50,9 @@ describe('etcd', () => {
 
   test.each([
     [{ kind: 'wipe' }, /^aimed: faults\[0\] \(wipe\) is not available with etcd: .*removed and another one added/],
-    [{ kind: 'clock-skew', offset: '1s' }, /\(clock-skew\).* needs a node of ours/],
-    [{ kind: 'slow-disk', delay: '1s' }, /\(slow-disk\).* needs a node of ours/],
-    [{ kind: 'full-disk' }, /\(full-disk\).* needs a node of ours/],
+    [{ kind: 'clock-skew', offset: '1s' }, /\(clock-skew\).* needs a Windtunnel node/],
+    [{ kind: 'slow-disk', delay: '1s' }, /\(slow-disk\).* needs a Windtunnel node/],
+    [{ kind: 'full-disk' }, /\(full-disk\).* needs a Windtunnel node/],
   ])('refuses %j with a reason', (fault, message) => {
     const [problem, ...more] = problems(etcd(), [{ ...onNode, ...fault }]);
     expect(problem).toMatch(message);

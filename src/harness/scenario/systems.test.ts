@@ -98,7 +98,7 @@ describe('a system', () => {
       'system.processes.api: is a container too',
     ],
     [external({ services: { api: ['a:1'] }, processes: { api: 1 } }), 'system.processes.api must be a process id > 1'],
-    [external({ services: { api: ['a:1'] }, start: { api: ['x'] } }), 'system.start.api: goes with a member'],
+    [external({ services: { api: ['a:1'] }, start: { api: ['x'] } }), 'system.start.api: applies only to a member'],
     [processes({}), 'system.services: there must be at least one service'],
     [processes({ api: { command: 'node' as never } }), 'system.services.api.command must be a program with its arguments'],
     [processes({ api: { command, cout: 2 } as never }), "system.services.api has no option 'cout'; did you mean 'count'"],

@@ -1,4 +1,4 @@
-// A cluster that ran before the harness came. Faults can kill and pause its members.
+// A cluster that ran before the harness attached. Faults can kill and pause its members.
 
 import { LaunchError } from './cluster.ts';
 import { LocalCluster } from './local-cluster.ts';

@@ -9,17 +9,17 @@ export class ClusterWatch {
     this.#events = events;
   }
 
-  /** The highest term in which a node reported to lead, or 0. */
+  /** The highest term in which a node reported being leader, or 0. */
   get highestLeaderTerm(): number {
     return this.#events.reduce((highest, event) => (isLeader(event) ? Math.max(highest, event.term) : highest), 0);
   }
 
-  /** Wall-clock ms at which a node first reported to lead within the given range. */
+  /** Wall-clock ms at which a node first reported being leader within the given range. */
   firstLeaderBetween(fromWallMs: number, toWallMs: number): number | undefined {
     return this.#events.find((event) => isLeader(event) && event.wallMs >= fromWallMs && event.wallMs <= toWallMs)?.wallMs;
   }
 
-  /** Unexpected ends of nodes. */
+  /** Messages about nodes that exited unexpectedly. */
   get surprises(): string[] {
     return this.#events
       .filter((event) => event.type === 'exited' && !event.expected)

@@ -10,7 +10,7 @@ export interface ClusterNode {
   readonly endpoint: string;
   /** host:port for clients of its HTTP server. */
   readonly httpEndpoint: string;
-  /** host:port of the gRPC server itself, past the links. */
+  /** host:port of the gRPC server itself, bypassing the links. */
   readonly directEndpoint: string;
   readonly directHttpEndpoint: string;
 }
@@ -51,7 +51,7 @@ export type ClusterEvent =
       readonly bytes: number;
       readonly seconds: number;
     }
-  /** Numbers of spans that the node sent and lost. Reported only at an orderly end. */
+  /** Numbers of spans that the node sent and lost. Reported only on a clean shutdown. */
   | ({ readonly type: 'traces'; readonly node: string; readonly wallMs: number } & TraceCounts)
   | { readonly type: 'started'; readonly node: string; readonly wallMs: number }
   /** `expected` is true if the harness stopped or killed the node. */
@@ -69,7 +69,7 @@ export interface Cluster {
   readonly elects?: boolean;
   /** Oldest first. */
   readonly events: readonly ClusterEvent[];
-  /** Calls `listener` for every event from now on. Returns a function that ends this. */
+  /** Calls `listener` for every event from now on. Returns a function that unsubscribes. */
   onEvent(listener: (event: ClusterEvent) => void): () => void;
   /** Resolves with the first leader. Rejects with LaunchError after `timeoutMs`. */
   waitForLeader(timeoutMs: number): Promise<string>;

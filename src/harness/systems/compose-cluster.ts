@@ -25,7 +25,7 @@ const IMAGE_LABEL = 'windtunnel.image';
 
 /**
  * Resolves when the role of every node is known.
- * @throws LaunchError; then nothing has been done to the cluster
+ * @throws LaunchError if it fails; the cluster is left untouched
  */
 export async function attachCompose(options: ComposeClusterOptions): Promise<Cluster> {
   const engine = await dockerEngine();

@@ -11,7 +11,7 @@ export interface ComposeFile {
  * The services of a compose file, started for the run and then removed with their volumes. Needs
  * `docker compose` or docker-compose.
  * @param file path, relative to the folder of the scenario file
- * @param services port of each service inside its container. The load's paths go to the last one.
+ * @param services port of each service inside its container. Requests by path go to the last one.
  * Other services of the file run too.
  */
 export function compose(file: string, services: Readonly<Record<string, number>>): ComposeFile {

@@ -23,7 +23,7 @@ export class ComposeNode extends NodeProcess {
   readonly #options: ComposeNodeOptions;
   readonly #bodies: ContainerBody[] = [];
   #hasSaidRole = false;
-  /** Whether this life began before the harness came. Then the node already serves. */
+  /** Whether the node was started before the harness attached. If so, it is already serving. */
   #found = true;
 
   constructor(options: ComposeNodeOptions) {
@@ -44,7 +44,7 @@ export class ComposeNode extends NodeProcess {
     this.#options = options;
   }
 
-  /** Reports the role from before the harness came, unless it has changed. @throws LaunchError */
+  /** Reports the role from before the harness attached, unless it changed. @throws LaunchError */
   async sayRole(): Promise<void> {
     const { id, http, clock, onEvent } = this.#options;
     const status = await this.#status();

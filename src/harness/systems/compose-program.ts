@@ -8,7 +8,7 @@ const run = promisify(execFile);
 const PROGRAMS = [['docker', 'compose'], ['docker-compose']] as const;
 const LONGEST_OUTPUT_BYTES = 64 << 20;
 
-/** The words that start Docker Compose. Undefined if it is not installed. */
+/** The command that starts Docker Compose. Undefined if it is not installed. */
 export async function composeProgram(): Promise<readonly [string, ...string[]] | undefined> {
   for (const [name, ...words] of PROGRAMS) {
     const isThere = await run(name, [...words, 'version']).then(

@@ -153,7 +153,7 @@ export class ContainerBody implements ServerBody {
     return facts?.State.Paused ?? false;
   }
 
-  /** Detaches from the container, which continues. `ended` never settles then. */
+  /** Detaches from the container, which continues. After that, `ended` never settles. */
   leave(): void {
     this.#left.abort();
     this.stdin.destroy();

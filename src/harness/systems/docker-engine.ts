@@ -7,11 +7,11 @@ import { systemClock } from '../../runtime/clock.ts';
 import { isRunning, startTimeOf } from '../../runtime/process-identity.ts';
 import { LaunchError } from './cluster.ts';
 
-/** Id of the cluster, on everything that we create. */
+/** Label on everything that we create. Holds the cluster id. */
 const CLUSTER_LABEL = 'windtunnel.cluster';
-/** Process that created it and will remove it, on everything that we create. */
+/** Label on everything that we create. Names the process that owns it and will remove it. */
 const HARNESS_LABEL = 'windtunnel.harness';
-/** On every image that the Dockerfile makes, including its build stage. */
+/** Label on every image that the Dockerfile builds, including its build stage. */
 const IMAGE_LABEL = 'windtunnel.image';
 
 /** Value of `IMAGE_LABEL` on the build stage. The final image has another value. */
@@ -71,7 +71,7 @@ export interface Leftover {
 }
 
 /**
- * Images of other states of this checkout, except what a running build may need. Remove the
+ * Images of other versions of this checkout, except any that a running build may need. Remove the
  * containers among `leftovers` first, because their images are listed too.
  */
 export async function oldImages(
@@ -100,7 +100,7 @@ export async function oldImages(
     }));
 }
 
-/** What dead harnesses and failed builds left, in an order in which it can be removed. */
+/** Leftovers of dead harnesses and failed builds, in a safe order for removal. */
 export async function leftovers({ container: { dockerode } }: ContainerRuntimeClient): Promise<Leftover[]> {
   const filters = { label: [HARNESS_LABEL] };
   const [containers, networks, { Volumes: volumes }] = await Promise.all([

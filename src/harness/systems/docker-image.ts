@@ -1,4 +1,4 @@
-// The image for nodes in containers, built once for each state of this checkout.
+// The image for nodes in containers, rebuilt when the checkout's sources change.
 
 import { createHash } from 'node:crypto';
 import { existsSync, globSync, readFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { type ContainerRuntimeClient, GenericContainer, ImageName } from 'testco
 import { LaunchError } from './cluster.ts';
 import { windtunnelProgram } from './windtunnel-program.ts';
 
-/** What goes into the image. package-lock.json stands for the packages. */
+/** Files that go into the image. package-lock.json stands for the packages. */
 const SOURCES = ['Dockerfile', '.dockerignore', 'package.json', 'package-lock.json', '{bin,src,bench,scenarios}/**/*'];
 
 /** The Dockerfile exposes these ports. */

@@ -41,7 +41,7 @@ export async function launchContainers(options: DockerClusterOptions): Promise<C
   const engine = await dockerEngine();
   const controlGroup = await controlGroupOf(engine);
   const image = options.image ?? (await imageOfCheckout(engine, (name) => onStep?.(`building the image ${name}`)));
-  // Each node needs two ports past the links and two through them.
+  // Each node needs two direct ports and two for its links.
   return launchOnFreePorts(nodes * 4, random, (ports) => {
     const cluster = new DockerCluster(options, { engine, image, controlGroup, ports });
     return startedOrStopped(cluster, () => cluster.start());
@@ -125,7 +125,7 @@ class DockerCluster extends NodeCluster {
     return startOwnContainer(this.#means.engine, {
       ...this.#plan(LINKS_ALIAS, words),
       ports: this.#linkPorts,
-      // The links belong to the instrument.
+      // No limits: the links are part of the harness, not of the system under test.
       limits: {},
       netAdmin: false,
     });
@@ -205,7 +205,7 @@ function addresses(host: string, grpc: number, http: number) {
   return { grpc: `${host}:${grpc}`, http: `${host}:${http}` };
 }
 
-/** Adapts URLs on loopback, which is the container's own. @throws LaunchError */
+/** Points loopback URLs at the host, since a container has its own loopback. @throws LaunchError */
 function fromContainers(tracing: NodeTracing | undefined): NodeTracing | undefined {
   const destination = tracing?.destination;
   switch (destination?.kind) {

@@ -61,7 +61,7 @@ export class ContainerNetwork {
   control(find: (node: string) => string | undefined): ContainerControl {
     const container = (node: string) => {
       const id = find(node);
-      if (id === undefined) throw new LaunchError(`node ${node} does not run, so nothing can be done to its network`);
+      if (id === undefined) throw new LaunchError(`node ${node} is not running, so nothing can be done to its network`);
       return id;
     };
     const network = () => this.#engine.container.dockerode.getNetwork(this.name);

@@ -88,12 +88,12 @@ class EtcdCluster extends LocalCluster<EtcdProcess> {
   }
 
   inject(node: string, { inject }: Injection): Promise<InjectionReport> {
-    return notEtcd(`${inject} cannot be injected into ${node}: that needs a node of ours`);
+    return notEtcd(`${inject} cannot be injected into ${node}: that needs a Windtunnel node`);
   }
 
   override async stop(): Promise<void> {
     await this.#roles?.stop();
-    // Killed: a leader that is asked to end waits long for a successor, and all others end too.
+    // Uses SIGKILL: on SIGTERM a leader waits a long time for a successor, but all are stopping.
     await Promise.all(
       [...this.processes.values()].map((server) =>
         server.resume().then(
@@ -111,7 +111,7 @@ class EtcdCluster extends LocalCluster<EtcdProcess> {
     super.handle(event);
   }
 
-  /** For each server a link from the clients, and a proxy for all that it dials. */
+  /** Gives each server a link from the clients and a proxy for its outgoing connections. */
   async #waysThroughLinks(seed: number): Promise<{ readonly client: string; readonly proxy: string }[]> {
     const clients = this.#direct.map(({ id, client }): LinkPlan => ({
       from: CLIENT,

@@ -1,4 +1,4 @@
-// Finds out who leads an etcd cluster. etcd does not announce it, so every server is polled.
+// Finds the leader of an etcd cluster. etcd does not announce it, so every server is polled.
 
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { EtcdEndpoint, StatusResponse } from '../etcd/etcd-api.ts';
@@ -7,13 +7,13 @@ import type { ClusterEvent } from './cluster.ts';
 type RoleEvent = Extract<ClusterEvent, { type: 'role' }>;
 
 export interface EtcdRolesOptions {
-  /** By node, past the links. */
+  /** Direct endpoint of each node, bypassing the links. */
   readonly endpoints: ReadonlyMap<string, Pick<EtcdEndpoint, 'status'>>;
   readonly clock: Clock;
   readonly onEvent: (event: RoleEvent) => void;
 }
 
-/** An election may seem longer by this much. */
+/** Polling interval. Elections may appear up to this much longer. */
 const ASK_EVERY_MS = 50;
 /** A paused server does not answer. It is asked again when it continues. */
 const TIMEOUT_MS = 1_000;
@@ -22,7 +22,7 @@ const TIMEOUT_MS = 1_000;
 export class EtcdRoles {
   readonly #options: EtcdRolesOptions;
   readonly #stop = new AbortController();
-  /** By member id. */
+  /** Node names by etcd member id. */
   readonly #names = new Map<string, string>();
   readonly #leaderOfTerm = new Map<number, string>();
   readonly #last = new Map<string, string>();

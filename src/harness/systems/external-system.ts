@@ -21,7 +21,7 @@ export interface ExternalSystemOptions {
 
 /**
  * Connects to nothing yet.
- * @throws LaunchError if a process or container is missing; then nothing has been done
+ * @throws LaunchError if a process or container is missing; the system is left untouched
  */
 export async function attachExternal(options: ExternalSystemOptions): Promise<Cluster> {
   const { members } = options.system;

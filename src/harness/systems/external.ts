@@ -6,19 +6,19 @@ import { matching, oneOf, options, text } from '../scenario/options.ts';
 export interface ExternalOptions {
   /**
    * host:port of the members, by service. Several members are called 'api-1', 'api-2' and so on.
-   * The load's paths go to the last service.
+   * Requests by path go to the last service.
    */
   readonly services?: Readonly<Record<string, readonly string[]>>;
   /**
    * Members that faults may kill and pause with all their descendants, as processes of this
-   * machine. By name of the member: a process id, or the path of a file that contains it.
+   * machine. Maps member names to a process id, or the path of a file that contains it.
    */
   readonly processes?: Readonly<Record<string, number | string>>;
-  /** Members that faults may kill and pause, as containers. By name of the member: name or id. */
+  /** Members that faults may kill and pause, as a map from member name to container name or id. */
   readonly containers?: Readonly<Record<string, string>>;
   /**
-   * Commands that start a process again, by name of the member. A command may become the member, or
-   * end as `systemctl start` does. Default: something else starts it and updates the file.
+   * Restart commands, by member name. A command may run the member in the foreground, or
+   * exit as `systemctl start` does. Default: something else restarts it and updates the PID file.
    */
   readonly start?: Readonly<Record<string, readonly string[]>>;
   /** host:port of gRPC servers. Default: the last service. */
@@ -27,7 +27,7 @@ export interface ExternalOptions {
   readonly httpEndpoints?: readonly string[];
   /** Protocol of the gRPC servers. Default 'windtunnel'. */
   readonly protocol?: 'windtunnel' | 'etcd';
-  /** PEM file of the authority behind the certificates of Windtunnel's nodes. Default: no TLS. */
+  /** PEM file of the CA that signed the certificates of Windtunnel's nodes. Default: no TLS. */
   readonly ca?: string;
   /** File with the token that Windtunnel's nodes require. Default: none. */
   readonly tokenFile?: string;
@@ -38,8 +38,8 @@ export interface External extends ExternalOptions {
 }
 
 /**
- * A system that already runs, and is left running. What a run writes there has new names (tables
- * such as registers_lk3n8d2f, keys below windtunnel_lk3n8d2f/) and stays.
+ * A system that already runs, and is left running. A run writes its data under new names (tables
+ * such as registers_lk3n8d2f, keys below windtunnel_lk3n8d2f/) and does not delete it.
  */
 export function external(system: ExternalOptions = {}): External {
   return { ...system, kind: 'external' };
@@ -117,7 +117,7 @@ export const externalSchema = options({
   for (const name of Object.keys(processes).filter((each) => Object.hasOwn(containers, each)))
     refuse(['processes', name], 'is a container too: name it once');
   for (const name of Object.keys(start).filter((each) => !Object.hasOwn(processes, each)))
-    refuse(['start', name], 'goes with a member that is named in processes');
+    refuse(['start', name], 'applies only to a member that is named in processes');
   const last = Object.values(same.services).at(-1) ?? [];
   return { ...same, endpoints: endpoints ?? last, httpEndpoints: httpEndpoints ?? last, members };
 });

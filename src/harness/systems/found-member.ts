@@ -64,13 +64,13 @@ export class FoundMember extends ServerProcess {
     return body;
   }
 
-  /** Checks only restarted members. If the first life does not serve, the load will show it. */
+  /** Checks only restarted members. If a member is down from the start, the load will show it. */
   protected async serves(signal: AbortSignal): Promise<void> {
     if (this.#bodies.length === 1) return;
     await new Readiness('tcp', { endpoint: this.#options.member.address }, this.clock).wait(signal);
   }
 
-  /** Does nothing: the member is not ours. */
+  /** Does nothing: the harness does not own the member. */
   protected override abandon(): Promise<void> {
     return Promise.resolve();
   }

@@ -10,7 +10,7 @@ import { killFamily, membersOfFamily } from './process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
 import type { BodyEnd, ServerBody, StopSignal } from './server-body.ts';
 
-/** We must poll, because only a parent is notified of an end. */
+/** We must poll, because only the parent is notified when a process exits. */
 const LOOK_EVERY_MS = 10;
 
 export class FoundProcess implements ServerBody {
@@ -51,7 +51,7 @@ export class FoundProcess implements ServerBody {
     return Promise.resolve(this.#isThere && isStopped(this.#pid));
   }
 
-  /** Stops watching. `ended` never settles then. */
+  /** Stops watching. After that, `ended` never settles. */
   leave(): void {
     this.#left.abort();
   }
@@ -71,7 +71,7 @@ export class FoundProcess implements ServerBody {
   }
 }
 
-/** Undefined if the file contains none. */
+/** Reads a PID file. Undefined if it contains no process id. */
 export function pidIn(file: string): number | undefined {
   try {
     const pid = Number(/^\s*(\d+)/.exec(readFileSync(file, 'utf8'))?.[1]);

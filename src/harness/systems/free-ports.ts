@@ -1,12 +1,12 @@
 import { createServer, type Server } from 'node:net';
 import type { Random } from '../../runtime/random.ts';
 
-/** Below the range that Linux uses for outgoing connections, so that these take no chosen port. */
+/** Below Linux's ephemeral port range, so that outgoing connections cannot take a chosen port. */
 const LOWEST = 20_000;
 const HIGHEST = 31_999;
 
 /**
- * Returns different loopback ports that were free a moment ago. Be ready to retry with others,
+ * Returns distinct loopback ports that were free a moment ago. Be ready to retry with others,
  * because another process may still take one.
  */
 export async function freePorts(count: number, random: Random): Promise<number[]> {

@@ -1,5 +1,5 @@
 // Runs beside the harness. When its standard input closes, for whatever reason, it kills what the
-// harness started and removes what it made in the Docker engine. Foreign programs do not notice
+// harness started and removes what it made in the Docker engine. Other programs do not notice
 // that the harness is gone.
 
 import { spawnSync } from 'node:child_process';
@@ -19,7 +19,7 @@ export type Guarded =
   | { readonly engine: true }
   /** Command to run if the harness is killed. */
   | { readonly command: readonly string[] }
-  /** The harness ends in good order, so only families may be left. */
+  /** The harness is exiting cleanly, so only process families may be left. */
   | { readonly closed: true };
 
 // The harness handles Ctrl-C and the end of a session.
@@ -45,6 +45,6 @@ for (const { root, mark, startTime } of families) {
 for (const [program = '', ...words] of isClosed ? [] : commands) spawnSync(program, words, { stdio: 'ignore' });
 if (hasEngine && !isClosed) {
   const { dockerEngine, leftovers } = await import('./docker-engine.ts');
-  // With the harness gone, all that it made counts as left over.
+  // With the harness gone, everything it created counts as a leftover.
   for (const each of await leftovers(await dockerEngine())) await each.remove().catch(() => {});
 }

@@ -22,7 +22,7 @@ export class Guard {
     return this.#tell({ ...family, startTime: startTimeOf(family.root) ?? 0 });
   }
 
-  /** Removes all that this process makes in the Docker engine, if this process is killed. */
+  /** If this process is killed, removes everything it created in the Docker engine. */
   watchEngine(): Promise<void> {
     return this.#tell({ engine: true });
   }

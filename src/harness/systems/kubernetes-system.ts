@@ -37,7 +37,7 @@ class KubernetesSystem extends AttachedCluster<PodMember> {
   readonly #mesh: ChaosMesh | undefined;
   /** By member. */
   readonly #cutOff = new Map<string, Chaos>();
-  /** Ids of pods that are or were those of a member. */
+  /** UIDs of all pods ever assigned to a member. */
   readonly #taken = new Set<string>();
 
   constructor({ system, logFolder, clock }: KubernetesSystemOptions, access: ApiAccess, mesh: ChaosMesh | undefined) {
@@ -94,7 +94,7 @@ class KubernetesSystem extends AttachedCluster<PodMember> {
     };
   }
 
-  /** Takes the next pod of a service that is no member yet. Undefined while there is none. */
+  /** Takes the next pod of a service that is not a member yet. Undefined while there is none. */
   async #choose(service: string): Promise<V1Pod | undefined> {
     const free = (await this.#podsOf(service)).find(({ metadata }) => !this.#taken.has(metadata?.uid ?? ''));
     if (free !== undefined) this.#taken.add(known(free.metadata?.uid, 'a pod has an id'));

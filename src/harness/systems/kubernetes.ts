@@ -11,7 +11,7 @@ export interface KubernetesService {
   readonly count?: number;
   /**
    * host:port of an ingress or node port that the load reaches. Agents in the cluster use the name
-   * of the Service, such as 'api.shop:8080'. Default: the load has whole URLs.
+   * of the Service, such as 'api.shop:8080'. Default: the load uses absolute URLs.
    */
   readonly address?: string;
 }
@@ -21,7 +21,7 @@ export interface KubernetesOptions {
   readonly context?: string;
   /** Default: the namespace of the context. */
   readonly namespace?: string;
-  /** By name. The load's paths go to the last one. */
+  /** Services by name. Requests by path go to the last one. */
   readonly services: Readonly<Record<string, KubernetesService>>;
   /** Whether the cluster has Chaos Mesh, which can cut off and slow pods. Default false. */
   readonly chaosMesh?: boolean;

@@ -14,7 +14,7 @@ export interface DirectAddresses extends Addresses {
   readonly id: string;
 }
 
-/** A node's addresses past the links, as seen from different places. */
+/** A node's direct addresses, as seen from different places. */
 export interface NodePlace {
   readonly id: string;
   readonly listen: Addresses;
@@ -42,7 +42,7 @@ export function linkPlans(nodes: readonly DirectAddresses[]): LinkPlan[] {
   return [...peers, ...clients];
 }
 
-/** @param addresses those of the plans' links, in the same order */
+/** @param addresses address of each plan's link, in the same order */
 export function routesThrough(plans: readonly LinkPlan[], addresses: readonly string[]): Routes {
   const find = (from: string, to: string) => addresses.filter((_, at) => plans[at]?.from === from && plans[at].to === to);
   return {

@@ -12,7 +12,7 @@ export interface LinkProcessOptions {
   /** Receives the error output. */
   readonly logFile: string;
   readonly clock: Clock;
-  /** Called if the links end by themselves. No traffic passes any more then. */
+  /** Called if the link process exits unexpectedly, which stops all traffic. */
   readonly onDeath: (how: string) => void;
 }
 

@@ -1,4 +1,4 @@
-// What all clusters that are launched here share: events, leader, links, actions on servers.
+// Base class of locally launched clusters: events, leader, links, actions on servers.
 
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';

@@ -21,7 +21,7 @@ export interface SystemDefinition<Kind extends string, Shape extends z.ZodRawSha
   readonly kind: Kind;
   /** One line for lists. */
   readonly summary: string;
-  /** Schemas of zod, or those beside `defineSystem`, such as integer(1, 9) or oneOf('a', 'b'). */
+  /** Zod schemas, or the helpers exported with `defineSystem`, such as integer(1, 9). */
   readonly options: Shape;
   /** Returns a system such as processes({ ... }). Throws ScenarioError for wrong options. */
   readonly made: (system: z.output<z.ZodObject<Shape>>, context: MadeContext) => object;

@@ -1,4 +1,4 @@
-// One member that is a program of this machine.
+// One member that is a process on this machine.
 
 import { chownSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
@@ -17,14 +17,14 @@ import { adviceFor } from './start-advice.ts';
 import { type SystemUser, userFor } from './system-user.ts';
 
 export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember, ServiceDefinition> {
-  /** Relative paths start here. */
+  /** Base folder for relative paths. */
   readonly folder: string;
-  /** Tells the processes of this run from those of others. */
+  /** Distinguishes this run's processes from those of other runs. */
   readonly run: string;
   readonly guard: Guard;
 }
 
-/** Waits for a line before it becomes the program, so that the guard knows of the process first. */
+/** Waits for a line before it execs the program, so that the guard learns of the process first. */
 const WHEN_GUARDED = 'read -r _ && exec "$0" "$@" </dev/null';
 
 export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinition> {
@@ -74,7 +74,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const text = printed.join('').trimEnd();
     this.log(text);
     if (end.code === 0) return;
-    const late = end.signal === 'SIGKILL' ? `, for it took longer than ${formatDuration(readyWithin)}` : '';
+    const late = end.signal === 'SIGKILL' ? `, because it took longer than ${formatDuration(readyWithin)}` : '';
     throw new LaunchError(
       `${this.id} could not be prepared: ${words[0]} ended with ${endingOf(end)}${late}.${this.advice(text, end)} It printed:\n${indented(text)}`,
     );

@@ -11,11 +11,11 @@ import { join } from 'node:path';
 export interface NodeClusterOptions extends LocalClusterOptions {
   /** For known-bad variants in tests. */
   readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
-  /** Whether faults may be injected. Default false: nodes that are only measured cannot do it. */
+  /** Whether faults may be injected. Default false: nodes that are only measured refuse them. */
   readonly faultControl?: boolean;
   /** Default: nothing is traced. */
   readonly tracing?: NodeTracing | undefined;
-  /** Number of nodes that vote at first, from n1 on. Others can be added later. Default: all. */
+  /** Number of initial voters, counting from n1. Others can be added later. Default: all. */
   readonly voters?: number | undefined;
   readonly nodeArguments?: readonly string[] | undefined;
   /** Receives nodes that fail to start while a majority starts. Default: the cluster then fails. */

@@ -12,7 +12,7 @@ export interface NodeProcessOptions extends ServerProcessOptions {
   readonly home: NodeHome;
 }
 
-/** Where a node lives. Its data stays there between lives. */
+/** Where a node runs. Its data persists there across restarts. */
 export interface NodeHome {
   /** Starts `windtunnel` with these arguments and the data folder. @throws LaunchError */
   embody(words: readonly string[]): Promise<ServerBody>;
@@ -26,7 +26,7 @@ export class NodeProcess extends ServerProcess {
   readonly #options: NodeProcessOptions;
   #listening = Promise.withResolvers<void>();
   #recovering = false;
-  /** Why the node says that it must end. */
+  /** The fatal error that the node reported, if any. */
   #fatal: string | undefined;
   #lastRequest = 0;
   readonly #requests = new Map<number, PromiseWithResolvers<InjectionReport>>();
@@ -53,7 +53,7 @@ export class NodeProcess extends ServerProcess {
   /** See Cluster.inject. @throws LaunchError */
   async inject(injection: Injection): Promise<InjectionReport> {
     const { input } = this;
-    if (!input) throw new LaunchError(`node ${this.id} does not run, so nothing can be injected into it`);
+    if (!input) throw new LaunchError(`node ${this.id} is not running, so nothing can be injected into it`);
     const request = ++this.#lastRequest;
     const answer = Promise.withResolvers<InjectionReport>();
     this.#requests.set(request, answer);

@@ -42,12 +42,12 @@ export class PodMember extends ServerProcess implements AttachedServer {
     return known(this.#pod?.metadata?.name, 'it was found when the system was attached');
   }
 
-  /** A program that ends within the shortest grace period counts as ended in good order. */
+  /** A program that exits within the shortest grace period counts as shut down cleanly. */
   override kill(): Promise<string> {
     return this.#delete(SHORTEST_GRACE_SECONDS);
   }
 
-  /** Leaves the pod its own grace period. */
+  /** Uses the pod's own grace period. */
   override stop(): Promise<string> {
     return this.#delete(undefined);
   }
@@ -86,7 +86,7 @@ export class PodMember extends ServerProcess implements AttachedServer {
     }
   }
 
-  /** Does nothing: the pod is not ours. */
+  /** Does nothing: the harness does not own the pod. */
   protected override abandon(): Promise<void> {
     return Promise.resolve();
   }
@@ -150,7 +150,7 @@ class PodBody implements ServerBody {
     return Promise.resolve(false);
   }
 
-  /** Stops watching. `ended` never settles then. */
+  /** Stops watching. After that, `ended` never settles. */
   leave(): void {
     this.#left.abort();
   }

@@ -21,7 +21,7 @@ interface Process {
   readonly group: number;
 }
 
-/** More than any program needs that starts others while it is being stopped. */
+/** Limit on scans, ample even for a program that forks while it is being stopped. */
 const MOST_ROUNDS = 50;
 
 /** Ids of the first process, its descendants, its process group, and all that carry the mark. */
@@ -87,7 +87,7 @@ function fromProc(): Process[] {
       const stat = readFileSync(`/proc/${name}/stat`, 'latin1');
       // The second field, the program's name in parentheses, may hold anything.
       const [state, parent, group] = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 3);
-      // A zombie has ended, but its parent has not collected it yet.
+      // A zombie has ended, but its parent has not reaped it yet.
       return state === 'Z' || state === 'X' ? [] : [{ pid: Number(name), parent: Number(parent), group: Number(group) }];
     } catch {
       return [];
@@ -103,7 +103,7 @@ function fromPs(): Process[] {
   });
 }
 
-/** False outside Linux, which alone shows a process's environment. */
+/** Always false outside Linux, because only Linux exposes a process's environment. */
 function carries(pid: number, mark: string): boolean {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`${MARK}=${mark}`);

@@ -90,7 +90,7 @@ test(
     await sql('insert into t values (1)').catch(() => {});
     expect(await end).toMatch(/^exit code 1, the disk is full: .*ENOSPC/);
     expect(of('exited')).toMatchObject([{ expected: true }]);
-    await expect(inject('n1', { inject: 'full-disk' })).rejects.toThrow('node n1 does not run');
+    await expect(inject('n1', { inject: 'full-disk' })).rejects.toThrow('node n1 is not running');
     await restart('n1');
     await cluster?.waitForLeader(PATIENCE.timeout);
     expect((await sql('select * from t')).status).toBe(200);

@@ -5,7 +5,7 @@ import { MemberProcess } from './member-process.ts';
 import { type Place, ServiceSystem, type ServiceSystemOptions } from './service-system.ts';
 
 export interface ProcessSystemOptions extends ServiceSystemOptions {
-  /** Relative paths of the scenario start here. */
+  /** Base folder for the scenario's relative paths. */
   readonly folder: string;
   /** By service. */
   readonly environment: (service: string) => Readonly<Record<string, string>>;

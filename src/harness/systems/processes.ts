@@ -15,7 +15,7 @@ import {
   type ValidService,
 } from './services.ts';
 
-/** A program of this machine. Its environment contains its port as PORT. */
+/** A process on this machine. Its environment contains its port as PORT. */
 export interface ProcessMember extends Member {
   /** Path of a folder of its own, empty at first. It survives a crash. */
   readonly data: string;
@@ -31,7 +31,7 @@ export interface Service extends CommonService<ProcessMember> {
   readonly prepare?: (member: ProcessMember) => readonly string[] | void | Promise<readonly string[] | void>;
   /** Working directory, relative to the folder of the scenario file. Default: that folder. */
   readonly cwd?: ForMember<string, ProcessMember>;
-  /** User for the program if the harness runs as root, which PostgreSQL refuses. Else ignored. */
+  /** User to run as, since PostgreSQL for one refuses root. Ignored unless the harness is root. */
   readonly user?: string;
   /** For programs with a fixed port, in services with one member. Default: a free port. */
   readonly port?: number;
@@ -45,8 +45,8 @@ export interface Processes {
 }
 
 /**
- * Programs on this machine. The run starts them in the order in which they need one another, and
- * stops them at its end. The load's paths go to the last service.
+ * Programs on this machine. The run starts them in dependency order, and
+ * stops them at its end. Requests by path go to the last service.
  */
 export function processes(services: Readonly<Record<string, Service>>): Processes {
   return { kind: 'processes', services };

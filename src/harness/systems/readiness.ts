@@ -1,4 +1,4 @@
-// Waits until a member is ready, by the condition of its service.
+// Waits until a member is ready, using its service's readiness check.
 
 import { connect } from 'node:net';
 import { type Clock, sleep } from '../../runtime/clock.ts';
@@ -17,7 +17,7 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
   /** Why the member was not ready at the last attempt. */
   missing: string;
 
-  /** Valid for one life of a member. */
+  /** Create a new instance each time the member starts. */
   constructor(ready: CommonDefinition<M>['ready'], member: M, clock: Clock) {
     this.#ready = ready;
     this.#member = member;
@@ -45,7 +45,7 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
     }
   }
 
-  /** Rejects with what is missing. */
+  /** Rejects with the reason why the member is not ready. */
   async #ask(signal: AbortSignal): Promise<void> {
     const ready = this.#ready;
     const { endpoint } = this.#member;

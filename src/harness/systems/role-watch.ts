@@ -1,4 +1,4 @@
-// Finds out who leads a service, by polling the service's own `role` function.
+// Finds the leader of a service, by polling the service's own `role` function.
 
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { ClusterEvent } from './cluster.ts';
@@ -7,16 +7,16 @@ type RoleEvent = Extract<ClusterEvent, { type: 'role' }>;
 type Role = 'leader' | 'follower';
 
 export interface RoleWatchOptions {
-  /** By member. Errors and other results are ignored. */
+  /** The `role` function of each member. Errors and other results are ignored. */
   readonly roles: ReadonlyMap<string, () => Promise<Role | undefined>>;
   readonly clock: Clock;
   readonly onEvent: (event: RoleEvent) => void;
 }
 
-/** An election may seem longer by this much. */
+/** Polling interval. Elections may appear up to this much longer. */
 const ASK_EVERY_MS = 100;
 
-/** Polls until it is stopped. Each new leader begins a new term, as most systems have no number. */
+/** Polls until it is stopped. Each new leader begins a new term, as most systems report none. */
 export class RoleWatch {
   readonly #options: RoleWatchOptions;
   readonly #stop = new AbortController();

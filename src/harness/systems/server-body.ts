@@ -1,4 +1,4 @@
-// What a server lives in for one life: here a process, in docker-body.ts a container.
+// A body runs a server from start to exit: a process here, a container in docker-body.ts.
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
@@ -27,7 +27,7 @@ export interface ServerBody {
 export interface BodyEnd {
   readonly code: number | null;
   readonly signal: string | null;
-  /** Further facts, such as a failed start or a lack of memory. */
+  /** Extra detail, such as a failed start or a lack of memory. */
   readonly remark?: string;
 }
 
@@ -128,10 +128,10 @@ export function windtunnelBody(
   return new ChildBody({ ...command, environment: { ...process.env, ...environment } }, clock);
 }
 
-/** A process that a signal ended has the exit code 128 plus the signal's number. */
+/** A process killed by a signal has exit code 128 plus the signal's number. */
 const SIGNALS: Readonly<Record<number, string>> = { 2: 'SIGINT', 6: 'SIGABRT', 9: 'SIGKILL', 11: 'SIGSEGV', 15: 'SIGTERM' };
 
-/** A container's exit code is all that is known of its end. */
+/** Infers the signal from the exit code, which is all that a container reports. */
 export function endOfExitCode(code: number): BodyEnd {
   const signal = SIGNALS[code - 128];
   return signal === undefined ? { code, signal: null } : { code: null, signal };

@@ -1,4 +1,4 @@
-// One server of a cluster over all its lives. The subclass knows the kind of server, and the body
+// One server of a cluster across its restarts. The subclass knows the kind of server, and the body
 // whether it is a process or a container.
 
 import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs';
@@ -13,7 +13,7 @@ import { type BodyEnd, endingOf, type ServerBody, type StopSignal } from './serv
 
 export interface ServerProcessOptions {
   readonly id: string;
-  /** Receives all output, over all lives. */
+  /** Receives all output, across restarts. */
   readonly logFile: string;
   readonly clock: Clock;
   readonly onEvent: (event: ClusterEvent) => void;
@@ -54,7 +54,7 @@ export abstract class ServerProcess {
     this.#log = createWriteStream(options.logFile, { flags: 'a' });
   }
 
-  /** Starts a new life, which must end when its standard input closes. Rejects with LaunchError. */
+  /** Starts the server, which must exit when standard input closes. Rejects with LaunchError. */
   protected abstract embody(): Promise<ServerBody>;
 
   /** Resolves when a new server is ready. It need not settle once `signal` is aborted. */
@@ -65,7 +65,7 @@ export abstract class ServerProcess {
 
   protected abstract ending(end: BodyEnd): string;
 
-  /** For foreign programs. Many do not handle `stopSignal`, so dying of it is in good order. */
+  /** For third-party programs. Many do not handle `stopSignal`, so that counts as a clean exit. */
   protected endingOfOthers(end: BodyEnd): string {
     const isAsked = this.exitExpected && end.signal === (this.#options.stopSignal ?? 'SIGTERM');
     return isAsked ? `in good order, by ${end.signal}` : endingOf(end);
@@ -156,7 +156,7 @@ export abstract class ServerProcess {
   /** Freezes the server. @throws LaunchError */
   async pause(): Promise<void> {
     if (this.#pause) throw new LaunchError(`node ${this.id} is paused already`);
-    if (!this.#body) throw new LaunchError(`node ${this.id} does not run, so it cannot be paused`);
+    if (!this.#body) throw new LaunchError(`node ${this.id} is not running, so it cannot be paused`);
     this.#pause = await this.#body.pause();
   }
 

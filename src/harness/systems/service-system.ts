@@ -23,7 +23,7 @@ export interface Place<M, D extends Definition<M> = Definition<M>> {
   readonly index: number;
   readonly service: string;
   readonly definition: D;
-  /** At 127.0.0.1, by name. A member that listens nowhere has no `MAIN_PORT`. */
+  /** Ports on 127.0.0.1, by name. A member that does not listen has no `MAIN_PORT`. */
   readonly ports: Readonly<Record<string, number>>;
 }
 
@@ -43,7 +43,7 @@ export abstract class ServiceSystem<
   protected readonly guard = new Guard();
   /** host:port, by `linkKey`. */
   #links = new Map<string, string>();
-  /** By service: those that must be ready first. */
+  /** For each service, the services that must be ready first. */
   #order = new Map<string, string[]>();
   #roles: RoleWatch | undefined;
   /** By service. */
@@ -73,7 +73,7 @@ export abstract class ServiceSystem<
     return LINKS_LISTEN;
   }
 
-  /** The same address as members write it. */
+  /** Converts a link's listen address to the one that members connect to. */
   protected linkAddress(listens: string): string {
     return listens;
   }
@@ -107,10 +107,10 @@ export abstract class ServiceSystem<
   }
 
   inject(node: string, { inject }: Injection): Promise<InjectionReport> {
-    return Promise.reject(new LaunchError(`${inject} cannot be injected into ${node}, a program that is not ours`));
+    return Promise.reject(new LaunchError(`${inject} cannot be injected into ${node}, which is not a Windtunnel node`));
   }
 
-  /** Stops members before those that they need. */
+  /** Stops members in reverse dependency order. */
   override async stop(): Promise<void> {
     this.#isStopping = true;
     this.#roles?.stop();
@@ -199,7 +199,7 @@ export abstract class ServiceSystem<
     if (exact) return exact;
     const [first] = this.#membersOf(name);
     throw new LaunchError(
-      `${name} has several members: name one, such as address('${first?.name}'), or take addresses('${name}')`,
+      `${name} has several members: name one, such as address('${first?.name}'), or use addresses('${name}')`,
     );
   }
 
@@ -210,7 +210,7 @@ export abstract class ServiceSystem<
     throw new LaunchError(`there is no service '${service}': there are ${services.join(', ')}`);
   }
 
-  /** By service: those in `after`, and those whose addresses its command and environment use. */
+  /** Dependencies of each service: `after`, plus those whose addresses `command` or `env` use. */
   #needs(): Map<string, Set<string>> {
     const needs = new Map(this.#places.map(({ service, definition }) => [service, new Set(definition.after)]));
     for (const place of this.#places) {

@@ -14,7 +14,7 @@ export interface Member {
   readonly port: number;
   /** Further ports, by name. */
   readonly ports: Readonly<Record<string, number>>;
-  /** host:port for the harness, past the links. For `ready` and `role`, so no fault interferes. */
+  /** Direct host:port for `ready` and `role`. It bypasses the links, so no fault interferes. */
   readonly endpoint: string;
   /**
    * host:port at which this member reaches another one: a link that faults can cut.
@@ -44,9 +44,9 @@ export type Readiness<M = Member> =
 export interface CommonService<M = Member> {
   /** Number of members, 1 to 32. Default 1. */
   readonly count?: number;
-  /** Environment variables, beside those of the harness. */
+  /** Environment variables, besides those of the harness. */
   readonly env?: ForMember<Readonly<Record<string, string | number | undefined>>, M>;
-  /** Services that must be ready first, beside those whose addresses `command` or `env` use. */
+  /** Services that must be ready first, besides those whose addresses `command` or `env` use. */
   readonly after?: readonly string[];
   /** Default 'tcp'. */
   readonly ready?: Readiness<M>;
@@ -54,7 +54,7 @@ export interface CommonService<M = Member> {
   readonly readyWithin?: Duration;
   /** How to ask a member to end, and when to kill it. Default SIGTERM and '10s'. */
   readonly stop?: { readonly signal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT'; readonly grace?: Duration };
-  /** A member's role, for faults at the leader. Called several times a second, despite errors. */
+  /** A member's role, for leader faults. Polled several times a second; errors are ignored. */
   readonly role?: (member: M) => Promise<'leader' | 'follower' | undefined>;
   /** Path of Prometheus metrics for the result, such as '/metrics'. */
   readonly metrics?: string;

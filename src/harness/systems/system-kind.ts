@@ -27,14 +27,14 @@ export interface SystemFacts {
   readonly name: string;
   /** Whether the run starts and stops the system. Other systems keep running, with their data. */
   readonly isLaunched: boolean;
-  /** Those that faults can act on. */
+  /** Members that faults can act on. */
   readonly members: readonly Member[];
   /** Services that requests can address. Empty if all nodes are alike. */
   readonly services: readonly string[];
   readonly lacks: Lacks;
   /** Protocol of its gRPC servers, if workloads have a client for it. */
   readonly speaks?: 'sql' | 'etcd' | undefined;
-  /** Whether its nodes are ours, and report what they apply and when they lead. */
+  /** Whether it runs Windtunnel's own nodes, which report what they apply and when they lead. */
   readonly hasOurNodes: boolean;
   /**
    * Source of the programs, if two commits can differ in it: the scenario's folder, or the checkout
@@ -46,7 +46,7 @@ export interface SystemFacts {
    * requests, because each may matter to them.
    */
   readonly hasTablesToWarmUp: boolean;
-  /** Requirements beside this program, such as 'a Docker engine'. */
+  /** Requirements besides this program, such as 'a Docker engine'. */
   readonly needs: readonly string[];
   /** host:port, if known. */
   readonly endpoints?: readonly string[];
@@ -54,18 +54,18 @@ export interface SystemFacts {
 }
 
 export interface LaunchContext {
-  /** Tells the processes and containers of this run from those of others. */
+  /** Distinguishes this run's processes and containers from those of other runs. */
   readonly clusterId: string;
-  /** For jitter and loss on the links. */
+  /** Seed for jitter and loss on the links. */
   readonly seed: number;
-  /** Relative paths of the scenario start here. */
+  /** Base folder for the scenario's relative paths. */
   readonly folder: string;
   readonly dataFolder: string;
   readonly logFolder: string;
   readonly clock: Clock;
   /** Whether faults set clocks or slow disks. */
   readonly faultControl: boolean;
-  /** Environment of single nodes of ours, for known-bad variants. */
+  /** Environment variables of each Windtunnel node, for known-bad variants. */
   readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: ours. */
   readonly program?: string | undefined;
@@ -84,17 +84,17 @@ export interface SystemAddresses {
   readonly names: readonly string[];
   /** host:port of the members, by service. */
   readonly services?: Readonly<Record<string, readonly string[]>>;
-  /** Who serves reads of our own nodes: the leader, or every node in turn. Default 'any'. */
+  /** Where the reference cluster's reads go: the leader, or every node in turn. Default 'any'. */
   readonly reads?: 'leader' | 'any';
-  /** What our own nodes require of clients. Default: nothing. */
+  /** Credentials that clients need for Windtunnel's nodes. Default: none. */
   readonly access?: AccessFiles;
 }
 
 export interface Launched {
   readonly cluster: Cluster;
-  /** Where to read metrics, past the links. May be empty if the system ran before. */
+  /** Metrics endpoints, bypassing the links. May be empty if the system was already running. */
   readonly metrics: readonly {
-    /** Service of a member that is not ours. */
+    /** Service name, unless the member is a Windtunnel node. */
     readonly job?: string;
     readonly instance: string;
     /** host:port */
@@ -107,7 +107,7 @@ export interface Launched {
 
 export interface SystemKind<Valid extends SystemData = SystemData> extends Descriptor {
   readonly describes: 'system';
-  /** Checks what a scenario says, and fills in defaults. */
+  /** Validates the scenario's options, and fills in defaults. */
   readonly schema: z.ZodType<Valid> & z.core.$ZodTypeDiscriminable;
   facts(system: Valid): SystemFacts;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */

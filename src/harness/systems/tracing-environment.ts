@@ -2,14 +2,14 @@
 
 import { NODE_SERVICE } from '../../telemetry/resource.ts';
 
-/** For members that are not ours. They send all their spans. */
+/** Where members other than Windtunnel's nodes send all their spans. */
 export interface TraceReceiverAddresses {
   readonly receiver: string;
   /** Also listens at another address of this machine. Resolves with the URL there. */
   receiverAt(host: string): Promise<string>;
 }
 
-/** Keeps the user's attributes for all that runs, such as the environment. */
+/** Passes on the user's resource attributes, such as the deployment environment. */
 function identityOf(service: string): Readonly<Record<string, string>> {
   const attributes = process.env['OTEL_RESOURCE_ATTRIBUTES'];
   return { OTEL_SERVICE_NAME: service, ...(attributes !== undefined && { OTEL_RESOURCE_ATTRIBUTES: attributes }) };

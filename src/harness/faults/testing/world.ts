@@ -26,7 +26,7 @@ export interface WorldOptions {
   readonly measures?: (node: string, injection: NodeInjection, when: 'before' | 'after') => Partial<NodeState>;
 }
 
-/** Makes members from their number in each service. Those of `node` are n1, n2 and so on. */
+/** Creates members from a count per service. Those of `node` are n1, n2 and so on. */
 export function membersOf(services: Readonly<Record<string, number>>, withRoles: readonly string[] = ['node']): Member[] {
   return Object.entries(services).flatMap(([service, count]) =>
     Array.from({ length: count }, (_, at) => ({

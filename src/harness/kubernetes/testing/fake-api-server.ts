@@ -90,7 +90,7 @@ export class FakeApiServer implements AsyncDisposable {
     return this.objects.get(resource) ?? [];
   }
 
-  /** Calls `listener` for every change from now on. Returns a function that ends this. */
+  /** Calls `listener` for every change from now on. Returns a function that unsubscribes. */
   onChange(listener: (change: Change, resource: Resource, object: Stored) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -44,8 +44,8 @@ export const etcdKind: SystemKind<ValidEtcd> = {
       ...lacksLinks(system),
       'data-folder':
         'is not available with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
-      clock: 'is not available with etcd: it needs a node of ours, whose clock can be set',
-      disk: 'is not available with etcd: it needs a node of ours, whose log can be delayed or made to fail',
+      clock: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set',
+      disk: 'is not available with etcd: it needs a Windtunnel node, whose log can be delayed or made to fail',
       containers: NO_CONTAINERS,
       'packet-filter': NO_CONTAINERS,
       'packet-delay': NO_PACKET_DELAY,

@@ -24,8 +24,8 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
         clock: NOT_IN_PODS,
         disk: NOT_IN_PODS,
         links:
-          'is not available with kubernetes: its pods reach one another by themselves. With Chaos Mesh there are disconnect and delay-packets',
-        roles: 'is not available with kubernetes: nothing says who leads',
+          'is not available with kubernetes: its pods reach one another directly. With Chaos Mesh there are disconnect and delay-packets',
+        roles: 'is not available with kubernetes: the leader is unknown',
         'packet-filter': 'is not available with kubernetes: nothing counts the packets. With Chaos Mesh there is disconnect',
         ...(!chaosMesh && { containers: CHAOS_MESH, 'packet-delay': CHAOS_MESH }),
       },

@@ -14,7 +14,7 @@ export const LINKED = {
   links: trueOrFalse().default(true),
 } satisfies z.ZodRawShape;
 
-/** @param service name for what the nodes are */
+/** @param service service name shared by all nodes */
 export function alikeNodes({ nodes }: LinkedNodes, service: string): Pick<SystemFacts, 'members' | 'services'> {
   return {
     members: Array.from({ length: nodes }, (_, at) => ({ id: `n${at + 1}`, service, hasRoles: true })),
@@ -30,7 +30,7 @@ export function launchedWithLinks({ nodes, links }: LinkedNodes, { seed }: Launc
   return {
     nodes,
     links: links ? { seed } : undefined,
-    // Not from the seed: a repeated run must not compete for the ports of the first.
+    // Ignores the run's seed: a repeated run must not compete for the ports of the first.
     random: new Random(freshSeed()),
   };
 }

@@ -5,7 +5,7 @@ import { ScenarioError, text } from '../../scenario/options.ts';
 import { defineSystem } from '../made-system.ts';
 import { processes, type Service } from '../processes.ts';
 
-/** The platform sends requests to this one. */
+/** The platform sends requests to this process type. */
 const WEB = 'web';
 /** Runs once, before `web` starts. */
 const RELEASE = 'release';

@@ -15,14 +15,14 @@ import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } f
 export interface ReferenceOptions {
   /** 1 to 9. Default 3. */
   readonly nodes?: number;
-  /** Number of nodes that vote at first, from n1 on. The others have no data yet. Default: all. */
+  /** Number of initial voters, counting from n1. The others have no data yet. Default: all. */
   readonly voters?: number;
-  /** Who serves reads: the leader, or every node in turn through a read index. Default 'any'. */
+  /** Where reads go: to the leader, or to every node in turn, using a read index. Default 'any'. */
   readonly reads?: 'leader' | 'any';
   /** Whether traffic goes through links, which network faults need. Adds 0.1 ms. Default true. */
   readonly links?: boolean;
   /**
-   * Log that a node keeps for slow followers: '64KiB', or bytes. A follower that lacks more gets a
+   * Size of the log kept for slow followers: '64KiB', or bytes. A follower further behind gets a
    * copy of the database. Default '8MiB'.
    */
   readonly keptLog?: number | string;
@@ -41,11 +41,11 @@ export interface ReferenceOptions {
 }
 
 export interface ContainerOptions {
-  /** Default: the image of this checkout, built once for each state of it. */
+  /** Default: the image of this checkout, rebuilt when the sources change. */
   readonly image?: string;
   /** Cores for each node, > 0. Default: no limit. */
   readonly cpus?: number;
-  /** For each node: '512MiB', or bytes, at least 16 MiB. Default: no limit. */
+  /** Memory per node: '512MiB', or bytes, at least 16 MiB. Default: no limit. */
   readonly memory?: number | string;
   /** Grants the capability NET_ADMIN, which the fault drop-packets needs. Default false. */
   readonly netAdmin?: boolean;
@@ -96,7 +96,7 @@ const schema = options({
   containers: containers.optional(),
   compose: z.union([z.string(), z.literal(true)], 'must be the name of a compose project, or true').optional(),
 }).superRefine((system, context) => {
-  const message = 'needs nodes that the run launches: docker-compose.yml says how those of compose are started';
+  const message = 'needs nodes that the run launches: docker-compose.yml says how compose starts its nodes';
   for (const name of ['keptLog', 'leaseClockRatio'] as const)
     if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
 });

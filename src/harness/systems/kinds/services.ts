@@ -23,7 +23,7 @@ export function serviceFacts({ kind, services }: ValidSystem): Omit<SystemFacts,
       ...(!services.some(({ hasRoles }) => hasRoles) && {
         roles: 'needs to know who leads: give a service the function `role`',
       }),
-      'packet-filter': 'needs nodes of ours in containers (--target docker), which have iptables',
+      'packet-filter': 'needs Windtunnel nodes in containers (--target docker), which have iptables',
       'packet-delay': NO_PACKET_DELAY,
     },
     hasOurNodes: false,
@@ -32,7 +32,7 @@ export function serviceFacts({ kind, services }: ValidSystem): Omit<SystemFacts,
 }
 
 export function commonOptions({ clusterId, seed, logFolder, clock }: LaunchContext) {
-  // Not from the seed: a repeated run must not compete for the ports of the first.
+  // Ignores the run's seed: a repeated run must not compete for the ports of the first.
   return { clusterId, logFolder, clock, random: new Random(freshSeed()), links: { seed } };
 }
 

@@ -1,4 +1,4 @@
-// What every launcher must do. One cluster of three nodes goes through all tests, in order.
+// Contract tests for launchers. One cluster of three nodes goes through all tests, in order.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -186,7 +186,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       async () => {
         const node = cluster.nodes[0]?.id as string;
         await cluster.crash(node);
-        await expect(cluster.pause(node)).rejects.toThrow(`node ${node} does not run`);
+        await expect(cluster.pause(node)).rejects.toThrow(`node ${node} is not running`);
         await expect(cluster.inject(node, { inject: 'full-disk' })).rejects.toThrow(/n1/);
         expect(() => cluster.crash('n9')).toThrow('no such node: n9');
       },

@@ -1,4 +1,4 @@
-// What faults need of a cluster that is under no load.
+// Fault surroundings for a cluster without load.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';

@@ -1,4 +1,4 @@
-// What all systems of services must do: a store, and a front whose two members ask for its value.
+// Contract tests for systems of services: a store, and two front members that ask for its value.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
