@@ -63,11 +63,12 @@ function rangeOf(invocation: Invocation): Range {
   };
 }
 
-async function find(invocation: Invocation, mutant?: string): Promise<SearchResult> {
+async function find(invocation: Invocation, mutant?: string): Promise<SearchResult & { readonly isInterrupted: boolean }> {
   const interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
   try {
     const onEvent = flag(invocation, 'events') ? (line: string) => void process.stdout.write(`${line}\n`) : undefined;
-    return await search({ ...rangeOf(invocation), mutant, onEvent, signal: interruption.signal });
+    const result = await search({ ...rangeOf(invocation), mutant, onEvent, signal: interruption.signal });
+    return { ...result, isInterrupted: interruption.signal.aborted };
   } finally {
     interruption.dispose();
   }
@@ -86,8 +87,8 @@ async function trust(invocation: Invocation): Promise<number> {
 }
 
 async function hunt(invocation: Invocation, { name }: Mutant): Promise<number> {
-  const { failed, done } = await find(invocation, name);
-  if (failed === undefined && done < rangeOf(invocation).seeds) return EXIT.interrupted;
+  const { failed, done, isInterrupted } = await find(invocation, name);
+  if (isInterrupted) return EXIT.interrupted;
   if (failed !== undefined) process.stdout.write(`${describe(failed, rangeOf(invocation).nodes, name)}\n`);
   process.stdout.write(`${name}: ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
   return failed === undefined ? EXIT.error : EXIT.passed;
@@ -97,8 +98,8 @@ async function huntAll(invocation: Invocation): Promise<number> {
   const width = Math.max(...MUTANTS.map(({ name }) => name.length));
   let missed = 0;
   for (const { name } of MUTANTS) {
-    const { failed, done } = await find(invocation, name);
-    if (failed === undefined && done < rangeOf(invocation).seeds) return EXIT.interrupted;
+    const { failed, done, isInterrupted } = await find(invocation, name);
+    if (isInterrupted) return EXIT.interrupted;
     if (failed === undefined) missed++;
     process.stdout.write(`${name.padEnd(width)}  ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
   }

@@ -104,7 +104,8 @@ class Measurement {
   /** Aborted by a generator that failed. */
   readonly #failed = new AbortController();
   readonly #stop: AbortSignal;
-  #fault: string | undefined;
+  /** Faults that last now, as progress names them. */
+  readonly #lasting = new Map<ScheduledFault, string>();
 
   constructor(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts) {
     const { clock, signal } = options;
@@ -181,7 +182,7 @@ class Measurement {
     this.#options.onProgress({
       elapsedMs,
       phase: this.#tracker.phaseAt(elapsedMs),
-      fault: this.#fault,
+      fault: [...this.#lasting.values()].at(-1),
       snapshot: this.#recorder.snapshot(),
       soFar: () =>
         provisionalResult(this.#scenario, {
@@ -253,14 +254,14 @@ class Measurement {
     this.#tracker.faultStarted(atMs);
     this.#recorder.faults.began(fault, atMs);
     this.#metrics.faultBegan(fault);
-    this.#fault = `${fault.kind} ${fault.target}`;
+    this.#lasting.set(fault, `${fault.kind} ${fault.target}`);
   }
 
   #endFault(atMs: number, fault: ScheduledFault): void {
     this.#tracker.faultEnded(atMs);
     this.#recorder.faults.ended(fault, atMs);
     this.#metrics.faultEnded(fault);
-    this.#fault = undefined;
+    this.#lasting.delete(fault);
   }
 
   #figures(untilMs: number) {

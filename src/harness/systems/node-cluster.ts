@@ -38,6 +38,11 @@ export abstract class NodeCluster extends LocalCluster<NodeProcess> {
     this.#places = places;
   }
 
+  /** The harness does not follow who votes. If only some nodes do, it cannot expect an election. */
+  get elects(): boolean {
+    return (this.#options.voters ?? Infinity) >= this.#places.length;
+  }
+
   protected abstract home(id: string): NodeHome;
 
   /** Fills in `listen`. */

@@ -94,7 +94,8 @@ export const SERVER_OPTIONS = {
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 2_000,
   'grpc.so_reuseport': 0,
-  'grpc.enable_channelz': 0,
+  // Without channelz, `forceShutdown` of grpc-js 1.14 leaves connections open.
+  'grpc.enable_channelz': 1,
   // Idle connections make room for others. A client that returns reconnects.
   'grpc.max_connection_idle_ms': 60_000,
 };
