@@ -125,8 +125,8 @@ describe('raft messages', () => {
   };
 
   const DATA = {
-    command: Buffer.from([1, 2, 3]),
-    configuration: Buffer.from(encodeConfiguration({ voters: ['n1'], outgoing: ['n2'], learners: ['n3'] })),
+    command: Uint8Array.from([1, 2, 3]),
+    configuration: Uint8Array.from(encodeConfiguration({ voters: ['n1'], outgoing: ['n2'], learners: ['n3'] })),
   };
 
   test('every kind survives the wire, seeded', () => {
