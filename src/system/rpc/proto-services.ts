@@ -32,7 +32,7 @@ function definitionOf(service: string, method: protobuf.Method): MethodDefinitio
   };
 }
 
-/** protobufjs keeps default values in the prototypes of messages. Its decoder needs those of maps. */
+/** Makes absent fields read as undefined. Maps keep their default, which the decoder needs. */
 function removeDefaults(namespace: protobuf.NamespaceBase): void {
   for (const nested of namespace.nestedArray) {
     if (nested instanceof protobuf.Namespace) removeDefaults(nested);
