@@ -1,7 +1,7 @@
 // The metrics of one process: the catalogue's metrics in its own prom-client registry.
 
-import { collectDefaultMetrics, Counter, Gauge, Histogram, type Metric, Registry, type RegistryContentType } from 'prom-client';
-import { known } from '../runtime/assert.ts';
+import { collectDefaultMetrics, Counter, Gauge, type Metric, Registry, type RegistryContentType } from 'prom-client';
+import { AssertionError, known } from '../runtime/assert.ts';
 import {
   type CounterName,
   type GaugeName,
@@ -14,10 +14,10 @@ import {
   type StateName,
   type StateOf,
 } from './catalogue.ts';
-import { currentContext } from './current-context.ts';
+import { Histogram } from './histogram.ts';
 import { LabelGuard } from './label-guard.ts';
 import { prefersOpenMetrics } from './negotiation.ts';
-import type { GaugeDefinition, HistogramDefinition, LabelBound, MetricDefinition, OneOf } from './signal.ts';
+import type { GaugeDefinition, LabelBound, MetricDefinition, OneOf } from './signal.ts';
 
 export interface MetricsOptions {
   /** Labels for every series, such as { node: 'n1' }. A metric's own label of that name wins. */
@@ -41,12 +41,12 @@ interface Guarded<M> {
   readonly guard: LabelGuard;
 }
 
-type Reader = () => void;
-
-/** The trace of a sample. OpenMetrics prescribes the name. */
-interface Exemplar {
-  readonly trace_id: string;
+interface GuardedCounter extends Guarded<Counter> {
+  /** By series, since the last scrape. prom-client would turn the labels into text each time. */
+  readonly rises: Map<number, { readonly labels: Record<string, string>; by: number }>;
 }
+
+type Reader = () => void;
 
 /**
  * Only names and labels from the catalogue compile. Label values beyond their bound count as
@@ -57,12 +57,10 @@ export class DistributedMetrics {
   // OpenMetrics registry, and the text registry has views with the original names.
   readonly #openMetrics = new Registry<typeof Registry.OPENMETRICS_CONTENT_TYPE>();
   readonly #text = new Registry();
-  readonly #counters = new Map<MetricName, Guarded<Counter>>();
+  readonly #counters = new Map<MetricName, GuardedCounter>();
   readonly #gauges = new Map<MetricName, Guarded<Gauge>>();
-  readonly #histograms = new Map<MetricName, Guarded<Histogram>>();
+  readonly #histograms = new Map<MetricName, Histogram>();
   readonly #readers = new Map<Reader, MetricName>();
-  /** Histogram series already shown, as JSON. */
-  readonly #shown = new Set<string>();
 
   constructor({ labels = {}, processMetrics = false, metrics = METRICS }: MetricsOptions = {}) {
     this.#openMetrics.setContentType(Registry.OPENMETRICS_CONTENT_TYPE);
@@ -83,23 +81,20 @@ export class DistributedMetrics {
    */
   show<Name extends CounterName | HistogramName>(name: Name, labels: OpenLabelsOf<Name>): void {
     const counter = this.#counters.get(name);
-    const { metric, guard } = counter ?? this.#histogram(name as HistogramName);
     for (const series of seriesOf(METRICS[name].labels, labels)) {
-      const folded = guard.fold(series);
-      if (metric instanceof Counter) metric.inc(folded, 0);
-      else {
-        // `zero` would reset a series that is already shown.
-        const key = JSON.stringify([name, folded]);
-        if (!this.#shown.has(key)) metric.zero(folded);
-        this.#shown.add(key);
-      }
+      if (counter === undefined) this.#histogram(name as HistogramName).show(series);
+      else counter.metric.inc(counter.guard.fold(series), 0);
     }
   }
 
   /** Adds `by` (>= 0, default 1) to a counter. */
   inc<Name extends CounterName>(name: Name, labels: LabelsOf<Name>, by = 1): void {
-    const { metric, guard } = this.#counter(name);
-    metric.inc(guard.fold(labels), by);
+    if (!Number.isFinite(by) || by < 0) throw new TypeError(`${name} rises by a finite number >= 0, not by ${by}`);
+    const { guard, rises } = this.#counter(name);
+    const key = guard.keyOf(labels);
+    const rise = rises.get(key);
+    if (rise === undefined) rises.set(key, { labels: guard.fold(labels), by });
+    else rise.by += by;
   }
 
   set<Name extends GaugeName>(name: Name, labels: LabelsOf<Name>, value: number): void {
@@ -114,11 +109,7 @@ export class DistributedMetrics {
 
   /** Records a sample in the metric's unit, and the current trace if it is sampled. */
   observe<Name extends HistogramName>(name: Name, labels: LabelsOf<Name>, value: number): void {
-    const { metric, guard } = this.#histogram(name);
-    const folded = guard.fold(labels);
-    const definition: HistogramDefinition = METRICS[name];
-    if (definition.exemplars !== true) metric.observe(folded, value);
-    else metric.observe({ labels: folded, value, exemplarLabels: { ...exemplarOfContext() } });
+    this.#histogram(name).observe(labels, value);
   }
 
   setState<Name extends StateName>(name: Name, others: OtherLabelsOf<Name>, state: StateOf<Name>): void {
@@ -190,35 +181,42 @@ export class DistributedMetrics {
         this.inc('distributed_collect_errors_total', { metric: name });
       }
     }
+    for (const { metric, rises } of this.#counters.values()) {
+      for (const { labels, by } of rises.values()) metric.inc(labels, by);
+      rises.clear();
+    }
     const registry = prefersOpenMetrics(accept) ? this.#openMetrics : this.#text;
     return { contentType: registry.contentType, text: await registry.metrics() };
   }
 
   #add(name: MetricName, definition: MetricDefinition): void {
+    if (definition.type === 'histogram') {
+      const histogram = new Histogram(name, definition);
+      this.#histograms.set(name, histogram);
+      this.#openMetrics.registerMetric(histogram as unknown as Metric);
+      return;
+    }
     const guard = new LabelGuard(definition.labels);
     const configuration = { name, help: definition.help, labelNames: guard.names, registers: [this.#openMetrics] };
-    if (definition.type === 'counter') this.#counters.set(name, { metric: new Counter(configuration), guard });
-    else if (definition.type === 'gauge') this.#gauges.set(name, { metric: new Gauge(configuration), guard });
-    else {
-      const { buckets, exemplars = false } = definition;
-      this.#histograms.set(name, {
-        metric: new Histogram({ ...configuration, buckets: [...buckets], enableExemplars: exemplars }),
-        guard,
-      });
-    }
+    if (definition.type === 'counter') this.#counters.set(name, { metric: new Counter(configuration), guard, rises: new Map() });
+    else this.#gauges.set(name, { metric: new Gauge(configuration), guard });
   }
 
-  #counter(name: CounterName): Guarded<Counter> {
-    return known(this.#counters.get(name), `no such counter: ${name}`);
+  #counter(name: CounterName): GuardedCounter {
+    return this.#counters.get(name) ?? lacking('counter', name);
   }
 
   #gauge(name: GaugeName): Guarded<Gauge> {
-    return known(this.#gauges.get(name), `no such gauge: ${name}`);
+    return this.#gauges.get(name) ?? lacking('gauge', name);
   }
 
-  #histogram(name: HistogramName): Guarded<Histogram> {
-    return known(this.#histograms.get(name), `no such histogram: ${name}`);
+  #histogram(name: HistogramName): Histogram {
+    return this.#histograms.get(name) ?? lacking('histogram', name);
   }
+}
+
+function lacking(type: string, name: string): never {
+  throw new AssertionError(`no such ${type}: ${name}`);
 }
 
 /** Returns all combinations of the given values and the catalogue's values for other labels. */
@@ -229,12 +227,6 @@ function seriesOf(bounds: Readonly<Record<string, LabelBound>>, given: Readonly<
     combinations = combinations.flatMap((others) => values.map((value) => ({ ...others, [label]: value })));
   }
   return combinations;
-}
-
-/** Returns an exemplar only for a sampled trace, because others cannot be looked up by id. */
-function exemplarOfContext(): Exemplar | undefined {
-  const context = currentContext();
-  return context?.sampled === true ? { trace_id: context.traceId } : undefined;
 }
 
 /** Returns a view that keeps the metric's present name. */
