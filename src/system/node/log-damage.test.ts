@@ -42,14 +42,28 @@ describe('a torn tail', () => {
     }
   });
 
-  test('zeros behind the last frame, as a crash may leave them, are cut off', async () => {
+  test('zeros behind the last frame, as a crash may leave them, are removed without a warning', async () => {
     const target = new SimulatedLogFolder();
     const models = await fill(target, 8, 5, 1 << 20);
     const content = target.contentOf(segmentName(1));
     target.setContent(segmentName(1), Buffer.concat([content, Buffer.alloc(500)]));
     const opened = await openDamaged(target);
     expect(opened.content).toEqual(contentOf(models.at(-1) as LogModel));
-    expect(opened.cut?.bytes).toBe(500);
+    expect(opened.cut).toBeUndefined();
+    expect(target.contentOf(segmentName(1))).toEqual(content);
+  });
+
+  test('zeros may follow any segment, but may not replace a durable frame', async () => {
+    const target = new SimulatedLogFolder();
+    const models = await fill(target, 7, 14);
+    for (const name of await names(target)) {
+      const content = target.contentOf(name);
+      const [longer, zeroed] = [target.clone(), target.clone()];
+      longer.setContent(name, Buffer.concat([content, Buffer.alloc(500)]));
+      expect((await openDamaged(longer)).content).toEqual(contentOf(models.at(-1) as LogModel));
+      zeroed.setContent(name, Buffer.from(content).fill(0, frameStarts(content).at(-1)));
+      expect((await openDamaged(zeroed)).refused?.message).toMatch(/frame \d+ (is missing|was durable)/);
+    }
   });
 
   test('the bytes of a frame inside an entry are not taken for a frame behind the torn one', async () => {
@@ -101,7 +115,7 @@ describe('the mark of what was durable', () => {
       const log = await openLogIn(target);
       await log.append([{ hardState: { term: 2, votedFor: 'n2' }, entries: [] }]);
       const survivor = target.crash(new Random(seed));
-      const segment = survivor.contentOf(segmentName(1));
+      const segment = target.contentOf(segmentName(1));
       expect(await refusal((copy) => copy.setContent(segmentName(1), segment.subarray(0, -1)), survivor)).toMatch(/durable/);
       await log.close();
     }

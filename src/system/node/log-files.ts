@@ -9,7 +9,10 @@ import { syncFolder } from '../../runtime/sync-folder.ts';
 export interface LogFile {
   /** May return fewer bytes at the end of the file. */
   read(offset: number, length: number): Promise<Buffer>;
-  /** Writes at the end, not durably yet. The bytes must not change until it resolves. */
+  /**
+   * Writes at the end, not durably yet. The bytes must not change until it resolves. After a crash,
+   * zeros may follow the end, unless the file had only one append.
+   */
   append(bytes: Uint8Array): Promise<void>;
   /** Overwrites from `offset` on, not durably yet. */
   write(offset: number, bytes: Uint8Array): Promise<void>;
@@ -58,10 +61,18 @@ export async function syncNames(first: string, last: string): Promise<void> {
 }
 
 /** Copying this much into the page cache takes less time than waking another thread for it. */
-const SMALL_WRITE_BYTES = 16 << 10;
+const SMALL_WRITE_BYTES = 64 << 10;
+
+/**
+ * Small appends go into space that was filled with zeros before. Their syncs are faster, because the
+ * size of the file stays the same. Large appends would gain less than the zeros cost.
+ */
+const RESERVE = new Uint8Array(SMALL_WRITE_BYTES);
+const SMALL_APPEND_BYTES = RESERVE.length / 16;
 
 async function fileOf(handle: FileHandle): Promise<LogFile> {
   let end = (await handle.stat()).size;
+  let reservedEnd = 0;
   const write = async (offset: number, bytes: Uint8Array) => {
     for (let written = 0; written < bytes.byteLength;) {
       const rest = [bytes, written, bytes.byteLength - written, offset + written] as const;
@@ -81,14 +92,22 @@ async function fileOf(handle: FileHandle): Promise<LogFile> {
       }
       return buffer.subarray(0, filled);
     },
-    append: (bytes) => write(end, bytes),
+    async append(bytes) {
+      if (bytes.length <= SMALL_APPEND_BYTES && end >= RESERVE.length && end + bytes.length > reservedEnd)
+        reservedEnd = end + writeSync(handle.fd, RESERVE, 0, RESERVE.length, end);
+      await write(end, bytes);
+    },
     write,
     async truncate(size) {
       await handle.truncate(size);
-      end = size;
+      end = reservedEnd = size;
     },
     // Syncs the size too. File timestamps don't matter.
     sync: () => handle.datasync(),
-    close: () => handle.close(),
+    async close() {
+      // The zeros do no harm if they stay.
+      if (reservedEnd > end) await handle.truncate(end).catch(() => {});
+      await handle.close();
+    },
   };
 }

@@ -148,8 +148,7 @@ export const seedOf = (salt: Uint8Array) => crc32(salt);
 export function writeFrame(writer: ByteWriter, frame: number, records: readonly LogRecord[], seed: number): number {
   writer.uint32(0);
   writer.uint32(0);
-  writer.uint32(frame >>> 0);
-  writer.uint32(Math.floor(frame / 2 ** 32));
+  writer.uint64(frame);
   writer.varint(records.length);
   for (const record of records) writeRecord(writer, record);
   writer.setUint32(4, writer.length - FRAME_HEADER_BYTES);

@@ -1,4 +1,4 @@
-// Reads the log when a node starts: all segments in order, from the oldest that is needed. Cuts off
+// Reads the log when a node starts: all segments in order, from the oldest that is needed. Finds
 // a write that a crash left unfinished, and refuses any other damage.
 
 import { join } from 'node:path';
@@ -212,9 +212,14 @@ class Replay {
         this.#applyFrame(frame, name, offset);
         continue;
       }
-      // A segment is durable as a whole before the next one begins.
-      if (!last) throw new LogDamagedError(name, offset, frame);
-      await this.#cutTail(file, name, offset, size, seed, frame);
+      // Zeros are reserved space. If they replaced frames, the mark or the next header reveals it.
+      const rest = await file.read(offset, size - offset);
+      if (rest.some((byte) => byte !== 0)) {
+        // A segment is durable as a whole before the next one begins.
+        if (!last) throw new LogDamagedError(name, offset, frame);
+        this.#checkTornTail(rest, name, offset, seed, frame);
+        this.#cut = { file: name, offset, bytes: rest.length };
+      }
       this.#tail = { header, file: name, size: offset, doubtfulFrom: Math.min(doubtfulFrom, offset) };
       return;
     }
@@ -265,14 +270,11 @@ class Replay {
     return whole;
   }
 
-  async #cutTail(file: LogFile, name: string, offset: number, size: number, seed: number, problem: string): Promise<void> {
+  /** Throws LogDamagedError unless a crash can have left these bytes. */
+  #checkTornTail(tail: Buffer, name: string, offset: number, seed: number, problem: string): void {
     if (this.#nextFrame <= this.#durableFrame) throw new LogDamagedError(name, offset, `${problem}, and it was durable`);
-    const tail = await file.read(offset, size - offset);
     if (hasIntactFrame(tail, seed, this.#nextFrame))
       throw new LogDamagedError(name, offset, `${problem}, and intact frames follow it`);
-    await file.truncate(offset);
-    await file.sync();
-    this.#cut = { file: name, offset, bytes: size - offset };
   }
 
   #applyFrame(frame: Buffer, name: string, offset: number): void {

@@ -216,6 +216,8 @@ class SegmentedLog implements RaftLog {
     this.#file = await this.#folder.open(tail.file);
     this.#seed = seedOf(tail.header.salt);
     this.#size = tail.size;
+    // Removes a torn write, or reserved space.
+    await this.#file.truncate(tail.size);
     // The last process may have ended before its sync, or because of a failed one, so these bytes
     // may be in the page cache only. After a failure the kernel may treat the pages as clean, and
     // another sync alone would not write them.

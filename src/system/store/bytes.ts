@@ -56,6 +56,13 @@ export class ByteWriter {
     return this.#buffer.subarray(0, this.#length);
   }
 
+  /** Whether exactly these bytes were written. */
+  holds(bytes: Uint8Array): boolean {
+    if (bytes.length !== this.#length) return false;
+    for (let at = 0; at < bytes.length; at++) if (bytes[at] !== this.#buffer[at]) return false;
+    return true;
+  }
+
   byte(value: number): void {
     this.#reserve(1);
     this.#buffer[this.#length++] = value;
@@ -65,6 +72,12 @@ export class ByteWriter {
   uint32(value: number): void {
     this.#reserve(4);
     this.#length = this.#buffer.writeUInt32LE(value, this.#length);
+  }
+
+  /** Eight bytes, little-endian, 0 to 2^53 - 1. */
+  uint64(value: number): void {
+    this.uint32(value >>> 0);
+    this.uint32(Math.floor(value / 2 ** 32));
   }
 
   /** Overwrites four earlier bytes, for a length that is known only at the end. */
@@ -81,7 +94,7 @@ export class ByteWriter {
     this.#reserve(8);
     let rest = value;
     while (rest >= 0x80) {
-      this.#buffer[this.#length++] = (rest % 0x80) | 0x80;
+      this.#buffer[this.#length++] = (rest & 0x7f) | 0x80;
       rest = Math.floor(rest / 0x80);
     }
     this.#buffer[this.#length++] = rest;
@@ -103,10 +116,15 @@ export class ByteWriter {
   }
 
   blob(value: Uint8Array): void {
-    this.varint(value.byteLength);
-    this.#reserve(value.byteLength);
+    this.varint(value.length);
+    this.bytes(value);
+  }
+
+  /** Like `blob`, but without the length. */
+  bytes(value: Uint8Array): void {
+    this.#reserve(value.length);
     this.#buffer.set(value, this.#length);
-    this.#length += value.byteLength;
+    this.#length += value.length;
   }
 
   /** Callers check the value with `problemOfValue` first. */
@@ -143,8 +161,8 @@ export class ByteWriter {
 
   #reserve(bytes: number): void {
     const needed = this.#length + bytes;
-    if (needed <= this.#buffer.byteLength) return;
-    const larger = Buffer.allocUnsafe(Math.max(needed, this.#buffer.byteLength * 2));
+    if (needed <= this.#buffer.length) return;
+    const larger = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2));
     this.#buffer.copy(larger, 0, 0, this.#length);
     this.#buffer = larger;
   }
@@ -156,7 +174,7 @@ export class ByteReader {
   #offset = 0;
 
   constructor(bytes: Uint8Array) {
-    this.#buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
   get offset(): number {
@@ -164,12 +182,12 @@ export class ByteReader {
   }
 
   get atEnd(): boolean {
-    return this.#offset === this.#buffer.byteLength;
+    return this.#offset === this.#buffer.length;
   }
 
   /** Throws unless everything was read. */
   end(): void {
-    if (!this.atEnd) throw new BytesError(`${this.#buffer.byteLength - this.#offset} bytes too many at offset ${this.#offset}`);
+    if (!this.atEnd) throw new BytesError(`${this.#buffer.length - this.#offset} bytes too many at offset ${this.#offset}`);
   }
 
   byte(): number {
@@ -199,7 +217,7 @@ export class ByteReader {
   /** Reads a number of items. Safe to allocate for, because each item has at least a byte. */
   count(): number {
     const count = this.varint();
-    if (count > this.#buffer.byteLength - this.#offset)
+    if (count > this.#buffer.length - this.#offset)
       throw new BytesError(`a count of ${count} at offset ${this.#offset}, but fewer bytes`);
     return count;
   }
@@ -262,8 +280,8 @@ export class ByteReader {
 
   #take(bytes: number): number {
     const start = this.#offset;
-    if (start + bytes > this.#buffer.byteLength)
-      throw new BytesError(`ends at offset ${this.#buffer.byteLength}, in the middle of a value`);
+    if (start + bytes > this.#buffer.length)
+      throw new BytesError(`ends at offset ${this.#buffer.length}, in the middle of a value`);
     this.#offset = start + bytes;
     return start;
   }

@@ -12,6 +12,8 @@ interface SimulatedFile {
   durable: Buffer;
   /** Whether the name itself survives. */
   nameDurable: boolean;
+  /** After every second append, a crash leaves reserved zeros behind. */
+  appends: number;
   /**
    * Sectors that a failed sync left in memory only. Later syncs skip them until they are written
    * again.
@@ -46,7 +48,13 @@ export class SimulatedLogFolder implements LogFolder {
   async create(name: string): Promise<LogFile> {
     this.beforeEach('create');
     if (this.#files.has(name)) throw new Error(`EEXIST: ${name}`);
-    const file = { content: Buffer.alloc(0), durable: Buffer.alloc(0), nameDurable: false, forgotten: new Set<number>() };
+    const file = {
+      content: Buffer.alloc(0),
+      durable: Buffer.alloc(0),
+      nameDurable: false,
+      appends: 0,
+      forgotten: new Set<number>(),
+    };
     this.#files.set(name, file);
     return this.#fileOf(file);
   }
@@ -74,7 +82,7 @@ export class SimulatedLogFolder implements LogFolder {
 
   setContent(name: string, content: Uint8Array): void {
     const copy = Buffer.from(content);
-    this.#files.set(name, { content: copy, durable: copy, nameDurable: true, forgotten: new Set() });
+    this.#files.set(name, { content: copy, durable: copy, nameDurable: true, appends: 0, forgotten: new Set() });
   }
 
   /** Returns the folder as it would be after a power failure now. */
@@ -83,7 +91,8 @@ export class SimulatedLogFolder implements LogFolder {
     for (const [name, file] of [...this.#removed, ...this.#files]) {
       if (this.#removed.get(name) === file && random.chance(0.5)) continue;
       if (!file.nameDurable && random.chance(0.5)) continue;
-      survivor.setContent(name, survivingContent(file, random));
+      const reserved = Buffer.alloc(file.appends > 1 && file.appends % 2 === 0 ? 100 : 0);
+      survivor.setContent(name, Buffer.concat([survivingContent(file, random), reserved]));
     }
     return survivor;
   }
@@ -105,6 +114,7 @@ export class SimulatedLogFolder implements LogFolder {
       read: async (offset, length) => Buffer.from(file.content.subarray(offset, offset + length)),
       append: async (bytes) => {
         this.beforeEach('append');
+        file.appends++;
         touch(file, file.content.byteLength, bytes.byteLength);
         file.content = Buffer.concat([file.content, bytes]);
       },
