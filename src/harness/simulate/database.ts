@@ -6,11 +6,11 @@ import { sleep } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { TripReader } from '../../system/node/local-reads.ts';
 import type { SimulatedLogFolder } from '../../system/node/testing/simulated-log-folder.ts';
-import type { Applied } from '../../system/store/applied.ts';
+import type { Applied, AppliedEntry } from '../../system/store/applied.ts';
 import { decodeCommand } from '../../system/store/command.ts';
 import type { StatementOutcome } from '../../system/store/outcome.ts';
 import type { Weight } from '../../system/store/scales.ts';
-import { type AppliedEntry, StateMachine } from '../../system/store/state-machine.ts';
+import { StateMachine } from '../../system/store/state-machine.ts';
 import type { Store } from '../../system/store/store.ts';
 import { fail } from './violation.ts';
 

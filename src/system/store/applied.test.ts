@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
-import { checksumWith } from './applied.ts';
+import { appliedWith, NOTHING_APPLIED } from './applied.ts';
 
 test('the checksum depends on data, term, index and order of every entry', () => {
   const of = (...log: (readonly [index: number, term: number, data: string])[]) =>
-    log.reduce((checksum, [index, term, data]) => checksumWith(checksum, index, term, Buffer.from(data)), 0);
+    appliedWith(
+      NOTHING_APPLIED,
+      log.map(([index, term, data]) => ({ index, term, data: Buffer.from(data) })),
+    ).checksum;
   const checksums = [
     of([1, 1, 'one'], [2, 1, 'two']),
     of([1, 1, 'one'], [2, 2, 'two']),

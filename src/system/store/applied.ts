@@ -2,6 +2,7 @@
 // an index. Both values are stored in the database, so copies have them too.
 
 import { crc32 } from 'node:zlib';
+import { ByteWriter } from './bytes.ts';
 
 /** The last entry that a database has applied. All zero if there is none. */
 export interface Applied {
@@ -13,11 +14,27 @@ export interface Applied {
 
 export const NOTHING_APPLIED: Applied = { index: 0, term: 0, checksum: 0 };
 
-const header = new Uint8Array(16);
-const fields = new DataView(header.buffer);
+/** A committed entry of the log. Empty data is a noop, which only advances the applied index. */
+export interface AppliedEntry {
+  readonly index: number;
+  /** Term of the leader that made the entry. Default 0, for a store without consensus. */
+  readonly term?: number;
+  readonly data: Uint8Array;
+  /** Whether anybody waits for the outcome. If not, it is an empty success. Default true. */
+  readonly awaited?: boolean;
+}
 
-export function checksumWith(checksum: number, index: number, term: number, data: Uint8Array): number {
-  fields.setBigUint64(0, BigInt(index), true);
-  fields.setBigUint64(8, BigInt(term), true);
-  return crc32(data, crc32(header, checksum));
+/** One call of `crc32` for a whole batch is several times as fast as one for each entry. */
+const batch = new ByteWriter(4_096);
+
+/** Returns the position after these further entries. */
+export function appliedWith(before: Applied, entries: readonly AppliedEntry[]): Applied {
+  batch.reset();
+  for (const { index, term = 0, data } of entries) {
+    batch.uint64(index);
+    batch.uint64(term);
+    batch.bytes(data);
+  }
+  const { index, term = 0 } = entries.at(-1) ?? before;
+  return { index, term, checksum: crc32(batch.view(), before.checksum) };
 }

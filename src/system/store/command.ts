@@ -83,20 +83,22 @@ function problemOfCommand({ clientId, sequence, oldestPending, sql, params }: Co
   if (!isCounter(sequence) || !isCounter(oldestPending))
     return `sequence ${sequence} and oldest pending ${oldestPending} must be integers >= 0`;
   if (clientId !== '') {
-    if (clientId.length > MAX_CLIENT_ID_BYTES || Buffer.byteLength(clientId) > MAX_CLIENT_ID_BYTES)
+    if (exceeds(clientId, MAX_CLIENT_ID_BYTES))
       return `a client id has at most ${MAX_CLIENT_ID_BYTES} bytes: '${clientId.slice(0, 40)}...'`;
     if (sequence < 1) return `the sequence of a session begins at 1, not ${sequence}`;
     if (oldestPending < 1 || oldestPending > sequence)
       return `the oldest pending sequence is from 1 to the command's own ${sequence}, not ${oldestPending}`;
   }
-  if (sql.length > MAX_SQL_BYTES || (sql.length * 3 > MAX_SQL_BYTES && Buffer.byteLength(sql) > MAX_SQL_BYTES))
-    return `SQL of more than ${MAX_SQL_BYTES} bytes: pass data as parameters`;
+  if (exceeds(sql, MAX_SQL_BYTES)) return `SQL of more than ${MAX_SQL_BYTES} bytes: pass data as parameters`;
   if (params.length > MAX_PARAMS) return `${params.length} parameters; at most ${MAX_PARAMS}`;
-  for (const [at, value] of params.entries()) {
-    const problem = problemOfValue(value);
+  for (let at = 0; at < params.length; at++) {
+    const problem = problemOfValue(params[at] as SqlValue);
     if (problem !== undefined) return `parameter ${at + 1} ${problem}`;
   }
   return undefined;
 }
+
+/** A code unit takes at most three bytes, so a short text needs no counting. */
+const exceeds = (text: string, bytes: number) => text.length * 3 > bytes && Buffer.byteLength(text) > bytes;
 
 const isCounter = (value: number) => Number.isSafeInteger(value) && value >= 0;

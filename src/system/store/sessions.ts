@@ -38,6 +38,8 @@ export class Sessions {
   readonly #changed = new Set<Session>();
   readonly #evicted: number[] = [];
   readonly #writer = new ByteWriter(4_096);
+  /** Most writes have the same result as the one before, and share its bytes. */
+  #latestResult: Uint8Array = new Uint8Array();
 
   /** @param limit how many sessions to remember, >= 1. Must be the same on every replica. */
   constructor(connection: SqlConnection, limit: number) {
@@ -88,7 +90,8 @@ export class Sessions {
     this.#writer.reset();
     writeOutcome(this.#writer, outcome);
     if (this.#writer.length <= SMALL_RESULT_BYTES) {
-      session.results.set(sequence, this.#writer.finish());
+      if (!this.#writer.holds(this.#latestResult)) this.#latestResult = this.#writer.finish();
+      session.results.set(sequence, this.#latestResult);
       return;
     }
     session.results.set(sequence, LARGE);

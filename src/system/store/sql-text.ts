@@ -58,11 +58,17 @@ export function classify(sql: string): 'read' | 'write' {
 const CACHE_ENTRIES = 512;
 const CACHED_SQL_LENGTH = 4_096;
 const cache = new Map<string, SqlScript>();
+/** Comparing a text is faster than hashing it. */
+let latest: { readonly sql: string; readonly script: SqlScript } | undefined;
 
 /** Throws like `classify`. Caches recent results, because most programs send the same few texts. */
 export function parseScript(sql: string): SqlScript {
+  if (sql === latest?.sql) return latest.script;
   const known = cache.get(sql);
-  if (known !== undefined) return known;
+  if (known !== undefined) {
+    latest = { sql, script: known };
+    return known;
+  }
   const script = parse(sql);
   if (sql.length <= CACHED_SQL_LENGTH) {
     // First in, first out: cheaper on hits than LRU. A miss costs a few microseconds.

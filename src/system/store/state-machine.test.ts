@@ -10,7 +10,7 @@ import { isUnusableFile } from './connection.ts';
 import type { StatementOutcome } from './outcome.ts';
 import { SESSION_WINDOW } from './sessions.ts';
 import { StateMachine } from './state-machine.ts';
-import type { AppliedEntry } from './state-machine.ts';
+import type { AppliedEntry } from './applied.ts';
 
 let folder: string;
 let path: string;

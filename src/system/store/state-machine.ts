@@ -2,7 +2,7 @@
 // with the same outcome on every replica. The writer's thread and each simulated host own one.
 
 import { AssertionError } from '../../runtime/assert.ts';
-import { type Applied, checksumWith } from './applied.ts';
+import { type Applied, type AppliedEntry, appliedWith } from './applied.ts';
 import type { SqlValue } from './bytes.ts';
 import { decodeCommand } from './command.ts';
 import type { Command } from './command.ts';
@@ -16,16 +16,6 @@ import { recordSchemaSize } from './schema-size.ts';
 import { Sessions } from './sessions.ts';
 import { runScript } from './script.ts';
 import type { SqlStatement } from './sql-text.ts';
-
-/** A committed entry of the log. Empty data is a noop, which only advances the applied index. */
-export interface AppliedEntry {
-  readonly index: number;
-  /** Term of the leader that made the entry. Default 0, for a store without consensus. */
-  readonly term?: number;
-  readonly data: Uint8Array;
-  /** Whether anybody waits for the outcome. If not, it is an empty success. Default true. */
-  readonly awaited?: boolean;
-}
 
 export interface StateMachineOptions {
   readonly path: string;
@@ -46,6 +36,12 @@ const SCHEMA_CHANGES = new Set(['CREATE', 'DROP', 'ALTER', 'REINDEX']);
  */
 const LARGE_ANSWERS_BYTES = 8 << 20;
 
+/** After a command has failed, this many entries get savepoints, because more failures are likely. */
+const CAREFUL_ENTRIES = 100_000;
+
+/** A command without a savepoint failed, and may have left some of its changes behind. */
+class NoSavepointError extends Error {}
+
 /**
  * Durability: the consensus log is synced before anything is acknowledged. So the database runs in
  * WAL mode with synchronous=NORMAL, which syncs only at checkpoints. A crash of the process loses
@@ -59,16 +55,20 @@ const LARGE_ANSWERS_BYTES = 8 << 20;
  */
 export class StateMachine {
   readonly #connection: SqlConnection;
-  readonly #sessions: Sessions;
+  readonly #maxSessions: number;
+  #sessions: Sessions;
   readonly #schemaCheck: SchemaCheck;
   readonly #rowIds: RowIdGuard;
   readonly #forgetsWrites: boolean;
   #applied: Applied;
+  /** Batches that begin before this index use savepoints. */
+  #carefulUntil = 0;
   #failure: Error | undefined;
 
   /** Opens or creates the database. Throws StoreFailedError if it cannot be used. */
   constructor({ path, maxSessions = 10_000, image, forgetsWrites = false }: StateMachineOptions) {
     this.#forgetsWrites = forgetsWrites;
+    this.#maxSessions = maxSessions;
     const connection = new SqlConnection(path, { readOnly: false });
     this.#connection = connection;
     if (image !== undefined) connection.database.deserialize(image);
@@ -140,23 +140,11 @@ export class StateMachine {
   }
 
   #applyBatch(entries: readonly AppliedEntry[]): StatementOutcome[] {
-    let { index: expected, term: lastTerm, checksum } = this.#applied;
+    let expected = this.#applied.index;
     for (const { index } of entries)
       if (index !== ++expected) throw new AssertionError(`entry ${index} was to be applied where ${expected} is next`);
-    const commands = entries.map(({ data }) => (data.byteLength === 0 ? undefined : decodeCommand(data)));
-    guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
-    const outcomes: StatementOutcome[] = [];
-    for (let at = 0, bytes = 0; at < commands.length && bytes < LARGE_ANSWERS_BYTES; at++) {
-      const { index, term = 0, data, awaited = true } = entries[at] as AppliedEntry;
-      checksum = checksumWith(checksum, index, term, data);
-      lastTerm = term;
-      const command = commands[at];
-      const budget = newBudget();
-      const outcome = command === undefined ? NOTHING : this.#applyOnce(command, index, budget);
-      outcomes.push(awaited ? outcome : NOTHING);
-      if (awaited) bytes += MAX_RESULT_BYTES - budget.bytes;
-    }
-    const applied = { index: this.#applied.index + outcomes.length, term: lastTerm, checksum };
+    const outcomes = this.#runOptimistically(entries);
+    const applied = appliedWith(this.#applied, entries.slice(0, outcomes.length));
     guard('cannot commit a batch', () => {
       this.#sessions.flush();
       this.#connection
@@ -168,27 +156,63 @@ export class StateMachine {
     return outcomes;
   }
 
-  #applyOnce(command: Command, index: number, budget: ResultBudget): StatementOutcome {
-    if (command.clientId === '' || this.#forgetsWrites) return this.#execute(command, budget);
+  /**
+   * A savepoint costs as much as a small write, and few commands fail. So a batch first runs without
+   * savepoints. If a command fails, the whole batch is undone and runs again with them.
+   */
+  #runOptimistically(entries: readonly AppliedEntry[]): StatementOutcome[] {
+    try {
+      return this.#run(entries);
+    } catch (error) {
+      if (!(error instanceof NoSavepointError)) throw error;
+    }
+    guard('cannot undo a batch', () => {
+      this.#connection.internal('ROLLBACK').run();
+      this.#connection.forgetPrepared();
+      this.#sessions = new Sessions(this.#connection, this.#maxSessions);
+    });
+    return this.#run(entries);
+  }
+
+  /** Begins a transaction and leaves it open. */
+  #run(entries: readonly AppliedEntry[]): StatementOutcome[] {
+    // A heavy write enters the log alone, and must not take twice as long as its trial.
+    const isCareful = entries.length === 1 || this.#applied.index < this.#carefulUntil;
+    guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
+    const outcomes: StatementOutcome[] = [];
+    for (let at = 0, bytes = 0; at < entries.length && bytes < LARGE_ANSWERS_BYTES; at++) {
+      const { index, data, awaited = true } = entries[at] as AppliedEntry;
+      const budget = newBudget();
+      const outcome = data.length === 0 ? NOTHING : this.#applyOnce(decodeCommand(data), index, budget, isCareful);
+      outcomes.push(awaited ? outcome : NOTHING);
+      if (awaited) bytes += MAX_RESULT_BYTES - budget.bytes;
+    }
+    return outcomes;
+  }
+
+  #applyOnce(command: Command, index: number, budget: ResultBudget, isCareful: boolean): StatementOutcome {
+    if (command.clientId === '' || this.#forgetsWrites) return this.#execute(command, budget, isCareful);
     const known = guard('cannot look up a session', () => this.#sessions.admit(command, index));
     if (known !== undefined) return known;
-    const outcome = this.#execute(command, budget);
+    const outcome = this.#execute(command, budget, isCareful);
     guard('cannot remember a result', () => this.#sessions.record(command, outcome));
     return outcome;
   }
 
-  /** Applies a command completely or not at all. A savepoint costs 1.5 us. */
-  #execute({ sql, params }: Command, budget: ResultBudget): StatementOutcome {
+  /** Applies a command completely or not at all. Unless careful, it may throw NoSavepointError. */
+  #execute({ sql, params }: Command, budget: ResultBudget, isCareful: boolean): StatementOutcome {
     const connection = this.#connection;
-    connection.internal('SAVEPOINT command').run();
+    if (isCareful) connection.internal('SAVEPOINT command').run();
     const outcome = runScript(sql, params, (statement, its) => this.#runStatement(statement, its, budget));
     if (!outcome.ok) {
       if (!connection.database.isTransaction)
         throw new StoreFailedError(`a statement ended the transaction of its batch: ${outcome.message}`);
-      connection.internal('ROLLBACK TO command').run();
       this.#rowIds.forget();
+      this.#carefulUntil = this.#applied.index + CAREFUL_ENTRIES;
+      if (!isCareful) throw new NoSavepointError();
+      connection.internal('ROLLBACK TO command').run();
     }
-    connection.internal('RELEASE command').run();
+    if (isCareful) connection.internal('RELEASE command').run();
     return outcome;
   }
 

@@ -6,7 +6,7 @@ import { backup } from 'node:sqlite';
 import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
-import type { Applied } from './applied.ts';
+import type { Applied, AppliedEntry } from './applied.ts';
 import { SqlConnection, StoreFailedError } from './connection.ts';
 import { Lookups } from './lookups.ts';
 import type { StatementOutcome } from './outcome.ts';
@@ -15,7 +15,6 @@ import { ProcessReader } from './reader.ts';
 import type { QueryOptions, Reader } from './reader.ts';
 import { Scales } from './scales.ts';
 import { readApplied } from './state-machine.ts';
-import type { AppliedEntry } from './state-machine.ts';
 import { StoreClosedError, Writer } from './writer.ts';
 
 export type { Applied } from './applied.ts';
@@ -24,7 +23,7 @@ export { StoreFailedError } from './connection.ts';
 export type { OutcomeCode, ResultSet, StatementOutcome } from './outcome.ts';
 export { type QueryOptions, type Reader, ReadTimeoutError } from './reader.ts';
 export type { Read } from './reader-protocol.ts';
-export type { AppliedEntry } from './state-machine.ts';
+export type { AppliedEntry } from './applied.ts';
 export { StoreClosedError } from './writer.ts';
 
 /** Shaped like the pool's manager. */

@@ -4,13 +4,12 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import type { Applied } from './applied.ts';
+import type { Applied, AppliedEntry } from './applied.ts';
 import { ByteReader } from './bytes.ts';
 import { SqlConnection } from './connection.ts';
 import { digestInSteps } from './digest.ts';
 import { encodeOutcomes } from './outcome.ts';
 import { StateMachine } from './state-machine.ts';
-import type { AppliedEntry } from './state-machine.ts';
 
 export type WriterRequest =
   | { readonly type: 'apply'; readonly batch: Uint8Array }

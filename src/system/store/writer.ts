@@ -2,13 +2,12 @@
 
 import { Worker } from 'node:worker_threads';
 import { assert } from '../../runtime/assert.ts';
-import { type Applied, NOTHING_APPLIED } from './applied.ts';
+import { type Applied, type AppliedEntry, NOTHING_APPLIED } from './applied.ts';
 import { ByteWriter } from './bytes.ts';
 import { StoreFailedError } from './connection.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { decodeOutcomes } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
-import type { AppliedEntry } from './state-machine.ts';
 import type { WriterAnswer, WriterRequest } from './writer-worker.ts';
 
 /** The store was closed. A waiting batch may have been applied here. The log still has it. */

@@ -1,7 +1,7 @@
 // The endless log that the crash test applies. Each entry depends only on its index.
 
 import { encodeCommand } from '../command.ts';
-import type { AppliedEntry } from '../state-machine.ts';
+import type { AppliedEntry } from '../applied.ts';
 
 /**
  * Entry 1 creates the table. Entry i adds a row and adds i to the sum, in one command. Every
