@@ -189,8 +189,9 @@ async function measure(
       recorder: {
         record(event) {
           if (event.type === 'invoke' || event.atMs < LEAD_SECONDS * 1_000) return;
-          if (event.type === 'ok') times.record((event.atMs - event.sentMs) * 1_000);
-          else failures.set(event.code ?? event.type, (failures.get(event.code ?? event.type) ?? 0) + 1);
+          if (event.type !== 'ok') failures.set(event.code ?? event.type, (failures.get(event.code ?? event.type) ?? 0) + 1);
+          // Each client gets one more answer after the end, which is not part of the rate.
+          else if (event.atMs < (LEAD_SECONDS + seconds) * 1_000) times.record((event.atMs - event.sentMs) * 1_000);
         },
         scheduled() {},
         dropped() {},
