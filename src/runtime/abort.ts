@@ -2,31 +2,64 @@
 // signal, so its cost would grow with the number of operations under way.
 
 import type { Cancel } from './clock.ts';
-import { InFlight } from './in-flight.ts';
 
-class Reactions extends InFlight<number, () => void> {
-  nextId = 0;
-  readonly listener = () => {
-    for (const react of this.takeAll()) react();
-  };
+/** A member of a circular list. A new one is a list by itself. */
+class Reaction {
+  readonly react: () => void;
+  previous: Reaction = this;
+  next: Reaction = this;
+
+  constructor(react: () => void) {
+    this.react = react;
+  }
+
+  insertBefore(next: Reaction): void {
+    this.previous = next.previous;
+    this.next = next;
+    this.previous.next = next.previous = this;
+  }
+
+  remove(): void {
+    this.previous.next = this.next;
+    this.next.previous = this.previous;
+    this.previous = this.next = this;
+  }
 }
 
-const bySignal = new WeakMap<AbortSignal, Reactions>();
+/** Returns the head of an empty list. Its own reaction removes and calls all others. */
+function newList(): Reaction {
+  const head: Reaction = new Reaction(() => {
+    for (let first = head.next; first !== head; first = head.next) {
+      first.remove();
+      first.react();
+    }
+  });
+  return head;
+}
+
+const bySignal = new WeakMap<AbortSignal, Reaction>();
 
 /**
  * Calls `react` when the signal aborts, unless that has happened already.
  * @param react must not throw
  */
 export function onAbort(signal: AbortSignal, react: () => void): Cancel {
-  const reactions = bySignal.get(signal) ?? new Reactions();
-  if (reactions.size === 0) {
-    bySignal.set(signal, reactions);
-    signal.addEventListener('abort', reactions.listener, { once: true });
+  const head = bySignal.get(signal) ?? newList();
+  if (head.next === head) {
+    bySignal.set(signal, head);
+    signal.addEventListener('abort', head.react, { once: true });
   }
-  const id = reactions.nextId++;
-  reactions.set(id, react);
+  const reaction = new Reaction(react);
+  reaction.insertBefore(head);
   return () => {
-    reactions.take(id);
-    if (reactions.size === 0) signal.removeEventListener('abort', reactions.listener);
+    reaction.remove();
+    if (head.next === head) signal.removeEventListener('abort', head.react);
   };
+}
+
+/** Returns a controller for one operation after another. It keeps its listener between them. */
+export function reusableController(): AbortController {
+  const controller = new AbortController();
+  onAbort(controller.signal, () => {});
+  return controller;
 }

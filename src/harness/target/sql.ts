@@ -6,11 +6,12 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
 import type { ClientAccess } from '../../system/rpc/access.ts';
-import { type ConnectedClient, createClient } from '../../system/rpc/client.ts';
+import { type ConnectedClient, createClient, type ExecuteOptions, type QueryAnswer } from '../../system/rpc/client.ts';
 import type { ClientMetricsOptions } from '../../system/rpc/client-metrics.ts';
 import { RpcError } from '../../system/rpc/errors.ts';
 import { type Answer, isRead, type PlannedOperation, type Target } from '../load/operation.ts';
 import { keepsData, type ValidScenario, type ValidWorkload } from '../scenario/valid-scenario.ts';
+import type { Call } from '../scenario/workloads/action.ts';
 import type { SqlDatabase } from '../scenario/workloads/databases.ts';
 import { workloadKind } from '../scenario/workloads/registry.ts';
 import { call } from './call.ts';
@@ -61,15 +62,13 @@ export async function connectSqlTarget({
     await client.disconnect();
     throw error;
   }
+  let caller: Caller | undefined;
   return {
     client,
-    invoke: (operation, signal, limitMs) => {
-      const options = { signal, ...(limitMs !== undefined && { timeoutMs: limitMs }) };
-      const execute: SqlDatabase['execute'] = async (text, params = []) => {
-        const { results } = await client.execute(text, params, options);
-        return { rows: results[0]?.rows ?? [], rowsAffected: results[0]?.rowsAffected ?? 0 };
-      };
-      return invoke({ table, execute }, operation);
+    invoke: (operation, signal, limitMs = timeoutMs) => {
+      if (caller?.options.signal !== signal || caller.options.timeoutMs !== limitMs)
+        caller = new Caller(client, table, { signal, timeoutMs: limitMs });
+      return invoke(caller, operation);
     },
     async close() {
       await client.disconnect('the scenario is over');
@@ -82,12 +81,31 @@ function setupOf(workload: ValidWorkload, table: SqlDatabase['table']): readonly
   return keepsData(workload) ? (workloadKind(workload.kind).checked?.sql?.tables(table, workload) ?? []) : [];
 }
 
-async function invoke(database: SqlDatabase, operation: PlannedOperation): Promise<Answer> {
+/** The database for operations with the same signal and timeout, as those of a load have. */
+class Caller implements SqlDatabase {
+  readonly table: SqlDatabase['table'];
+  readonly execute: SqlDatabase['execute'];
+  readonly options: Required<ExecuteOptions>;
+  readonly #clients = new Map<Call['workload'], unknown>();
+
+  constructor(client: ConnectedClient, table: SqlDatabase['table'], options: Required<ExecuteOptions>) {
+    this.table = table;
+    this.options = options;
+    this.execute = (text, params = []) => client.execute(text, params, options).then(firstResult);
+  }
+
+  clientOf(workload: Call['workload']): unknown {
+    if (!this.#clients.has(workload))
+      this.#clients.set(workload, known(workloadKind(workload).checked?.sql, `${workload} has a client for SQL`).client(this));
+    return this.#clients.get(workload);
+  }
+}
+
+const firstResult = ({ results }: QueryAnswer) => results[0] ?? { rows: [], rowsAffected: 0 };
+
+async function invoke(database: Caller, operation: PlannedOperation): Promise<Answer> {
   try {
-    if (operation.kind === 'call') {
-      const support = known(workloadKind(operation.workload).checked?.sql, `${operation.workload} has a client for SQL`);
-      return await call(support.client(database), operation, String);
-    }
+    if (operation.kind === 'call') return await call(database.clientOf(operation.workload), operation, String);
     assert(operation.kind === 'sql', `not for SQL: ${operation.kind}`);
     await database.execute(operation.sql, operation.params);
     return { outcome: 'ok' };

@@ -2,6 +2,7 @@
 // permission, then reads this node's database.
 
 import { Metadata } from '@grpc/grpc-js';
+import { onAbort } from '../../runtime/abort.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { type ExtractedContext, extractFromHeaders, extractFromMetadata } from '../../telemetry/propagation.ts';
 import { withContext } from '../../telemetry/current-context.ts';
@@ -91,16 +92,24 @@ export class NodeService implements HttpBackend, ClusterBackend {
 
   async #measured(query: Query, call: CallContext, trace: RequestTrace | undefined): Promise<QueryAnswer> {
     const { called } = call;
-    const { clock, id, metrics } = this.#options;
+    const { canaries, clock, id, metrics } = this.#options;
     const startMs = clock.now();
     let method = 'unknown';
+    const others = this.#underWay++;
     try {
       method = kindOf(query.sql);
-      const results = await this.#admitted(method, query, startMs, call, trace);
+      if (this.#stopped) throw new RpcError('shutting-down', `node ${id} is shutting down`);
+      if (others >= MOST_REQUESTS) throw new RpcError('overloaded', `node ${id} has ${MOST_REQUESTS} requests under way`);
+      if (canaries.has('slow-requests')) await sleep(clock, SLOW_REQUEST_MS);
+      const deadlineMs = startMs + query.timeoutMs;
+      const outcome = await (method === 'write'
+        ? this.#write(query, deadlineMs, call.signal, trace)
+        : this.#read(query, deadlineMs, call, trace));
+      if (!outcome.ok) throw new RpcError(outcome.code, outcome.message);
       const elapsedMs = clock.now() - startMs;
       metrics.recordRequest(method, 'ok', elapsedMs / 1_000);
       trace?.end('ok', undefined);
-      return { results, executionTimeMs: elapsedMs, nodeId: id };
+      return { results: outcome.results, executionTimeMs: elapsedMs, nodeId: id };
     } catch (thrown) {
       const error = method === 'read' ? definite(toRpcError(thrown)) : toRpcError(thrown);
       const { code, maybeApplied } = error;
@@ -109,6 +118,8 @@ export class NodeService implements HttpBackend, ClusterBackend {
       metrics.recordError(code);
       trace?.end(outcome, code);
       throw this.#inNetworkOf(called, error);
+    } finally {
+      this.#underWay--;
     }
   }
 
@@ -120,30 +131,6 @@ export class NodeService implements HttpBackend, ClusterBackend {
     return endpoint === leader.endpoint
       ? error
       : new RpcError(code, message, { leader: { ...leader, endpoint }, maybeApplied, cause });
-  }
-
-  async #admitted(
-    method: string,
-    query: Query,
-    startMs: number,
-    call: CallContext,
-    trace: RequestTrace | undefined,
-  ): Promise<QueryAnswer['results']> {
-    const { id } = this.#options;
-    if (this.#stopped) throw new RpcError('shutting-down', `node ${id} is shutting down`);
-    if (this.#underWay >= MOST_REQUESTS) throw new RpcError('overloaded', `node ${id} has ${MOST_REQUESTS} requests under way`);
-    this.#underWay++;
-    try {
-      const deadlineMs = startMs + query.timeoutMs;
-      if (this.#options.canaries.has('slow-requests')) await sleep(this.#options.clock, SLOW_REQUEST_MS);
-      const outcome = await (method === 'write'
-        ? this.#write(query, deadlineMs, call.signal, trace)
-        : this.#read(query, deadlineMs, call, trace));
-      if (!outcome.ok) throw new RpcError(outcome.code, outcome.message);
-      return outcome.results;
-    } finally {
-      this.#underWay--;
-    }
   }
 
   async transferLeadership(to: string | undefined, called: string | undefined): Promise<Leadership> {
@@ -288,25 +275,22 @@ export class NodeService implements HttpBackend, ClusterBackend {
     begin: (resolve: (value: T) => void, reject: (error: unknown) => void) => void,
   ): Promise<T> {
     const { clock } = this.#options;
+    if (signal.aborted) return Promise.reject(new RpcError('cancelled', 'cancelled before it began', { maybeApplied: false }));
     return new Promise((resolve, reject) => {
-      const onAbort = () => settle(() => reject(new RpcError('cancelled', 'the caller does not wait for the answer any more')));
-      const cancelTimer = clock.schedule(deadlineMs - clock.now(), () =>
-        settle(() => reject(new RpcError('deadline-exceeded', 'the deadline passed before the request was answered'))),
-      );
-      const settle = (finish: () => void) => {
+      const fail = (error: unknown) => {
         cancelTimer();
-        signal.removeEventListener('abort', onAbort);
-        finish();
+        unlisten();
+        reject(error);
       };
-      if (signal.aborted) {
-        settle(() => reject(new RpcError('cancelled', 'cancelled before it began', { maybeApplied: false })));
-        return;
-      }
-      signal.addEventListener('abort', onAbort, { once: true });
-      begin(
-        (value) => settle(() => resolve(value)),
-        (error) => settle(() => reject(error)),
+      const cancelTimer = clock.schedule(deadlineMs - clock.now(), () =>
+        fail(new RpcError('deadline-exceeded', 'the deadline passed before the request was answered')),
       );
+      const unlisten = onAbort(signal, () => fail(new RpcError('cancelled', 'the caller does not wait for the answer any more')));
+      begin((value) => {
+        cancelTimer();
+        unlisten();
+        resolve(value);
+      }, fail);
     });
   }
 }

@@ -401,7 +401,7 @@ test('a snapshot takes its turn: after the entries that were handed out before i
 
 const emptyAppend = { type: 'append-request', term: 1, entries: [], commitIndex: 1, round: 1 } as const;
 
-test('a follower applies once in a tick, and at once for a read', async () => {
+test('a follower applies once in five ticks, and at once for a read', async () => {
   const { turn, finishDisk, finishStore, applies } = hostOf(['n1', 'n2', 'n3']);
   const commit = async (index: number) => {
     const entries = [{ index, term: 1, kind: 'command' as const, data: new Uint8Array([1]) }];
@@ -411,6 +411,8 @@ test('a follower applies once in a tick, and at once for a read', async () => {
     await finishStore();
   };
   for (const index of [1, 2, 3]) await commit(index);
+  for (let tick = 1; tick < 5; tick++) await turn({ type: 'input', input: { type: 'tick' } });
+  expect(applies).toEqual([]);
   await turn({ type: 'input', input: { type: 'tick' } });
   expect(applies).toMatchObject([{ indexes: [2, 3] }]);
   await finishStore();

@@ -113,6 +113,9 @@ type Install = Extract<Effect, { type: 'install-snapshot' }>;
 const MOST_ENTRIES_PER_APPLY = 1_024;
 const MOST_BYTES_PER_APPLY = 4 << 20;
 
+/** How long a follower gathers entries for one transaction, unless a read waits for them. */
+const TICKS_PER_APPLY = 5;
+
 const NO_DATA = new Uint8Array();
 
 export class RaftHost {
@@ -127,7 +130,7 @@ export class RaftHost {
   #persisting = false;
   #toApply: (Entry | Install)[] = [];
   #applying = false;
-  #hasAppliedSinceTick = false;
+  #ticksUntilApply = 0;
   #outbox = new Map<NodeId, Message[]>();
   #commitIndex: number;
   /** Changes of role whose term may not be on disk yet. */
@@ -228,7 +231,7 @@ export class RaftHost {
   }
 
   #stepInput({ input }: InputMessage): void {
-    if (input.type === 'tick') this.#hasAppliedSinceTick = false;
+    if (input.type === 'tick') this.#ticksUntilApply--;
     if (input.type === 'message') this.#ports.tracing?.received(input.message);
     this.#step(input);
   }
@@ -370,9 +373,10 @@ export class RaftHost {
     if (this.#operators.areWaiting) this.#operators.settle(this.#core.status);
   }
 
-  /** A transaction costs far more than an entry. If nobody waits, one in each tick is enough. */
+  /** A transaction costs far more than an entry. If nobody waits, entries gather for a while. */
   get #isApplyDue(): boolean {
-    return !this.#hasAppliedSinceTick || this.#reads.size > 0 || this.#core.status.role === 'leader';
+    if (this.#ticksUntilApply <= 0 || this.#toApply.length >= MOST_ENTRIES_PER_APPLY) return true;
+    return this.#reads.size > 0 || this.#core.status.role === 'leader';
   }
 
   /** Writes all queued records in one append. Later arrivals go into the next one. */
@@ -419,7 +423,7 @@ export class RaftHost {
   /** Stays `applying` if it fails. */
   async #apply(): Promise<void> {
     this.#applying = true;
-    this.#hasAppliedSinceTick = true;
+    this.#ticksUntilApply = TICKS_PER_APPLY;
     for (let next = this.#toApply[0]; next !== undefined; next = this.#toApply[0]) {
       let { index } = next;
       if ('type' in next) {

@@ -109,24 +109,18 @@ export class Endpoint {
     this.#unwatch?.();
   }
 
-  async #submit(request: WireQueryRequest, timeoutMs: number, signal: AbortSignal, trace?: AttemptTrace): Promise<QueryAnswer> {
-    const session = await this.#session(timeoutMs, signal, trace);
-    return session.submit(request, timeoutMs, signal, trace);
-  }
-
   /**
    * Leases a session only to check that it is alive, because it carries many requests at once. The
    * pool limits connections and replaces broken ones.
    */
-  async #session(timeoutMs: number, signal: AbortSignal, trace?: AttemptTrace): Promise<Session> {
-    try {
-      using lease = this.pool.tryAcquire() ?? (await this.#acquire(timeoutMs, signal, trace));
-      return lease.value;
-    } catch (error) {
-      if (error instanceof PoolCreateError && error.cause instanceof RpcError) throw error.cause;
-      const message = errorMessage(error);
-      throw new RpcError(signal.aborted ? 'cancelled' : 'pool-exhausted', message, { cause: error, maybeApplied: false });
-    }
+  #submit(request: WireQueryRequest, timeoutMs: number, signal: AbortSignal, trace?: AttemptTrace): Promise<QueryAnswer> {
+    const send = (lease: Lease<Session>) => {
+      const session = lease.value;
+      lease.release();
+      return session.submit(request, timeoutMs, signal, trace);
+    };
+    const idle = this.pool.tryAcquire();
+    return idle === undefined ? this.#acquire(timeoutMs, signal, trace).then(send) : send(idle);
   }
 
   async #acquire(timeoutMs: number, signal: AbortSignal, trace: AttemptTrace | undefined): Promise<Lease<Session>> {
@@ -137,7 +131,9 @@ export class Endpoint {
       return await this.pool.acquire({ timeoutMs, signal });
     } catch (error) {
       problem = error instanceof Error ? error.name : 'unknown';
-      throw error;
+      if (error instanceof PoolCreateError && error.cause instanceof RpcError) throw error.cause;
+      const code = signal.aborted ? 'cancelled' : 'pool-exhausted';
+      throw new RpcError(code, errorMessage(error), { cause: error, maybeApplied: false });
     } finally {
       trace?.waited(startMs, waiting, problem);
     }

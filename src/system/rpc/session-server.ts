@@ -2,6 +2,7 @@
 // the same turn of the event loop share a frame.
 
 import { type ServerDuplexStream, status } from '@grpc/grpc-js';
+import { reusableController } from '../../runtime/abort.ts';
 import { queryService, type RequestFrame, type ResponseFrame, type WireInteger, type WireQueryRequest } from './contract.ts';
 import { RpcError, toRpcError } from './errors.ts';
 import type { QueryBackend } from './backend.ts';
@@ -77,10 +78,10 @@ class Session {
   }
 
   async #execute(id: WireInteger, request: WireQueryRequest): Promise<void> {
-    const controller = this.#spare.pop() ?? new AbortController();
+    const controller = this.#spare.pop() ?? reusableController();
     const { signal } = controller;
     this.#inFlight.set(id, controller);
-    const context = { signal, context: request.context ?? {}, called: this.#called, room: () => this.#room() };
+    const context = { signal, context: request.context ?? {}, called: this.#called, room: this.#room };
     try {
       this.#respond({ id, response: writeAnswer(await this.#backend.execute(readQuery(request), context)) });
     } catch (error) {
@@ -125,10 +126,10 @@ class Session {
   }
 
   /** Resolves when another read may begin. Undefined if it may begin at once. */
-  #room(): Promise<void> | undefined {
+  readonly #room = (): Promise<void> | undefined => {
     if (this.#unreadBytes < UNREAD_BYTES || this.#ended) return undefined;
     return new Promise((resolve) => this.#waitingForRoom.push(resolve));
-  }
+  };
 
   #taken(bytes: number): void {
     this.#unreadBytes -= bytes;

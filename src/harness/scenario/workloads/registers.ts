@@ -40,16 +40,13 @@ export const registers = defineWorkload({
     tables: (table) => [`create table if not exists ${table('registers')} (key integer primary key, value integer not null)`],
     client({ table, execute }) {
       const registers = table('registers');
+      const read = `select value from ${registers} where key = ?`;
+      const write = `insert into ${registers} (key, value) values (?, ?) on conflict (key) do update set value = excluded.value`;
+      const cas = `update ${registers} set value = ? where key = ? and value = ?`;
       return {
-        read: async (key) => firstColumn((await execute(`select value from ${registers} where key = ?`, [Number(key)])).rows)[0],
-        write: (key, value) =>
-          execute(`insert into ${registers} (key, value) values (?, ?) on conflict (key) do update set value = excluded.value`, [
-            Number(key),
-            value,
-          ]),
-        cas: async (key, from, to) =>
-          (await execute(`update ${registers} set value = ? where key = ? and value = ?`, [to, Number(key), from]))
-            .rowsAffected === 1,
+        read: async (key) => firstColumn((await execute(read, [Number(key)])).rows)[0],
+        write: (key, value) => execute(write, [Number(key), value]),
+        cas: async (key, from, to) => (await execute(cas, [to, Number(key), from])).rowsAffected === 1,
       };
     },
   },
