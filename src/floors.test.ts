@@ -47,7 +47,7 @@ const FLOORS: Record<string, number> = {
   'src/harness/run-traces.ts': 9,
   'src/harness/measurement.ts': 10,
   'src/harness/run.ts': 11,
-  'src/harness/observer-cost.ts': 12,
+  'src/harness/observer-cost': 12,
   'src/harness/gate': 12,
   'src/cli': 13,
   bench: 14,

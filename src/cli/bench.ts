@@ -49,7 +49,7 @@ export const bench: Command = {
     'observer-cost': {
       type: 'boolean',
       description:
-        'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; a round takes 90 s',
+        'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; a round takes over two minutes',
     },
     rounds: {
       type: 'string',

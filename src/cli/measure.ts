@@ -13,7 +13,7 @@ import { createProgress } from '../harness/report/progress.ts';
 import { renderSummary } from '../harness/report/summary.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../harness/result/schema.ts';
 import type { AgentsOptions, AgentsSource } from '../harness/generate/agents.ts';
-import { measureObserverCost } from '../harness/observer-cost.ts';
+import { measureObserverCost } from '../harness/observer-cost/observer-cost.ts';
 import { RequestLog } from '../harness/load/request-log.ts';
 import { runScenario } from '../harness/run.ts';
 import { failedResult } from '../harness/run-result.ts';
@@ -123,7 +123,7 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
     await record.save('interrupted');
   }
   if (plan.observerRounds !== undefined) {
-    record.observerCost = await measureObserverCost({
+    const costs = measureObserverCost({
       rounds: plan.observerRounds,
       seed: plan.seed,
       clock: systemClock,
@@ -133,6 +133,10 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
         ui?.step(step);
       },
     });
+    for await (const cost of costs) {
+      record.observerCost = cost;
+      await record.save('interrupted');
+    }
   }
   await using agents = await plan.agents?.({ signal, onStep: (step) => progress.note(step) }).catch((error: unknown) => {
     if (!signal.aborted) throw error;

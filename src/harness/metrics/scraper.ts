@@ -66,7 +66,7 @@ export class Scraper {
     await this.#scrapeAll();
     if (this.#stopped) return;
     const intervalMs = Math.max(INTERVAL_MS, (beganMs - this.#startedMs) / SCRAPES_AT_FULL_RATE);
-    this.#cancel = clock.schedule(Math.max(0, beganMs + intervalMs - clock.now()), () => void this.#round());
+    this.#cancel = clock.scheduleBackground(Math.max(0, beganMs + intervalMs - clock.now()), () => void this.#round());
   }
 
   async #scrapeAll(): Promise<void> {

@@ -99,11 +99,12 @@ function firstLine(text: string | undefined): string | undefined {
   return text?.split('\n')[0];
 }
 
-/** A few late runs only widen an interval. If most were late, the comparison means nothing. */
 function ofObserverCost({ rounds, observers, invalidRuns }: ObserverCost): Reason[] {
   const runs = rounds * observers.length;
-  if (invalidRuns <= runs / 2) return [];
-  return [{ code: EXIT.invalid, text: `observer cost: the instrument was late in ${invalidRuns} of ${runs} runs` }];
+  if (invalidRuns === 0) return [];
+  return [
+    { code: EXIT.invalid, text: `observer cost: ${invalidRuns} of ${runs} runs had failures, lost spans or no valid history` },
+  ];
 }
 
 function ofChecks({ checks, checked, verdicts }: ScenarioResult, verdict: 'violated' | 'unknown'): Reason[] {

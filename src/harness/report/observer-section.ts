@@ -2,27 +2,23 @@
 
 import { medianOf } from '../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../result/schema.ts';
-import { formatCount, formatLatency } from './numbers.ts';
+import { formatCount } from './numbers.ts';
 import { rule } from './scenario-sections.ts';
 import { type Style, table, wrap } from './text.ts';
 
 export function observerSection(cost: ObserverCost | undefined, style: Style, width: number): string[] {
   if (cost === undefined) return [];
-  const heads = ['ok/s', 'to none', 'p50', 'to none', 'p99', 'to none'].map((text) => ({ text, paint: style.faint }));
-  const rows = cost.observers.map(({ observer, okPerSecond, p50Ms, p99Ms, toOff }) => [
+  const heads = ['ok/s', 'change'].map((text) => ({ text, paint: style.faint }));
+  const rows = cost.observers.map(({ observer, okPerSecond, toOff }) => [
     OBSERVER_WORDS[observer],
     formatCount(Math.round(medianOf(okPerSecond))),
     changeText(toOff?.okPerSecond),
-    formatLatency(medianOf(p50Ms)),
-    changeText(toOff?.p50Ms),
-    formatLatency(medianOf(p99Ms)),
-    changeText(toOff?.p99Ms),
   ]);
   const confidence = cost.observers.find(({ toOff }) => toOff !== undefined)?.toOff?.okPerSecond.confidence ?? 0;
-  const note = `${cost.rounds} rounds in random order, medians; the change to none is that of rounds, with its ${(confidence * 100).toFixed(1)}% interval; times are service times`;
+  const note = `Medians of ${cost.rounds} rounds. Changes compare within a round, with ${(confidence * 100).toFixed(1)}% intervals.`;
   return [
     rule('observer cost', style, width),
-    ...table([['', ...heads], ...rows], { align: 'lrlrlrl', indent: 2, width }),
+    ...table([['', ...heads], ...rows], { align: 'lrl', indent: 2, width }),
     ...wrap(note, width - 2).map((line) => `  ${style.faint(line)}`),
   ];
 }

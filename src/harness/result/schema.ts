@@ -667,18 +667,14 @@ const ratioEstimate = z.strictObject({
 export type RatioEstimate = z.infer<typeof ratioEstimate>;
 
 const observerCost = z.strictObject({
-  rounds: z.int().min(1).describe('How often each was measured, in random order within a round'),
-  invalidRuns: count.describe('Runs in which the instrument was late'),
+  rounds: z.int().min(1).describe('How often each way of tracing was measured'),
+  invalidRuns: count.describe('Runs with failed operations, lost spans or no valid history'),
   observers: z.array(
-    z.strictObject({
+    // Not strict, because older results also have latencies.
+    z.object({
       observer: z.enum(OBSERVERS),
       okPerSecond: z.array(z.number()).describe('Of each round'),
-      p50Ms: z.array(ms).describe('Of the service time, of each round'),
-      p99Ms: z.array(ms),
-      toOff: z
-        .strictObject({ okPerSecond: ratioEstimate, p50Ms: ratioEstimate, p99Ms: ratioEstimate })
-        .optional()
-        .describe('Absent for the one without traces'),
+      toOff: z.object({ okPerSecond: ratioEstimate }).optional().describe('Absent for the one without traces'),
     }),
   ),
 });

@@ -68,7 +68,7 @@ export function killFamily(family: Family): void {
 }
 
 /** Does nothing if the process is gone. */
-function signal(pid: number, name: NodeJS.Signals): void {
+export function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch (error) {

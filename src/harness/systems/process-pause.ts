@@ -18,19 +18,29 @@ export interface PausedProcess {
 const GUARD = 'while read -r pid; do pids="$pids $pid"; done; kill -CONT $pids';
 
 /**
- * Stops a process and its descendants. A guard, a shell in its own session, resumes them when its
- * input closes: `resume` does that, and so does the death of this process.
- * @throws LaunchError if they do not stop
+ * Starts a shell in its own session. It resumes the added processes when its input closes: `resume`
+ * does that, and so does the death of this process.
  */
-export async function pauseProcess(family: Family, clock: Clock): Promise<PausedProcess> {
+export function startResumeGuard(): PausedProcess & { readonly add: (pid: number) => void } {
   const guard = spawn('/bin/sh', ['-c', GUARD], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
   guard.stdin.on('error', () => {});
   const guarded = ended(guard);
-  const paused = freeze(family, (pid) => guard.stdin.write(`${pid}\n`));
+  return {
+    add: (pid) => void guard.stdin.write(`${pid}\n`),
+    resume() {
+      guard.stdin.end();
+      return guarded;
+    },
+  };
+}
+
+/** Stops a process and its descendants. @throws LaunchError if they do not stop */
+export async function pauseProcess(family: Family, clock: Clock): Promise<PausedProcess> {
+  const guard = startResumeGuard();
+  const paused = freeze(family, guard.add);
   const running = () => paused.filter((pid) => isRunning(pid, 0) && !isStopped(pid));
   const resume = async () => {
-    guard.stdin.end();
-    await guarded;
+    await guard.resume();
     await until(clock, () => !paused.some(isStopped), `process ${family.root} did not go on after SIGCONT`);
   };
   try {
