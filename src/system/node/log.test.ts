@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -280,4 +280,32 @@ test('on the file system the segments are files of the folder, and a torn one is
   expect(again.hardState).toEqual({ term: 3, votedFor: 'me' });
   expect(statSync(file).size).toBe(size);
   await again.close();
+});
+
+test('small appends leave the size of the file alone, and the log continues after a crash', async () => {
+  const [live, crashed] = [join(base, 'live'), join(base, 'crashed')];
+  const entries = [100_000, 10, 10, 10].map((bytes, at) => ({
+    index: at + 1,
+    term: 1,
+    kind: 'command' as const,
+    data: new Uint8Array(bytes).fill(7),
+  }));
+  const record = (at: number) => [{ hardState: undefined, entries: entries.slice(at, at + 1) }];
+  const size = () => readFileSync(join(live, segmentName(1))).length;
+  const log = await openLog({ folder: live });
+  for (const at of [0, 1]) await log.append(record(at));
+  const reserved = size();
+  await log.append(record(2));
+  expect(size()).toBe(reserved);
+  cpSync(live, crashed, { recursive: true });
+  await log.close();
+  expect(size()).toBeLessThan(reserved);
+
+  const restarted = await openLog({ folder: crashed });
+  expect(restarted.cut).toBeUndefined();
+  await restarted.append(record(3));
+  await restarted.close();
+  const again = await openLog({ folder: crashed });
+  await again.close();
+  expect(again.entries.map(({ data }) => data.length)).toEqual([100_000, 10, 10, 10]);
 });

@@ -18,3 +18,10 @@ test('the checksum depends on data, term, index and order of every entry', () =>
   ];
   expect(new Set(checksums).size).toBe(checksums.length);
 });
+
+test('the checksum is that of earlier versions, whatever the batches', () => {
+  const log = ['one', 'two'].map((text, at) => ({ index: 2 ** 33 + at, term: at + 1, data: Buffer.from(text) }));
+  const expected = { index: 2 ** 33 + 1, term: 2, checksum: 238939252 };
+  expect(appliedWith(NOTHING_APPLIED, log)).toEqual(expected);
+  expect(log.reduce((applied, entry) => appliedWith(applied, [entry]), NOTHING_APPLIED)).toEqual(expected);
+});

@@ -442,3 +442,17 @@ test('the digest sees every value, its storage class, the row id and the schema'
   apply(new Uint8Array());
   expect(machine.digest()).toBe(before);
 });
+
+test.each([
+  ['a script', "insert into t values (8, 'half'); insert into t values (1, 'twice')"],
+  ['the largest row id', "insert into t values (9223372036854775807, 'last')"],
+  ['a second row', "insert into t values (8, 'half'), ('no number', 'x')"],
+])('the first failure in a batch, %s, leaves nothing, and its neighbours apply once', (_, failing) => {
+  const first = inSession('a', 1, 1, "insert into t (v) values ('first')");
+  const last = inSession('b', 1, 1, "insert into t (v) values ('last')");
+  const outcomes = applyAll(command('create table t (id integer primary key, v text)'), first, command(failing), first, last);
+  expect(outcomes.map(({ ok }) => ok)).toEqual([true, true, false, true, true]);
+  reopen();
+  applyAll(first, last);
+  expect(rows('select v from t order by id')).toEqual([['first'], ['last']]);
+});

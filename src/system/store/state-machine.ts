@@ -176,7 +176,7 @@ export class StateMachine {
 
   /** Begins a transaction and leaves it open. */
   #run(entries: readonly AppliedEntry[]): StatementOutcome[] {
-    // A heavy write enters the log alone, and must not take twice as long as its trial.
+    // A leader applies a heavy write alone. Its client has no time for a second run.
     const isCareful = entries.length === 1 || this.#applied.index < this.#carefulUntil;
     guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
     const outcomes: StatementOutcome[] = [];
