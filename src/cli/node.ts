@@ -11,7 +11,8 @@ import { readSecret, userSecret } from '../system/node/cluster-secret.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../system/node/node.ts';
 import { DamagedStoreError } from '../system/node/replica.ts';
 import type { NodeEvent } from '../system/rpc/node-event.ts';
-import { otlpEncoder } from '../telemetry/otlp-encoder.ts';
+import { encodeOtlp } from '../telemetry/otlp-encoder.ts';
+import { outgoingSpan, resourceOf } from '../telemetry/readable-span.ts';
 import { NODE_SERVICE, resourceFrom } from '../telemetry/resource.ts';
 import { parseTraceDestination } from '../telemetry/trace-destination.ts';
 import { Tracing } from '../telemetry/tracing.ts';
@@ -215,14 +216,14 @@ async function tracingOf(invocation: Invocation, id: string): Promise<NodeTracin
   const resource = resourceFrom(process.env, NODE_SERVICE, { 'service.instance.id': id });
   const destination = traces === undefined ? undefined : parseTraceDestination(traces, process.env);
   const tracing = await Tracing.start({ resource, destination });
-  const encode = await otlpEncoder(resource);
+  const origin = resourceOf(resource);
   return {
     tracing,
     options: {
       tracer: tracing.tracer,
       traceCounts: () => tracing.counts,
       *takeSpans(traceIds) {
-        for (const spans of tracing.take(traceIds)) yield encode(spans);
+        for (const spans of tracing.take(traceIds)) yield encodeOtlp(spans.map((span) => outgoingSpan(span, origin)));
       },
     },
   };

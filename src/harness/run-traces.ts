@@ -3,8 +3,9 @@
 import { basename } from 'node:path';
 import { type Cancel, type Clock, every } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
-import type { ResourceAttributes } from '../telemetry/readable-span.ts';
+import { outgoingSpan, type Resource, type ResourceAttributes, resourceOf } from '../telemetry/readable-span.ts';
 import { generatorResource } from '../telemetry/resource.ts';
+import type { Span } from '../telemetry/span.ts';
 import { SpanExport } from '../telemetry/span-export.ts';
 import { createExporter, formatTraceDestination, type TraceDestination } from '../telemetry/trace-destination.ts';
 import type { TraceCounts } from '../telemetry/tracing.ts';
@@ -16,8 +17,8 @@ import type { FaultWindow, Phase, ScenarioTraces, Statistic } from './result/sch
 import type { ValidLoad, ValidScenario } from './scenario/valid-scenario.ts';
 import type { LaunchContext } from './systems/system-kind.ts';
 import { TraceCollection } from './traces/collection.ts';
-import { readableSpans } from './traces/otlp-json.ts';
-import { type ReceivedSpan, receivedSpans } from './traces/received-span.ts';
+import { outgoingSpans } from './traces/otlp-json.ts';
+import { receivedSpans } from './traces/received-span.ts';
 import type { EndedOperation } from './traces/selection.ts';
 import { type SpanSource, SpanSources } from './traces/span-sources.ts';
 
@@ -105,6 +106,8 @@ export class RunTraces {
   readonly #dropsBefore: number;
   /** Loads whose operations are single requests. */
   readonly #requestLoads: ReadonlySet<string>;
+  /** By the number of the generator. */
+  readonly #resources: Resource[] = [];
   #surroundings: TraceSurroundings | undefined;
   #sources = new SpanSources([], () => {});
   #cancel: Cancel = () => {};
@@ -148,13 +151,17 @@ export class RunTraces {
   ended(event: Ended, trace: OperationTrace, phase: Phase): void {
     const offered = new OfferedOperation(event, trace, phase);
     this.#collection.offer(offered);
-    if (offered.isSampled) this.#export?.addReadable(readableSpans(this.#spansOf(offered)));
+    if (this.#export === undefined || !offered.isSampled) return;
+    const resource = (this.#resources[trace.generator] ??= resourceOf(
+      generatorResource(this.#options.resource, trace.generator),
+    ));
+    this.#export.addOutgoing(this.#spansOf(offered).map((span) => outgoingSpan(span, resource)));
   }
 
   /** Chooses and collects the traces to keep. Processes that hold spans must still run. */
   async finish({ isAborted, ...finished }: FinishedScenario): Promise<ScenarioTraces> {
     this.#cancel();
-    const { folder, scenario, page } = this.#options;
+    const { folder, scenario, page, resource } = this.#options;
     const sampled = new Set<string>();
     const traces = await this.#collection.finish({
       ...finished,
@@ -163,11 +170,11 @@ export class RunTraces {
       ownSpans: (operation) => {
         const offered = operation as OfferedOperation;
         if (offered.isSampled) sampled.add(offered.traceId);
-        return this.#spansOf(offered);
+        return receivedSpans(this.#spansOf(offered), generatorResource(resource, offered.trace.generator));
       },
       // Sampled traces were exported already.
       onKept: (spans) => {
-        if (!sampled.has(spans[0]?.traceId ?? '')) this.#export?.addReadable(readableSpans(spans));
+        if (!sampled.has(spans[0]?.traceId ?? '')) this.#export?.addOutgoing(outgoingSpans(spans));
       },
       ask: (traceIds) => this.#sources.ask(traceIds),
       timeoutMs: isAborted ? ABORTED_TIMEOUT_MS : FINISH_TIMEOUT_MS,
@@ -195,10 +202,10 @@ export class RunTraces {
     await Promise.all([this.#collection.close(), this.#export?.close(0)]);
   }
 
-  #spansOf({ traceId, event, trace, phase }: OfferedOperation): ReceivedSpan[] {
-    const { folder, scenario, resource: harness } = this.#options;
+  #spansOf({ traceId, event, phase }: OfferedOperation): readonly Span[] {
+    const { folder, scenario } = this.#options;
     const { startedWallMs = 0, faults } = this.#surroundings ?? {};
-    const spans = operationSpans(traceId, event, {
+    return operationSpans(traceId, event, {
       run: basename(folder),
       scenario: scenario.name,
       startedWallMs,
@@ -206,7 +213,6 @@ export class RunTraces {
       faults: faults?.() ?? [],
       isRequest: this.#requestLoads.has(event.load),
     });
-    return receivedSpans(spans, generatorResource(harness, trace.generator));
   }
 }
 

@@ -13,6 +13,9 @@ export interface BusyLoopOptions {
 
 const THREAD: BusyLoopOptions = { nowMs: () => systemClock.now(), idleMs: () => performance.nodeTiming.idleTime };
 
+/** Calls within this interval reuse the last measurement. */
+const RESOLUTION_MS = 0.05;
+
 export class BusyLoop {
   readonly #options: BusyLoopOptions;
   #lookedMs: number;
@@ -32,6 +35,7 @@ export class BusyLoop {
    * @param nowMs the clock's reading, if known
    */
   look(nowMs = this.#options.nowMs()): number {
+    if (nowMs - this.#lookedMs < RESOLUTION_MS) return Math.max(0, nowMs - this.#busySinceMs);
     const idleMs = this.#options.idleMs();
     const idledMs = idleMs - this.#idleMs;
     if (idledMs > 0) this.#busySinceMs = Math.min(nowMs, this.#lookedMs + idledMs);

@@ -1,31 +1,43 @@
 // Converts our spans to the form that OpenTelemetry's exporters take.
 
-import type { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-proto';
+import type { OTLPExporterBase } from '@opentelemetry/otlp-exporter-base';
+import type { ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer';
 import type { AttributeValue, Span, SpanContext } from './span.ts';
 import { traceFlagsOf } from './trace-context.ts';
 
+export type ReadableSpan = Parameters<typeof ProtobufTraceSerializer.serializeRequest>[0][number];
+export type ExportResult = Parameters<Parameters<OTLPExporterBase<unknown>['export']>[1]>[0];
+
+/** A span with its origin. */
+export interface OutgoingSpan {
+  readonly span: Span;
+  /** From `resourceOf`. */
+  readonly resource: Resource;
+  /** See OWN_SCOPE. */
+  readonly scope: string;
+}
+
 /** Interface of the exporters in OpenTelemetry's SDK. */
-export type SpanExporter = Pick<OTLPTraceExporter, 'export' | 'shutdown'>;
-export type ReadableSpan = Parameters<SpanExporter['export']>[0][number];
-export type ExportResult = Parameters<Parameters<SpanExporter['export']>[1]>[0];
+export type SpanExporter<Item = OutgoingSpan> = Pick<OTLPExporterBase<Item[]>, 'export' | 'shutdown'>;
 
 /** Resource attributes, which identify the process that recorded the spans. */
 export type ResourceAttributes = Readonly<Record<string, AttributeValue>>;
 export type Resource = ReadableSpan['resource'];
 
-const KINDS: Readonly<Record<Span['kind'], number>> = { internal: 0, server: 1, client: 2, producer: 3, consumer: 4 };
+export const KINDS: Readonly<Record<Span['kind'], number>> = { internal: 0, server: 1, client: 2, producer: 3, consumer: 4 };
 const STATUS_UNSET = 0;
-const STATUS_ERROR = 2;
+export const STATUS_ERROR = 2;
 /** OpenTelemetry's instrumentation scope of our own spans. */
 export const OWN_SCOPE = 'windtunnel';
 
 const SUCCESS: ExportResult['code'] = 0;
 const FAILED: ExportResult['code'] = 1;
 
+/** Makes an exporter from a function that needs OpenTelemetry's form of spans. */
 export function exporterOf(send: (spans: ReadableSpan[]) => Promise<void>, shutdown = () => Promise.resolve()): SpanExporter {
   return {
     export(spans, done) {
-      send(spans).then(
+      send(spans.map(readableSpan)).then(
         () => done({ code: SUCCESS }),
         (error: Error) => done({ code: FAILED, error }),
       );
@@ -35,7 +47,7 @@ export function exporterOf(send: (spans: ReadableSpan[]) => Promise<void>, shutd
 }
 
 /** Rejects if the exporter fails. */
-export function exportSpans(exporter: SpanExporter, spans: ReadableSpan[]): Promise<void> {
+export function exportSpans<Item>(exporter: SpanExporter<Item>, spans: Item[]): Promise<void> {
   return new Promise((resolve, reject) => {
     exporter.export(spans, ({ code, error }) =>
       code === SUCCESS ? resolve() : reject(error ?? new Error('the exporter failed and does not say why')),
@@ -63,8 +75,12 @@ function scopeOf(name: string): ReadableSpan['instrumentationScope'] {
   return scope;
 }
 
-/** @param scope see OWN_SCOPE */
-export function readableSpan(span: Span, resource: Resource, scope: string = OWN_SCOPE): ReadableSpan {
+/** For spans of our own instrumentation. */
+export function outgoingSpan(span: Span, resource: Resource): OutgoingSpan {
+  return { span, resource, scope: OWN_SCOPE };
+}
+
+export function readableSpan({ span, resource, scope }: OutgoingSpan): ReadableSpan {
   const { name, kind, traceId, spanId, parentSpanId, random = false, attributes, links = [], events = [], error } = span;
   const traceFlags = traceFlagsOf({ sampled: true, random });
   const [startUs, endUs] = [microseconds(span.startMs), microseconds(span.endMs)];
@@ -99,7 +115,7 @@ function contextOf({ traceId, spanId }: SpanContext) {
 }
 
 /** Rounds to microseconds, about the precision of a double timestamp. Truncating could lose one. */
-function microseconds(ms: number): number {
+export function microseconds(ms: number): number {
   return Math.round(ms * 1_000);
 }
 

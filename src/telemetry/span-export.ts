@@ -4,8 +4,8 @@ import { type Cancel, type Clock, sleep, systemClock } from '../runtime/clock.ts
 import { errorMessage } from '../runtime/error-message.ts';
 import {
   exportSpans,
-  type ReadableSpan,
-  readableSpan,
+  type OutgoingSpan,
+  outgoingSpan,
   type Resource,
   type ResourceAttributes,
   resourceOf,
@@ -19,9 +19,9 @@ export interface SpanExportOptions {
   readonly resource: ResourceAttributes;
   /** Spans that may wait, >= 1. More are dropped. Default 16,384. */
   readonly mostWaiting?: number;
-  /** Spans sent at once. Encoding blocks the event loop for about 4 us per span. Default 512. */
+  /** Spans sent at once. Encoding blocks the event loop meanwhile. Default 512. */
   readonly batch?: number;
-  /** Longest time that a span waits for others, milliseconds. Default 500. */
+  /** Longest time that a span waits for others, milliseconds. Default 2,000. */
   readonly everyMs?: number;
   /** Attempts per batch, >= 1. A fault may outlast the exporter's own retries. Default 1. */
   readonly attempts?: number;
@@ -44,7 +44,7 @@ export class SpanExport {
   readonly #everyMs: number;
   readonly #attempts: number;
   readonly #clock: Clock;
-  #waiting: ReadableSpan[] = [];
+  #waiting: OutgoingSpan[] = [];
   #underWay = 0;
   #cancel: Cancel | undefined;
   #running: Promise<void> | undefined;
@@ -54,7 +54,7 @@ export class SpanExport {
   #problem: string | undefined;
 
   constructor(options: SpanExportOptions) {
-    const { exporter, resource, mostWaiting = 16_384, batch = 512, everyMs = 500, attempts = 1, clock = systemClock } = options;
+    const { exporter, resource, mostWaiting = 16_384, batch = 512, everyMs = 2_000, attempts = 1, clock = systemClock } = options;
     this.#exporter = exporter;
     this.#resource = resourceOf(resource);
     this.#mostWaiting = mostWaiting;
@@ -72,14 +72,15 @@ export class SpanExport {
     };
   }
 
-  readonly add = (spans: readonly Span[]): void => this.addReadable(spans.map((span) => readableSpan(span, this.#resource)));
+  readonly add = (spans: readonly Span[]): void => this.addOutgoing(spans.map((span) => outgoingSpan(span, this.#resource)));
 
   /** Adds spans that may come from elsewhere. */
-  addReadable(spans: readonly ReadableSpan[]): void {
+  addOutgoing(spans: readonly OutgoingSpan[]): void {
     const room = Math.max(0, this.#mostWaiting - this.#waiting.length);
     for (const span of spans.slice(0, room)) this.#waiting.push(span);
     if (spans.length > room) this.#drop(spans.length - room, `more than ${this.#mostWaiting} spans were waiting`);
-    if (this.#running === undefined)
+    if (this.#waiting.length >= this.#batch) void this.flush();
+    else if (this.#running === undefined)
       this.#cancel ??= this.#clock.scheduleBackground(this.#everyMs, () => {
         void this.flush();
       });
@@ -126,7 +127,7 @@ export class SpanExport {
     }
   }
 
-  async #sendRepeatedly(batch: ReadableSpan[]): Promise<void> {
+  async #sendRepeatedly(batch: OutgoingSpan[]): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
         return await exportSpans(this.#exporter, batch);

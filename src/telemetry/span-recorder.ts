@@ -3,10 +3,13 @@
 // Hindsight: Tracing Edge-Cases in Distributed Systems" (NSDI 2023).
 
 import { assert } from '../runtime/assert.ts';
-import type { TracedWork } from './tracer.ts';
+import { Rows } from './rows.ts';
+import type { Span } from './span.ts';
+import type { TracedWork, Unpack } from './tracer.ts';
 
 export class SpanRecorder {
-  readonly #work: (TracedWork | undefined)[];
+  readonly #work: (TracedWork | Unpack | undefined)[] = [];
+  readonly #rows: Rows;
   /** A hash of each work's trace id, so that a search need not visit the work itself. */
   readonly #hashes: Uint16Array;
   #next = 0;
@@ -18,15 +21,16 @@ export class SpanRecorder {
    */
   constructor(capacity = 65_536) {
     assert(Number.isSafeInteger(capacity) && capacity >= 1, `a recorder keeps at least one piece of work, not ${capacity}`);
-    this.#work = Array.from({ length: capacity });
+    this.#rows = new Rows(capacity);
     this.#hashes = new Uint16Array(capacity);
   }
 
-  add(work: TracedWork): void {
+  /** @param spans the work's spans, if they were already built */
+  add(work: TracedWork, spans?: readonly Span[]): void {
     if (this.#work[this.#next] === undefined) this.#held++;
-    this.#work[this.#next] = work;
+    this.#work[this.#next] = work.pack?.(this.#rows.seek(this.#next)) ?? (spans === undefined ? work : drawn(work, spans));
     this.#hashes[this.#next] = hashOf(work.traceId);
-    this.#next = (this.#next + 1) % this.#work.length;
+    this.#next = (this.#next + 1) % this.#hashes.length;
   }
 
   /** Removes and returns the work of these traces, oldest first. */
@@ -36,9 +40,10 @@ export class SpanRecorder {
     const isWantedHash = new Uint8Array(HASHES);
     for (const traceId of wanted) isWantedHash[hashOf(traceId)] = 1;
     const found: TracedWork[] = [];
-    for (let at = 0; at < this.#work.length; at++) {
-      const place = (this.#next + at) % this.#work.length;
-      const work = isWantedHash[this.#hashes[place] ?? 0] === 1 ? this.#work[place] : undefined;
+    const places = placesOf(this.#hashes.subarray(0, this.#work.length), isWantedHash);
+    for (const place of [...places.filter((at) => at >= this.#next), ...places.filter((at) => at < this.#next)]) {
+      const kept = this.#work[place];
+      const work = typeof kept === 'function' ? kept(this.#rows.seek(place)) : kept;
       if (work === undefined || !wanted.has(work.traceId)) continue;
       this.#work[place] = undefined;
       found.push(work);
@@ -46,6 +51,14 @@ export class SpanRecorder {
     this.#held -= found.length;
     return found;
   }
+}
+
+const drawn = ({ traceId, sampled }: TracedWork, spans: readonly Span[]): TracedWork => ({ traceId, sampled, draw: () => spans });
+
+function placesOf(hashes: Uint16Array, isWanted: Uint8Array): number[] {
+  const places: number[] = [];
+  for (let place = 0; place < hashes.length; place++) if (isWanted[hashes[place] as number] === 1) places.push(place);
+  return places;
 }
 
 const HASHES = 2 ** 16;

@@ -19,25 +19,35 @@ const RANDOM = 2;
 const NO_TRACE = '0'.repeat(32);
 const NO_SPAN = '0'.repeat(16);
 const TRACEPARENT = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(?:-|$)/;
+/** Needs no further checks. For '0' to '3', the character code ends in the bits of the flags. */
+const USUAL_TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-0[0-3]$/;
 
 /**
  * Reads a traceparent (section 3.2). Later versions are read like version 00, with '-' before any
  * further fields (section 3.2.4). Refuses version ff, all-zero ids, upper case and other lengths.
  */
 export function parseTraceparent(text: string): Parsed<TraceParent> {
+  // Our own clients send this with every request.
+  if (USUAL_TRACEPARENT.test(text)) return { ok: true, value: fieldsOf(text, text.charCodeAt(54)) };
   const refuse = (why: string): Parsed<TraceParent> => ({ ok: false, problem: `traceparent ${quote(text)}: ${why}` });
   const header = trimOptionalSpace(text);
   if (!TRACEPARENT.test(header)) return refuse('not version-traceid-spanid-flags in lower-case hexadecimal');
   const version = header.slice(0, 2);
-  const traceId = header.slice(3, 35);
-  const spanId = header.slice(36, 52);
-  const flags = header.slice(53, 55);
+  const value = fieldsOf(header, Number.parseInt(header.slice(53, 55), 16));
   if (version === 'ff') return refuse('version ff is invalid');
   if (version === '00' && header.length > 55) return refuse('version 00 has nothing after the flags');
-  if (traceId === NO_TRACE) return refuse('the trace id is all zeros');
-  if (spanId === NO_SPAN) return refuse('the span id is all zeros');
-  const bits = Number.parseInt(flags, 16);
-  return { ok: true, value: { traceId, spanId, sampled: (bits & SAMPLED) !== 0, random: (bits & RANDOM) !== 0 } };
+  if (value.traceId === NO_TRACE) return refuse('the trace id is all zeros');
+  if (value.spanId === NO_SPAN) return refuse('the span id is all zeros');
+  return { ok: true, value };
+}
+
+function fieldsOf(header: string, flags: number): TraceParent {
+  return {
+    traceId: header.slice(3, 35),
+    spanId: header.slice(36, 52),
+    sampled: (flags & SAMPLED) !== 0,
+    random: (flags & RANDOM) !== 0,
+  };
 }
 
 /** Writes version 00. Flags unknown to level 2 are sent as zero (section 3.2.2.5.3). */

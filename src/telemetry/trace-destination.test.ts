@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { SpanExport } from './span-export.ts';
-import { exportSpans, readableSpan, resourceOf } from './readable-span.ts';
+import { exportSpans, outgoingSpan, resourceOf } from './readable-span.ts';
 import type { Span } from './span.ts';
 import { openCollector } from './testing/collector.ts';
 import { spanIdOf, spanOf, traceIdOf } from './testing/spans.ts';
@@ -169,7 +169,7 @@ test('a whole trace as Thrift over UDP, as a Jaeger agent takes it', async () =>
 test('Jaeger gets the spans of each service under its own name', async () => {
   const { bodies, origin } = await openCollector(200);
   const exporter = await createExporter(parseTraceDestination(`jaeger=${origin}`, {}));
-  const spans = ['api', 'db', 'api'].map((service) => readableSpan(spanOf({}), resourceOf({ 'service.name': service })));
+  const spans = ['api', 'db', 'api'].map((service) => outgoingSpan(spanOf({}), resourceOf({ 'service.name': service })));
   await exportSpans(exporter, spans);
   await exportSpans(exporter, []);
   await exporter.shutdown();

@@ -85,10 +85,8 @@ export function formatTraceDestination(destination: TraceDestination): string {
  */
 export async function createExporter(destination: TraceDestination, timeoutMs = EXPORT_TIMEOUT_MS): Promise<SpanExporter> {
   switch (destination.kind) {
-    case 'otlp': {
-      const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-proto');
-      return new OTLPTraceExporter({ url: destination.url, timeoutMillis: timeoutMs });
-    }
+    case 'otlp':
+      return (await import('./otlp-exporter.ts')).otlpOverHttp(destination.url, timeoutMs);
     case 'jaeger':
       return (await loadJaeger()).jaegerOverHttp(destination.url, timeoutMs);
     case 'jaeger-udp':

@@ -6,7 +6,7 @@ import { Random } from '../runtime/random.ts';
 import { VirtualClock } from '../runtime/virtual-clock.ts';
 import { assert } from '../runtime/assert.ts';
 import { SPANS } from './catalogue.ts';
-import { readableSpan, resourceOf, type SpanExporter } from './readable-span.ts';
+import { outgoingSpan, readableSpan, resourceOf, type SpanExporter } from './readable-span.ts';
 import { SpanExport } from './span-export.ts';
 import { SpanRecorder } from './span-recorder.ts';
 import { spanIdOf, spanOf, traceIdOf } from './testing/spans.ts';
@@ -72,7 +72,7 @@ test.each([0, 0.0002, 0.0005, 0.001, 0.4999])(
       [1 + ms, 2],
     ] as const)
       drawing.add('pool.acquire', undefined, { startMs: EPOCH_MS + from, endMs: EPOCH_MS + to });
-    const [first, second] = drawing.spans.map((span) => readableSpan(span, resourceOf({})));
+    const [first, second] = drawing.spans.map((span) => readableSpan(outgoingSpan(span, resourceOf({}))));
     const us = ([seconds, nanoseconds]: readonly [number, number]) => (seconds % 1_000) * 1e6 + Math.floor(nanoseconds / 1_000);
     expect(us(second?.startTime ?? [0, 0]) - us(first?.endTime ?? [0, 0])).toBe(1);
   },
@@ -110,7 +110,7 @@ function heldExporter() {
   const waiting: ((error?: Error) => void)[] = [];
   const exporter: SpanExporter = {
     export(spans, done) {
-      batches.push(spans.map((span) => span.spanContext().spanId));
+      batches.push(spans.map(({ span }) => span.spanId));
       waiting.push((error) => done(error ? { code: 1, error } : { code: 0 }));
     },
     shutdown: () => Promise.resolve(),
@@ -127,9 +127,10 @@ test('an export sends batches one after another, and counts what has no room or 
   const { exporter, batches, settle } = heldExporter();
   const spans = Array.from({ length: 12 }, (_, at) => spanOf({ spanId: spanIdOf(at + 1) }));
   const sender = new SpanExport({ exporter, resource: {}, mostWaiting: 7, batch: 3, everyMs: 100, clock });
-  sender.add(spans.slice(0, 5));
+  sender.add(spans.slice(0, 2));
   expect(batches).toEqual([]);
-  await clock.advanceAsync(100);
+  // A full batch does not wait.
+  sender.add(spans.slice(2, 5));
   expect(batches).toEqual([[1, 2, 3].map(spanIdOf)]);
   sender.add(spans.slice(5));
   expect(sender.counts).toMatchObject({ exported: 0, dropped: 2, problem: 'more than 7 spans were waiting' });

@@ -4,6 +4,7 @@
 import { BusyLoop } from './busy-loop.ts';
 import { type AttributesOf, type SpanName, SPANS } from './catalogue.ts';
 import type { DistributedContext } from './context.ts';
+import type { Rows } from './rows.ts';
 import type { AttributeValue, Span, SpanEvent } from './span.ts';
 import { cryptoIds, type IdSource } from './trace-ids.ts';
 
@@ -12,9 +13,16 @@ export interface TracedWork {
   readonly traceId: string;
   /** Whether head sampling chose the trace. */
   readonly sampled: boolean;
-  /** Makes the spans. Called at most once, up to seconds later. */
+  /** Makes the spans. Called up to seconds later. Spans may get new ids in each call. */
   draw(): readonly Span[];
+  /** Writes the work into a row, if it fits, and returns how to read it. For frequent work. */
+  pack?(row: Rows): Unpack | undefined;
+  /** Export this work but do not store it, because it is reported again when its trace is taken. */
+  readonly isRepeated?: boolean;
 }
+
+/** Restores packed work as not sampled, so that followers store their part and don't export it. */
+export type Unpack = (row: Rows) => TracedWork;
 
 export interface TracerOptions {
   /** Milliseconds since the Unix epoch, on a clock that the trace's processes share if possible. */
@@ -105,6 +113,9 @@ function attributesOf(
   given: Readonly<Record<string, AttributeValue | undefined>>,
   error: string | undefined,
 ): Span['attributes'] {
+  let isComplete = error === undefined;
+  for (const key in given) isComplete &&= given[key] !== undefined;
+  if (isComplete) return given as Span['attributes'];
   const attributes: Record<string, AttributeValue> = {};
   for (const key in given) {
     const value = given[key];

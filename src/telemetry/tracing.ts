@@ -25,7 +25,7 @@ const PART = 128;
  * Sampled work waits until there is this much of it, or for this long. Its spans cost far less when
  * they are made together, and a leader then asks its followers for theirs in one frame.
  */
-const GROUP = 64;
+const GROUP = 128;
 const GROUP_MS = 250;
 
 export class Tracing {
@@ -41,6 +41,7 @@ export class Tracing {
       // The machine's clock, because a node's own clock may be skewed on purpose.
       wallTime: () => systemClock.wallTime(),
       onWork: (work) => {
+        if (live === undefined && work.isRepeated === true) return;
         if (live === undefined || !work.sampled) return this.#recorder.add(work);
         if (this.#sampled.push(work) >= GROUP) this.exportSampled();
         else this.#cancelExport ??= systemClock.scheduleBackground(GROUP_MS, () => this.exportSampled());
@@ -57,6 +58,8 @@ export class Tracing {
   /** Takes the spans of these traces from the last seconds. Let other work run between parts. */
   *take(traceIds: readonly string[]): Generator<readonly Span[], void> {
     this.exportSampled();
+    // The report links to these traces, so they must be exported even if this process is killed.
+    void this.#live?.flush();
     let part: Span[] = [];
     for (const work of this.#recorder.take(traceIds)) {
       part.push(...work.draw());
@@ -84,7 +87,7 @@ export class Tracing {
     for (const work of this.#sampled.splice(0)) {
       const spans = work.draw();
       this.#live?.add(spans);
-      this.#recorder.add({ traceId: work.traceId, sampled: true, draw: () => spans });
+      if (work.isRepeated !== true) this.#recorder.add(work, spans);
     }
   }
 }

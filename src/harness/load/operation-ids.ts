@@ -27,12 +27,15 @@ export class OperationIds {
   readonly #generator: string;
   readonly #keys: readonly [high: number, low: number, sample: number];
   readonly #sampledBelow: number;
+  /** Space to build a trace id in. It begins with the generator's part. */
+  readonly #id: Buffer;
   #begun = 0;
 
   /** @param seed a random trace id @param sample share of the traces to sample, 0 to 1 */
   constructor(seed: string, sample: number) {
     const [generator, ...keys] = [0, 8, 16, 24].map((at) => Number.parseInt(seed.slice(at, at + 8), 16));
     this.#generator = hexOf(generator as number);
+    this.#id = Buffer.alloc(16, this.#generator, 'hex');
     this.#keys = keys as [number, number, number];
     this.#sampledBelow = sample * WORD;
   }
@@ -44,7 +47,10 @@ export class OperationIds {
   }
 
   traceIdOf(number: number): string {
-    return this.#generator + hexOf(number) + this.#high(number) + this.#low(number);
+    this.#id.writeUInt32BE(number, 4);
+    this.#id.writeUInt32BE(scatter(number ^ this.#keys[0]), 8);
+    this.#id.writeUInt32BE(scatter(number ^ this.#keys[1]), 12);
+    return this.#id.toString('hex');
   }
 
   /** Samplers use other bits, so a collector still keeps the share that it wants. */

@@ -1,7 +1,9 @@
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
 import { startFakeNode } from '../../system/rpc/testing/fake-node.ts';
-import { otlpEncoder } from '../../telemetry/otlp-encoder.ts';
+import { encodeOtlp } from '../../telemetry/otlp-encoder.ts';
+import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
+import type { Span } from '../../telemetry/span.ts';
 import { spanOf } from '../../telemetry/testing/spans.ts';
 import { NodeSpans } from './node-spans.ts';
 
@@ -15,7 +17,7 @@ function spansOf(endpoint: string, token?: string): NodeSpans {
 }
 
 test('a node gives out what it keeps, to those who may call it', async () => {
-  const encode = await otlpEncoder(RESOURCE);
+  const encode = (spans: readonly Span[]) => encodeOtlp(spans.map((span) => outgoingSpan(span, resourceOf(RESOURCE))));
   const asked: (readonly string[])[] = [];
   const node = await startFakeNode(() => Promise.reject(new Error('no query is expected')), {
     token: 'open sesame',

@@ -3,7 +3,7 @@
 
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { readableSpan, resourceOf } from '../../telemetry/readable-span.ts';
+import { outgoingSpan, readableSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import type { Span } from '../../telemetry/span.ts';
 import { type TracedWork, Tracer } from '../../telemetry/tracer.ts';
 import { CallTrace } from '../../system/rpc/call-trace.ts';
@@ -16,7 +16,7 @@ import { type JaegerSpan, jaegerPath } from './testing/jaeger-path.ts';
 const START_MS = 1_797_000_000_000.4375;
 
 function jaegerSpan(span: Span): JaegerSpan {
-  const { startTime, duration, spanContext, parentSpanContext } = readableSpan(span, resourceOf({}));
+  const { startTime, duration, spanContext, parentSpanContext } = readableSpan(outgoingSpan(span, resourceOf({})));
   const us = ([seconds, nanoseconds]: readonly [number, number]) => seconds * 1e6 + Math.floor(nanoseconds / 1_000);
   const fromUs = us(startTime);
   return { spanId: spanContext().spanId, parentSpanId: parentSpanContext?.spanId, fromUs, toUs: fromUs + us(duration) };

@@ -2,7 +2,7 @@
 
 import { JsonTraceSerializer } from '@opentelemetry/otlp-transformer';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { type ReadableSpan, readableSpan, resourceOf } from '../../telemetry/readable-span.ts';
+import { type OutgoingSpan, readableSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import { OtlpError } from './otlp-error.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -17,9 +17,9 @@ export function decodeJson(text: string): unknown {
 
 /** One line without a newline: TracesData with a resource for every process. */
 export function encodeJson(spans: readonly ReceivedSpan[]): string {
-  return Buffer.from(JsonTraceSerializer.serializeRequest(readableSpans(spans)) ?? []).toString('utf8');
+  return Buffer.from(JsonTraceSerializer.serializeRequest(outgoingSpans(spans).map(readableSpan)) ?? []).toString('utf8');
 }
 
-export function readableSpans(spans: readonly ReceivedSpan[]): ReadableSpan[] {
-  return spans.map((span) => readableSpan(span, resourceOf(span.resource), span.scope));
+export function outgoingSpans(spans: readonly ReceivedSpan[]): OutgoingSpan[] {
+  return spans.map((span) => ({ span, resource: resourceOf(span.resource), scope: span.scope }));
 }

@@ -162,6 +162,7 @@ export class RaftHost {
     const proposals: Proposal[] = [];
     const reads: ReadRequest[] = [];
     const nowMs = this.#ports.clock.now();
+    let drainedMs: number | undefined;
     for (const message of messages) {
       if (message.type === 'input') {
         this.#stepInput(message);
@@ -175,10 +176,10 @@ export class RaftHost {
         const id = this.#nextId++;
         this.#proposed.set(id, message);
         proposals.push({ id, data: message.command });
-        if (tracing && message.trace) message.trace.drainedMs = tracing.now();
+        if (tracing && message.trace) message.trace.drainedMs = drainedMs ??= tracing.now();
       } else {
         reads.push(message);
-        if (tracing && message.trace) message.trace.drainedMs = tracing.now();
+        if (tracing && message.trace) message.trace.drainedMs = drainedMs ??= tracing.now();
       }
     }
     if (proposals.length > 0) this.#step({ type: 'propose', proposals });
@@ -326,10 +327,11 @@ export class RaftHost {
     const { tracing } = this.#ports;
     const from = this.#commitIndex + 1;
     this.#commitIndex = index;
-    if (tracing === undefined) return;
+    if (tracing === undefined || this.#waiting.size === 0) return;
+    const nowMs = tracing.now();
     for (let at = from; at <= index; at++) {
       const trace = this.#waiting.get(at)?.request.trace;
-      if (trace) trace.committedMs = tracing.now();
+      if (trace) trace.committedMs = nowMs;
     }
   }
 
@@ -366,7 +368,7 @@ export class RaftHost {
     }
     // After `clear`, the old table would keep its messages alive; see InFlight.
     if (this.#outbox.size > 0) this.#outbox = new Map();
-    if (tracing) for (const [to, requests] of tracing.takeRequests()) this.#ports.requestSpans?.(to, requests);
+    if (tracing?.hasRequests) for (const [to, requests] of tracing.takeRequests()) this.#ports.requestSpans?.(to, requests);
     if (this.#persists.length > 0 && !this.#persisting) void this.#persist();
     if (this.#toApply.length > 0 && !this.#applying && this.#isApplyDue) void this.#orFail(this.#apply());
     this.#tellSettled();

@@ -30,24 +30,26 @@ export interface AppendTrace {
   readonly startMs: number;
   /** How long the event loop had been busy when the entries arrived. */
   readonly loopMs: number;
-  /** 0 until it is durable. */
-  endMs: number;
-  syncMs: number;
-  bytes: number;
 }
 
-interface Sent {
-  readonly firstIndex: number;
-  readonly lastIndex: number;
-  readonly atMs: number;
-}
+type Appended = [
+  firstIndex: number,
+  lastIndex: number,
+  endMs: number,
+  startMs: number,
+  term: number,
+  loopMs: number,
+  syncMs: number,
+  bytes: number,
+];
+type Sent = [firstIndex: number, lastIndex: number, atMs: number];
+/** The follower has all entries up to `lastIndex`. */
+type Acknowledged = [loopMs: number, lastIndex: number, atMs: number];
 
-interface Acknowledged {
-  /** The follower has all entries up to here. */
-  readonly index: number;
-  readonly atMs: number;
-  readonly loopMs: number;
-}
+// Positions in these rows. An acknowledgement has no first index.
+const FIRST_INDEX = 0;
+const LAST_INDEX = 1;
+const TIME = 2;
 
 interface PeerHistory {
   readonly sent: Recent<Sent>;
@@ -63,7 +65,7 @@ export class RaftTracing {
   readonly tracer: Tracer;
   readonly #node: NodeId;
   readonly #peers: ReadonlyMap<NodeId, PeerHistory>;
-  readonly #appends = new Recent<AppendTrace>(REMEMBERED);
+  readonly #appends = new Recent<Appended>(REMEMBERED, 8);
   #requests = new Map<NodeId, SpanRequest[]>();
   #here: Here;
 
@@ -72,7 +74,10 @@ export class RaftTracing {
     this.#node = node;
     this.#here = { 'windtunnel.node.id': node, 'windtunnel.raft.term': 0 };
     this.#peers = new Map(
-      peers.map((peer) => [peer, { sent: new Recent<Sent>(REMEMBERED), acknowledged: new Recent<Acknowledged>(REMEMBERED) }]),
+      peers.map((peer) => [
+        peer,
+        { sent: new Recent<Sent>(REMEMBERED, 3), acknowledged: new Recent<Acknowledged>(REMEMBERED, 3) },
+      ]),
     );
   }
 
@@ -100,9 +105,6 @@ export class RaftTracing {
       term: this.#here['windtunnel.raft.term'],
       loopMs,
       startMs: this.tracer.now(),
-      endMs: 0,
-      syncMs: 0,
-      bytes: 0,
     };
   }
 
@@ -111,10 +113,8 @@ export class RaftTracing {
     const endMs = this.tracer.now();
     for (const append of appends) {
       if (append === undefined) continue;
-      append.endMs = endMs;
-      append.syncMs = syncSeconds * 1_000;
-      append.bytes = bytes;
-      this.#appends.add(append);
+      const { firstIndex, lastIndex, startMs, term, loopMs } = append;
+      this.#appends.add([firstIndex, lastIndex, endMs, startMs, term, loopMs, syncSeconds * 1_000, bytes]);
     }
   }
 
@@ -122,8 +122,7 @@ export class RaftTracing {
     for (const message of messages) {
       if (message.type !== 'append-request' || message.entries.length === 0) continue;
       const { previousIndex, entries } = message;
-      const sent = { firstIndex: previousIndex + 1, lastIndex: previousIndex + entries.length, atMs: this.tracer.now() };
-      this.#peers.get(to)?.sent.add(sent);
+      this.#peers.get(to)?.sent.add([previousIndex + 1, previousIndex + entries.length, this.tracer.now()]);
     }
   }
 
@@ -131,8 +130,8 @@ export class RaftTracing {
   received(message: Message): void {
     if (message.type !== 'append-response' || !message.accepted) return;
     const acknowledged = this.#peers.get(message.from)?.acknowledged;
-    if (acknowledged === undefined || acknowledged.newest?.index === message.matchIndex) return;
-    acknowledged.add({ index: message.matchIndex, atMs: this.tracer.now(), loopMs: this.tracer.loop.look() });
+    if (acknowledged === undefined || (acknowledged.size > 0 && acknowledged.cell(0, LAST_INDEX) === message.matchIndex)) return;
+    acknowledged.add([this.tracer.loop.look(), message.matchIndex, this.tracer.now()]);
   }
 
   /**
@@ -143,24 +142,25 @@ export class RaftTracing {
   drawQuorum(drawing: Drawing, context: DistributedContext, parentSpanId: string, write: CommittedWrite): NodeId[] {
     const nodes: NodeId[] = [];
     const own = this.#appendOf(write.index);
-    if (own !== undefined && own.endMs <= write.committedMs) {
+    if (own !== undefined && own[TIME] <= write.committedMs) {
       this.#drawAppend(drawing, parentSpanId, own);
       nodes.push(this.#node);
     }
     for (const [peer, history] of this.#peers) {
       const acknowledged = firstAcknowledged(history.acknowledged, write);
       if (acknowledged === undefined) continue;
-      const { times, startMs } = sendingOf(history.sent, write, acknowledged.atMs);
+      const [loopMs, , endMs] = acknowledged;
+      const { times, startMs } = sendingOf(history.sent, write, endMs);
       const own = context.child();
       drawing.add('raft.replicate', parentSpanId, {
         spanId: own.spanId,
         startMs,
-        endMs: acknowledged.atMs,
+        endMs,
         attributes: {
           ...write.here,
           'windtunnel.peer.id': peer,
           'windtunnel.replicate.attempts': times,
-          'windtunnel.event_loop.busy_ms': acknowledged.loopMs,
+          'windtunnel.event_loop.busy_ms': loopMs,
         },
       });
       nodes.push(peer);
@@ -169,10 +169,14 @@ export class RaftTracing {
     return nodes;
   }
 
+  get hasRequests(): boolean {
+    return this.#requests.size > 0;
+  }
+
   /** Requests since the last call. */
   takeRequests(): ReadonlyMap<NodeId, readonly SpanRequest[]> {
     const taken = this.#requests;
-    if (taken.size > 0) this.#requests = new Map();
+    this.#requests = new Map();
     return taken;
   }
 
@@ -184,6 +188,8 @@ export class RaftTracing {
       this.tracer.ended({
         traceId: context.traceId,
         sampled: context.sampled,
+        // When the trace is taken, the leader draws its spans anew and asks again.
+        isRepeated: context.sampled,
         draw: () => {
           const drawing = new Drawing(context);
           this.#drawAppend(drawing, context.spanId, append);
@@ -202,13 +208,13 @@ export class RaftTracing {
   /**
    * Finds the latest append, because an earlier leader may have had another entry at that index.
    */
-  #appendOf(index: number): AppendTrace | undefined {
-    for (const append of this.#appends) if (append.firstIndex <= index && append.lastIndex >= index) return append;
+  #appendOf(index: number): Appended | undefined {
+    for (let age = 0; age < this.#appends.size; age++) if (covers(this.#appends, age, index)) return this.#appends.row(age);
     return undefined;
   }
 
-  #drawAppend(drawing: Drawing, parentSpanId: string, append: AppendTrace): void {
-    const { firstIndex, lastIndex, term, startMs, endMs, syncMs, bytes, loopMs } = append;
+  #drawAppend(drawing: Drawing, parentSpanId: string, append: Appended): void {
+    const [firstIndex, lastIndex, endMs, startMs, term, loopMs, syncMs, bytes] = append;
     const here = { 'windtunnel.node.id': this.#node, 'windtunnel.raft.term': term };
     const spanId = drawing.add('raft.append', parentSpanId, {
       startMs,
@@ -228,31 +234,34 @@ export class RaftTracing {
   }
 }
 
+function covers(all: Recent<Appended> | Recent<Sent>, age: number, index: number): boolean {
+  return all.cell(age, FIRST_INDEX) <= index && all.cell(age, LAST_INDEX) >= index;
+}
+
 /** When a follower acknowledged the entry, if that was before the commit. */
 function firstAcknowledged(
-  all: Iterable<Acknowledged>,
+  all: Recent<Acknowledged>,
   { index, proposedMs, committedMs }: CommittedWrite,
 ): Acknowledged | undefined {
-  let first: Acknowledged | undefined;
-  for (const each of all) {
-    if (each.atMs < proposedMs || each.index < index) break;
-    if (each.atMs <= committedMs) first = each;
+  let first: number | undefined;
+  for (let age = all.countAbove(TIME, committedMs); age < all.size; age++) {
+    if (all.cell(age, TIME) < proposedMs || all.cell(age, LAST_INDEX) < index) break;
+    first = age;
   }
-  return first;
+  return first === undefined ? undefined : all.row(first);
 }
 
 /** How often the entry was sent before the follower acknowledged it, and the first send time. */
 function sendingOf(
-  all: Iterable<Sent>,
+  all: Recent<Sent>,
   { index, proposedMs }: CommittedWrite,
   untilMs: number,
 ): { times: number; startMs: number } {
   let [times, startMs] = [0, proposedMs];
-  for (const { firstIndex, lastIndex, atMs } of all) {
-    if (atMs < proposedMs) break;
-    if (atMs > untilMs || firstIndex > index || lastIndex < index) continue;
+  for (let age = all.countAbove(TIME, untilMs); age < all.size && all.cell(age, TIME) >= proposedMs; age++) {
+    if (!covers(all, age, index)) continue;
     times++;
-    startMs = atMs;
+    startMs = all.cell(age, TIME);
   }
   return { times, startMs };
 }

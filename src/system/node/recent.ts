@@ -1,24 +1,45 @@
-export class Recent<Item> {
-  readonly #items: Item[] = [];
+/** The latest rows of a table of numbers. The garbage collector has nothing to do for them. */
+export class Recent<Row extends readonly number[]> {
+  readonly #cells: Float64Array;
   readonly #capacity: number;
-  #next = 0;
+  readonly #width: number;
+  #added = 0;
 
-  /** Keeps the latest `capacity` items, >= 1. */
-  constructor(capacity: number) {
+  /** @param capacity number of rows, >= 1 */
+  constructor(capacity: number, width: Row['length']) {
+    this.#cells = new Float64Array(capacity * width);
     this.#capacity = capacity;
+    this.#width = width;
   }
 
-  get newest(): Item | undefined {
-    return this.#items.at(this.#next - 1);
+  get size(): number {
+    return Math.min(this.#added, this.#capacity);
   }
 
-  add(item: Item): void {
-    this.#items[this.#next] = item;
-    this.#next = (this.#next + 1) % this.#capacity;
+  add(row: Row): void {
+    const start = (this.#added++ % this.#capacity) * this.#width;
+    for (let column = 0; column < row.length; column++) this.#cells[start + column] = row[column] as number;
   }
 
-  /** Newest first. */
-  *[Symbol.iterator](): Iterator<Item> {
-    for (let back = 1; back <= this.#items.length; back++) yield this.#items.at(this.#next - back) as Item;
+  /** @param age 0 for the newest row, and less than `size` */
+  cell(age: number, column: number): number {
+    return this.#cells[((this.#added - 1 - age) % this.#capacity) * this.#width + column] as number;
+  }
+
+  /** Counts the rows with more than `value` in a column whose values never decrease. */
+  countAbove(column: number, value: number): number {
+    let [low, high] = [0, this.size];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.cell(middle, column) > value) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  row(age: number): Row {
+    const row: number[] = [];
+    for (let column = 0; column < this.#width; column++) row.push(this.cell(age, column));
+    return row as readonly number[] as Row;
   }
 }

@@ -2,9 +2,10 @@
 // wants the trace.
 
 import type { DistributedContext } from '../../telemetry/context.ts';
+import type { Rows } from '../../telemetry/rows.ts';
 import type { Span } from '../../telemetry/span.ts';
-import { Drawing, type TracedWork } from '../../telemetry/tracer.ts';
-import { EXECUTE, rpcStatusOf } from '../rpc/call-trace.ts';
+import { Drawing, type TracedWork, type Unpack } from '../../telemetry/tracer.ts';
+import { EXECUTE, packCaller, rpcStatusOf, unpackCaller } from '../rpc/call-trace.ts';
 import type { ErrorCode } from '../rpc/errors.ts';
 import { httpStatusOf } from './http-status.ts';
 import type { Here, RaftTracing } from './raft-tracing.ts';
@@ -15,36 +16,51 @@ export interface RequestTimes {
   /** `depth` is the number of messages before it in the mailbox. */
   readonly arrivedMs: number;
   readonly depth: number;
-  drainedMs?: number;
+  drainedMs?: number | undefined;
   /** Index of a proposed write. */
-  index?: number;
-  committedMs?: number;
-  appliedMs?: number;
+  index?: number | undefined;
+  committedMs?: number | undefined;
+  appliedMs?: number | undefined;
   /** Entries in the same transaction. */
-  appliedEntries?: number;
+  appliedEntries?: number | undefined;
   /** When a read was allowed. */
-  readyMs?: number;
+  readyMs?: number | undefined;
+}
+
+/** Has all fields from the start, because adding them one by one is slower. */
+function newTimes(kind: RequestTimes['kind'], arrivedMs: number, depth: number): RequestTimes {
+  return {
+    kind,
+    arrivedMs,
+    depth,
+    drainedMs: undefined,
+    index: undefined,
+    committedMs: undefined,
+    appliedMs: undefined,
+    appliedEntries: undefined,
+    readyMs: undefined,
+  };
 }
 
 /** The only request over HTTP that is traced. */
 const QUERY = { 'http.request.method': 'POST', 'http.route': '/query', 'url.path': '/query' } as const;
 
-interface Part {
-  readonly startMs: number;
-  endMs: number | undefined;
-}
+const OUTCOMES = ['ok', 'fail', 'info'] as const;
+const KINDS = [undefined, 'read', 'write'] as const;
 
 export class RequestTrace implements TracedWork {
   readonly #raft: RaftTracing;
-  readonly #here: Here;
+  #here: Here;
   readonly #caller: DistributedContext;
   readonly #scheme: 'http' | 'https' | undefined;
-  readonly #startMs: number;
-  readonly #loopMs: number;
+  #startMs: number;
+  #loopMs: number;
   #endMs = 0;
   #times: RequestTimes | undefined;
-  #readerWait: Part | undefined;
-  #read: Part | undefined;
+  /** When it began to wait for a reader. The wait ends with the start of the read. */
+  #waitStartMs: number | undefined;
+  #readStartMs: number | undefined;
+  #readEndMs: number | undefined;
   #outcome: 'ok' | 'fail' | 'info' = 'ok';
   #error: ErrorCode | undefined;
 
@@ -71,22 +87,21 @@ export class RequestTrace implements TracedWork {
    * @param depth how many messages wait in its mailbox
    */
   enqueue(kind: RequestTimes['kind'], depth: number): RequestTimes {
-    return (this.#times = { kind, arrivedMs: this.#raft.now(), depth });
+    return (this.#times = newTimes(kind, this.#raft.now(), depth));
   }
 
   /** A read that has begun without a result counts as waiting. */
   waitForReader(): void {
-    this.#readerWait = { startMs: this.#readerWait?.startMs ?? this.#raft.now(), endMs: undefined };
-    this.#read = undefined;
+    this.#waitStartMs ??= this.#raft.now();
+    this.#readStartMs = this.#readEndMs = undefined;
   }
 
   beginRead(): void {
-    this.#read = { startMs: this.#raft.now(), endMs: undefined };
-    if (this.#readerWait !== undefined) this.#readerWait.endMs = this.#read.startMs;
+    this.#readStartMs = this.#raft.now();
   }
 
   endRead(): void {
-    if (this.#read !== undefined) this.#read.endMs = this.#raft.now();
+    this.#readEndMs = this.#raft.now();
   }
 
   end(outcome: 'ok' | 'fail' | 'info', error: ErrorCode | undefined): void {
@@ -95,6 +110,40 @@ export class RequestTrace implements TracedWork {
     this.#error = error;
     this.#raft.tracer.ended(this);
   }
+
+  pack(row: Rows): Unpack {
+    const times = this.#times;
+    packCaller(row, this.#caller).writeShared(this.#raft).writeShared(this.#scheme).writeShared(this.#error);
+    row.write(this.#here['windtunnel.raft.term']).write(OUTCOMES.indexOf(this.#outcome));
+    row.write(this.#startMs).write(this.#endMs).write(this.#loopMs);
+    row.write(KINDS.indexOf(times?.kind)).write(times?.arrivedMs).write(times?.depth).write(times?.drainedMs);
+    if (times?.kind === 'write')
+      row.write(times.index).write(times.committedMs).write(times.appliedMs).write(times.appliedEntries);
+    else row.write(times?.readyMs).write(this.#waitStartMs).write(this.#readStartMs).write(this.#readEndMs);
+    return RequestTrace.#unpack;
+  }
+
+  static readonly #unpack: Unpack = (row) => {
+    const trace = new RequestTrace(
+      row.readShared() as RaftTracing,
+      unpackCaller(row),
+      row.readShared() as 'http' | 'https' | undefined,
+    );
+    trace.#error = row.readShared() as ErrorCode | undefined;
+    trace.#here = { 'windtunnel.node.id': trace.#here['windtunnel.node.id'], 'windtunnel.raft.term': row.read() };
+    trace.#outcome = OUTCOMES[row.read()] ?? 'info';
+    trace.#startMs = row.read();
+    trace.#endMs = row.read();
+    trace.#loopMs = row.read();
+    const kind = KINDS[row.read()];
+    const times = newTimes(kind ?? 'read', row.read(), row.read());
+    times.drainedMs = row.readOptional();
+    const steps = [row.readOptional(), row.readOptional(), row.readOptional(), row.readOptional()];
+    if (kind === 'write') [times.index, times.committedMs, times.appliedMs, times.appliedEntries] = steps;
+    else [times.readyMs, trace.#waitStartMs, trace.#readStartMs, trace.#readEndMs] = steps;
+    trace.#times = kind && times;
+    return trace;
+  };
 
   draw(): readonly Span[] {
     const drawing = new Drawing(this.#caller);
@@ -129,7 +178,6 @@ export class RequestTrace implements TracedWork {
     const raft = this.#raft;
     const here = this.#here;
     const endMs = this.#endMs;
-    const until = (ms: number | undefined) => ({ endMs: ms ?? endMs, ...(ms === undefined && { error: this.#error }) });
     const { kind, arrivedMs, depth, drainedMs, index, committedMs, appliedMs, appliedEntries, readyMs } = times;
     const attributes = { ...here, 'windtunnel.mailbox.depth': depth };
     drawing.add('raft.mailbox', server, { startMs: arrivedMs, endMs: drainedMs ?? endMs, attributes });
@@ -142,7 +190,8 @@ export class RequestTrace implements TracedWork {
       drawing.add('raft.quorum', server, {
         spanId,
         startMs: drainedMs,
-        ...until(committedMs),
+        endMs: committedMs ?? endMs,
+        error: committedMs === undefined ? this.#error : undefined,
         attributes: { ...here, 'windtunnel.raft.index': index, 'windtunnel.raft.durable_on': durableOn.join(',') },
       });
       if (committedMs !== undefined)
@@ -157,18 +206,17 @@ export class RequestTrace implements TracedWork {
   }
 
   #drawRead(drawing: Drawing, server: string): void {
-    const wait = this.#readerWait;
-    if (wait !== undefined)
+    if (this.#waitStartMs !== undefined)
       drawing.add('pool.acquire', server, {
-        startMs: wait.startMs,
-        endMs: wait.endMs ?? this.#endMs,
+        startMs: this.#waitStartMs,
+        endMs: this.#readStartMs ?? this.#endMs,
         attributes: { 'windtunnel.pool.name': 'readers' },
-        error: wait.endMs === undefined ? this.#error : undefined,
+        error: this.#readStartMs === undefined ? this.#error : undefined,
       });
-    if (this.#read !== undefined)
+    if (this.#readStartMs !== undefined)
       drawing.add('store.read', server, {
-        startMs: this.#read.startMs,
-        endMs: this.#read.endMs ?? this.#endMs,
+        startMs: this.#readStartMs,
+        endMs: this.#readEndMs ?? this.#endMs,
         attributes: { 'db.system.name': 'sqlite' },
         error: this.#error,
       });

@@ -2,9 +2,10 @@
 // them.
 
 import { status as grpcStatus } from '@grpc/grpc-js';
-import type { DistributedContext } from '../../telemetry/context.ts';
+import { DistributedContext } from '../../telemetry/context.ts';
+import type { Rows } from '../../telemetry/rows.ts';
 import type { Span } from '../../telemetry/span.ts';
-import { Drawing, type TracedWork, type Tracer } from '../../telemetry/tracer.ts';
+import { Drawing, type TracedWork, type Tracer, type Unpack } from '../../telemetry/tracer.ts';
 import { summaryOf } from '../store/sql-summary.ts';
 import { type ErrorCode, ERRORS } from './errors.ts';
 
@@ -15,13 +16,24 @@ export function rpcStatusOf(error: ErrorCode | undefined): string {
   return grpcStatus[error === undefined ? grpcStatus.OK : ERRORS[error].status] ?? 'UNKNOWN';
 }
 
+export function packCaller(row: Rows, { traceId, spanId, random }: DistributedContext): Rows {
+  return row
+    .writeId(traceId)
+    .writeId(spanId)
+    .write(random ? 1 : 0);
+}
+
+export function unpackCaller(row: Rows): DistributedContext {
+  return new DistributedContext({ traceId: row.readId(32), spanId: row.readId(16), sampled: false, random: row.read() === 1 });
+}
+
 /** Times come from `Tracer.now`. */
 export class CallTrace implements TracedWork {
   readonly tracer: Tracer;
   readonly #caller: DistributedContext;
   readonly #sql: string;
   readonly #isParameterized: boolean;
-  readonly #startMs: number;
+  #startMs: number;
   #attempts: readonly AttemptTrace[] = [];
   #endMs = 0;
   #error: ErrorCode | undefined;
@@ -45,8 +57,8 @@ export class CallTrace implements TracedWork {
 
   beginAttempt(): AttemptTrace {
     const attempt = new AttemptTrace(this.tracer, this.#caller.child());
-    // `push` would reserve 17 slots, and the recorder keeps them for seconds.
-    this.#attempts = this.#attempts.concat(attempt);
+    // `push` would reserve 17 slots.
+    this.#attempts = this.#attempts.length === 0 ? [attempt] : [...this.#attempts, attempt];
     return attempt;
   }
 
@@ -55,6 +67,27 @@ export class CallTrace implements TracedWork {
     this.#error = error;
     this.tracer.ended(this);
   }
+
+  /** Packs the usual call, whose first attempt succeeded without waiting. */
+  pack(row: Rows): Unpack | undefined {
+    const attempt = this.#attempts[0];
+    if (this.#error !== undefined || this.#attempts.length !== 1 || attempt?.isUsual !== true) return undefined;
+    packCaller(row, this.#caller).writeShared(this.tracer).writeShared(this.#sql);
+    row
+      .write(this.#isParameterized ? 1 : 0)
+      .write(this.#startMs)
+      .write(this.#endMs);
+    attempt.pack(row);
+    return CallTrace.#unpack;
+  }
+
+  static readonly #unpack: Unpack = (row) => {
+    const call = new CallTrace(row.readShared() as Tracer, unpackCaller(row), row.readShared() as string, row.read() === 1);
+    call.#startMs = row.read();
+    call.#endMs = row.read();
+    call.#attempts = [AttemptTrace.unpack(row, call)];
+    return call;
+  };
 
   draw(): readonly Span[] {
     const drawing = new Drawing(this.#caller);
@@ -87,7 +120,7 @@ export class AttemptTrace {
   /** Number of requests in the frame that carried this one. */
   frameRequests: number | undefined;
   readonly #tracer: Tracer;
-  readonly #startMs: number;
+  #startMs: number;
   #endMs = 0;
   #error: ErrorCode | undefined;
   #loopMs: number | undefined;
@@ -123,6 +156,25 @@ export class AttemptTrace {
     this.#error = error;
   }
 
+  get isUsual(): boolean {
+    return this.#error === undefined && this.#wait === undefined && this.breakerState === 'closed';
+  }
+
+  pack(row: Rows): void {
+    row.writeId(this.context.spanId).writeShared(this.endpoint);
+    row.write(this.#startMs).write(this.#endMs).write(this.frameRequests).write(this.#loopMs);
+  }
+
+  static unpack(row: Rows, { tracer, traceId }: CallTrace): AttemptTrace {
+    const attempt = new AttemptTrace(tracer, new DistributedContext({ traceId, spanId: row.readId(16), sampled: false }));
+    attempt.endpoint = row.readShared() as string;
+    attempt.#startMs = row.read();
+    attempt.#endMs = row.read();
+    attempt.frameRequests = row.readOptional();
+    attempt.#loopMs = row.readOptional();
+    return attempt;
+  }
+
   draw(drawing: Drawing, parentSpanId: string, number: number): void {
     const at = this.endpoint.lastIndexOf(':');
     drawing.add('retry.attempt', parentSpanId, {
@@ -131,7 +183,8 @@ export class AttemptTrace {
       startMs: this.#startMs,
       endMs: this.#endMs,
       attributes: {
-        ...EXECUTE,
+        'rpc.system.name': EXECUTE['rpc.system.name'],
+        'rpc.method': EXECUTE['rpc.method'],
         'rpc.status_code': rpcStatusOf(this.#error),
         'server.address': this.endpoint.slice(0, at),
         'server.port': Number(this.endpoint.slice(at + 1)),

@@ -87,7 +87,7 @@ export class Endpoint {
     return this.available && this.#clock.now() - this.#lastFaultMs > HEARSAY_MS;
   }
 
-  /** Sends one request. Rejects with RpcError. */
+  /** Sends one request. Rejects with RpcError. After `close`, the signal must be aborted. */
   async submit(request: WireQueryRequest, timeoutMs: number, signal: AbortSignal, trace?: AttemptTrace): Promise<QueryAnswer> {
     if (trace !== undefined) {
       trace.endpoint = this.address;
