@@ -19,7 +19,7 @@ export interface SpanExportOptions {
   readonly resource: ResourceAttributes;
   /** Spans that may wait, >= 1. More are dropped. Default 16,384. */
   readonly mostWaiting?: number;
-  /** Spans sent at once. Encoding blocks the event loop meanwhile. Default 512. */
+  /** Spans sent at once. Encoding blocks the event loop meanwhile. Default 1,024. */
   readonly batch?: number;
   /** Longest time that a span waits for others, milliseconds. Default 2,000. */
   readonly everyMs?: number;
@@ -54,7 +54,7 @@ export class SpanExport {
   #problem: string | undefined;
 
   constructor(options: SpanExportOptions) {
-    const { exporter, resource, mostWaiting = 16_384, batch = 512, everyMs = 2_000, attempts = 1, clock = systemClock } = options;
+    const { exporter, resource, mostWaiting = 16_384, batch = 1_024, everyMs = 2_000, attempts = 1, clock = systemClock } = options;
     this.#exporter = exporter;
     this.#resource = resourceOf(resource);
     this.#mostWaiting = mostWaiting;
