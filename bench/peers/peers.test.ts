@@ -83,6 +83,6 @@ test('docs/speed.md and its plot are made from the result that the page names', 
 test('the limit is the resource that is used most, if it is nearly used up', () => {
   const cores = { nodes: 1.4, generator: 0.5, nodeThread: 0.6, generatorThread: 0.4 };
   expect(limitOf(cores, 2)).toBe("the machine's cores");
-  expect(limitOf(cores, 8)).toBe('waiting for disk or messages');
+  expect(limitOf(cores, 8)).toBe('no core or thread');
   expect(limitOf({ ...cores, nodeThread: 0.9 }, 8)).toBe("a node's main thread");
 });

@@ -11,7 +11,7 @@ const SATURATED = 0.8;
 /** Names the resource that is nearest to its limit, if it is saturated. */
 export function limitOf({ nodes, generator, nodeThread, generatorThread }: Cores, cores: number): string {
   const most = Math.max((nodes + generator) / cores, nodeThread, generatorThread);
-  if (most < SATURATED) return 'waiting for disk or messages';
+  if (most < SATURATED) return 'no core or thread';
   if (most === nodeThread) return "a node's main thread";
   return most === generatorThread ? "the generator's thread" : "the machine's cores";
 }
@@ -22,15 +22,17 @@ export function speedPage({ contests, machine, versions, seconds }: PeersResult,
   const heading = ['load', 'operations/s', 'cores: all nodes', 'busiest main thread of a node', 'generator', 'limit'];
   return `# The speed of the reference cluster
 
-\`npm run bench:peers -- stores --docs\` wrote this page from [this result](../${file}). The nodes and the generator of the load share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${stores[0]?.peers[0]?.rounds.length} × ${seconds} s.
+\`npm run bench:peers -- stores --docs\` wrote this page from [this result](../${file}). The nodes and the generator of the load share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${stores[0]?.peers[0]?.rounds.length} rounds of ${seconds} s.
 
 ## Beside etcd ${versions['etcd'] ?? '(not installed)'}
 
-Both have three nodes, sync each write before they acknowledge it, and serve linearizable reads on every node, without leases. Each client sends its next request when it has the answer.
+Both have three nodes, sync each write before they acknowledge it, and serve linearizable reads on every node, without leases. Each client sends its next request when it has the answer. A request reads or writes one small integer, under one of 100 keys.
 
 ${markdown(besideEtcd(stores))}
 
-The clients differ. Ours puts waiting requests into one message, while etcd gets one call of grpc-js for each, which takes cores from its nodes. So compare the processor time of the nodes as well.
+The clients differ. Ours puts waiting requests into one message, while etcd gets one call of grpc-js for each, which takes cores from its nodes. So compare the processor time of the nodes as well. With many clients, some wait in the busy generator, and p50 leaves out that wait.
+
+${markdown([['load', 'processor time of the nodes: ours / etcd', 'ratio of the rates, round by round'], ...stores.flatMap(detailsOf)])}
 
 ## How the cost grows
 
@@ -40,10 +42,20 @@ More clients make an operation cheaper, because they share messages, syncs and t
 
 ## What saturates first
 
-The limit is the resource that is used most, if that is ${SATURATED * 100} % or more. A thread can use one core.
+The limit is the resource that is used most, if that is ${SATURATED * 100} % or more. A thread can use one core, and nodes and generator together can use all. If nothing reaches that share, the processes also wait for the disk or for each other.
 
 ${markdown([heading, ...stores.map((contest) => usageOf(contest, machine.cores))])}
 `;
+}
+
+/** Returns a row if etcd took part. */
+function detailsOf(contest: Contest): string[][] {
+  const names = ['windtunnel', 'etcd'];
+  const [ours, theirs] = names.map((name) => contest.peers.find(({ peer }) => peer === name)?.rounds);
+  if (ours === undefined || theirs === undefined) return [];
+  const times = names.map((name) => `${medianIn(contest, name, (one) => one.processorUs).toFixed(0)}us`);
+  const ratios = ours.map(({ perSecond }, round) => `x${(perSecond / (theirs[round]?.perSecond ?? NaN)).toFixed(1)}`);
+  return [[titleOf(contest), times.join(' / '), ratios.join(', ')]];
 }
 
 function usageOf(contest: Contest, available: number): string[] {

@@ -54,7 +54,15 @@ export class SpanExport {
   #problem: string | undefined;
 
   constructor(options: SpanExportOptions) {
-    const { exporter, resource, mostWaiting = 16_384, batch = 1_024, everyMs = 2_000, attempts = 1, clock = systemClock } = options;
+    const {
+      exporter,
+      resource,
+      mostWaiting = 16_384,
+      batch = 1_024,
+      everyMs = 2_000,
+      attempts = 1,
+      clock = systemClock,
+    } = options;
     this.#exporter = exporter;
     this.#resource = resourceOf(resource);
     this.#mostWaiting = mostWaiting;

@@ -353,7 +353,10 @@ export class RaftHost {
 
   #notLeader(leader: NodeId | undefined): RpcError {
     if (leader === undefined)
-      return new RpcError('no-leader', 'no leader is known: an election is under way, or there is no majority');
+      return new RpcError(
+        'no-leader',
+        'no leader is known: an election is under way, there is no majority, or this node is not a member',
+      );
     const named: Leader = { id: leader, endpoint: this.#ports.endpointOf(leader) };
     return new RpcError('not-leader', `this node is not the leader; the leader is ${leader}`, {
       leader: named,
