@@ -47,7 +47,7 @@ class Label {
     this.room = bound.kind === 'one-of' ? bound.values.length : bound.count;
   }
 
-  /** Returns the value's number, from 1 to `room`, or 0 for 'other'. Admits new values if it can. */
+  /** Returns the value's number, 1 to `room`, or 0 for 'other'. Admits new values if it can. */
   numberIn(given: GivenLabels): number {
     const value = given[this.name];
     if (value === undefined || value === OTHER) return 0;

@@ -98,6 +98,7 @@ export class SpanExport {
   flush(): Promise<void> {
     this.#cancel?.();
     this.#cancel = undefined;
+    if (this.#waiting.length === 0) return this.#running ?? Promise.resolve();
     this.#running ??= this.#drain().finally(() => {
       this.#running = undefined;
     });

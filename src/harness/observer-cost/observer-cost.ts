@@ -1,6 +1,6 @@
 // Measures the cost of tracing. The same load runs without traces, with those that every run keeps,
-// and with 1 % and 100 % of all traces exported. Each round has new processes, because two processes
-// of the same program differ in speed.
+// and with 1 % and 100 % of all traces exported. Each round has new processes, because two
+// processes of the same program differ in speed.
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

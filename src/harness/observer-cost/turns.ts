@@ -1,4 +1,4 @@
-// Lets programs use the machine in short turns. All but one are frozen, so each pays for all its own
+// Lets programs use the machine in short turns. All but one are frozen, so each pays for its own
 // work, including garbage collection and timers. The speed of a shared machine changes by tens of
 // percent within seconds, but hardly from one turn to the next.
 

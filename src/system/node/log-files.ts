@@ -64,8 +64,8 @@ export async function syncNames(first: string, last: string): Promise<void> {
 const SMALL_WRITE_BYTES = 64 << 10;
 
 /**
- * Small appends go into space that was filled with zeros before. Their syncs are faster, because the
- * size of the file stays the same. Large appends would gain less than the zeros cost.
+ * Small appends go into space that was filled with zeros before. Their syncs are faster, because
+ * the size of the file stays the same. Large appends would gain less than the zeros cost.
  */
 const RESERVE = new Uint8Array(SMALL_WRITE_BYTES);
 const SMALL_APPEND_BYTES = RESERVE.length / 16;

@@ -50,7 +50,7 @@ function everyKindOfWork(): TracedWork[] {
   return node.work;
 }
 
-/** Replaces ids that differ in each drawing. The id of an attempt stays, because the node has it. */
+/** Replaces ids that differ in each drawing. An attempt's id stays, because the node has it. */
 function drawingOf(work: TracedWork) {
   const spans = work.draw();
   const fresh = spans.filter(({ attributes }) => !('windtunnel.attempt' in attributes)).map(({ spanId }) => spanId);

@@ -36,7 +36,7 @@ const SCHEMA_CHANGES = new Set(['CREATE', 'DROP', 'ALTER', 'REINDEX']);
  */
 const LARGE_ANSWERS_BYTES = 8 << 20;
 
-/** After a command has failed, this many entries get savepoints, because more failures are likely. */
+/** After a failure, this many entries get savepoints, because more failures are likely. */
 const CAREFUL_ENTRIES = 100_000;
 
 /** A command without a savepoint failed, and may have left some of its changes behind. */
@@ -157,8 +157,8 @@ export class StateMachine {
   }
 
   /**
-   * A savepoint costs as much as a small write, and few commands fail. So a batch first runs without
-   * savepoints. If a command fails, the whole batch is undone and runs again with them.
+   * A savepoint costs as much as a small write, and few commands fail. So a batch first runs
+   * without savepoints. If a command fails, the whole batch is undone and runs again with them.
    */
   #runOptimistically(entries: readonly AppliedEntry[]): StatementOutcome[] {
     try {
