@@ -234,3 +234,14 @@ test('a whole trace as lines of OTLP in JSON', async () => {
   );
   expect(spans[1]).toMatchObject({ parentSpanId: spanIdOf(1), startTimeUnixNano: '1700000000000250000' });
 });
+
+test('long lines of several exporters do not mix in one file', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'windtunnel-spans-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'spans.jsonl');
+  const spans = [outgoingSpan(spanOf({ name: 'x'.repeat(3 << 20) }), resourceOf({}))];
+  const exporters = await Promise.all([1, 2, 3].map(() => createExporter({ kind: 'file', path })));
+  await Promise.all(exporters.map((exporter) => exportSpans(exporter, spans)));
+  const lines = (await readFile(path, 'utf8')).trim().split('\n');
+  expect([lines.length, new Set(lines).size]).toEqual([3, 1]);
+});

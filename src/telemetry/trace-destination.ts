@@ -1,6 +1,6 @@
 // Destinations for traces: `otlp=http://...`, `jaeger=http://...`, `jaeger=udp://...`, `file=PATH`.
 
-import { appendFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { withPackage } from '../runtime/optional-package.ts';
 import { exporterOf, type SpanExporter } from './readable-span.ts';
@@ -95,11 +95,17 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
       const { JsonTraceSerializer } = await import('@opentelemetry/otlp-transformer');
       return exporterOf((spans) => {
         const line = JsonTraceSerializer.serializeRequest(spans) ?? new Uint8Array();
-        // One append per line, so that lines of several processes do not mix.
-        return appendFile(destination.path, Buffer.concat([line, Buffer.from('\n')]));
+        return appendAtOnce(destination.path, Buffer.concat([line, Buffer.from('\n')]));
       });
     }
   }
+}
+
+/** `appendFile` writes in pieces of 512 KiB, so long lines of several processes would mix. */
+async function appendAtOnce(path: string, bytes: Uint8Array): Promise<void> {
+  await using file = await open(path, 'a');
+  const { bytesWritten } = await file.write(bytes);
+  if (bytesWritten < bytes.length) throw new Error(`${path} took only ${bytesWritten} of ${bytes.length} bytes`);
 }
 
 function loadJaeger() {
