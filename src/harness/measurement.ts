@@ -131,8 +131,10 @@ class Measurement {
     );
     this.#live = new LiveThresholds(scenario.thresholds, this.#recorder);
     this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
-    this.#startedWallMs = clock.wallTime();
+    // Time between the two readings would shift each root span, so we take the closest of many.
+    const wallOffsetMs = Math.max(...Array.from({ length: 100 }, () => clock.wallTime() - clock.now()));
     this.#originMs = clock.now();
+    this.#startedWallMs = this.#originMs + wallOffsetMs;
     this.#stop.addEventListener('abort', () => this.#times.stopped(this.#elapsedMs), { once: true });
   }
 

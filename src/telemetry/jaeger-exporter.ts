@@ -40,7 +40,8 @@ export async function jaegerOverUdp(host: string, port: number, timeoutMs: numbe
       for (let at = 0; at < spans.length; at += SPANS_IN_DATAGRAM) {
         await senders.send(spans.slice(at, at + SPANS_IN_DATAGRAM));
         // A burst would overflow the receiver's buffer, which holds about twenty datagrams.
-        await sleep(systemClock, 1);
+        // All processes of a run may send at the same moment.
+        await sleep(systemClock, 2);
       }
       probe.send(EMPTY_CALL);
       // Within two turns the event loop reads this machine's refusal. That of another machine
