@@ -49,6 +49,12 @@ test('a process that went into the background is known by its mark, after its pa
   await vi.waitFor(() => expect(isRunning(child, 0)).toBe(false), PATIENCE);
 });
 
+test('a process is known by its mark while it changes its program', async () => {
+  const again = `export AGAIN='exec sh -c "$AGAIN"'; echo $$; exec sh -c "$AGAIN"`;
+  const { pids, mark } = await familyOf(again, 1);
+  for (let round = 0; round < 100; round++) expect(membersOfFamily({ mark })).toEqual([pids[0]]);
+});
+
 test('a family that starts processes all the time is stopped as a whole', async () => {
   const { pids } = await familyOf('sleep 600 & echo $!; while :; do sleep 0.001; done', 1);
   const [root] = pids as [number];

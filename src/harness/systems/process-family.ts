@@ -23,6 +23,8 @@ interface Process {
 
 /** Limit on scans, ample even for a program that forks while it is being stopped. */
 const MOST_ROUNDS = 50;
+/** Limit on reads of one environment. They are a millisecond apart. */
+const MOST_READS = 500;
 
 /** Ids of the first process, its descendants, its process group, and all that carry the mark. */
 export function membersOfFamily({ root, mark }: Family): number[] {
@@ -84,15 +86,20 @@ function fromProc(): Process[] {
   return readdirSync('/proc').flatMap((name) => {
     if (!/^\d+$/.test(name)) return [];
     try {
-      const stat = readFileSync(`/proc/${name}/stat`, 'latin1');
-      // The second field, the program's name in parentheses, may hold anything.
-      const [state, parent, group] = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 3);
+      const [state, parent, group] = statOf(Number(name));
       // A zombie has ended, but its parent has not reaped it yet.
       return state === 'Z' || state === 'X' ? [] : [{ pid: Number(name), parent: Number(parent), group: Number(group) }];
     } catch {
       return [];
     }
   });
+}
+
+/** The fields of proc_pid_stat(5) from the third on. @throws if the process is gone */
+function statOf(pid: number): string[] {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  // The second field, the program's name in parentheses, may hold anything.
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
 function fromPs(): Process[] {
@@ -106,8 +113,26 @@ function fromPs(): Process[] {
 /** Always false outside Linux, because only Linux exposes a process's environment. */
 function carries(pid: number, mark: string): boolean {
   try {
-    return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(`${MARK}=${mark}`);
+    for (let attempt = 0; attempt < MOST_READS; attempt++) {
+      const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
+      if (environment.split('\0').includes(`${MARK}=${mark}`)) return true;
+      if (isWhole(environment, pid)) return false;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+    }
   } catch {
-    return false;
+    // The process is gone, or belongs to another user.
   }
+  return false;
+}
+
+/** While a process is inside execve(2), Linux shows only a part of its environment, or nothing. */
+function isWhole(environment: string, pid: number): boolean {
+  const stat = statOf(pid);
+  const field = (number: number) => Number(stat[number - 3]);
+  const [memoryBytes, codeStart, environmentBytes] = [field(23), field(26), field(51) - field(50)];
+  // Kernel threads and zombies have no memory.
+  if (memoryBytes === 0) return true;
+  // A new program gets the address of its code after its environment.
+  if (environment === '' && codeStart === 0) return false;
+  return environment.length >= environmentBytes;
 }

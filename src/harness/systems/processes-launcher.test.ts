@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -95,6 +95,13 @@ describe('a system of programs', () => {
     expect(message).toContain('api ended before it was ready (exit code 3)');
     expect(message).toContain('  no license');
     expect(left('programs', ['api'])).toEqual([]);
+  });
+
+  test('its end is noticed even if a process that we cannot find keeps its output open', async () => {
+    const hidden = `env -i setsid sh -c 'echo $$ >pid; exec sleep 60' & until [ -s pid ]; do sleep 0.01; done; exit 3`;
+    const message = await problem({ command: ['sh', '-c', hidden] });
+    process.kill(Number(readFileSync(join(folder, 'pid'), 'utf8')));
+    expect(message).toContain('api ended before it was ready (exit code 3)');
   });
 
   test('the error of a program that Node cannot start is among them, and not the frames of its stack', async () => {

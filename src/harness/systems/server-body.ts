@@ -46,6 +46,9 @@ export interface ChildCommand {
   readonly mark?: string | undefined;
 }
 
+/** How long the outputs of a process may stay open after its end. */
+const LAST_OUTPUT_MS = 2_000;
+
 export class ChildBody implements ServerBody {
   readonly ended: Promise<BodyEnd>;
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
@@ -67,8 +70,7 @@ export class ChildBody implements ServerBody {
     });
     this.#child = child;
     child.stdin.on('error', () => {});
-    // Descendants would keep the outputs open.
-    if (mark !== undefined) child.once('exit', () => killFamily({ root: child.pid, mark }));
+    if (mark !== undefined) child.once('exit', () => this.#endDescendants());
     this.ended = new Promise<BodyEnd>((settle) => {
       child.once('error', ({ message }) => settle({ code: null, signal: null, remark: `could not be started: ${message}` }));
       child.once('close', (code, signal) => settle({ code, signal }));
@@ -107,6 +109,18 @@ export class ChildBody implements ServerBody {
 
   isPaused(): Promise<boolean> {
     return Promise.resolve(this.pid !== undefined && isStopped(this.pid));
+  }
+
+  /** Descendants would keep the outputs open, and `ended` would wait for them. */
+  #endDescendants(): void {
+    const child = this.#child;
+    killFamily({ root: child.pid, mark: this.#mark });
+    // We cannot find a descendant that has left its group and cleared its environment.
+    const cancel = this.#clock.schedule(LAST_OUTPUT_MS, () => {
+      child.stdout.destroy();
+      child.stderr.destroy();
+    });
+    child.once('close', cancel);
   }
 
   #family(root: number): Family {
