@@ -10,8 +10,6 @@ import { type Command, flag, type Invocation, text, UsageError, wholeNumber } fr
 import { catchInterrupts } from './interrupt.ts';
 
 const DEFAULT_SEEDS = 300;
-/** A hunt ends with the first seed that fails, and some defects show once in hundreds of seeds. */
-const MUTANT_SEEDS = 1_000;
 const MOST_NODES = 9;
 
 export const simulate: Command = {
@@ -19,13 +17,7 @@ export const simulate: Command = {
   summary: 'Run the reference cluster in virtual time, with faults, from many seeds',
   arguments: '',
   options: {
-    seeds: {
-      type: 'string',
-      short: 'n',
-      placeholder: 'N',
-      description: 'how many seeds',
-      defaultText: `${DEFAULT_SEEDS}; with --mutant ${MUTANT_SEEDS}`,
-    },
+    seeds: { type: 'string', short: 'n', placeholder: 'N', description: 'how many seeds', defaultText: String(DEFAULT_SEEDS) },
     from: {
       type: 'string',
       placeholder: 'SEED',
@@ -66,7 +58,7 @@ function rangeOf(invocation: Invocation): Range {
   const from = text(invocation, 'from') === 'new' ? freshSeed() : (wholeNumber(invocation, 'from', 0, 2 ** 52) ?? 1);
   return {
     from,
-    seeds: wholeNumber(invocation, 'seeds', 1, 1e9) ?? (text(invocation, 'mutant') === undefined ? DEFAULT_SEEDS : MUTANT_SEEDS),
+    seeds: wholeNumber(invocation, 'seeds', 1, 1e9) ?? DEFAULT_SEEDS,
     nodes: wholeNumber(invocation, 'nodes', 1, MOST_NODES),
   };
 }

@@ -15,7 +15,7 @@ import type { SnapshotFiles } from '../../system/node/snapshot-files.ts';
 import { SimulatedLogFolder } from '../../system/node/testing/simulated-log-folder.ts';
 import { Pool } from '../../system/pool/pool.ts';
 import type { RaftStatus } from '../../system/raft/core.ts';
-import type { NodeId, Recovery } from '../../system/raft/protocol.ts';
+import type { Message, NodeId, Recovery } from '../../system/raft/protocol.ts';
 import { RpcError } from '../../system/rpc/errors.ts';
 import { readMessage, writeMessage } from '../../system/rpc/peer-wire.ts';
 import { readSnapshotMessage, type SnapshotMessage, writeSnapshotMessage } from '../../system/rpc/snapshot-wire.ts';
@@ -95,6 +95,8 @@ export class SimulatedMachine {
   #lacksDatabase = false;
   #process: Process | undefined;
   #starts = 0;
+  /** The last pre-vote that each peer granted to this node. */
+  readonly #preVotes = new Map<NodeId, Message>();
 
   constructor(options: MachineOptions) {
     const { id, random, weather } = options;
@@ -327,7 +329,8 @@ export class SimulatedMachine {
     return {
       send: (to, messages) => {
         const frame = messages.map(writeMessage);
-        carry(to, (replica) => replica.receive(frame.map((message) => readMessage(message, id, to))));
+        const read = () => frame.map((message) => readMessage(message, id, to));
+        carry(to, (replica) => replica.receive(peer(to).#withOldPreVote(read())));
       },
       introduce: (to, introduction) => carry(to, (replica) => replica.hear(id, introduction)),
       sendDigest: (to, digest) => carry(to, (replica) => replica.compare(id, digest)),
@@ -338,6 +341,19 @@ export class SimulatedMachine {
         carry(to, (replica) => replica.transfer(id, readSnapshotMessage(sent)));
       },
     };
+  }
+
+  /**
+   * Repeats a granted pre-vote of an earlier term when its sender refuses a new one. The network's
+   * random copies meet that moment only once in hundreds of seeds.
+   */
+  #withOldPreVote(messages: readonly Message[]): Message[] {
+    return messages.flatMap((message) => {
+      if (message.type !== 'pre-vote-response') return [message];
+      if (message.granted) this.#preVotes.set(message.from, message);
+      const old = this.#preVotes.get(message.from);
+      return !message.granted && old?.term === message.term ? [message, old] : [message];
+    });
   }
 
   #receive(arrive: (replica: Replica) => void): void {
