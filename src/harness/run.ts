@@ -28,6 +28,8 @@ export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
   readonly folder: string;
   readonly onStep: (step: string) => void;
+  /** Awaited when system and generators are ready. Delays the start of the scenario. */
+  readonly beforeLoad?: () => Promise<void>;
   /** Environment variables of each node, for known-bad variants. */
   readonly environment?: (node: string) => Readonly<Record<string, string>>;
   /** Default: nothing is traced. */
@@ -77,6 +79,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const isWarmedUp = system.hasTablesToWarmUp && scenario.warmupMs > 0 && scenario.warmupLimitMs > 0;
   if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
   const warmUp = isWarmedUp ? await generators.warmUp(signal) : undefined;
+  await options.beforeLoad?.();
   onStep('load');
   const spanSources = [...generators.spanSources, ...nodeSpans];
   const parts = { cluster, metrics, folder, watch, generators, random, traces, spanSources, warmUp };

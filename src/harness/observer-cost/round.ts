@@ -36,6 +36,9 @@ export async function runRound(ways: readonly (TraceOptions | undefined)[], opti
   const haveReached = (stage: number) =>
     signal.aborted || variants.some(({ failure }) => failure !== undefined) || variants.every((each) => each.stage >= stage);
   try {
+    // A variant that began early would be warmer than the others.
+    while (!haveReached(STAGE.ready)) await sleep(clock, TURN_MS);
+    for (const variant of variants) variant.begin();
     while (!haveReached(STAGE.loading)) await sleep(clock, TURN_MS);
     const pids = variants.flatMap(({ child }) => child.pid ?? []);
     const turns = await takeTurns(pids, { clock, random: new Random(seed), isOver: () => haveReached(STAGE.checking) });
@@ -48,7 +51,7 @@ export async function runRound(ways: readonly (TraceOptions | undefined)[], opti
   }
 }
 
-const STAGE = { starting: 0, loading: 1, checking: 2, done: 3 };
+const STAGE = { starting: 0, ready: 1, loading: 2, checking: 3, done: 4 };
 
 const PRELOAD = entryPoint(new URL('./slow-timers.ts', import.meta.url), import.meta.url);
 const PROGRAM = entryPoint(new URL('./variant-process.ts', import.meta.url), import.meta.url);
@@ -77,6 +80,10 @@ class Variant {
     this.#exited = new Promise((resolve) => this.child.once('exit', resolve).once('error', resolve));
   }
 
+  begin(): void {
+    if (this.child.connected) this.child.send('begin');
+  }
+
   async end(): Promise<void> {
     if (this.child.connected) this.child.disconnect();
     await this.#exited;
@@ -85,6 +92,7 @@ class Variant {
   #hear(news: VariantNews): void {
     if (news.type === 'failure') this.failure = news.message;
     else if (news.type === 'result') [this.stage, this.result] = [STAGE.done, news.result];
+    else if (news.type === 'ready') this.stage = STAGE.ready;
     else if (news.step === 'load') this.stage = STAGE.loading;
     else if (this.stage === STAGE.loading) this.stage = STAGE.checking;
   }

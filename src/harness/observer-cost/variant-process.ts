@@ -1,5 +1,6 @@
 // Runs the load with one way of tracing, on a cluster of its own. Ends early if its parent leaves.
 
+import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -19,6 +20,8 @@ export interface VariantOrder {
 }
 
 export type VariantNews =
+  /** The variant then waits for any message. */
+  | { readonly type: 'ready' }
   | { readonly type: 'step'; readonly step: string }
   | { readonly type: 'result'; readonly result: ScenarioResult }
   | { readonly type: 'failure'; readonly message: string };
@@ -50,6 +53,11 @@ const abandoned = new AbortController();
 if (process.connected) process.once('disconnect', () => abandoned.abort());
 else abandoned.abort();
 
+async function waitForOthers(): Promise<void> {
+  const begins = once(process, 'message', { signal: abandoned.signal });
+  await Promise.all([tell({ type: 'ready' }), begins]);
+}
+
 const folder = makeTemporaryFolder('observer');
 try {
   const result = await runScenario(scenario, {
@@ -58,6 +66,7 @@ try {
     traces,
     clock: systemClock,
     signal: abandoned.signal,
+    beforeLoad: waitForOthers,
     onStep: (step) => void tell({ type: 'step', step }),
     onProgress: () => {},
   });
