@@ -144,6 +144,7 @@ class Measurement {
     traces?.begin({
       sources: spanSources,
       startedWallMs: this.#startedWallMs,
+      faultsAtMs: this.#planned.map(({ fault }) => fault.atMs),
       faults: () => this.#recorder.faults.all(),
     });
     this.#metrics.start();

@@ -14,9 +14,10 @@ import type { OperationTrace } from './generate/generators.ts';
 import type { Ended } from './load/ended.ts';
 import { type MetFault, operationSpans } from './load/operation-spans.ts';
 import type { FaultWindow, Phase, ScenarioTraces, Statistic } from './result/schema.ts';
-import type { ValidLoad, ValidScenario } from './scenario/valid-scenario.ts';
+import { runsUserCode, type ValidLoad, type ValidScenario } from './scenario/valid-scenario.ts';
 import type { LaunchContext } from './systems/system-kind.ts';
 import { TraceCollection } from './traces/collection.ts';
+import { FetchSchedule, TICK_MS } from './traces/fetch-schedule.ts';
 import { outgoingSpans } from './traces/otlp-json.ts';
 import { receivedSpans } from './traces/received-span.ts';
 import type { EndedOperation } from './traces/selection.ts';
@@ -46,6 +47,8 @@ export interface TraceSurroundings {
   /** Processes that record spans. */
   readonly sources: readonly SpanSource[];
   readonly startedWallMs: number;
+  /** Planned starts of faults, in milliseconds from the start of the scenario. */
+  readonly faultsAtMs: readonly number[];
   /** Returns the faults that have begun so far. */
   readonly faults: () => readonly MetFault[];
 }
@@ -57,8 +60,6 @@ export interface FinishedScenario {
   readonly isAborted: boolean;
 }
 
-/** Short, because processes hold spans for seconds only. */
-const ASK_EVERY_MS = 1_000;
 const FINISH_TIMEOUT_MS = 10_000;
 const ABORTED_TIMEOUT_MS = 2_000;
 /** Large, because the kept traces of a run are exported all at once. */
@@ -110,6 +111,7 @@ export class RunTraces {
   readonly #resources: Resource[] = [];
   #surroundings: TraceSurroundings | undefined;
   #sources = new SpanSources([], () => {});
+  #schedule: FetchSchedule | undefined;
   #cancel: Cancel = () => {};
 
   private constructor(
@@ -143,14 +145,22 @@ export class RunTraces {
   /** Call this when the load begins. Starts to fetch the spans of interesting traces. */
   begin(surroundings: TraceSurroundings): void {
     this.#surroundings = surroundings;
-    const sources = new SpanSources(surroundings.sources, (spans) => this.#collection.add(spans));
-    this.#sources = sources;
-    this.#cancel = every(this.#options.clock, ASK_EVERY_MS, () => void sources.ask(this.#collection.takeWanted()));
+    const { clock, scenario } = this.#options;
+    const { startedWallMs, faultsAtMs, faults } = surroundings;
+    const schedule = new FetchSchedule({ faultsAtMs, runsUserCode: runsUserCode(scenario) });
+    this.#schedule = schedule;
+    this.#sources = new SpanSources(surroundings.sources, (spans) => this.#collection.add(spans));
+    this.#cancel = every(clock, TICK_MS, () => {
+      const isFaultLasting = faults().some(({ endMs }) => endMs === undefined);
+      if (schedule.isDue(clock.wallTime() - startedWallMs, isFaultLasting)) void this.#sources.ask(this.#collection.takeWanted());
+      else this.#collection.keepCandidates();
+    });
   }
 
   ended(event: Ended, trace: OperationTrace, phase: Phase): void {
     const offered = new OfferedOperation(event, trace, phase);
     this.#collection.offer(offered);
+    this.#schedule?.operationEnded();
     if (this.#export === undefined || !offered.isSampled) return;
     const resource = (this.#resources[trace.generator] ??= resourceOf(
       generatorResource(this.#options.resource, trace.generator),

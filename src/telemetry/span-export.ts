@@ -21,7 +21,7 @@ export interface SpanExportOptions {
   readonly mostWaiting?: number;
   /** Spans sent at once. Encoding blocks the event loop meanwhile. Default 1,024. */
   readonly batch?: number;
-  /** Longest time that a span waits for others, milliseconds. Default 2,000. */
+  /** Longest time that a span waits for others, milliseconds. Default 5,000, as in the SDK. */
   readonly everyMs?: number;
   /** Attempts per batch, >= 1. A fault may outlast the exporter's own retries. Default 1. */
   readonly attempts?: number;
@@ -59,7 +59,7 @@ export class SpanExport {
       resource,
       mostWaiting = 16_384,
       batch = 1_024,
-      everyMs = 2_000,
+      everyMs = 5_000,
       attempts = 1,
       clock = systemClock,
     } = options;

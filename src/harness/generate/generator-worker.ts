@@ -23,6 +23,7 @@ import { isRead, type PlannedOperation, type Target } from '../load/operation.ts
 import { OperationIds } from '../load/operation-ids.ts';
 import type { WarmUp } from '../result/schema.ts';
 import { loadOwnKinds } from '../scenario/discover.ts';
+import { runsUserCode } from '../scenario/valid-scenario.ts';
 import type { Call } from '../scenario/workloads/action.ts';
 import { connectTarget, type ConnectOptions } from '../target/connect.ts';
 import { EventBatchWriter } from './event-batch.ts';
@@ -90,10 +91,7 @@ class GeneratorHost {
     const tracing =
       data.tracing && (await Tracing.start({ ...data.tracing, resource: generatorResource(data.tracing.resource, share.index) }));
     const tracer = tracing?.tracer;
-    const makesSpans = Object.values(scenario.loads).some(
-      ({ workload }) => workload.kind === 'function' || 'hasClient' in workload,
-    );
-    if (tracer && makesSpans) await takeUserSpans(tracer);
+    if (tracer && runsUserCode(scenario)) await takeUserSpans(tracer);
     const metrics = generatorMetrics(tracing);
     const connected = await connect({
       ...addresses,

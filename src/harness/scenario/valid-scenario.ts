@@ -113,3 +113,8 @@ export interface ScenarioData {
  * 7. The load of a saturation has two or more steps.
  */
 export type ValidScenario = ScenarioData & { readonly [checked]: true };
+
+/** Whether a load calls the user's function or client. */
+export function runsUserCode({ loads }: Pick<ValidScenario, 'loads'>): boolean {
+  return Object.values(loads).some(({ workload }) => workload.kind === 'function' || 'hasClient' in workload);
+}

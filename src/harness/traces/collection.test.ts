@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { sleep, systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
+import { traceIdOf } from '../../telemetry/testing/spans.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import { latencyOf } from '../result/latency.ts';
 import type { KeptTrace, Statistic } from '../result/schema.ts';
@@ -126,6 +127,8 @@ const finish = (recorders: Recorders, more: object = {}) =>
     ...more,
   });
 
+const ENDED = { load: 'orders', operation: 'write', phase: 'baseline', outcome: 'ok', startMs: 0 } as const;
+
 describe('a collection', () => {
   test('has whole traces of the slowest and of every percentile, and says where the time went', async () => {
     const recorders = new Recorders();
@@ -232,6 +235,20 @@ describe('a collection', () => {
     // Others of the slowest are complete.
     expect(explainedBy(traces)).toBe('complete');
     expect(explainedBy({ ...traces, spansLost: 1 })).toBe('partial');
+  });
+
+  test('does not ask for candidates that were replaced before anybody asked', () => {
+    const offer = (number: number, responseMs: number) =>
+      collection.offer({ ...ENDED, traceId: traceIdOf(number), responseMs, serviceMs: responseMs });
+    // All fall into one band, so only the ten slowest and one more can stay.
+    for (let number = 1; number <= 100; number++) {
+      offer(number, 1 + number / 1e6);
+      collection.keepCandidates();
+    }
+    const wanted = collection.takeWanted();
+    expect(wanted).toEqual(expect.arrayContaining([91, 95, 100].map(traceIdOf)));
+    expect(wanted.length).toBeLessThanOrEqual(11);
+    expect(collection.takeWanted()).toEqual([]);
   });
 
   test('of a load that was not traced is empty and writes no file', async () => {

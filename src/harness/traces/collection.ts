@@ -58,6 +58,8 @@ export class TraceCollection {
   readonly #others: TraceReceiver[] = [];
   readonly #selection: TraceSelection;
   readonly #store: TraceStore;
+  /** Candidates that `takeWanted` has not returned yet. */
+  readonly #unasked = new Set<string>();
 
   private constructor(
     clock: Clock,
@@ -105,11 +107,20 @@ export class TraceCollection {
     this.#store.add(spans);
   }
 
-  /** New traces to ask every process for. Call it every second, as processes keep spans briefly. */
-  takeWanted(): string[] {
-    this.#store.forget(this.#selection.takeForgotten());
-    const wanted = this.#selection.take();
+  /** Keeps the spans of new candidates. Call it every second, as other spans wait only briefly. */
+  keepCandidates(): void {
+    const [forgotten, wanted] = [this.#selection.takeForgotten(), this.#selection.take()];
+    this.#store.forget(forgotten);
     this.#store.want(wanted);
+    for (const traceId of forgotten) this.#unasked.delete(traceId);
+    for (const traceId of wanted) this.#unasked.add(traceId);
+  }
+
+  /** Returns the traces to ask every process for: candidates that are new since the last call. */
+  takeWanted(): string[] {
+    this.keepCandidates();
+    const wanted = [...this.#unasked];
+    this.#unasked.clear();
     return wanted;
   }
 

@@ -1,0 +1,52 @@
+// Decides when to fetch the spans of chosen traces. A fetch slows the system under load, and most
+// early choices are replaced later. So we wait as long as the processes safely hold their spans.
+
+/** Call `FetchSchedule.isDue` this often. */
+export const TICK_MS = 1_000;
+
+/** Limits the loss if a node dies by itself. */
+const MOST_TICKS = 10;
+/** A quarter of the writes that a node remembers. */
+const MOST_OPERATIONS = 8_192;
+/** Allows two fetches, because followers have their spans only after the leader was asked. */
+const BEFORE_FAULT_MS = 2.5 * TICK_MS;
+
+export interface FetchScheduleOptions {
+  /** Planned starts of faults, in milliseconds from the start of the scenario. */
+  readonly faultsAtMs: readonly number[];
+  /** Whether operations run the user's code, which may record any number of spans. */
+  readonly runsUserCode: boolean;
+}
+
+export class FetchSchedule {
+  readonly #options: FetchScheduleOptions;
+  #ticks = 0;
+  #fetchedAtTick = 0;
+  #operations = 0;
+
+  constructor(options: FetchScheduleOptions) {
+    this.#options = options;
+  }
+
+  operationEnded(): void {
+    this.#operations++;
+  }
+
+  /**
+   * Returns whether to fetch now. A fault may kill a node with its spans, so every tick is due
+   * shortly before a fault and while it lasts.
+   * @param nowMs milliseconds from the start of the scenario
+   */
+  isDue(nowMs: number, isFaultLasting: boolean): boolean {
+    const { faultsAtMs, runsUserCode } = this.#options;
+    const isFaultNear = isFaultLasting || faultsAtMs.some((atMs) => atMs >= nowMs && atMs <= nowMs + BEFORE_FAULT_MS);
+    const waited = ++this.#ticks - this.#fetchedAtTick;
+    // The pauses double at first. A first fetch after V8 has optimized a node's code for streams
+    // would make it compile all that again.
+    const isLate = waited >= Math.min(this.#fetchedAtTick, MOST_TICKS) || this.#operations >= MOST_OPERATIONS;
+    if (!runsUserCode && !isFaultNear && !isLate) return false;
+    this.#fetchedAtTick = this.#ticks;
+    this.#operations = 0;
+    return true;
+  }
+}
