@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import { systemClock } from '../runtime/clock.ts';
 import { BusyLoop } from './busy-loop.ts';
 
 /** An event loop that the test controls. */
 function loopOf() {
   let [nowMs, idleMs] = [1_000, 300];
-  const loop = new BusyLoop({ nowMs: () => nowMs, idleMs: () => idleMs });
+  const loop = new BusyLoop(nowMs, () => idleMs);
   return {
-    loop,
+    look: () => loop.look(nowMs),
     work: (ms: number) => void (nowMs += ms),
     rest: (ms: number) => {
       nowMs += ms;
@@ -16,23 +17,23 @@ function loopOf() {
 }
 
 test('what arrives while the loop works may have waited since it last rested', () => {
-  const { loop, work, rest } = loopOf();
+  const { look, work, rest } = loopOf();
   rest(50);
-  expect(loop.look()).toBe(0);
+  expect(look()).toBe(0);
   work(8);
-  expect(loop.look()).toBe(8);
+  expect(look()).toBe(8);
   work(2);
-  expect(loop.look()).toBe(10);
+  expect(look()).toBe(10);
   rest(1);
-  expect(loop.look()).toBe(0);
+  expect(look()).toBe(0);
   rest(5);
   work(3);
-  expect(loop.look()).toBe(3);
+  expect(look()).toBe(3);
 });
 
 test('the loop of this thread is looked at', async () => {
-  const loop = new BusyLoop();
+  const loop = new BusyLoop(systemClock.now());
   const until = process.hrtime.bigint() + 20_000_000n;
   while (process.hrtime.bigint() < until);
-  expect(loop.look()).toBeGreaterThanOrEqual(19);
+  expect(loop.look(systemClock.now())).toBeGreaterThanOrEqual(19);
 });

@@ -2,7 +2,7 @@
 // into text for every sample, and a write records about ten samples.
 
 import { systemClock } from '../runtime/clock.ts';
-import { currentContext } from './current-context.ts';
+import { sampledTraceId } from './current-context.ts';
 import { type GivenLabels, LabelGuard } from './label-guard.ts';
 import type { HistogramDefinition } from './signal.ts';
 
@@ -52,11 +52,11 @@ export class Histogram {
     while (bucket < this.#bounds.length && value > (this.#bounds[bucket] as number)) bucket++;
     (series.counts[bucket] as number)++;
     series.sum += value;
-    const context = this.#hasExemplars ? currentContext() : undefined;
     // Only sampled traces can be looked up by id.
-    if (context?.sampled !== true) return;
+    const traceId = this.#hasExemplars ? sampledTraceId() : undefined;
+    if (traceId === undefined) return;
     const timestamp = Math.floor(systemClock.wallTime()) / 1_000;
-    series.exemplars[bucket] = { labelSet: { trace_id: context.traceId }, value, timestamp };
+    series.exemplars[bucket] = { labelSet: { trace_id: traceId }, value, timestamp };
   }
 
   /** The registry calls this at each scrape. */

@@ -63,12 +63,6 @@ export function extractFromMetadata(metadata: MetadataCarrier, options: RootOpti
 
 /** Like `extractFromMetadata`, for HTTP headers. */
 export function extractFromHeaders(headers: HeaderCarrier, options: RootOptions = {}): ExtractedContext {
-  // Nearly every request of a session has this header and no other.
-  const { traceparent } = headers;
-  if (typeof traceparent === 'string' && Object.keys(headers).length === 1) {
-    const parent = parseTraceparent(traceparent);
-    if (parent.ok) return { context: new DistributedContext(parent.value), remote: true };
-  }
   const found: Record<'traceparent' | 'tracestate' | 'baggage', string[]> = { traceparent: [], tracestate: [], baggage: [] };
   const singles: [key: string, value: string][] = [];
   for (const [anyCase, value] of Object.entries(headers)) {

@@ -2,75 +2,52 @@
 // garbage collector would copy it twice and mark it many times.
 
 import { assert } from '../runtime/assert.ts';
+import { type BinaryTraceparent, TRACEPARENT_WORDS } from './binary-traceparent.ts';
 
-const NUMBERS = 14;
-const DIGITS = 64;
+const NUMBERS = 13;
 const SHARED = 3;
 
-/**
- * A row has room for 14 numbers, 64 digits of ids and 3 shared values. Read the values of each kind
- * in the order in which they were written.
- */
+/** Finished work without objects of its own. */
+export interface Row<
+  Numbers extends readonly number[] = readonly number[],
+  Shared extends readonly unknown[] = readonly unknown[],
+> {
+  readonly caller: BinaryTraceparent;
+  /** At most 13. NaN stands for an absent one. */
+  readonly numbers: Numbers;
+  /** At most 3 values that live long anyway, such as the text of a statement. */
+  readonly shared: Shared;
+}
+
 export class Rows {
+  readonly #callers: Int32Array;
   readonly #numbers: Float64Array;
-  readonly #digits: Buffer;
-  readonly #shared: unknown[] = [];
-  #row = 0;
-  #nextNumber = 0;
-  #nextDigit = 0;
-  #nextShared = 0;
+  readonly #shared: unknown[];
 
   constructor(capacity: number) {
-    this.#numbers = new Float64Array(capacity * NUMBERS);
-    this.#digits = Buffer.alloc(capacity * DIGITS);
+    // Filling makes the system provide the memory now, and not page by page under load.
+    this.#callers = new Int32Array(capacity * TRACEPARENT_WORDS).fill(-1);
+    this.#numbers = new Float64Array(capacity * NUMBERS).fill(NaN);
+    this.#shared = Array.from({ length: capacity * SHARED });
   }
 
-  /** Moves to the start of a row, from 0 to `capacity` - 1. */
-  seek(row: number): this {
-    const end = this.#row + 1;
-    assert(
-      this.#nextNumber <= end * NUMBERS && this.#nextDigit <= end * DIGITS && this.#nextShared <= end * SHARED,
-      'work fits in its row',
-    );
-    this.#row = row;
-    this.#nextNumber = row * NUMBERS;
-    this.#nextDigit = row * DIGITS;
-    this.#nextShared = row * SHARED;
-    return this;
+  /** @param place 0 to `capacity` - 1 */
+  set(place: number, { caller, numbers, shared }: Row): void {
+    assert(numbers.length <= NUMBERS && shared.length <= SHARED, 'work fits in its row');
+    for (let at = 0; at < TRACEPARENT_WORDS; at++) this.#callers[place * TRACEPARENT_WORDS + at] = caller[at] as number;
+    for (let at = 0; at < numbers.length; at++) this.#numbers[place * NUMBERS + at] = numbers[at] as number;
+    for (let at = 0; at < shared.length; at++) this.#shared[place * SHARED + at] = shared[at];
   }
 
-  write(value: number | undefined): this {
-    this.#numbers[this.#nextNumber++] = value ?? NaN;
-    return this;
-  }
-
-  read(): number {
-    return this.#numbers[this.#nextNumber++] as number;
-  }
-
-  readOptional(): number | undefined {
-    const value = this.read();
-    return Number.isNaN(value) ? undefined : value;
-  }
-
-  writeId(id: string): this {
-    const start = this.#nextDigit;
-    for (let at = 0; at < id.length; at++) this.#digits[start + at] = id.charCodeAt(at);
-    this.#nextDigit += id.length;
-    return this;
-  }
-
-  readId(digits: 16 | 32): string {
-    return this.#digits.toString('latin1', this.#nextDigit, (this.#nextDigit += digits));
-  }
-
-  /** For values that live long anyway, such as the text of a statement. */
-  writeShared(value: unknown): this {
-    this.#shared[this.#nextShared++] = value;
-    return this;
-  }
-
-  readShared(): unknown {
-    return this.#shared[this.#nextShared++];
+  /** The lists have their full length. Their ends may hold values of earlier rows. */
+  get(place: number): Row {
+    const word = (at: number) => this.#callers[place * TRACEPARENT_WORDS + at] as number;
+    return {
+      caller: [word(0), word(1), word(2), word(3), word(4), word(5), word(6)],
+      numbers: [...this.#numbers.subarray(place * NUMBERS, (place + 1) * NUMBERS)],
+      shared: this.#shared.slice(place * SHARED, (place + 1) * SHARED),
+    };
   }
 }
+
+export const orAbsent = (number: number): number | undefined => (Number.isNaN(number) ? undefined : number);

@@ -3,17 +3,21 @@
 // Hindsight: Tracing Edge-Cases in Distributed Systems" (NSDI 2023).
 
 import { assert } from '../runtime/assert.ts';
+import { type BinaryTraceparent, wordOf } from './binary-traceparent.ts';
 import { Rows } from './rows.ts';
-import type { Span } from './span.ts';
-import type { TracedWork, Unpack } from './tracer.ts';
+import { SAMPLED } from './trace-context.ts';
+import type { PackedWork, TracedWork } from './tracer.ts';
+
+/** Work is stored in groups, because the code and memory for it are seldom in the CPU's caches. */
+const GROUP = 64;
 
 export class SpanRecorder {
-  readonly #work: (TracedWork | Unpack | undefined)[] = [];
+  #waiting: TracedWork[] = [];
+  readonly #work: (TracedWork | PackedWork['unpack'] | undefined)[];
   readonly #rows: Rows;
-  /** A hash of each work's trace id, so that a search need not visit the work itself. */
-  readonly #hashes: Uint16Array;
+  /** The end of each work's trace id, so that a search need not visit the work itself. */
+  readonly #ends: Uint16Array;
   #next = 0;
-  #held = 0;
 
   /**
    * @param capacity pieces of work to keep, >= 1; the oldest are dropped first. Default 65,536,
@@ -22,50 +26,62 @@ export class SpanRecorder {
   constructor(capacity = 65_536) {
     assert(Number.isSafeInteger(capacity) && capacity >= 1, `a recorder keeps at least one piece of work, not ${capacity}`);
     this.#rows = new Rows(capacity);
-    this.#hashes = new Uint16Array(capacity);
+    this.#work = Array.from({ length: capacity });
+    this.#ends = new Uint16Array(capacity);
   }
 
-  /** @param spans the work's spans, if they were already built */
-  add(work: TracedWork, spans?: readonly Span[]): void {
-    if (this.#work[this.#next] === undefined) this.#held++;
-    this.#work[this.#next] = work.pack?.(this.#rows.seek(this.#next)) ?? (spans === undefined ? work : drawn(work, spans));
-    this.#hashes[this.#next] = hashOf(work.traceId);
-    this.#next = (this.#next + 1) % this.#hashes.length;
+  add(work: TracedWork): void {
+    if (this.#waiting.push(work) >= GROUP) this.#storeWaiting();
   }
 
   /** Removes and returns the work of these traces, oldest first. */
   take(traceIds: readonly string[]): TracedWork[] {
-    if (this.#held === 0) return [];
+    this.#storeWaiting();
     const wanted = new Set(traceIds);
-    const isWantedHash = new Uint8Array(HASHES);
-    for (const traceId of wanted) isWantedHash[hashOf(traceId)] = 1;
+    const isWantedEnd = new Uint8Array(ENDS);
+    for (const traceId of wanted) isWantedEnd[wordOf(traceId, LAST_WORD) & (ENDS - 1)] = 1;
     const found: TracedWork[] = [];
-    const places = placesOf(this.#hashes.subarray(0, this.#work.length), isWantedHash);
+    const places = placesOf(this.#ends, isWantedEnd);
     for (const place of [...places.filter((at) => at >= this.#next), ...places.filter((at) => at < this.#next)]) {
-      const kept = this.#work[place];
-      const work = typeof kept === 'function' ? kept(this.#rows.seek(place)) : kept;
+      const work = this.#workAt(place);
       if (work === undefined || !wanted.has(work.traceId)) continue;
       this.#work[place] = undefined;
       found.push(work);
     }
-    this.#held -= found.length;
     return found;
+  }
+
+  #storeWaiting(): void {
+    for (const work of this.#waiting) {
+      const place = this.#next;
+      const packed = work.pack?.();
+      if (packed !== undefined) this.#rows.set(place, packed);
+      this.#work[place] = packed?.unpack ?? work;
+      this.#ends[place] = packed?.caller[LAST_WORD] ?? wordOf(work.traceId, LAST_WORD);
+      this.#next = (place + 1) % this.#ends.length;
+    }
+    this.#waiting = [];
+  }
+
+  #workAt(place: number): TracedWork | undefined {
+    const kept = this.#work[place];
+    if (typeof kept !== 'function') return kept;
+    const row = this.#rows.get(place);
+    return kept({ ...row, caller: notSampled(row.caller) });
   }
 }
 
-const drawn = ({ traceId, sampled }: TracedWork, spans: readonly Span[]): TracedWork => ({ traceId, sampled, draw: () => spans });
+/** The last word of a trace id is random. The recorder keeps 16 bits of it. */
+const LAST_WORD = 3;
+const ENDS = 2 ** 16;
 
-function placesOf(hashes: Uint16Array, isWanted: Uint8Array): number[] {
-  const places: number[] = [];
-  for (let place = 0; place < hashes.length; place++) if (isWanted[hashes[place] as number] === 1) places.push(place);
-  return places;
+/** Sampled work was exported already. When it is drawn again, followers must only store their part. */
+function notSampled([trace0, trace1, trace2, trace3, span0, span1, flags]: BinaryTraceparent): BinaryTraceparent {
+  return [trace0, trace1, trace2, trace3, span0, span1, flags & ~SAMPLED];
 }
 
-const HASHES = 2 ** 16;
-
-/** The last digits of a trace id are the random ones. */
-function hashOf(traceId: string): number {
-  let hash = 0;
-  for (let at = Math.max(0, traceId.length - 5); at < traceId.length; at++) hash = hash * 31 + traceId.charCodeAt(at);
-  return hash % HASHES;
+function placesOf(ends: Uint16Array, isWanted: Uint8Array): number[] {
+  const places: number[] = [];
+  for (let place = 0; place < ends.length; place++) if (isWanted[ends[place] as number] === 1) places.push(place);
+  return places;
 }

@@ -13,7 +13,7 @@ export interface TraceParent {
   readonly random: boolean;
 }
 
-const SAMPLED = 1;
+export const SAMPLED = 1;
 const RANDOM = 2;
 
 const NO_TRACE = '0'.repeat(32);
@@ -27,7 +27,7 @@ const USUAL_TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-0[0-3
  * further fields (section 3.2.4). Refuses version ff, all-zero ids, upper case and other lengths.
  */
 export function parseTraceparent(text: string): Parsed<TraceParent> {
-  // Our own clients send this with every request.
+  // Our HTTP and gRPC loads send this with every request.
   if (USUAL_TRACEPARENT.test(text)) return { ok: true, value: fieldsOf(text, text.charCodeAt(54)) };
   const refuse = (why: string): Parsed<TraceParent> => ({ ok: false, problem: `traceparent ${quote(text)}: ${why}` });
   const header = trimOptionalSpace(text);
@@ -42,12 +42,8 @@ export function parseTraceparent(text: string): Parsed<TraceParent> {
 }
 
 function fieldsOf(header: string, flags: number): TraceParent {
-  return {
-    traceId: header.slice(3, 35),
-    spanId: header.slice(36, 52),
-    sampled: (flags & SAMPLED) !== 0,
-    random: (flags & RANDOM) !== 0,
-  };
+  const { sampled, random } = traceFlagsFrom(flags);
+  return { traceId: header.slice(3, 35), spanId: header.slice(36, 52), sampled, random };
 }
 
 /** Writes version 00. Flags unknown to level 2 are sent as zero (section 3.2.2.5.3). */
@@ -58,6 +54,10 @@ export function formatTraceparent(parent: TraceParent): string {
 /** Returns the flags as a number, as OpenTelemetry uses them. */
 export function traceFlagsOf({ sampled, random }: Pick<TraceParent, 'sampled' | 'random'>): number {
   return (sampled ? SAMPLED : 0) + (random ? RANDOM : 0);
+}
+
+export function traceFlagsFrom(flags: number): Pick<TraceParent, 'sampled' | 'random'> {
+  return { sampled: (flags & SAMPLED) !== 0, random: (flags & RANDOM) !== 0 };
 }
 
 const KEY_CHARACTERS = '[a-z0-9_*/-]';

@@ -1,6 +1,6 @@
 // Sources of trace and span ids: the system's randomness, or a seed if a run must repeat.
 
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomFillSync } from 'node:crypto';
 import type { Random } from '../runtime/random.ts';
 
 export interface IdSource {
@@ -21,6 +21,18 @@ function hexOfPool(digits: number): string {
     used = 0;
   }
   return pool.slice(used, (used += digits));
+}
+
+const words = new Int32Array(POOL_BYTES);
+let wordsUsed = words.length;
+
+/** Returns 32 random bits of an id, as a signed number. */
+export function randomWord(): number {
+  if (wordsUsed === words.length) {
+    randomFillSync(words);
+    wordsUsed = 0;
+  }
+  return words[wordsUsed++] as number;
 }
 
 export const cryptoIds: IdSource = {

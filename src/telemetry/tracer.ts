@@ -4,7 +4,7 @@
 import { BusyLoop } from './busy-loop.ts';
 import { type AttributesOf, type SpanName, SPANS } from './catalogue.ts';
 import type { DistributedContext } from './context.ts';
-import type { Rows } from './rows.ts';
+import type { Row } from './rows.ts';
 import type { AttributeValue, Span, SpanEvent } from './span.ts';
 import { cryptoIds, type IdSource } from './trace-ids.ts';
 
@@ -15,40 +15,42 @@ export interface TracedWork {
   readonly sampled: boolean;
   /** Makes the spans. Called up to seconds later. Spans may get new ids in each call. */
   draw(): readonly Span[];
-  /** Writes the work into a row, if it fits, and returns how to read it. For frequent work. */
-  pack?(row: Rows): Unpack | undefined;
+  /** Returns the work as a row, if it fits into one. For frequent work. */
+  pack?(): PackedWork | undefined;
   /** Export this work but do not store it, because it is reported again when its trace is taken. */
   readonly isRepeated?: boolean;
 }
 
-/** Restores packed work as not sampled, so that followers store their part and don't export it. */
-export type Unpack = (row: Rows) => TracedWork;
+export interface PackedWork<Content extends Row = Row> extends Row<Content['numbers'], Content['shared']> {
+  /** Restores the work. It gets a copy of the row, without `this`. */
+  unpack(this: void, row: Content): TracedWork;
+}
 
 export interface TracerOptions {
   /** Milliseconds since the Unix epoch, on a clock that the trace's processes share if possible. */
   readonly wallTime: () => number;
   readonly onWork: (work: TracedWork) => void;
-  /** Default: this thread's event loop. */
-  readonly loop?: BusyLoop;
+  /** Total time that the event loop has waited for events, milliseconds. Default: this thread's. */
+  readonly idleMs?: () => number;
 }
 
 export class Tracer {
-  readonly #options: TracerOptions;
+  /** See `TracerOptions.wallTime`. */
+  readonly now: () => number;
   /** Call its `look` when a message arrives, because the message may have waited that long. */
   readonly loop: BusyLoop;
+  readonly #onWork: TracerOptions['onWork'];
 
-  constructor(options: TracerOptions) {
-    this.#options = options;
-    this.loop = options.loop ?? new BusyLoop();
+  constructor({ wallTime, onWork, idleMs }: TracerOptions) {
+    this.now = wallTime;
+    this.loop = new BusyLoop(wallTime(), idleMs);
+    this.#onWork = onWork;
   }
 
-  now(): number {
-    return this.#options.wallTime();
-  }
-
-  ended(work: TracedWork): void {
-    this.#options.onWork(work);
-    this.loop.look();
+  /** @param nowMs the reading of `now`, if the caller has it */
+  ended(work: TracedWork, nowMs = this.now()): void {
+    this.#onWork(work);
+    this.loop.look(nowMs);
   }
 }
 

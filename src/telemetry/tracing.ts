@@ -26,7 +26,7 @@ const PART = 128;
  * they are made together, and a leader then asks its followers for theirs in one frame.
  */
 const GROUP = 128;
-const GROUP_MS = 250;
+const GROUP_MS = 1_000;
 
 export class Tracing {
   readonly tracer: Tracer;
@@ -87,7 +87,10 @@ export class Tracing {
     for (const work of this.#sampled.splice(0)) {
       const spans = work.draw();
       this.#live?.add(spans);
-      if (work.isRepeated !== true) this.#recorder.add(work, spans);
+      if (work.isRepeated !== true) this.#recorder.add(work.pack?.() === undefined ? drawn(work, spans) : work);
     }
   }
 }
+
+/** Keeps the ids of exported spans. Packed work needs less memory, and is drawn again instead. */
+const drawn = ({ traceId, sampled }: TracedWork, spans: readonly Span[]): TracedWork => ({ traceId, sampled, draw: () => spans });

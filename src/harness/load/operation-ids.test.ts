@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
+import { fromBinary } from '../../telemetry/binary-traceparent.ts';
 import { parseTraceparent } from '../../telemetry/trace-context.ts';
 import { seededIds } from '../../telemetry/trace-ids.ts';
 import { OperationIds, requestSpanIdOf, rootSpanIdOf } from './operation-ids.ts';
@@ -61,8 +62,8 @@ test('what travels with a request names its span, and says that the id is random
     const traceId = ids.traceIdOf(number);
     const expected = { traceId, spanId: requestSpanIdOf(traceId), sampled: ids.isSampled(number), random: true };
     expect(parseTraceparent(ids.traceparentOf(number))).toEqual({ ok: true, value: expected });
-    expect(ids.contextOf(number, true)).toMatchObject(expected);
-    expect(ids.contextOf(number, false)).toMatchObject({ traceId, spanId: rootSpanIdOf(traceId) });
+    expect(fromBinary(ids.contextOf(number, true))).toMatchObject(expected);
+    expect(fromBinary(ids.contextOf(number, false))).toMatchObject({ traceId, spanId: rootSpanIdOf(traceId) });
     sampled.add(expected.sampled);
   }
   expect(sampled.size).toBe(2);

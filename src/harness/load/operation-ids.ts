@@ -1,7 +1,7 @@
 // Gives every operation a trace. Hardly any is ever looked at, so an operation has only a number.
 // All ids of its trace follow from that, here and where its spans are made later.
 
-import { DistributedContext } from '../../telemetry/context.ts';
+import { type BinaryTraceparent, traceIdOf } from '../../telemetry/binary-traceparent.ts';
 import { traceFlagsOf } from '../../telemetry/trace-context.ts';
 
 const WORD = 2 ** 32;
@@ -27,15 +27,14 @@ export class OperationIds {
   readonly #generator: string;
   readonly #keys: readonly [high: number, low: number, sample: number];
   readonly #sampledBelow: number;
-  /** Space to build a trace id in. It begins with the generator's part. */
-  readonly #id: Buffer;
+  readonly #generatorWord: number;
   #begun = 0;
 
   /** @param seed a random trace id @param sample share of the traces to sample, 0 to 1 */
   constructor(seed: string, sample: number) {
     const [generator, ...keys] = [0, 8, 16, 24].map((at) => Number.parseInt(seed.slice(at, at + 8), 16));
     this.#generator = hexOf(generator as number);
-    this.#id = Buffer.alloc(16, this.#generator, 'hex');
+    this.#generatorWord = (generator as number) | 0;
     this.#keys = keys as [number, number, number];
     this.#sampledBelow = sample * WORD;
   }
@@ -47,10 +46,7 @@ export class OperationIds {
   }
 
   traceIdOf(number: number): string {
-    this.#id.writeUInt32BE(number, 4);
-    this.#id.writeUInt32BE(scatter(number ^ this.#keys[0]), 8);
-    this.#id.writeUInt32BE(scatter(number ^ this.#keys[1]), 12);
-    return this.#id.toString('hex');
+    return traceIdOf(this.contextOf(number, false));
   }
 
   /** Samplers use other bits, so a collector still keeps the share that it wants. */
@@ -59,10 +55,11 @@ export class OperationIds {
   }
 
   /** @param isRequest whether the operation is a single request to the system */
-  contextOf(number: number, isRequest: boolean): DistributedContext {
-    const traceId = this.traceIdOf(number);
-    const spanId = isRequest ? requestSpanIdOf(traceId) : rootSpanIdOf(traceId);
-    return new DistributedContext({ traceId, spanId, sampled: this.isSampled(number) });
+  contextOf(number: number, isRequest: boolean): BinaryTraceparent {
+    const high = scatter(number ^ this.#keys[0]) | 0;
+    const low = scatter(number ^ this.#keys[1]) | 0;
+    const flags = traceFlagsOf({ sampled: this.isSampled(number), random: true });
+    return [this.#generatorWord, number | 0, high, low, isRequest ? low : high, isRequest ? high : low, flags];
   }
 
   /** The W3C header of a request. Made for every request of an HTTP load, so it must be fast. */

@@ -111,7 +111,7 @@ export class SharedHttp {
           drawRequest(drawing, caller.spanId, context.spanId, endedRequest(answer.exchange, startMs, endMs, error));
           return drawing.spans;
         };
-        tracer.ended({ traceId: caller.traceId, sampled: caller.sampled, draw });
+        tracer.ended({ traceId: caller.traceId, sampled: caller.sampled, draw }, endMs);
       },
     };
   }

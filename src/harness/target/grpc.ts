@@ -202,7 +202,7 @@ async function call(
     signal,
   });
   const line = { protocol: 'grpc', method: workload.method, url: channel.endpoint } as const;
-  const exchange = { ...result.exchange, ...(tracer && { line, loopMs: tracer.loop.look() }) };
+  const exchange = { ...result.exchange, ...(tracer && { line, loopMs: tracer.loop.look(tracer.now()) }) };
   const answer = answerOf({ ...result, exchange }, replies === 0 && !method.replyStream);
   if (check === undefined || answer.outcome !== 'ok') return answer;
   const problem = await problemOf(check, method, messages);

@@ -222,7 +222,7 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
       resent: this.#resent,
       line,
       status: this.#status === 0 ? undefined : this.#status,
-      loopMs: this.#context.loop?.look(nowMs),
+      loopMs: this.#context.loop?.look(this.#context.clock.wallTime()),
     };
   }
 }

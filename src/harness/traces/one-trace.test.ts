@@ -3,6 +3,7 @@
 
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
+import { fromBinary } from '../../telemetry/binary-traceparent.ts';
 import { outgoingSpan, readableSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import type { Span } from '../../telemetry/span.ts';
 import { type TracedWork, Tracer } from '../../telemetry/tracer.ts';
@@ -37,7 +38,7 @@ function spansOfWrite(): Span[] {
   const attempt = call.beginAttempt();
   attempt.endpoint = '127.0.0.1:7401';
   clock.advance(1);
-  const write = writeTo(leader, 7, attempt.context, 1);
+  const write = writeTo(leader, 7, fromBinary(attempt.context), 1);
   for (const peer of ['n2', 'n3']) leader.tracing.sending(peer, [appendRequest(7, 7)]);
   const own = leader.tracing.appending(1, 7);
   clock.advance(1);

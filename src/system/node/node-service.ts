@@ -4,7 +4,8 @@
 import { Metadata } from '@grpc/grpc-js';
 import { onAbort } from '../../runtime/abort.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
-import { type ExtractedContext, extractFromHeaders, extractFromMetadata } from '../../telemetry/propagation.ts';
+import { type BinaryTraceparent, isBinaryTraceparent, isSampled, toBinary } from '../../telemetry/binary-traceparent.ts';
+import { extractFromHeaders, extractFromMetadata } from '../../telemetry/propagation.ts';
 import { withContext } from '../../telemetry/current-context.ts';
 import type { DistributedMetrics } from '../../telemetry/metrics.ts';
 import type { ActorRef } from '../actor/system.ts';
@@ -75,19 +76,27 @@ export class NodeService implements HttpBackend, ClusterBackend {
   }
 
   execute(query: Query, call: CallContext): Promise<QueryAnswer> {
-    const hasContext = call.context instanceof Metadata || Object.keys(call.context).length > 0;
-    if (!hasContext) return this.#measured(query, call, undefined);
-    const { context, remote, problem } = contextOf(call.context);
-    if (problem !== undefined)
-      this.#options.metrics.inc('distributed_context_problems_total', {
-        transport: call.context instanceof Metadata ? 'grpc' : 'http',
-      });
-    const { tracing } = this.#options;
+    const caller = this.#callerOf(call);
     // Callers that send no trace want none.
-    const trace = remote && tracing ? new RequestTrace(tracing, context, call.scheme) : undefined;
-    const run = () => this.#measured(query, call, trace);
+    if (caller === undefined) return this.#measured(query, call, undefined);
+    const { tracing } = this.#options;
+    const trace = tracing && new RequestTrace(tracing, caller, call.scheme);
     // Only exemplars read the context, and only sampled traces become exemplars.
-    return context.sampled ? withContext(context, run) : run();
+    return isSampled(caller) ? withContext(caller, () => this.#measured(query, call, trace)) : this.#measured(query, call, trace);
+  }
+
+  /** Returns the span that sent the request. Counts malformed contexts. */
+  #callerOf({ traceparent, context: carrier, scheme }: CallContext): BinaryTraceparent | undefined {
+    const transport = scheme === undefined ? 'grpc' : 'http';
+    if (traceparent !== undefined && traceparent.length > 0) {
+      if (isBinaryTraceparent(traceparent)) return traceparent;
+      this.#options.metrics.inc('distributed_context_problems_total', { transport });
+      return undefined;
+    }
+    if (!(carrier instanceof Metadata) && Object.keys(carrier).length === 0) return undefined;
+    const { context, remote, problem } = carrier instanceof Metadata ? extractFromMetadata(carrier) : extractFromHeaders(carrier);
+    if (problem !== undefined) this.#options.metrics.inc('distributed_context_problems_total', { transport });
+    return remote ? toBinary(context) : undefined;
   }
 
   async #measured(query: Query, call: CallContext, trace: RequestTrace | undefined): Promise<QueryAnswer> {
@@ -313,10 +322,4 @@ function kindOf(sql: string): 'read' | 'write' {
     if (error instanceof SqlTextError) throw new RpcError(error.code, error.message, { cause: error });
     throw error;
   }
-}
-
-function contextOf(carrier: CallContext['context']): ExtractedContext {
-  // Nobody records the context that replaces a missing one, so it must not become an exemplar.
-  const stand = { sampled: false };
-  return carrier instanceof Metadata ? extractFromMetadata(carrier, stand) : extractFromHeaders(carrier, stand);
 }

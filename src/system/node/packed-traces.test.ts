@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
+import { toBinary } from '../../telemetry/binary-traceparent.ts';
 import { DistributedContext } from '../../telemetry/context.ts';
 import { SpanRecorder } from '../../telemetry/span-recorder.ts';
 import type { TracedWork } from '../../telemetry/tracer.ts';
 import { CallTrace } from '../rpc/call-trace.ts';
 import { RequestTrace } from './request-trace.ts';
 import { tracedNode, writeTo } from './testing/traced-node.ts';
+
+const newCaller = () => toBinary(DistributedContext.root());
 
 /** Work of every shape. No two steps have the same time. */
 function everyKindOfWork(): TracedWork[] {
@@ -23,8 +26,8 @@ function everyKindOfWork(): TracedWork[] {
     () => write.spans(),
   );
   writeTo(node, 8).spans('leadership-lost');
-  new RequestTrace(tracing, DistributedContext.root(), 'https').end('fail', 'overloaded');
-  const read = new RequestTrace(tracing, DistributedContext.root(), undefined);
+  new RequestTrace(tracing, newCaller(), 'https').end('fail', 'overloaded');
+  const read = new RequestTrace(tracing, newCaller(), undefined);
   const times = read.enqueue('read', 5);
   inOrder(
     () => (times.drainedMs = tracing.now()),
@@ -35,7 +38,7 @@ function everyKindOfWork(): TracedWork[] {
     () => read.end('ok', undefined),
   );
   for (const errors of [[undefined], ['not-leader', undefined], ['constraint']] as const) {
-    const call = new CallTrace(tracing.tracer, DistributedContext.root(), 'select ?', true);
+    const call = new CallTrace(tracing.tracer, newCaller(), 'select ?', true);
     for (const error of errors) {
       clock.advance(1);
       const attempt = Object.assign(call.beginAttempt(), { endpoint: 'n1:7401', frameRequests: 4 });
@@ -67,4 +70,26 @@ test('work comes out of the recorder with the same spans, also where it replaced
   expect(taken.map(drawingOf)).toEqual(work.map(drawingOf));
   // Only the two unusual calls stayed on the heap.
   expect(taken.filter((each) => work.includes(each))).toHaveLength(2);
+});
+
+test('a write that failed does not show a commit that came after its end', () => {
+  const node = tracedNode();
+  const write = writeTo(node, 7);
+  node.clock.advance(5);
+  write.spans('leadership-lost');
+  const recorder = new SpanRecorder(8);
+  for (const work of node.work) recorder.add(work);
+  node.clock.advance(5);
+  write.commit();
+  const spans = recorder.take([write.caller.traceId]).flatMap((work) => work.draw());
+  expect(spans.at(-1)).toMatchObject({ name: 'raft.quorum', endMs: spans[0]?.endMs, error: 'leadership-lost' });
+});
+
+test('sampled work comes out as not sampled, so that followers do not export their part twice', () => {
+  const node = tracedNode();
+  const write = writeTo(node, 7, DistributedContext.root({ sampled: true }));
+  write.spans();
+  const recorder = new SpanRecorder(8);
+  for (const work of node.work) recorder.add(work);
+  expect(recorder.take([write.caller.traceId]).map(({ sampled }) => sampled)).toEqual([false]);
 });

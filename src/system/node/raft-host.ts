@@ -279,12 +279,14 @@ export class RaftHost {
         );
         this.#ports.meter.onProposals('refused', 1);
         break;
-      case 'read-ready':
+      case 'read-ready': {
+        const readyMs = this.#ports.tracing?.now();
         for (const request of this.#takeReads(effect.id)) {
-          if (request.trace) request.trace.readyMs = this.#ports.tracing?.now() ?? 0;
+          if (request.trace) request.trace.readyMs = readyMs;
           request.resolve();
         }
         break;
+      }
       case 'read-rejected':
         for (const request of this.#takeReads(effect.id)) request.reject(this.#notLeader(effect.leader));
         break;

@@ -107,15 +107,15 @@ test('a write whose leader lost its role has waited for a commit in vain', () =>
 test('of a node that has done very much only the last is remembered, in bounded memory', () => {
   const node = tracedNode({ peers: ['n2'] });
   const first = writeTo(node, 1);
-  for (let index = 1; index <= 20_000; index++) {
+  for (let index = 1; index <= 40_000; index++) {
     node.append(index, index, 0.001);
     node.tracing.sending('n2', [appendRequest(index, index)]);
     node.tracing.received(accepted('n2', index));
     if (index === 1) first.commit();
   }
   expect(named(first.spans(), 'raft.quorum')[0]?.attributes['windtunnel.raft.durable_on']).toBe('');
-  const last = writeTo(node, 20_001);
-  node.append(20_001, 20_001, 1);
+  const last = writeTo(node, 40_001);
+  node.append(40_001, 40_001, 1);
   last.commit();
   expect(named(last.spans(), 'raft.append')).toHaveLength(1);
 });

@@ -3,7 +3,7 @@
 // trace of a write, its spans are made from that. The trace shows all that the write waited for,
 // even if one batch carried many writes.
 
-import type { DistributedContext } from '../../telemetry/context.ts';
+import type { TraceParent } from '../../telemetry/trace-context.ts';
 import { Drawing, type Tracer } from '../../telemetry/tracer.ts';
 import type { Message, NodeId, RaftEvent } from '../raft/protocol.ts';
 import type { SpanRequest } from '../rpc/peer-wire.ts';
@@ -56,8 +56,8 @@ interface PeerHistory {
   readonly acknowledged: Recent<Acknowledged>;
 }
 
-/** History length: several seconds on a busy node. Traces are requested every second. */
-const REMEMBERED = 8_192;
+/** History length: more than ten seconds on a busy node. Traces are requested sooner. */
+const REMEMBERED = 32_768;
 /** Limit for one peer, until the next turn of the Raft actor. */
 const MOST_REQUESTS = 4_096;
 
@@ -97,15 +97,10 @@ export class RaftTracing {
   /** Call this when entries go to the disk. `lastIndex` is that of the last one. */
   appending(entries: number, lastIndex: number): AppendTrace | undefined {
     if (entries === 0) return undefined;
-    const loopMs = this.tracer.loop.look();
+    const startMs = this.tracer.now();
+    const loopMs = this.tracer.loop.look(startMs);
     const firstIndex = lastIndex - entries + 1;
-    return {
-      firstIndex,
-      lastIndex,
-      term: this.#here['windtunnel.raft.term'],
-      loopMs,
-      startMs: this.tracer.now(),
-    };
+    return { firstIndex, lastIndex, term: this.#here['windtunnel.raft.term'], loopMs, startMs };
   }
 
   /** Call this when the entries are durable. `syncSeconds` is the duration of the last fsync. */
@@ -131,7 +126,8 @@ export class RaftTracing {
     if (message.type !== 'append-response' || !message.accepted) return;
     const acknowledged = this.#peers.get(message.from)?.acknowledged;
     if (acknowledged === undefined || (acknowledged.size > 0 && acknowledged.cell(0, LAST_INDEX) === message.matchIndex)) return;
-    acknowledged.add([this.tracer.loop.look(), message.matchIndex, this.tracer.now()]);
+    const nowMs = this.tracer.now();
+    acknowledged.add([this.tracer.loop.look(nowMs), message.matchIndex, nowMs]);
   }
 
   /**
@@ -139,7 +135,7 @@ export class RaftTracing {
    * the entry was durable by then. Returns their nodes, and asks the peers among them for their
    * part.
    */
-  drawQuorum(drawing: Drawing, context: DistributedContext, parentSpanId: string, write: CommittedWrite): NodeId[] {
+  drawQuorum(drawing: Drawing, context: TraceParent, parentSpanId: string, write: CommittedWrite): NodeId[] {
     const nodes: NodeId[] = [];
     const own = this.#appendOf(write.index);
     if (own !== undefined && own[TIME] <= write.committedMs) {
@@ -151,7 +147,7 @@ export class RaftTracing {
       if (acknowledged === undefined) continue;
       const [loopMs, , endMs] = acknowledged;
       const { times, startMs } = sendingOf(history.sent, write, endMs);
-      const own = context.child();
+      const own = { ...context, spanId: drawing.newSpanId() };
       drawing.add('raft.replicate', parentSpanId, {
         spanId: own.spanId,
         startMs,

@@ -7,7 +7,8 @@ export class Recent<Row extends readonly number[]> {
 
   /** @param capacity number of rows, >= 1 */
   constructor(capacity: number, width: Row['length']) {
-    this.#cells = new Float64Array(capacity * width);
+    // Filling makes the system provide the memory now, and not page by page under load.
+    this.#cells = new Float64Array(capacity * width).fill(NaN);
     this.#capacity = capacity;
     this.#width = width;
   }

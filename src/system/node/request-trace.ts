@@ -1,11 +1,12 @@
 // The steps of one request at the node that received it. Spans are made from them when somebody
 // wants the trace.
 
-import type { DistributedContext } from '../../telemetry/context.ts';
-import type { Rows } from '../../telemetry/rows.ts';
+import { type BinaryTraceparent, fromBinary, isSampled, traceIdOf } from '../../telemetry/binary-traceparent.ts';
+import { orAbsent, type Row } from '../../telemetry/rows.ts';
 import type { Span } from '../../telemetry/span.ts';
-import { Drawing, type TracedWork, type Unpack } from '../../telemetry/tracer.ts';
-import { EXECUTE, packCaller, rpcStatusOf, unpackCaller } from '../rpc/call-trace.ts';
+import type { TraceParent } from '../../telemetry/trace-context.ts';
+import { Drawing, type PackedWork, type TracedWork } from '../../telemetry/tracer.ts';
+import { EXECUTE, rpcStatusOf } from '../rpc/call-trace.ts';
 import type { ErrorCode } from '../rpc/errors.ts';
 import { httpStatusOf } from './http-status.ts';
 import type { Here, RaftTracing } from './raft-tracing.ts';
@@ -48,10 +49,29 @@ const QUERY = { 'http.request.method': 'POST', 'http.route': '/query', 'url.path
 const OUTCOMES = ['ok', 'fail', 'info'] as const;
 const KINDS = [undefined, 'read', 'write'] as const;
 
+type PackedRequest = Row<
+  [
+    term: number,
+    outcome: number,
+    startMs: number,
+    endMs: number,
+    loopMs: number,
+    kind: number,
+    arrivedMs: number,
+    depth: number,
+    drainedMs: number,
+    indexOrReadyMs: number,
+    committedOrWaitStartMs: number,
+    appliedOrReadStartMs: number,
+    appliedEntriesOrReadEndMs: number,
+  ],
+  [raft: RaftTracing, scheme: 'http' | 'https' | undefined, error: ErrorCode | undefined]
+>;
+
 export class RequestTrace implements TracedWork {
   readonly #raft: RaftTracing;
   #here: Here;
-  readonly #caller: DistributedContext;
+  readonly #caller: BinaryTraceparent;
   readonly #scheme: 'http' | 'https' | undefined;
   #startMs: number;
   #loopMs: number;
@@ -65,21 +85,21 @@ export class RequestTrace implements TracedWork {
   #error: ErrorCode | undefined;
 
   /** @param scheme undefined for gRPC */
-  constructor(raft: RaftTracing, caller: DistributedContext, scheme: 'http' | 'https' | undefined) {
+  constructor(raft: RaftTracing, caller: BinaryTraceparent, scheme: 'http' | 'https' | undefined) {
     this.#raft = raft;
     this.#here = raft.here;
     this.#caller = caller;
     this.#scheme = scheme;
-    this.#loopMs = raft.tracer.loop.look();
     this.#startMs = raft.now();
+    this.#loopMs = raft.tracer.loop.look(this.#startMs);
   }
 
   get traceId(): string {
-    return this.#caller.traceId;
+    return traceIdOf(this.#caller);
   }
 
   get sampled(): boolean {
-    return this.#caller.sampled;
+    return isSampled(this.#caller);
   }
 
   /**
@@ -108,47 +128,60 @@ export class RequestTrace implements TracedWork {
     this.#endMs = this.#raft.now();
     this.#outcome = outcome;
     this.#error = error;
-    this.#raft.tracer.ended(this);
+    // Consensus may go on after a failure, but the request does not wait for those steps.
+    if (error !== undefined && this.#times !== undefined) this.#times = { ...this.#times };
+    this.#raft.tracer.ended(this, this.#endMs);
   }
 
-  pack(row: Rows): Unpack {
+  pack(): PackedWork<PackedRequest> {
     const times = this.#times;
-    packCaller(row, this.#caller).writeShared(this.#raft).writeShared(this.#scheme).writeShared(this.#error);
-    row.write(this.#here['windtunnel.raft.term']).write(OUTCOMES.indexOf(this.#outcome));
-    row.write(this.#startMs).write(this.#endMs).write(this.#loopMs);
-    row.write(KINDS.indexOf(times?.kind)).write(times?.arrivedMs).write(times?.depth).write(times?.drainedMs);
-    if (times?.kind === 'write')
-      row.write(times.index).write(times.committedMs).write(times.appliedMs).write(times.appliedEntries);
-    else row.write(times?.readyMs).write(this.#waitStartMs).write(this.#readStartMs).write(this.#readEndMs);
-    return RequestTrace.#unpack;
+    const isWrite = times?.kind === 'write';
+    return {
+      caller: this.#caller,
+      numbers: [
+        this.#here['windtunnel.raft.term'],
+        OUTCOMES.indexOf(this.#outcome),
+        this.#startMs,
+        this.#endMs,
+        this.#loopMs,
+        KINDS.indexOf(times?.kind),
+        times?.arrivedMs ?? NaN,
+        times?.depth ?? NaN,
+        times?.drainedMs ?? NaN,
+        (isWrite ? times.index : times?.readyMs) ?? NaN,
+        (isWrite ? times.committedMs : this.#waitStartMs) ?? NaN,
+        (isWrite ? times.appliedMs : this.#readStartMs) ?? NaN,
+        (isWrite ? times.appliedEntries : this.#readEndMs) ?? NaN,
+      ],
+      shared: [this.#raft, this.#scheme, this.#error],
+      unpack: RequestTrace.#unpack,
+    };
   }
 
-  static readonly #unpack: Unpack = (row) => {
-    const trace = new RequestTrace(
-      row.readShared() as RaftTracing,
-      unpackCaller(row),
-      row.readShared() as 'http' | 'https' | undefined,
-    );
-    trace.#error = row.readShared() as ErrorCode | undefined;
-    trace.#here = { 'windtunnel.node.id': trace.#here['windtunnel.node.id'], 'windtunnel.raft.term': row.read() };
-    trace.#outcome = OUTCOMES[row.read()] ?? 'info';
-    trace.#startMs = row.read();
-    trace.#endMs = row.read();
-    trace.#loopMs = row.read();
-    const kind = KINDS[row.read()];
-    const times = newTimes(kind ?? 'read', row.read(), row.read());
-    times.drainedMs = row.readOptional();
-    const steps = [row.readOptional(), row.readOptional(), row.readOptional(), row.readOptional()];
+  static #unpack(this: void, { caller, numbers, shared: [raft, scheme, error] }: PackedRequest): RequestTrace {
+    const [term, outcome, startMs, endMs, loopMs, kindAt, arrivedMs, depth, drainedMs, ...rest] = numbers;
+    const trace = new RequestTrace(raft, caller, scheme);
+    trace.#error = error;
+    trace.#here = { ...trace.#here, 'windtunnel.raft.term': term };
+    trace.#outcome = OUTCOMES[outcome] ?? 'info';
+    trace.#startMs = startMs;
+    trace.#endMs = endMs;
+    trace.#loopMs = loopMs;
+    const kind = KINDS[kindAt];
+    const times = newTimes(kind ?? 'read', arrivedMs, depth);
+    times.drainedMs = orAbsent(drainedMs);
+    const steps = rest.map(orAbsent);
     if (kind === 'write') [times.index, times.committedMs, times.appliedMs, times.appliedEntries] = steps;
     else [times.readyMs, trace.#waitStartMs, trace.#readStartMs, trace.#readEndMs] = steps;
     trace.#times = kind && times;
     return trace;
-  };
+  }
 
   draw(): readonly Span[] {
-    const drawing = new Drawing(this.#caller);
+    const caller = fromBinary(this.#caller);
+    const drawing = new Drawing(caller);
     const scheme = this.#scheme;
-    const server = drawing.add('rpc.server', this.#caller.spanId, {
+    const server = drawing.add('rpc.server', caller.spanId, {
       name: scheme === undefined ? EXECUTE['rpc.method'] : `${QUERY['http.request.method']} ${QUERY['http.route']}`,
       startMs: this.#startMs,
       endMs: this.#endMs,
@@ -160,7 +193,7 @@ export class RequestTrace implements TracedWork {
       },
       error: this.#error,
     });
-    if (this.#times !== undefined) this.#drawConsensus(drawing, server, this.#times);
+    if (this.#times !== undefined) this.#drawConsensus(drawing, caller, server, this.#times);
     this.#drawRead(drawing, server);
     return drawing.spans;
   }
@@ -174,7 +207,7 @@ export class RequestTrace implements TracedWork {
   }
 
   /** A step that had not ended when the request failed gets the error. */
-  #drawConsensus(drawing: Drawing, server: string, times: RequestTimes): void {
+  #drawConsensus(drawing: Drawing, caller: TraceParent, server: string, times: RequestTimes): void {
     const raft = this.#raft;
     const here = this.#here;
     const endMs = this.#endMs;
@@ -186,7 +219,7 @@ export class RequestTrace implements TracedWork {
       const durableOn =
         committedMs === undefined
           ? []
-          : raft.drawQuorum(drawing, this.#caller, spanId, { index, proposedMs: drainedMs, committedMs, here });
+          : raft.drawQuorum(drawing, caller, spanId, { index, proposedMs: drainedMs, committedMs, here });
       drawing.add('raft.quorum', server, {
         spanId,
         startMs: drainedMs,

@@ -2,10 +2,10 @@
 // them.
 
 import { status as grpcStatus } from '@grpc/grpc-js';
-import { DistributedContext } from '../../telemetry/context.ts';
-import type { Rows } from '../../telemetry/rows.ts';
+import { type BinaryTraceparent, childOf, fromBinary, isSampled, traceIdOf } from '../../telemetry/binary-traceparent.ts';
+import { orAbsent, type Row } from '../../telemetry/rows.ts';
 import type { Span } from '../../telemetry/span.ts';
-import { Drawing, type TracedWork, type Tracer, type Unpack } from '../../telemetry/tracer.ts';
+import { Drawing, type PackedWork, type TracedWork, type Tracer } from '../../telemetry/tracer.ts';
 import { summaryOf } from '../store/sql-summary.ts';
 import { type ErrorCode, ERRORS } from './errors.ts';
 
@@ -16,83 +16,95 @@ export function rpcStatusOf(error: ErrorCode | undefined): string {
   return grpcStatus[error === undefined ? grpcStatus.OK : ERRORS[error].status] ?? 'UNKNOWN';
 }
 
-export function packCaller(row: Rows, { traceId, spanId, random }: DistributedContext): Rows {
-  return row
-    .writeId(traceId)
-    .writeId(spanId)
-    .write(random ? 1 : 0);
-}
-
-export function unpackCaller(row: Rows): DistributedContext {
-  return new DistributedContext({ traceId: row.readId(32), spanId: row.readId(16), sampled: false, random: row.read() === 1 });
-}
+type UsualCall = Row<
+  [
+    startMs: number,
+    endMs: number,
+    isParameterized: number,
+    attemptSpan0: number,
+    attemptSpan1: number,
+    attemptEndMs: number,
+    frameRequests: number,
+    loopMs: number,
+  ],
+  [tracer: Tracer, sql: string, endpoint: string]
+>;
 
 /** Times come from `Tracer.now`. */
 export class CallTrace implements TracedWork {
-  readonly tracer: Tracer;
-  readonly #caller: DistributedContext;
+  readonly #tracer: Tracer;
+  readonly #caller: BinaryTraceparent;
   readonly #sql: string;
   readonly #isParameterized: boolean;
-  #startMs: number;
-  #attempts: readonly AttemptTrace[] = [];
+  readonly #startMs: number;
+  #attempts: AttemptTrace[] | undefined;
   #endMs = 0;
   #error: ErrorCode | undefined;
 
-  /** @param caller context of the trace that the call belongs to */
-  constructor(tracer: Tracer, caller: DistributedContext, sql: string, isParameterized: boolean) {
-    this.tracer = tracer;
+  constructor(tracer: Tracer, caller: BinaryTraceparent, sql: string, isParameterized: boolean, startMs = tracer.now()) {
+    this.#tracer = tracer;
     this.#caller = caller;
     this.#sql = sql;
     this.#isParameterized = isParameterized;
-    this.#startMs = tracer.now();
+    this.#startMs = startMs;
   }
 
   get traceId(): string {
-    return this.#caller.traceId;
+    return traceIdOf(this.#caller);
   }
 
   get sampled(): boolean {
-    return this.#caller.sampled;
+    return isSampled(this.#caller);
   }
 
+  /** The first attempt begins with the call. */
   beginAttempt(): AttemptTrace {
-    const attempt = new AttemptTrace(this.tracer, this.#caller.child());
-    // `push` would reserve 17 slots.
-    this.#attempts = this.#attempts.length === 0 ? [attempt] : [...this.#attempts, attempt];
+    const earlier = this.#attempts;
+    const attempt = new AttemptTrace(this.#tracer, childOf(this.#caller), earlier ? this.#tracer.now() : this.#startMs);
+    if (earlier) earlier.push(attempt);
+    else this.#attempts = [attempt];
     return attempt;
   }
 
   end(error: ErrorCode | undefined): void {
-    this.#endMs = this.tracer.now();
+    this.#endMs = this.#tracer.now();
     this.#error = error;
-    this.tracer.ended(this);
+    this.#tracer.ended(this, this.#endMs);
   }
 
   /** Packs the usual call, whose first attempt succeeded without waiting. */
-  pack(row: Rows): Unpack | undefined {
-    const attempt = this.#attempts[0];
-    if (this.#error !== undefined || this.#attempts.length !== 1 || attempt?.isUsual !== true) return undefined;
-    packCaller(row, this.#caller).writeShared(this.tracer).writeShared(this.#sql);
-    row
-      .write(this.#isParameterized ? 1 : 0)
-      .write(this.#startMs)
-      .write(this.#endMs);
-    attempt.pack(row);
-    return CallTrace.#unpack;
+  pack(): PackedWork<UsualCall> | undefined {
+    const attempt = this.#attempts?.[0];
+    if (this.#error !== undefined || attempt?.isUsual !== true) return undefined;
+    const { context, endMs = NaN, frameRequests = NaN, loopMs = NaN } = attempt;
+    return {
+      caller: this.#caller,
+      numbers: [this.#startMs, this.#endMs, this.#isParameterized ? 1 : 0, context[4], context[5], endMs, frameRequests, loopMs],
+      shared: [this.#tracer, this.#sql, attempt.endpoint],
+      unpack: CallTrace.#unpack,
+    };
   }
 
-  static readonly #unpack: Unpack = (row) => {
-    const call = new CallTrace(row.readShared() as Tracer, unpackCaller(row), row.readShared() as string, row.read() === 1);
-    call.#startMs = row.read();
-    call.#endMs = row.read();
-    call.#attempts = [AttemptTrace.unpack(row, call)];
+  static #unpack(this: void, { caller, numbers, shared: [tracer, sql, endpoint] }: UsualCall): CallTrace {
+    const [startMs, endMs, isParameterized, span0, span1, attemptEndMs, frameRequests, loopMs] = numbers;
+    const [trace0, trace1, trace2, trace3, , , flags] = caller;
+    const attempt = new AttemptTrace(tracer, [trace0, trace1, trace2, trace3, span0, span1, flags], startMs);
+    attempt.endpoint = endpoint;
+    attempt.endMs = attemptEndMs;
+    attempt.frameRequests = orAbsent(frameRequests);
+    attempt.loopMs = orAbsent(loopMs);
+    const call = new CallTrace(tracer, caller, sql, isParameterized === 1, startMs);
+    call.#endMs = endMs;
+    call.#attempts = [attempt];
     return call;
-  };
+  }
 
   draw(): readonly Span[] {
-    const drawing = new Drawing(this.#caller);
+    const caller = fromBinary(this.#caller);
+    const attempts = this.#attempts ?? [];
+    const drawing = new Drawing(caller);
     const summary = summaryOf(this.#sql);
-    const execute = drawing.add('client.execute', this.#caller.spanId, {
+    const execute = drawing.add('client.execute', caller.spanId, {
       name: summary,
       startMs: this.#startMs,
       endMs: this.#endMs,
@@ -101,37 +113,39 @@ export class CallTrace implements TracedWork {
         'db.query.summary': summary,
         // Values written into the text may be private.
         'db.query.text': this.#isParameterized ? this.#sql : undefined,
-        'windtunnel.attempts': this.#attempts.length,
+        'windtunnel.attempts': attempts.length,
       },
       error: this.#error,
     });
-    for (const [at, attempt] of this.#attempts.entries()) attempt.draw(drawing, execute, at + 1);
+    for (const [at, attempt] of attempts.entries()) attempt.draw(drawing, execute, at + 1);
     return drawing.spans;
   }
 }
 
 export class AttemptTrace {
   /** Sent with the request. */
-  readonly context: DistributedContext;
+  readonly context: BinaryTraceparent;
   /** host:port of the node. */
   endpoint = '';
   /** State of the node's circuit breaker before the attempt. */
   breakerState = 'closed';
   /** Number of requests in the frame that carried this one. */
   frameRequests: number | undefined;
+  /** When the answer arrived, or else when the attempt failed. */
+  endMs: number | undefined;
+  /** How long the event loop had been busy when the answer arrived. */
+  loopMs: number | undefined;
   readonly #tracer: Tracer;
-  #startMs: number;
-  #endMs = 0;
+  readonly #startMs: number;
   #error: ErrorCode | undefined;
-  #loopMs: number | undefined;
   #wait:
     | { readonly startMs: number; readonly endMs: number; readonly others: number; readonly error: string | undefined }
     | undefined;
 
-  constructor(tracer: Tracer, context: DistributedContext) {
+  constructor(tracer: Tracer, context: BinaryTraceparent, startMs: number) {
     this.#tracer = tracer;
     this.context = context;
-    this.#startMs = tracer.now();
+    this.#startMs = startMs;
   }
 
   now(): number {
@@ -148,11 +162,12 @@ export class AttemptTrace {
 
   /** Call when the answer arrives. */
   answered(): void {
-    this.#loopMs = this.#tracer.loop.look();
+    this.endMs = this.#tracer.now();
+    this.loopMs = this.#tracer.loop.look(this.endMs);
   }
 
   end(error: ErrorCode | undefined): void {
-    this.#endMs = this.#tracer.now();
+    this.endMs ??= this.#tracer.now();
     this.#error = error;
   }
 
@@ -160,28 +175,14 @@ export class AttemptTrace {
     return this.#error === undefined && this.#wait === undefined && this.breakerState === 'closed';
   }
 
-  pack(row: Rows): void {
-    row.writeId(this.context.spanId).writeShared(this.endpoint);
-    row.write(this.#startMs).write(this.#endMs).write(this.frameRequests).write(this.#loopMs);
-  }
-
-  static unpack(row: Rows, { tracer, traceId }: CallTrace): AttemptTrace {
-    const attempt = new AttemptTrace(tracer, new DistributedContext({ traceId, spanId: row.readId(16), sampled: false }));
-    attempt.endpoint = row.readShared() as string;
-    attempt.#startMs = row.read();
-    attempt.#endMs = row.read();
-    attempt.frameRequests = row.readOptional();
-    attempt.#loopMs = row.readOptional();
-    return attempt;
-  }
-
   draw(drawing: Drawing, parentSpanId: string, number: number): void {
+    const { spanId } = fromBinary(this.context);
     const at = this.endpoint.lastIndexOf(':');
     drawing.add('retry.attempt', parentSpanId, {
       name: EXECUTE['rpc.method'],
-      spanId: this.context.spanId,
+      spanId,
       startMs: this.#startMs,
-      endMs: this.#endMs,
+      endMs: this.endMs ?? this.#startMs,
       attributes: {
         'rpc.system.name': EXECUTE['rpc.system.name'],
         'rpc.method': EXECUTE['rpc.method'],
@@ -191,13 +192,13 @@ export class AttemptTrace {
         'windtunnel.attempt': number,
         'windtunnel.breaker.state': this.breakerState,
         'windtunnel.frame.requests': this.frameRequests,
-        'windtunnel.event_loop.busy_ms': this.#loopMs,
+        'windtunnel.event_loop.busy_ms': this.loopMs,
       },
       error: this.#error,
     });
     if (this.#wait === undefined) return;
     const { startMs, endMs, others, error } = this.#wait;
-    drawing.add('pool.acquire', this.context.spanId, {
+    drawing.add('pool.acquire', spanId, {
       startMs,
       endMs,
       attributes: { 'windtunnel.pool.name': 'sessions', 'windtunnel.pool.waiting': others },

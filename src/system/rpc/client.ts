@@ -4,7 +4,9 @@
 
 import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { currentContext } from '../../telemetry/current-context.ts';
+import { fromBinary, toBinary } from '../../telemetry/binary-traceparent.ts';
+import { DistributedContext } from '../../telemetry/context.ts';
+import { type AnyContext, currentAnyContext } from '../../telemetry/current-context.ts';
 import { injectIntoHeaders } from '../../telemetry/propagation.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
@@ -14,8 +16,9 @@ import { type Attempt, RetryPolicy } from '../retry/retry-policy.ts';
 import type { SqlValue } from '../store/bytes.ts';
 import { classify } from '../store/sql-text.ts';
 import type { ClientAccess } from './access.ts';
-import { CallTrace } from './call-trace.ts';
+import { type AttemptTrace, CallTrace } from './call-trace.ts';
 import { ClientMetrics, type ClientMetricsOptions } from './client-metrics.ts';
+import type { WireQueryRequest } from './contract.ts';
 import { Endpoint } from './endpoint.ts';
 import { definite, type ErrorCode, RpcError, toRpcError } from './errors.ts';
 import { WriteSessions, type WriteTicket } from './write-sessions.ts';
@@ -182,11 +185,13 @@ class SessionClient implements ConnectedClient {
     const kind = kindOf(sql);
     const timeoutMs = options.timeoutMs ?? this.#options.timeoutMs;
     const ticket = kind === 'write' ? this.#writes.begin() : undefined;
-    const trace = this.#trace(sql, params);
+    const caller = currentAnyContext();
+    const { tracer } = this.#original;
+    const trace = tracer && caller && new CallTrace(tracer, binaryOf(caller), sql, params.length > 0);
     const signal = this.#orClosing(options.signal);
     let code: ErrorCode | undefined;
     try {
-      return await this.#retry.execute((attempt) => this.#attempt(ticket, sql, params, attempt, signal, trace), {
+      return await this.#retry.execute((attempt) => this.#attempt(ticket, sql, params, attempt, signal, caller, trace), {
         // The cluster recognises a repeated write by its sequence. A repeated read changes nothing.
         idempotent: true,
         deadlineMs: timeoutMs,
@@ -216,6 +221,7 @@ class SessionClient implements ConnectedClient {
     params: readonly SqlValue[],
     attempt: Attempt,
     signal: AbortSignal,
+    caller: AnyContext | undefined,
     trace: CallTrace | undefined,
   ): Promise<QueryAnswer> {
     const kind = ticket ? 'write' : 'read';
@@ -230,8 +236,7 @@ class SessionClient implements ConnectedClient {
     const session = ticket ?? { clientId: '', sequence: 0, oldestPending: 0 };
     const { clientId, sequence, oldestPending } = session;
     const request = writeQuery({ sql, params, timeoutMs, clientId, sequence, oldestPending });
-    const context = call?.context ?? currentContext();
-    if (context !== undefined) injectIntoHeaders(context, (request.context = {}));
+    if (caller !== undefined) inject(caller, call, request);
     let code: ErrorCode | undefined;
     try {
       const answer = await endpoint.submit(request, timeoutMs, ends, call);
@@ -259,12 +264,6 @@ class SessionClient implements ConnectedClient {
     let either = this.#signals.get(signal);
     if (either === undefined) this.#signals.set(signal, (either = AbortSignal.any([signal, this.#closing.signal])));
     return either;
-  }
-
-  #trace(sql: string, params: readonly SqlValue[]): CallTrace | undefined {
-    const { tracer } = this.#original;
-    const caller = currentContext();
-    return tracer && caller && new CallTrace(tracer, caller, sql, params.length > 0);
   }
 
   #choose(kind: 'read' | 'write'): Endpoint {
@@ -311,6 +310,17 @@ class SessionClient implements ConnectedClient {
     const budget = error.reason === 'budget' ? ' (not tried again: the retry budget is used up)' : '';
     return new RpcError(cause?.code ?? 'internal', `${cause?.message ?? error.message}${budget}`, details);
   }
+}
+
+const binaryOf = (context: AnyContext) => (context instanceof DistributedContext ? toBinary(context) : context);
+
+/** Sends the attempt's span, or else the caller's. Only tracestate and baggage need headers. */
+function inject(caller: AnyContext, attempt: AttemptTrace | undefined, request: WireQueryRequest): void {
+  const parent = attempt?.context ?? binaryOf(caller);
+  if (caller instanceof DistributedContext && (caller.traceState !== '' || caller.baggage.size > 0)) {
+    const { traceState, baggage } = caller;
+    injectIntoHeaders(new DistributedContext({ ...fromBinary(parent), traceState, baggage }), (request.context = {}));
+  } else request.traceparent = parent;
 }
 
 /** SQL that cannot be classified goes to the leader, which reports what is wrong. */

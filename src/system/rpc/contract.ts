@@ -33,6 +33,7 @@ export interface WireQueryRequest {
   sequence?: WireInteger;
   oldestPending?: WireInteger;
   context?: Record<string, string>;
+  traceparent?: readonly number[];
 }
 
 export interface WireQueryResponse {

@@ -11,6 +11,8 @@ export class FrameLimitError extends Error {
 
 /** Nested fields in query.proto: RequestFrame.requests, SessionRequest.request. */
 const FRAME = [1, 2];
+/** QueryRequest.traceparent */
+const TRACEPARENT = 8;
 
 /** @throws FrameLimitError for a RequestFrame with more than MOST_FIELDS fields */
 export function checkFrame(bytes: Buffer): void {
@@ -50,6 +52,8 @@ function countFields(bytes: Buffer, start: number, end: number, path: readonly n
       if (tag >> 3 === path[0]) fields += countFields(bytes, from, to, path.slice(1));
       // RequestFrame.cancelled: packed numbers of at least one byte each.
       else if (path === FRAME) fields += to - from;
+      // Packed numbers of four bytes each.
+      else if (path.length === 0 && tag >> 3 === TRACEPARENT) fields += (to - from) >> 2;
       at = to;
     } else return fields;
   }

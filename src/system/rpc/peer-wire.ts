@@ -4,8 +4,7 @@
 import { lastingCopy } from '../../runtime/slab.ts';
 import { decodeConfiguration } from '../raft/configuration.ts';
 import type { Configuration, Entry, Message, NodeId, Recovery } from '../raft/protocol.ts';
-import { DistributedContext } from '../../telemetry/context.ts';
-import { formatTraceparent, parseTraceparent } from '../../telemetry/trace-context.ts';
+import { formatTraceparent, parseTraceparent, type TraceParent } from '../../telemetry/trace-context.ts';
 import type { PeerFrame, WireSpanRequest, WireEntry, WireIntroduction, WireRaftMessage, WireRecovery } from './contract.ts';
 
 /** A peer sent something that no correct node sends. Do not trust its stream any more. */
@@ -49,7 +48,7 @@ export function readIntroduction({ token, stage = 0 }: WireIntroduction): Introd
 
 /** A leader's request for the spans of making an entry durable, as children of `context`. */
 export interface SpanRequest {
-  readonly context: DistributedContext;
+  readonly context: TraceParent;
   readonly index: number;
 }
 
@@ -64,7 +63,7 @@ export function writeSpanRequest({ context, index }: SpanRequest): WireSpanReque
 export function readSpanRequests(requests: readonly WireSpanRequest[] = []): SpanRequest[] {
   return requests.slice(0, MOST_SPAN_REQUESTS).flatMap(({ traceparent = '', index = 0 }) => {
     const parent = parseTraceparent(traceparent);
-    return parent.ok ? [{ context: new DistributedContext(parent.value), index }] : [];
+    return parent.ok ? [{ context: parent.value, index }] : [];
   });
 }
 

@@ -22,7 +22,7 @@ test.each([
   ['-9223372036854775808', '18446744073709551615'],
   ['9223372036854775807', '9223372036854775808'],
 ])('the integers %s and %s arrive exactly', (integerValue, sequence) => {
-  const request = { params: [{ integerValue }], sequence, context: { a: 'b' } };
+  const request = { params: [{ integerValue }], sequence, context: { a: 'b' }, traceparent: [-1, 1] };
   const bytes = usual.ExecuteQuery.requestSerialize(request);
   expect(requestSerialize(request)).toEqual(bytes);
   expect(requestDeserialize(bytes)).toEqual(request);

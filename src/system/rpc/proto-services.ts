@@ -8,8 +8,9 @@ import { known } from '../../runtime/assert.ts';
 
 /**
  * Returns a function that finds a service by its full name. In decoded messages, absent fields are
- * undefined, except for maps, which are empty. A `uint64` or `sint64` is a number if that is exact,
- * and otherwise text. Encoding takes the same types and converts nothing, not even a bigint.
+ * undefined, except for maps and lists, which are empty. A `uint64` or `sint64` is a number if that
+ * is exact, and otherwise text. Encoding takes the same types and converts nothing, not even a
+ * bigint.
  */
 export function loadServices(file: URL): (name: string) => ServiceDefinition {
   const root = protobuf.loadSync(fileURLToPath(file));

@@ -211,6 +211,7 @@ test('a frame of very many requests ends its session before it is decoded, and n
     { requests: Array.from({ length: 60_000 }, (_, id) => ({ id: id + 1 })) },
     { requests: [{ id: 1, request: { query: 'select 1', params: Array.from({ length: MOST_FIELDS }, () => ({})) } }] },
     { cancelled: Array.from({ length: MOST_FIELDS }, () => 1) },
+    { requests: [{ id: 1, request: { query: 'select 1', traceparent: Array.from({ length: MOST_FIELDS }, () => 1) } }] },
   ]) {
     const { path, requestSerialize, responseDeserialize } = queryService.Session;
     const stream = clientOf(node).makeBidiStreamRequest(path, requestSerialize, responseDeserialize, new Metadata());

@@ -299,7 +299,7 @@ function receiveFromPeer(call: ServerDuplexStream<PeerFrame, PeerFrame>, peer: P
       if (frame.introduction) peer.introduce(from, readIntroduction(frame.introduction));
       if (frame.digest) peer.compare(from, readReplicaDigest(frame.digest));
       if (frame.snapshot) peer.transfer(from, readSnapshotMessage(frame.snapshot));
-      if (frame.spanRequests) peer.requestSpans?.(readSpanRequests(frame.spanRequests));
+      if (frame.spanRequests?.length) peer.requestSpans?.(readSpanRequests(frame.spanRequests));
       peer.receive((frame.messages ?? []).map((message) => readMessage(message, from, peer.nodeId)));
     } catch (error) {
       refuse(errorMessage(error));

@@ -81,7 +81,13 @@ class Session {
     const controller = this.#spare.pop() ?? reusableController();
     const { signal } = controller;
     this.#inFlight.set(id, controller);
-    const context = { signal, context: request.context ?? {}, called: this.#called, room: this.#room };
+    const context = {
+      signal,
+      context: request.context ?? {},
+      traceparent: request.traceparent,
+      called: this.#called,
+      room: this.#room,
+    };
     try {
       this.#respond({ id, response: writeAnswer(await this.#backend.execute(readQuery(request), context)) });
     } catch (error) {

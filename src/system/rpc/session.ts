@@ -30,7 +30,7 @@ const CHANNEL_OPTIONS = {
 };
 
 /** Fields per request, excluding parameters; see SessionRequest and QueryRequest in query.proto. */
-const FIELDS_OF_A_REQUEST = 12;
+const FIELDS_OF_A_REQUEST = 16;
 /** A frame of this size takes no more requests. */
 const LARGE_FRAME_BYTES = 1 << 20;
 

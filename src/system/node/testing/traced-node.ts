@@ -1,9 +1,10 @@
 // The tracing of a node without consensus. The test reports the events.
 
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { BusyLoop } from '../../../telemetry/busy-loop.ts';
+import { toBinary } from '../../../telemetry/binary-traceparent.ts';
 import { DistributedContext } from '../../../telemetry/context.ts';
 import type { Span } from '../../../telemetry/span.ts';
+import type { TraceParent } from '../../../telemetry/trace-context.ts';
 import { type TracedWork, Tracer } from '../../../telemetry/tracer.ts';
 import type { Message } from '../../raft/protocol.ts';
 import { RaftTracing } from '../raft-tracing.ts';
@@ -12,8 +13,7 @@ import { RequestTrace } from '../request-trace.ts';
 /** The clock stands still unless the test moves it. */
 export function tracedNode({ id = 'n1', peers = ['n2', 'n3'], clock = new VirtualClock(1_000) } = {}) {
   const work: TracedWork[] = [];
-  const loop = new BusyLoop({ nowMs: () => clock.now(), idleMs: () => clock.now() });
-  const tracer = new Tracer({ wallTime: () => clock.wallTime(), onWork: (each) => work.push(each), loop });
+  const tracer = new Tracer({ wallTime: () => clock.wallTime(), onWork: (each) => work.push(each), idleMs: () => clock.now() });
   const tracing = new RaftTracing(tracer, id, peers);
   tracing.happened({ type: 'role', role: 'leader', term: 2, leader: id });
   const append = (first: number, last: number, tookMs: number) => {
@@ -28,10 +28,10 @@ export function tracedNode({ id = 'n1', peers = ['n2', 'n3'], clock = new Virtua
 export function writeTo(
   { tracing, clock }: ReturnType<typeof tracedNode>,
   index: number,
-  caller = DistributedContext.root(),
+  caller: TraceParent = DistributedContext.root(),
   waitMs = 0,
 ) {
-  const request = new RequestTrace(tracing, caller, undefined);
+  const request = new RequestTrace(tracing, toBinary(caller), undefined);
   const times = request.enqueue('write', 3);
   clock.advance(waitMs);
   times.drainedMs = tracing.now();
