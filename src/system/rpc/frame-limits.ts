@@ -38,7 +38,7 @@ function countFields(bytes: Buffer, start: number, end: number, path: readonly n
   let fields = 0;
   let at = start;
   while (at < end && fields <= MOST_FIELDS) {
-    const tag = bytes[at] as number;
+    const tag = varintAt(bytes, at);
     at = afterVarint(bytes, at);
     fields++;
     const wireType = tag & 7;
@@ -47,7 +47,7 @@ function countFields(bytes: Buffer, start: number, end: number, path: readonly n
     else if (wireType === 5) at += 4;
     else if (wireType === 2) {
       const from = afterVarint(bytes, at);
-      const to = from + lengthAt(bytes, at);
+      const to = from + varintAt(bytes, at);
       if (to > end) return fields;
       if (tag >> 3 === path[0]) fields += countFields(bytes, from, to, path.slice(1));
       // RequestFrame.cancelled: packed numbers of at least one byte each.
@@ -66,11 +66,11 @@ function afterVarint(bytes: Buffer, start: number): number {
   return at + 1;
 }
 
-function lengthAt(bytes: Buffer, start: number): number {
-  let length = 0;
+function varintAt(bytes: Buffer, start: number): number {
+  let value = 0;
   for (let at = start, scale = 1; ; at++, scale *= 0x80) {
     const byte = bytes[at] ?? 0;
-    length += (byte & 0x7f) * scale;
-    if (byte < 0x80) return length;
+    value += (byte & 0x7f) * scale;
+    if (byte < 0x80) return value;
   }
 }
