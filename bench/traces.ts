@@ -35,7 +35,7 @@ async function prepare(): Promise<PreparedSuite> {
         operation: () => {
           const at = next++ % operations.length;
           collection.offer(operations[at] as (typeof operations)[number]);
-          // As the harness does once a second.
+          // As the harness does every few seconds.
           return at === 0 ? collection.takeWanted().length : at;
         },
       },

@@ -15,6 +15,7 @@ import type { Ended } from './load/ended.ts';
 import { type MetFault, operationSpans } from './load/operation-spans.ts';
 import type { FaultWindow, Phase, ScenarioTraces, Statistic } from './result/schema.ts';
 import { runsUserCode, type ValidLoad, type ValidScenario } from './scenario/valid-scenario.ts';
+import { factsOf } from './systems/kinds/registry.ts';
 import type { LaunchContext } from './systems/system-kind.ts';
 import { TraceCollection } from './traces/collection.ts';
 import { FetchSchedule, TICK_MS } from './traces/fetch-schedule.ts';
@@ -147,7 +148,8 @@ export class RunTraces {
     this.#surroundings = surroundings;
     const { clock, scenario } = this.#options;
     const { startedWallMs, faultsAtMs, faults } = surroundings;
-    const schedule = new FetchSchedule({ faultsAtMs, runsUserCode: runsUserCode(scenario) });
+    const hasUnknownWork = runsUserCode(scenario) || !factsOf(scenario.system).isLaunched;
+    const schedule = new FetchSchedule({ faultsAtMs, hasUnknownWork });
     this.#schedule = schedule;
     this.#sources = new SpanSources(surroundings.sources, (spans) => this.#collection.add(spans));
     this.#cancel = every(clock, TICK_MS, () => {

@@ -20,8 +20,7 @@ export class SpanRecorder {
   #next = 0;
 
   /**
-   * @param capacity pieces of work to keep, >= 1; the oldest are dropped first. Default 65,536,
-   *   several seconds of a busy node
+   * @param capacity pieces of work to keep, >= 1; the oldest are dropped first. Default 65,536
    */
   constructor(capacity = 65_536) {
     assert(Number.isSafeInteger(capacity) && capacity >= 1, `a recorder keeps at least one piece of work, not ${capacity}`);
@@ -75,7 +74,7 @@ export class SpanRecorder {
 const LAST_WORD = 3;
 const ENDS = 2 ** 16;
 
-/** Sampled work was exported already. When it is drawn again, followers must only store their part. */
+/** Sampled work was exported already. Followers must not export their part of it again. */
 function notSampled([trace0, trace1, trace2, trace3, span0, span1, flags]: BinaryTraceparent): BinaryTraceparent {
   return [trace0, trace1, trace2, trace3, span0, span1, flags & ~SAMPLED];
 }

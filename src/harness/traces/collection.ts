@@ -47,7 +47,7 @@ export interface FinishOptions {
 /** Silence after which no more spans are expected. Other systems send them at any time. */
 const QUIET_MS = 1_500;
 const POLL_MS = 50;
-/** Age up to which spans may be lost with a process, because nobody has asked for them yet. */
+/** Age up to which a fault may kill spans with their process, because nobody asked for them yet. */
 const UNASKED_MS = 2_000;
 
 export class TraceCollection {

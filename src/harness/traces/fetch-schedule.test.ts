@@ -7,8 +7,8 @@ interface Run extends Partial<FetchScheduleOptions> {
 }
 
 /** Returns the seconds of a 40-second run in which spans are fetched. */
-function fetches({ faultsAtMs = [], runsUserCode = false, operationsIn = () => 100, isFaultLasting = () => false }: Run) {
-  const schedule = new FetchSchedule({ faultsAtMs, runsUserCode });
+function fetches({ faultsAtMs = [], hasUnknownWork = false, operationsIn = () => 100, isFaultLasting = () => false }: Run) {
+  const schedule = new FetchSchedule({ faultsAtMs, hasUnknownWork });
   return Array.from({ length: 40 }, (_, at) => at + 1).filter((second) => {
     for (let count = operationsIn(second); count > 0; count--) schedule.operationEnded();
     return schedule.isDue(second * TICK_MS, isFaultLasting(second));
@@ -29,6 +29,6 @@ test('spans are fetched at least twice just before a fault, and while it lasts',
   expect(fetches({ faultsAtMs: [23_100], isFaultLasting })).toEqual([1, 2, 4, 8, 16, 21, 22, 23, 24, 25, 35]);
 });
 
-test("the user's code may record any number of spans, so they are fetched every second", () => {
-  expect(fetches({ runsUserCode: true })).toHaveLength(40);
+test('with work that we cannot count, spans are fetched every second', () => {
+  expect(fetches({ hasUnknownWork: true })).toHaveLength(40);
 });

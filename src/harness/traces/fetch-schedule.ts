@@ -14,8 +14,8 @@ const BEFORE_FAULT_MS = 2.5 * TICK_MS;
 export interface FetchScheduleOptions {
   /** Planned starts of faults, in milliseconds from the start of the scenario. */
   readonly faultsAtMs: readonly number[];
-  /** Whether operations run the user's code, which may record any number of spans. */
-  readonly runsUserCode: boolean;
+  /** Whether the user's code or other clients may fill the processes' memory at an unknown rate. */
+  readonly hasUnknownWork: boolean;
 }
 
 export class FetchSchedule {
@@ -38,13 +38,13 @@ export class FetchSchedule {
    * @param nowMs milliseconds from the start of the scenario
    */
   isDue(nowMs: number, isFaultLasting: boolean): boolean {
-    const { faultsAtMs, runsUserCode } = this.#options;
+    const { faultsAtMs, hasUnknownWork } = this.#options;
     const isFaultNear = isFaultLasting || faultsAtMs.some((atMs) => atMs >= nowMs && atMs <= nowMs + BEFORE_FAULT_MS);
     const waited = ++this.#ticks - this.#fetchedAtTick;
     // The pauses double at first. A first fetch after V8 has optimized a node's code for streams
     // would make it compile all that again.
     const isLate = waited >= Math.min(this.#fetchedAtTick, MOST_TICKS) || this.#operations >= MOST_OPERATIONS;
-    if (!runsUserCode && !isFaultNear && !isLate) return false;
+    if (!hasUnknownWork && !isFaultNear && !isLate) return false;
     this.#fetchedAtTick = this.#ticks;
     this.#operations = 0;
     return true;

@@ -38,9 +38,9 @@ test('a source is asked one question at a time, and again for what it was asked 
   void sources.ask([]);
   expect(asked.at(-1)).toEqual(['c']);
   await settle();
-  // There is nothing left to ask.
-  await sources.ask([]);
-  expect(asked).toHaveLength(3);
+  // Without any trace, the source still gets a chance to export what it has sampled.
+  void sources.ask([]);
+  expect(asked.slice(3)).toEqual([[]]);
 });
 
 test('one that fails keeps nobody waiting, and is asked again', async () => {

@@ -1,4 +1,4 @@
-// Asks processes for spans of the traces worth keeping. They keep spans for only a few seconds.
+// Asks processes for spans of the traces worth keeping. They keep spans for a short time.
 
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -28,7 +28,7 @@ class Asked {
   }
 
   async #ask(): Promise<void> {
-    while (this.#next.size > 0) {
+    do {
       const traceIds = [...this.#next];
       this.#next = new Set();
       try {
@@ -38,7 +38,7 @@ class Asked {
         for (const id of traceIds) this.#next.add(id);
         return;
       }
-    }
+    } while (this.#next.size > 0);
   }
 }
 
@@ -54,11 +54,12 @@ export class SpanSources {
   /**
    * Asks all sources for these traces, and again for those of the previous call. A leader that is
    * asked informs its followers, which have their spans a moment later. Resolves when each source
-   * has answered or failed. A paused process may delay that.
+   * has answered or failed. A paused process may delay that. Asks even for no trace, because a
+   * process then exports its sampled spans.
    */
   async ask(traceIds: readonly string[]): Promise<void> {
     const all = [...this.#before, ...traceIds];
     this.#before = traceIds;
-    if (all.length > 0) await Promise.all(this.#all.map((source) => source.ask(all)));
+    await Promise.all(this.#all.map((source) => source.ask(all)));
   }
 }

@@ -9,7 +9,7 @@ export interface CallContext {
   readonly signal: AbortSignal;
   /** Trace context: a unary call's metadata, or headers of an HTTP request or a framed one. */
   readonly context: Metadata | Readonly<Record<string, string>>;
-  /** Replaces `context`, unless it is empty. Not checked yet: see BinaryTraceparent. */
+  /** The words of a BinaryTraceparent, as the caller sent them. If any, `context` is ignored. */
   readonly traceparent?: readonly number[] | undefined;
   /** host:port at which the caller says it reached this server. */
   readonly called: string | undefined;
