@@ -31,7 +31,10 @@ function runOf(perSecond: number, ownMs: number): VariantRun {
 }
 
 /** Returns the cost after each of six rounds. The machine is slower in each round. */
-async function costsOf(change = (runs: VariantRun[], _round: number, _abort: AbortController) => runs): Promise<ObserverCost[]> {
+async function costsOf(
+  change = (runs: VariantRun[], _round: number, _abort: AbortController) => runs,
+  steps: string[] = [],
+): Promise<ObserverCost[]> {
   const abort = new AbortController();
   let round = 0;
   const soFar = measureObserverCost({
@@ -39,7 +42,7 @@ async function costsOf(change = (runs: VariantRun[], _round: number, _abort: Abo
     seed: 1,
     clock: systemClock,
     signal: abort.signal,
-    onStep: () => {},
+    onStep: (step) => steps.push(step),
     async run(ways) {
       round++;
       const runs = ways.map((way, at) =>
@@ -65,18 +68,21 @@ test('variants are compared within a round, by the time of their own turns', asy
 
 test.each<[string, Partial<ScenarioResult>]>([
   [
-    'failed operations',
+    'operations failed',
     { statistics: (['ok', 'info'] as const).map((outcome) => ({ ...statistic, outcome, phase: 'baseline' })) },
   ],
-  ['wrong answers', { verdicts: { ...sample.verdicts, correct: 'violated' } }],
+  ['its history is violated', { verdicts: { ...sample.verdicts, correct: 'violated' } }],
   [
-    'lost spans',
+    'spans were lost',
     { traces: { kept: 0, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 1, list: [], criticalPaths: [] } },
   ],
-])('one run with %s makes the measurement invalid', async (_, flaw) => {
-  const costs = await costsOf((runs, round) =>
-    runs.map((run, at) => (round === 2 && at === 0 ? { ...run, result: { ...run.result, ...flaw } } : run)),
+])('one flawed run makes the measurement invalid, and says why: %s', async (reason, flaw) => {
+  const steps: string[] = [];
+  const costs = await costsOf(
+    (runs, round) => runs.map((run, at) => (round === 2 && at === 0 ? { ...run, result: { ...run.result, ...flaw } } : run)),
+    steps,
   );
+  expect(steps.filter((step) => step.includes('invalid'))).toEqual([expect.stringMatching(`round 2, variant .*: ${reason}`)]);
   const exit = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [], observerCost: costs.at(-1) });
   expect(exit.code).not.toBe(0);
   expect(JSON.stringify(exit)).toContain('1 of 24 runs');

@@ -48,8 +48,14 @@ export async function* measureObserverCost(options: ObserverCostOptions): AsyncG
     const ways = order.map((observer) => tracesOf(SAMPLES[observer], sink.url));
     const runs = await run(ways, { ...TIMES, seed: random.uint32(), clock, signal });
     if (runs.length === 0) return;
-    for (const [at, each] of runs.entries()) rates[known(order[at], 'one run for each')].push(okPerSecondOf(each));
-    invalidRuns += runs.filter((each) => !isSound(each)).length;
+    for (const [at, each] of runs.entries()) {
+      const observer = known(order[at], 'one run for each');
+      rates[observer].push(okPerSecondOf(each));
+      const flaw = flawOf(each);
+      if (flaw === undefined) continue;
+      invalidRuns++;
+      onStep(`observer cost: round ${round}, variant '${observer}' is invalid: ${flaw}`);
+    }
     const observers = OBSERVERS.map((observer) => ({
       observer,
       okPerSecond: [...rates[observer]],
@@ -79,9 +85,11 @@ function okPerSecondOf({ result: { statistics, phases, startedAt }, turns }: Var
 }
 
 /** Failed operations distort the rate, and lost spans make tracing look cheap. */
-function isSound({ result: { statistics, traces, verdicts } }: VariantRun): boolean {
-  if (verdicts.correct !== 'valid' || (traces?.spansLost ?? 0) > 0) return false;
-  return statistics.every(({ phase, outcome }) => phase !== 'baseline' || outcome === 'ok');
+function flawOf({ result: { statistics, traces, verdicts } }: VariantRun): string | undefined {
+  if (verdicts.correct !== 'valid') return `its history is ${verdicts.correct}`;
+  if ((traces?.spansLost ?? 0) > 0) return `spans were lost (${traces?.lostBecause})`;
+  const hasFailures = statistics.some(({ phase, outcome }) => phase === 'baseline' && outcome !== 'ok');
+  return hasFailures ? 'operations failed' : undefined;
 }
 
 function ratioOf(rates: readonly number[], off: readonly number[]): RatioEstimate {
