@@ -62,6 +62,7 @@ test.each([
   ['a node that lags when the database of another is to be altered', 113_750_839_917_482],
   ['a node that has no table yet when its database is to be altered', 19_410_722_568_342],
   ['a transfer to a node that has just lost its disk', 278_799_294_571_533],
+  ['a deposed leader that lists a node which its successor removes', 238_882_083_190_093],
 ])('%s is no violation', async (_, seed) => expect((await simulate({ seed })).violation).toBeUndefined(), TIMEOUT_MS);
 
 describe('mutants', () => {

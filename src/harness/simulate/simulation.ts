@@ -187,7 +187,6 @@ class Simulation {
     this.#faults.end();
     this.#clients.stop();
     await this.#gather();
-    await this.#unite();
     await this.#finish(this.#clients.append(CHECKER), 'a write');
     await this.#until(
       () => this.#clients.areDone,
@@ -219,7 +218,10 @@ class Simulation {
     );
   }
 
-  /** Makes every node a voter again, whatever the members are by now. */
+  /**
+   * Makes every node a voter again, and waits until all agree. One leader's word is not enough: a
+   * deposed leader may still list a node that its successor removes.
+   */
   async #gather(): Promise<void> {
     const everybody = this.#machines.map(({ id }) => id);
     const random = new Random(this.#seed);
@@ -237,12 +239,13 @@ class Simulation {
       configurationIndex <= commitIndex;
     await this.#until(
       () => {
-        if (this.#machines.some(({ status }) => status !== undefined && isWhole(status))) return true;
+        if (this.#machines.some(({ status }) => status !== undefined && isWhole(status))) return this.#agree();
         for (const machine of this.#machines) machine.changeMembers(next);
         return false;
       },
-      RECOVERY_MS + this.#lag() * RECOVERY_PER_ENTRY_MS,
-      () => `not everybody votes: ${this.#describe()}`,
+      // Time to change the members, and as much again to agree.
+      2 * (RECOVERY_MS + this.#lag() * RECOVERY_PER_ENTRY_MS),
+      () => `not everybody votes and agrees: ${this.#describe()}`,
     );
   }
 
