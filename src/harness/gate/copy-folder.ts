@@ -1,8 +1,8 @@
 // Copies a folder of installed packages for another tree.
 
-import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readdir, readlink, realpath, symlink } from 'node:fs/promises';
+import { constants, copyFileSync, linkSync, mkdirSync, readdirSync, readlinkSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { breathe } from '../../runtime/breathe.ts';
 
 export interface FolderCopy {
   /** Source folder, inside `root`. */
@@ -21,34 +21,40 @@ const REWRITTEN = /^\.(package-lock\.json|modules\.yaml|yarn-integrity|yarn-stat
 /** Caches of build tools are large, and belong to the other tree. */
 const CACHE = /^\.(cache|vite|vitest|vite-temp|turbo)$/;
 
-export async function copyFolder(copy: FolderCopy): Promise<void> {
+/**
+ * Uses synchronous calls, and yields before each folder. With tens of thousands of asynchronous
+ * calls, libuv's thread pool once missed a wake-up on glibc 2.36, and the copy never ended.
+ * @throws the signal's reason if it is aborted
+ */
+export async function copyFolder(copy: FolderCopy, signal: AbortSignal): Promise<void> {
   const { from, to, shareFiles } = copy;
-  await mkdir(to, { recursive: true });
-  const entries = (await readdir(from, { withFileTypes: true })).filter(({ name }) => !CACHE.test(name));
-  const files = entries.filter((entry) => entry.isFile()).map(({ name }) => name);
-  await Promise.all(files.map((name) => copyOne(join(from, name), join(to, name), shareFiles && !REWRITTEN.test(name))));
-  for (const entry of entries) {
+  await breathe(signal);
+  mkdirSync(to, { recursive: true });
+  for (const entry of readdirSync(from, { withFileTypes: true })) {
+    if (CACHE.test(entry.name)) continue;
     const [source, target] = [join(from, entry.name), join(to, entry.name)];
-    if (entry.isDirectory()) await copyFolder({ ...copy, from: source, to: target });
-    if (entry.isSymbolicLink()) await symlink(await linkFor(source, target, copy), target);
+    if (entry.isDirectory()) await copyFolder({ ...copy, from: source, to: target }, signal);
+    else if (entry.isSymbolicLink()) symlinkSync(linkFor(source, target, copy), target);
+    else if (entry.isFile()) copyOne(source, target, shareFiles && !REWRITTEN.test(entry.name));
   }
 }
 
-async function copyOne(from: string, to: string, share: boolean): Promise<void> {
-  // Fails across file systems, and on those without hard links.
-  const isShared =
-    share &&
-    (await link(from, to).then(
-      () => true,
-      () => false,
-    ));
-  if (!isShared) await copyFile(from, to, constants.COPYFILE_FICLONE);
+function copyOne(from: string, to: string, share: boolean): void {
+  if (share) {
+    try {
+      linkSync(from, to);
+      return;
+    } catch {
+      // Fails across file systems, and on those without hard links.
+    }
+  }
+  copyFileSync(from, to, constants.COPYFILE_FICLONE);
 }
 
 /** A link within the tree leads to the copy's own file, any other to the same place as before. */
-async function linkFor(from: string, to: string, { root, toRoot }: FolderCopy): Promise<string> {
-  const target = await readlink(from);
-  const place = resolve(await realpath(dirname(from)), target);
+function linkFor(from: string, to: string, { root, toRoot }: FolderCopy): string {
+  const target = readlinkSync(from);
+  const place = resolve(realpathSync(dirname(from)), target);
   if (!isWithin(root, place)) return place;
   const own = join(toRoot, relative(root, place));
   return isAbsolute(target) ? own : relative(dirname(to), own) || '.';

@@ -65,7 +65,7 @@ export async function provideDependencies(options: DependencyOptions): Promise<v
   const declared = await declarationsOf(folder, manifests);
   if (!declared.some(({ manifest }) => DECISIVE.some((field) => field in manifest))) return;
   const { manager, isLocked } = await managerOf(folder);
-  const copy = (shareFiles: boolean) => copyInstalled({ folder, installed, manifests, shareFiles });
+  const copy = (shareFiles: boolean) => copyInstalled({ folder, installed, manifests, shareFiles, signal });
   if (manager === NPM && isLocked) {
     const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
     if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return copy(!isWritten);
@@ -127,12 +127,13 @@ async function copyInstalled(what: {
   readonly installed: string;
   readonly manifests: readonly string[];
   readonly shareFiles: boolean;
+  readonly signal: AbortSignal;
 }): Promise<void> {
   for (const place of what.manifests) {
     const from = join(what.installed, place, 'node_modules');
     if (!(await exists(from))) continue;
     const to = join(what.folder, place, 'node_modules');
-    await copyFolder({ from, to, root: what.installed, toRoot: what.folder, shareFiles: what.shareFiles });
+    await copyFolder({ from, to, root: what.installed, toRoot: what.folder, shareFiles: what.shareFiles }, what.signal);
   }
 }
 
