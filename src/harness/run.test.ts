@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../runtime/clock.ts';
 import type { ScenarioResult } from './result/schema.ts';
-import { runScenario } from './run.ts';
+import { runScenario, type RunScenarioOptions } from './run.ts';
 import { loadScenarios } from './scenario/discover.ts';
 import { external } from './scenario/scenario.ts';
 import { withOverrides } from './scenario/validate.ts';
@@ -23,7 +23,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-async function run(bug?: Bug): Promise<ScenarioResult> {
+async function run(bug?: Bug, more: Partial<RunScenarioOptions> = {}): Promise<ScenarioResult> {
   await using cleanup = new AsyncDisposableStack();
   const server = await smallStore(bug);
   cleanup.defer(() => server.close());
@@ -36,6 +36,7 @@ async function run(bug?: Bug): Promise<ScenarioResult> {
     signal: new AbortController().signal,
     onStep: () => {},
     onProgress: () => {},
+    ...more,
   });
 }
 
@@ -43,6 +44,14 @@ function violatedIn({ checks }: ScenarioResult): string[] {
   const violated = checks.flatMap(({ verdict, workload }) => (verdict === 'violated' ? [workload ?? 'none'] : []));
   return [...new Set(violated)];
 }
+
+test('the load waits for `beforeLoad`, and does not begin if that rejects', async () => {
+  const steps: string[] = [];
+  const beforeLoad = () => Promise.reject(new Error('the others have left'));
+  const result = run(undefined, { folder: join(folder, 'unbegun'), beforeLoad, onStep: (step) => steps.push(step) });
+  await expect(result).rejects.toThrow('the others have left');
+  expect(steps).not.toContain('load');
+});
 
 describe.concurrent('every checked workload, on a server that is', () => {
   test('correct', async () => {

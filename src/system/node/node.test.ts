@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
-import { Random } from '../../runtime/random.ts';
 import { type ConnectedClient, createClient, type RpcError } from '../rpc/client.ts';
 import { openSession } from '../rpc/session.ts';
 import type { LogFile } from './log-files.ts';
-import { type RunningNode, startNode } from './node.ts';
+import type { RunningNode } from './node.ts';
+import { startLoneNode } from './testing/lone-node.ts';
 
 const PATIENCE_MS = 60_000;
 const ENDLESS = 'with recursive c(x) as (select 1 union all select x + 1 from c) select count(*) from c';
@@ -30,21 +30,9 @@ const watched = (file: LogFile): LogFile => ({
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-node-'));
-  node = await startNode({
-    id: 'n1',
-    clusterId: 'alone',
-    listen: '127.0.0.1:0',
-    http: '127.0.0.1:0',
+  node = await startLoneNode({
     dataFolder: folder,
-    peers: new Map(),
-    secret: undefined,
-    clock: systemClock,
-    random: new Random(1),
     aroundLog: (files) => ({ ...files, create: async (name) => watched(await files.create(name)) }),
-    onEvent() {},
-    onFatal(error) {
-      throw error;
-    },
   });
   const endpoints = [`127.0.0.1:${node.grpcPort}`];
   client = await createClient({

@@ -3,7 +3,6 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
-import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { toBinary } from '../../telemetry/binary-traceparent.ts';
 import { DistributedContext } from '../../telemetry/context.ts';
@@ -11,7 +10,8 @@ import { withContext } from '../../telemetry/current-context.ts';
 import { Tracing } from '../../telemetry/tracing.ts';
 import { type ConnectedClient, createClient } from '../rpc/client.ts';
 import { openSession } from '../rpc/session.ts';
-import { type RunningNode, startNode } from './node.ts';
+import type { RunningNode } from './node.ts';
+import { startLoneNode } from './testing/lone-node.ts';
 
 const PATIENCE_MS = 60_000;
 
@@ -21,20 +21,7 @@ let node: RunningNode;
 let client: ConnectedClient;
 
 beforeAll(async () => {
-  node = await startNode({
-    id: 'n1',
-    clusterId: 'alone',
-    listen: '127.0.0.1:0',
-    http: '127.0.0.1:0',
-    dataFolder: folder,
-    peers: new Map(),
-    secret: undefined,
-    clock: systemClock,
-    random: new Random(1),
-    tracer: atNode.tracer,
-    onEvent() {},
-    onFatal: (error) => expect.fail(error.message),
-  });
+  node = await startLoneNode({ dataFolder: folder, tracer: atNode.tracer });
   const limits = { timeoutMs: PATIENCE_MS, attemptTimeoutMs: PATIENCE_MS, connectTimeoutMs: PATIENCE_MS };
   client = await createClient({ endpoints: [`127.0.0.1:${node.grpcPort}`], tracer: atClient.tracer, ...limits }).connect();
   await client.execute('create table t (v)');
