@@ -51,3 +51,17 @@ test('a server that does not speak HTTP, or knows no such path, is not taken for
   const { origin } = await openCollector(404);
   await expect(check(`otlp=${origin}`)).rejects.toThrow('Not Found');
 });
+
+test("a server that answers with a web page, as Jaeger's port 16686 does, is not taken for a collector", async () => {
+  const { origin } = await openCollector(200, {
+    type: 'text/html; charset=utf-8',
+    body: '<!doctype html>\n<title>Jaeger UI</title>',
+  });
+  await expect(check(`otlp=${origin}`)).rejects.toThrow(/the answer is a web page; .*port 4318/);
+  await expect(check(`jaeger=${origin}`)).rejects.toThrow(/the answer is a web page; .*port 14268/);
+});
+
+test('a collector may answer with JSON, or with an empty body of any type', async () => {
+  await check(`otlp=${(await openCollector(200, { type: 'application/json', body: '{"partialSuccess":{}}' })).origin}`);
+  await check(`otlp=${(await openCollector(200, { type: 'text/html', body: '' })).origin}`);
+});

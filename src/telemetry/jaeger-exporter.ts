@@ -8,6 +8,7 @@ import { type ExporterConfig, JaegerExporter } from '@opentelemetry/exporter-jae
 import { sleep, systemClock } from '../runtime/clock.ts';
 import { exporterOf, exportSpans, type ReadableSpan, type Resource, resourceOf, type SpanExporter } from './readable-span.ts';
 import { SPANS_IN_DATAGRAM } from './udp-drops.ts';
+import { webPageError } from './web-page.ts';
 
 /** `Batch { process: { serviceName: 'windtunnel' }, spans: [] }` in Thrift's binary protocol. */
 const EMPTY_BATCH = '\x0c\0\x01\x0b\0\x01\0\0\0\x0awindtunnel\0\x0f\0\x02\x0c\0\0\0\0\0';
@@ -67,8 +68,9 @@ async function checkCollector(endpoint: string, timeoutMs: number): Promise<void
   const headers = new Headers({ 'content-type': 'application/x-thrift' });
   if (user && password) headers.set('authorization', `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`);
   const response = await fetch(endpoint, { method: 'POST', headers, body: EMPTY_BATCH, signal: AbortSignal.timeout(timeoutMs) });
-  await response.body?.cancel();
+  const wrongServer = webPageError(await response.text());
   if (!response.ok) throw new Error(`${endpoint} answered HTTP ${response.status}`);
+  if (wrongServer !== undefined) throw wrongServer;
 }
 
 /** One exporter for each resource, because an exporter names all spans after its first service. */

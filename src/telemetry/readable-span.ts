@@ -31,7 +31,17 @@ export const STATUS_ERROR = 2;
 export const OWN_SCOPE = 'windtunnel';
 
 const SUCCESS: ExportResult['code'] = 0;
-const FAILED: ExportResult['code'] = 1;
+export const FAILED: ExportResult['code'] = 1;
+
+/** The collector took a batch, except for `count` spans. */
+export class RejectedSpansError extends Error {
+  readonly count: number;
+
+  constructor(count: number, reason: string | undefined) {
+    super(`the collector rejected spans: ${reason || 'it does not say why'}`);
+    this.count = count;
+  }
+}
 
 /** Makes an exporter from a function that needs OpenTelemetry's form of spans. */
 export function exporterOf(send: (spans: ReadableSpan[]) => Promise<void>, shutdown = () => Promise.resolve()): SpanExporter {

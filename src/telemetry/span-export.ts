@@ -1,11 +1,12 @@
 // Sends spans in batches and counts lost ones, which OpenTelemetry's exporters only log.
 
-import { type Cancel, type Clock, sleep, systemClock } from '../runtime/clock.ts';
+import { type Cancel, type Clock, systemClock } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import {
   exportSpans,
   type OutgoingSpan,
   outgoingSpan,
+  RejectedSpansError,
   type Resource,
   type ResourceAttributes,
   resourceOf,
@@ -23,8 +24,6 @@ export interface SpanExportOptions {
   readonly batch?: number;
   /** Longest time that a span waits for others, milliseconds. Default 5,000, as in the SDK. */
   readonly everyMs?: number;
-  /** Attempts per batch, >= 1. A fault may outlast the exporter's own retries. Default 1. */
-  readonly attempts?: number;
   readonly clock?: Clock;
 }
 
@@ -42,7 +41,6 @@ export class SpanExport {
   readonly #mostWaiting: number;
   readonly #batch: number;
   readonly #everyMs: number;
-  readonly #attempts: number;
   readonly #clock: Clock;
   #waiting: OutgoingSpan[] = [];
   #underWay = 0;
@@ -54,21 +52,12 @@ export class SpanExport {
   #problem: string | undefined;
 
   constructor(options: SpanExportOptions) {
-    const {
-      exporter,
-      resource,
-      mostWaiting = 16_384,
-      batch = 1_024,
-      everyMs = 5_000,
-      attempts = 1,
-      clock = systemClock,
-    } = options;
+    const { exporter, resource, mostWaiting = 16_384, batch = 1_024, everyMs = 5_000, clock = systemClock } = options;
     this.#exporter = exporter;
     this.#resource = resourceOf(resource);
     this.#mostWaiting = mostWaiting;
     this.#batch = batch;
     this.#everyMs = everyMs;
-    this.#attempts = attempts;
     this.#clock = clock;
   }
 
@@ -127,23 +116,14 @@ export class SpanExport {
       const batch = this.#waiting.splice(0, this.#batch);
       this.#underWay = batch.length;
       try {
-        await this.#sendRepeatedly(batch);
+        await exportSpans(this.#exporter, batch);
         this.#exported += this.#underWay;
       } catch (error) {
-        if (this.#underWay > 0) this.#drop(this.#underWay, this.#note(error));
+        const lost = Math.min(this.#underWay, error instanceof RejectedSpansError ? error.count : Infinity);
+        this.#exported += this.#underWay - lost;
+        if (lost > 0) this.#drop(lost, this.#note(error));
       }
       this.#underWay = 0;
-    }
-  }
-
-  async #sendRepeatedly(batch: OutgoingSpan[]): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await exportSpans(this.#exporter, batch);
-      } catch (error) {
-        if (attempt === this.#attempts) throw error;
-        await sleep(this.#clock, this.#everyMs);
-      }
     }
   }
 

@@ -194,6 +194,17 @@ test('what a collector refuses is counted as dropped', async () => {
   }
 });
 
+test('the spans that a collector rejects from a batch are counted as dropped, and the others as exported', async () => {
+  // ExportTraceServiceResponse { partial_success { rejected_spans: 1, error_message: 'too old' } }
+  const body = Buffer.from('\x0a\x0b\x08\x01\x12\x07too old', 'latin1');
+  const { origin } = await openCollector(200, { type: 'application/x-protobuf', body });
+  const exporter = await createExporter(parseTraceDestination(`otlp=${origin}`, {}));
+  const sender = new SpanExport({ exporter, resource: RESOURCE });
+  sender.add(SPANS);
+  await sender.close(60_000);
+  expect(sender.counts).toEqual({ exported: SPANS.length - 1, dropped: 1, problem: 'the collector rejected spans: too old' });
+});
+
 test('over UDP, spans for which nobody listens are lost, and so is one that is too large; others arrive', async () => {
   const agent = createSocket('udp4');
   agent.bind(0, '127.0.0.1');

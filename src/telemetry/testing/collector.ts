@@ -17,8 +17,12 @@ export interface Collector {
 /**
  * Listens on loopback until the test ends.
  * @param status of all answers, or a function of the number of earlier requests
+ * @param answer default: an empty body
  */
-export async function openCollector(status: number | ((before: number) => number)): Promise<Collector> {
+export async function openCollector(
+  status: number | ((before: number) => number),
+  answer?: { readonly type: string; readonly body: string | Uint8Array },
+): Promise<Collector> {
   const bodies: Buffer[] = [];
   const types: (string | undefined)[] = [];
   const server = createServer((request, response) => {
@@ -27,7 +31,9 @@ export async function openCollector(status: number | ((before: number) => number
     request.on('end', () => {
       bodies.push(Buffer.concat(parts));
       types.push(request.headers['content-type']);
-      response.writeHead(typeof status === 'number' ? status : status(bodies.length - 1)).end();
+      response
+        .writeHead(typeof status === 'number' ? status : status(bodies.length - 1), answer && { 'content-type': answer.type })
+        .end(answer?.body);
     });
   });
   server.listen(0, '127.0.0.1');
