@@ -43,7 +43,7 @@ function checkRow(check: CheckResult): Row {
       nameOfCheck(check),
       markup`<strong class="${mood}"><span aria-hidden="true">${symbol}</span> ${verdict}</strong>`,
       formatCount(operations),
-      formatDuration(durationMs),
+      durationMs > 0 ? formatDuration(durationMs) : '–',
       countedWords(counts).join(', '),
     ],
     ...(reason !== undefined && { below: markup`<p class="reason">${reason}</p>` }),

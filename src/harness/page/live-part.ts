@@ -29,7 +29,7 @@ export type LiveState = RunningState | OverState;
 
 export function runningBoard({ step, load }: RunningState): Markup {
   const happening =
-    load === undefined ? step : `${step}, phase ${load.phase}${load.fault === undefined ? '' : `, fault ${load.fault}`}`;
+    load === undefined ? step : `${step}, phase ${load.phase}${load.fault === undefined ? '' : ` (${load.fault})`}`;
   // Screen readers must not read the progress every second.
   return markup`<div class="outcome running"><p><strong><span aria-hidden="true">●</span> running</strong> <span role="status">${happening}</span></p>
 ${load !== undefined && progressOf(load)}</div>`;

@@ -70,7 +70,7 @@ function pathRow(path: CriticalPath): Markup {
   });
   return markup`<div class="path"><span class="bucket">${path.bucket} <span class="note">${formatDuration(path.responseMs)}</span></span>
 <svg viewBox="0 0 1000 1" preserveAspectRatio="none" role="img" aria-label="${pathSentence(path)}">${rects}</svg>
-<span class="note sentence">${pathSentence(path)}</span></div>`;
+<span class="note sentence">${pathSentence(path)}${path.traces > 1 && ` (mean of ${path.traces} traces)`}</span></div>`;
 }
 
 function pathTable(title: string, paths: readonly CriticalPath[]): Markup {

@@ -146,6 +146,14 @@ describe('a waterfall', () => {
     expect(rectsOf(0.5)).not.toContain('<dt>clock</dt>');
   });
 
+  test('names the method of a remote call, and why it failed', () => {
+    const builder = new TraceBuilder();
+    const root = builder.add('load.operation', '1', 0, 10, undefined, { name: 'GET /users/me' });
+    builder.add('retry.attempt', '1', 2, 8, root, { error: 'not-leader' });
+    const text = wordsOf(waterfall(builder.assemble(root), []).text);
+    expect(text).toMatch(/GET \/users\/me .* ExecuteQuery \S+ ✗ not-leader , level 2/);
+  });
+
   test('of spans in a circle, without a root, or in great number ends', () => {
     const builder = new TraceBuilder();
     const root = builder.add('load.operation', '1', 0, 10);

@@ -48,9 +48,11 @@ export function waterfall(trace: AssembledTrace, faults: readonly FaultWindow[])
 }
 
 function during({ kind, nodes, target, startMs, endMs }: FaultWindow, { fromMs, toMs }: Stretch): string {
-  const from = startMs <= fromMs ? 'from before it began' : `from ${formatDuration(startMs - fromMs)}`;
-  const to = endMs >= toMs ? 'until after its end' : `to ${formatDuration(endMs - fromMs)}`;
-  return `${kind} of ${nodes.join(', ') || target}, ${from} ${to}`;
+  const limits = [
+    ...(startMs > fromMs ? [`from ${formatDuration(startMs - fromMs)}`] : []),
+    ...(endMs < toMs ? [`until ${formatDuration(endMs - fromMs)}`] : []),
+  ];
+  return `${kind} of ${nodes.join(', ') || target}, ${limits.join(' ') || 'during the whole request'}`;
 }
 
 /** Sorts rows depth first. Spans without a known parent come last and are not indented. */
@@ -85,13 +87,18 @@ function stretchOf({ spans }: AssembledTrace): Stretch {
 
 function rowMarkup({ placed, depth, isPeer }: Row, stretch: Stretch, shades: Part): Markup {
   const { span, fromUs, toUs } = placed;
-  const { name, instance, service, error, attributes } = span;
+  const { instance, service, error, attributes } = span;
   const [fromMs, toMs] = [fromUs / 1_000, toUs / 1_000];
   const peer = attributes['windtunnel.peer.id'];
   const who = [instance || service, ...(peer === undefined ? [] : [`→ ${peer}`])].join(' ');
   const words = `level ${depth + 1}, begins at ${signed(fromMs)}`;
-  return markup`<li class="d${depth}"><details><summary><span class="name">${name} <i>${who}</i>${error !== undefined && markup` <strong class="bad">✗</strong>`}<span class="unseen">, ${words}</span></span><svg viewBox="0 0 ${WIDTH} 1" preserveAspectRatio="none" aria-hidden="true">${shades}<rect class="${colourOf(span, isPeer)}" ${place(fromMs, toMs, stretch)}/></svg><span class="took">${formatDuration(toMs - fromMs)}</span></summary>${attributeList(placed, stretch)}</details></li>
+  return markup`<li class="d${depth}"><details><summary><span class="name">${shortName(span)} <i>${who}</i>${error !== undefined && markup` <strong class="bad">✗ ${error}</strong>`}<span class="unseen">, ${words}</span></span><svg viewBox="0 0 ${WIDTH} 1" preserveAspectRatio="none" aria-hidden="true">${shades}<rect class="${colourOf(span, isPeer)}" ${place(fromMs, toMs, stretch)}/></svg><span class="took">${formatDuration(toMs - fromMs)}</span></summary>${attributeList(placed, stretch)}</details></li>
 `;
+}
+
+/** Leaves out the service of a remote call, which would fill the row. Its attributes have it. */
+function shortName({ name, attributes }: ReceivedSpan): string {
+  return name === attributes['rpc.method'] ? name.slice(name.lastIndexOf('/') + 1) : name;
 }
 
 function attributeList({ span, shiftMs }: Placed, { fromMs }: Stretch): Markup {

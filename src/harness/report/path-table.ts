@@ -28,7 +28,8 @@ export function pathTable({ traces }: ScenarioResult, style: Style, width: numbe
   if (traces.criticalPaths.length > 0 && !traces.criticalPaths.some(isNamed)) return [];
   const loads = [...new Set(traces.criticalPaths.map(({ load }) => load))];
   const title = `  ${style.strong('where the time went')}`;
-  const note = wrapFacts(traceFacts(traces), ',', width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
+  const facts = [...traceFacts(traces), ...(loads.length > 0 ? ['each column is the mean of its traces'] : [])];
+  const note = wrapFacts(facts, ',', width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
   const tables = loads.map((load) =>
     loadTable(
       traces.criticalPaths.filter((path) => path.load === load),
@@ -102,11 +103,11 @@ export function pathSentence({ bucket, shares }: CriticalPath): string {
 }
 
 /** Such as '62% fsync, 40% network'. The second part needs at least half of the first's share. */
-export function mostOf(shares: CriticalPath['shares']): string {
+export function mostOf(shares: CriticalPath['shares'], afterFirstShare = ''): string {
   const [most, next] = shares.toSorted((a, b) => b.share - a.share);
   if (most === undefined) return 'nothing';
   const shown = next !== undefined && next.share >= most.share / 2 ? [most, next] : [most];
-  return shown.map(({ part, share }) => `${formatPercent(share)} ${part}`).join(', ');
+  return shown.map(({ part, share }, at) => `${formatPercent(share)}${at === 0 ? afterFirstShare : ''} ${part}`).join(', ');
 }
 
 export function traceFacts({ kept, incomplete, spansDropped, spansLost }: ScenarioTraces): string[] {

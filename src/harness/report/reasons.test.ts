@@ -15,7 +15,7 @@ describe('in a few sentences', () => {
     expect(more).toEqual([]);
     expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: no request was answered for 655ms, new leader after 412ms');
     expect(failures).toBe('55 operations (2.22%) failed during the fault, most often with unavailable: nobody leads');
-    expect(slowness).toMatch(/^p99 ≥559ms during the fault, 9\.86ms before: \d\d% fsync/);
+    expect(slowness).toMatch(/^p99 ≥559ms during the fault, 9\.86ms before: \d\d% of that time was fsync/);
   });
 
   test('the fault that cost most stands for all', () => {
@@ -57,7 +57,7 @@ describe('in a few sentences', () => {
       } as never;
       scenario.headline = scenario.headline?.flatMap((entry) => [entry, { ...entry, load: 'registers' }]) ?? [];
     });
-    expect(slowness).toMatch(/^the slowest requests of registers took \d+ms during the fault: \d\d% /);
+    expect(slowness).toMatch(/^the slowest requests of registers alone took about \d+ms during the fault: \d\d% /);
   });
 
   test('time that has no name is not explained away', () => {

@@ -76,14 +76,14 @@ function slownessWords(scenario: ScenarioResult): string | undefined {
   const entryOf = (of: Headline['phase']) =>
     headline.find((entry) => entry.phase === of && entry.load === (hasLoads ? load : undefined));
   const isP99 = slowest.bucket === 'p99';
-  const of = hasLoads ? ` of ${load}` : '';
+  const of = hasLoads ? ` of ${load} alone` : '';
   const [own, before] = [entryOf(phase), phase === 'fault' ? entryOf('baseline') : undefined];
   const took = isP99 && own !== undefined ? percentileText(own, 'p99') : formatDuration(slowest.responseMs);
   const compared = isP99 && before?.p99 !== undefined ? `, ${percentileText(before, 'p99')} before` : '';
-  const what = isP99 ? `p99${of} ${took}` : `the slowest requests${of} took ${took}`;
+  const what = isP99 ? `p99${of} ${took}` : `the slowest requests${of} took about ${took}`;
   return `${what}${phaseWords(phase, faults.length)}${compared}: ${whereItWent(slowest)}`;
 }
 
 function whereItWent(path: CriticalPath): string {
-  return isUnexplained(path) ? 'cause unknown, because the system sends no spans' : mostOf(path.shares);
+  return isUnexplained(path) ? 'cause unknown, because the system sends no spans' : mostOf(path.shares, ' of that time was');
 }

@@ -103,7 +103,9 @@ function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, w
   const nameWidth = Math.max(LOST.length, ...all.map((check) => nameOfCheck(check).length));
   for (const check of all) {
     const { verdict, operations, durationMs, counts, reason, explanation, explanationFile } = check;
-    const facts = [`${formatCount(operations)} operations in ${formatDuration(durationMs)}`, ...countedWords(counts)];
+    // Checkers that read a history together report their time once.
+    const took = durationMs > 0 ? ` in ${formatDuration(durationMs)}` : '';
+    const facts = [`${formatCount(operations)} operations${took}`, ...countedWords(counts)];
     const [symbol, paint] = VERDICTS[verdict](style);
     const first = `    ${symbol} ${nameOfCheck(check).padEnd(nameWidth)}  ${verdict.padEnd('violated'.length)}  `;
     const [head = first, ...rest] = hang(first, facts, width);

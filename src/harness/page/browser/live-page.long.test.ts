@@ -82,7 +82,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     expect(await pointsOf('Response time')).toBe(8);
     expect(await page.locator('#scenario-2').getByText('deadline-exceeded').count()).toBe(0);
     now = after(13);
-    await expect.poll(status, WITHIN).toBe('leader-crash, phase fault, fault crash leader');
+    await expect.poll(status, WITHIN).toBe('leader-crash, phase fault (crash leader)');
     for (const title of ['Response time', 'Response time heat map', 'Throughput'])
       await expect.poll(() => pointsOf(title), { message: title, ...WITHIN }).toBe(13);
     expect(await page.locator('#scenario-2').getByText('deadline-exceeded').count()).toBe(1);

@@ -6,8 +6,6 @@ import { tracedRun } from '../../traces/testing/traced-run.ts';
 import { isThereChromium, WITHIN } from '../testing/chromium.ts';
 import { openedPages } from '../testing/opened-page.ts';
 
-const EXECUTE = 'windtunnel.v1.QueryService/ExecuteQuery';
-
 describe.skipIf(!isThereChromium)('the traces of a run, in a browser', { timeout: 120_000 }, () => {
   const { open, overflow } = openedPages();
   let page: Page;
@@ -106,14 +104,14 @@ describe.skipIf(!isThereChromium)('the traces of a run, in a browser', { timeout
     await page.keyboard.press('Enter');
     await expect.poll(() => rows.first().isVisible(), WITHIN).toBe(true);
     const names = await trace.locator('.name').evaluateAll((all) => all.map((name) => name.firstChild?.textContent?.trim()));
-    expect(names.slice(0, 4)).toEqual(['write registers', 'INSERT registers', EXECUTE, EXECUTE]);
+    expect(names.slice(0, 4)).toEqual(['write registers', 'INSERT registers', 'ExecuteQuery', 'ExecuteQuery']);
     // Each bar is where its span is, so the second attempt follows the first.
     const bars = await trace
       .locator('.spans rect:last-child')
       .evaluateAll((all) => all.map((rect) => rect.getBoundingClientRect().toJSON() as DOMRect));
     expect(bars[3]?.left).toBeGreaterThan((bars[2]?.right ?? Infinity) - 1);
     expect(bars[0]?.width).toBeGreaterThan(bars[3]?.width ?? Infinity);
-    expect(await trace.locator('p.during').textContent()).toMatch(/^crash of n2, from [\d.]+ms until after its end$/);
+    expect(await trace.locator('p.during').textContent()).toMatch(/^crash of n2, from [\d.]+ms$/);
     const shade = await trace.locator('rect.fault').first().boundingBox();
     expect(shade?.width).toBeGreaterThan((bars[0]?.width ?? Infinity) / 2);
     await page.keyboard.press('Tab');

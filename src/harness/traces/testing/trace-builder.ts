@@ -21,12 +21,14 @@ export interface SpanDetails {
   readonly error?: string;
 }
 
+const METHOD = 'windtunnel.v1.QueryService/ExecuteQuery';
+
 /** Spans whose names describe the operation, with the attributes that identify them. */
 const NAMED: Readonly<Partial<Record<SpanName, SpanDetails>>> = {
   'load.operation': { name: 'write registers', attributes: { 'windtunnel.load': 'registers' } },
   'client.execute': { name: 'INSERT registers', attributes: { 'windtunnel.attempts': 1 } },
-  'retry.attempt': { name: 'windtunnel.v1.QueryService/ExecuteQuery', attributes: { 'windtunnel.attempt': 1 } },
-  'rpc.server': { name: 'windtunnel.v1.QueryService/ExecuteQuery', attributes: { 'windtunnel.node.id': 'n1' } },
+  'retry.attempt': { name: METHOD, attributes: { 'rpc.method': METHOD, 'windtunnel.attempt': 1 } },
+  'rpc.server': { name: METHOD, attributes: { 'rpc.method': METHOD, 'windtunnel.node.id': 'n1' } },
 };
 
 /** Collects the spans of several traces and processes. Times are milliseconds since `epochMs`. */
