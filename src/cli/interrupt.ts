@@ -1,6 +1,7 @@
 // Ctrl-C: the first one ends the work and keeps its results, the second one ends the process.
 
 import { EXIT } from '../harness/report/exit.ts';
+import { type Clock, systemClock } from '../runtime/clock.ts';
 
 export interface Interruption {
   readonly signal: AbortSignal;
@@ -8,11 +9,22 @@ export interface Interruption {
   dispose(): void;
 }
 
+/**
+ * Signals within this time count as one. A signal to the process group arrives twice if a parent,
+ * such as npm or bin/windtunnel.js, also passes it on.
+ */
+const ECHO_MS = 500;
+
 /** @param onFirst called at the first signal, to announce what happens now */
-export function catchInterrupts(onFirst: () => void): Interruption {
+export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock): Interruption {
   const controller = new AbortController();
+  let firstMs: number | undefined;
   const onSignal = (name: NodeJS.Signals) => {
-    if (controller.signal.aborted) process.exit(EXIT.interrupted);
+    if (firstMs !== undefined) {
+      if (clock.now() - firstMs >= ECHO_MS) process.exit(EXIT.interrupted);
+      return;
+    }
+    firstMs = clock.now();
     onFirst();
     controller.abort(new Error(`interrupted by ${name}`));
   };
