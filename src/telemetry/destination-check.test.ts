@@ -61,7 +61,11 @@ test("a server that answers with a web page, as Jaeger's port 16686 does, is not
   await expect(check(`jaeger=${origin}`)).rejects.toThrow(/the answer is a web page; .*port 14268/);
 });
 
-test('a collector may answer with JSON, or with an empty body of any type', async () => {
-  await check(`otlp=${(await openCollector(200, { type: 'application/json', body: '{"partialSuccess":{}}' })).origin}`);
-  await check(`otlp=${(await openCollector(200, { type: 'text/html', body: '' })).origin}`);
+test.each([
+  { type: 'application/json', body: '{"partialSuccess":{}}' },
+  { type: 'text/html', body: '' },
+])('a collector may answer with $type, if that is no web page', async (answer) => {
+  const { origin } = await openCollector(200, answer);
+  await expect(check(`otlp=${origin}`)).resolves.toBeUndefined();
+  await expect(check(`jaeger=${origin}`)).resolves.toBeUndefined();
 });
