@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReceivedSpan } from './received-span.ts';
 import { type SpanSource, SpanSources } from './span-sources.ts';
+import { TraceBuilder } from './testing/trace-builder.ts';
 
 function heldSource() {
   const asked: (readonly string[])[] = [];
@@ -51,4 +52,27 @@ test('one that fails keeps nobody waiting, and is asked again', async () => {
   await first;
   void sources.ask(['b']);
   expect(asked.at(-1)).toEqual(['a', 'b']);
+});
+
+test('a follower is asked again after its leader has answered, however late', async () => {
+  const replicate = new TraceBuilder().add('raft.replicate', 'n1', 0, 1);
+  const pause = Promise.withResolvers<readonly ReceivedSpan[]>();
+  const answers = [pause.promise];
+  const leader: SpanSource = { take: async () => (await answers.shift()) ?? [] };
+  const follower = heldSource();
+  const sources = new SpanSources([leader, follower.source], () => {});
+  const ask = async (traceIds: readonly string[]) => {
+    void sources.ask(traceIds);
+    await follower.settle();
+    return follower.asked.at(-1);
+  };
+  await ask([replicate.traceId]);
+  await ask([]);
+  expect(await ask([])).toEqual([]);
+  pause.resolve([replicate]);
+  await new Promise(setImmediate);
+  expect(await ask([])).toEqual([replicate.traceId]);
+  // That call may have come before the leader's message reached the follower.
+  expect(await ask([])).toEqual([replicate.traceId]);
+  expect(await ask([])).toEqual([]);
 });

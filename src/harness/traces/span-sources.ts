@@ -1,6 +1,6 @@
 // Asks processes for spans of the traces worth keeping. They keep spans for a short time.
 
-import type { ReceivedSpan } from './received-span.ts';
+import { kindOf, type ReceivedSpan } from './received-span.ts';
 
 export interface SpanSource {
   /** Returns and forgets the spans of these traces. Called again only after it has settled. */
@@ -44,11 +44,18 @@ class Asked {
 
 export class SpanSources {
   readonly #all: readonly Asked[];
-  /** The traces of the previous call. */
+  /** The traces that were new in the previous call. */
   #before: readonly string[] = [];
+  /** Writes for which a leader has answered since the previous call. They count as new again. */
+  readonly #replicated = new Set<string>();
 
   constructor(sources: readonly SpanSource[], onSpans: (spans: readonly ReceivedSpan[]) => void) {
-    this.#all = sources.map((source) => new Asked(source, onSpans));
+    const receive = (spans: readonly ReceivedSpan[]) => {
+      // A paused leader answers, and informs its followers, many calls after it was asked.
+      for (const span of spans) if (kindOf(span) === 'raft.replicate') this.#replicated.add(span.traceId);
+      onSpans(spans);
+    };
+    this.#all = sources.map((source) => new Asked(source, receive));
   }
 
   /**
@@ -58,8 +65,10 @@ export class SpanSources {
    * process then exports its sampled spans.
    */
   async ask(traceIds: readonly string[]): Promise<void> {
-    const all = [...this.#before, ...traceIds];
-    this.#before = traceIds;
+    const fresh = [...traceIds, ...this.#replicated];
+    const all = [...this.#before, ...fresh];
+    this.#before = fresh;
+    this.#replicated.clear();
     await Promise.all(this.#all.map((source) => source.ask(all)));
   }
 }

@@ -10,6 +10,7 @@ import type { ClientAccess } from '../rpc/access.ts';
 import { HEADERS, type PeerFrame, peerService } from '../rpc/contract.ts';
 import {
   type Introduction,
+  MOST_SPAN_REQUESTS,
   type ReplicaDigest,
   type SpanRequest,
   writeIntroduction,
@@ -57,6 +58,7 @@ export class PeerLink {
   #cancelRetry: Cancel | undefined;
   readonly #closing = new AbortController();
   #dropped = 0;
+  #spanRequests: readonly SpanRequest[] = [];
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
@@ -102,8 +104,15 @@ export class PeerLink {
       this.#write({ snapshot: writeSnapshotMessage(message) }, bytes);
   }
 
+  /**
+   * Nobody repeats these, so the latest ones wait while the link is down. They are still lost if
+   * the stream has broken and this side does not know it yet.
+   */
   requestSpans(requests: readonly SpanRequest[]): void {
-    if (this.#canWrite) this.#write({ spanRequests: requests.map(writeSpanRequest) }, 0);
+    this.#spanRequests = [...this.#spanRequests, ...requests].slice(-MOST_SPAN_REQUESTS);
+    if (!this.#canWrite || this.#spanRequests.length === 0) return;
+    this.#write({ spanRequests: this.#spanRequests.map(writeSpanRequest) }, 0);
+    this.#spanRequests = [];
   }
 
   get #canWrite(): boolean {
@@ -148,6 +157,7 @@ export class PeerLink {
       this.#unsent = { frames: 0, bytes: 0 };
       this.#backoffMs = FIRST_BACKOFF_MS;
       this.#options.onChange?.(undefined);
+      this.requestSpans([]);
     } catch (error) {
       this.#retry(errorMessage(error));
     }

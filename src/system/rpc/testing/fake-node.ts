@@ -4,6 +4,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import type { ServerTls } from '../access.ts';
 import type { Message } from '../../raft/protocol.ts';
 import type { CallContext, QueryBackend } from '../backend.ts';
+import type { SpanRequest } from '../peer-wire.ts';
 import { type RpcServer, startRpcServer } from '../server.ts';
 import type { Query, QueryAnswer } from '../wire.ts';
 
@@ -13,6 +14,7 @@ export interface FakeNode {
   /** All queries, in the order of arrival. */
   readonly queries: Query[];
   readonly received: Message[];
+  readonly spanRequests: SpanRequest[];
   close(): Promise<void>;
 }
 
@@ -29,6 +31,7 @@ export async function startFakeNode(
 ): Promise<FakeNode> {
   const queries: Query[] = [];
   const received: Message[] = [];
+  const spanRequests: SpanRequest[] = [];
   const backend: QueryBackend = {
     async execute(query, call) {
       queries.push(query);
@@ -45,6 +48,7 @@ export async function startFakeNode(
       peers: ['n2'],
       secret: options.secret,
       receive: (messages) => received.push(...messages),
+      requestSpans: (requests) => spanRequests.push(...requests),
       introduce() {},
       compare() {},
       transfer() {},
@@ -55,5 +59,5 @@ export async function startFakeNode(
     ...(options.mostConnections !== undefined && { mostConnections: options.mostConnections }),
     clock: systemClock,
   });
-  return { endpoint: `127.0.0.1:${server.port}`, server, queries, received, close: () => server.close(0) };
+  return { endpoint: `127.0.0.1:${server.port}`, server, queries, received, spanRequests, close: () => server.close(0) };
 }
