@@ -63,6 +63,7 @@ test.each([
   ['a node that has no table yet when its database is to be altered', 19_410_722_568_342],
   ['a transfer to a node that has just lost its disk', 278_799_294_571_533],
   ['a deposed leader that lists a node which its successor removes', 238_882_083_190_093],
+  ['an abandoned transfer whose messages arrive after an election timeout', 270_868_828_500_582],
 ])('%s is no violation', async (_, seed) => expect((await simulate({ seed })).violation).toBeUndefined(), TIMEOUT_MS);
 
 describe('mutants', () => {

@@ -110,6 +110,7 @@ export function onAppendRequest(state: State, follower: Follower, message: Appen
     }
   }
   follower.round = Math.max(follower.round, message.round);
+  state.heardRound = Math.max(state.heardRound, message.round);
   if (message.recovery !== undefined && message.recovery.incarnation === state.recovery?.incarnation)
     follower.recoveryGoal = message.recovery.upTo;
   if (!matches) {

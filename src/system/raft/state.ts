@@ -109,6 +109,8 @@ export class State {
   /** When this node stands for election, unless the timer is reset before. */
   electionTick = 0;
   leaderHeardTick = Number.NEGATIVE_INFINITY;
+  /** The latest broadcast heard in this term. Unlike `Follower.round`, it outlasts a pre-vote. */
+  heardRound = 0;
 
   /** Reads asked of the leader, by request id, in the order in which they expire. */
   readonly askedReads = new Map<number, { readonly id: number; readonly expiresTick: number }>();
@@ -217,6 +219,7 @@ export class State {
     assert(term > this.term || this.votedFor === undefined, `already voted for ${this.votedFor} in term ${term}`);
     // Nobody waits for the messages of the old term any more.
     if (term > this.term) this.#held.clear();
+    if (term > this.term) this.heardRound = 0;
     this.#hardState = { term, votedFor };
     this.persistence.hardStateChanged(this.#effects, this.#hardState);
   }

@@ -15,13 +15,29 @@ const heartbeat = (round: number): Message => ({
   round,
 });
 
+function follower(): RaftCore {
+  const hardState = { term: 1, votedFor: undefined };
+  return new RaftCore({ id: 'b', peers: ['a', 'b', 'c'], random: new Random(1), hardState, entries: [], appliedIndex: 0 });
+}
+
 test.each([
   ['asked after the latest heartbeat, a follower stands', 5, 'candidate'],
   ['a question that a heartbeat has overtaken is void: the leader may count on being the leader again', 4, 'follower'],
 ])('%s', (_name, round, role) => {
-  const hardState = { term: 1, votedFor: undefined };
-  const core = new RaftCore({ id: 'b', peers: ['a', 'b', 'c'], random: new Random(1), hardState, entries: [], appliedIndex: 0 });
+  const core = follower();
   core.step({ type: 'message', message: heartbeat(5) });
   core.step({ type: 'message', message: { type: 'timeout-now', from: 'a', to: 'b', term: 1, round } });
+  expect(core.status).toMatchObject({ role });
+});
+
+test.each([
+  ['a void question stays void after an election timeout, even if its heartbeat comes again', 1, 'follower'],
+  ['the rounds of a former leader make no question void', 2, 'candidate'],
+])('%s', (_name, term, role) => {
+  const core = follower();
+  core.step({ type: 'message', message: heartbeat(5) });
+  while (core.status.role === 'follower') core.step({ type: 'tick' });
+  core.step({ type: 'message', message: { ...heartbeat(4), term } });
+  core.step({ type: 'message', message: { type: 'timeout-now', from: 'a', to: 'b', term, round: 4 } });
   expect(core.status).toMatchObject({ role });
 });

@@ -56,8 +56,7 @@ export function expireTransfer(state: State, leader: Leader): void {
  * A request is void once a heartbeat has overtaken it: the leader may have given up the transfer.
  */
 export function onTimeoutNow(state: State, { round }: Extract<Message, { type: 'timeout-now' }>): void {
-  const { role } = state;
-  if (role.name !== 'follower' || role.round > round || !state.mayStand) return;
+  if (state.role.name !== 'follower' || state.heardRound > round || !state.mayStand) return;
   becomeCandidate(state, true);
 }
 
