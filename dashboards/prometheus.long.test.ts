@@ -245,7 +245,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
       expect.stringMatching(/^Nodes down: .*2/),
       expect.stringMatching(/^Errors: .*, (0\.\d+|1)/),
       expect.stringMatching(new RegExp(`^Succeeded: .*, ${result.totals.ok}$`)),
-      expect.stringMatching(/^Failed: .*0, /),
+      expect.stringMatching(/^Failed: .*, [1-9]\d*$/),
       expect.stringMatching(/^a trace from the load to the nodes: [0-9a-f]{32}: windtunnel[-\w]*, windtunnel[-\w]*$/),
     ]);
     const wrongOnes = async (changed: Partial<ScenarioResult>, other: Partial<typeof stack> = {}) =>

@@ -189,8 +189,7 @@ describe('scenarios', () => {
     const write = (delayMs: number) => {
       writeFileSync(
         join(repository.folder, 'server.cjs'),
-        `const asleep = new Int32Array(new SharedArrayBuffer(4));
-         const answer = (_, response) => response.end(Atomics.wait(asleep, 0, 0, ${delayMs}));
+        `const answer = (_, response) => setTimeout(() => response.end('ok'), ${delayMs});
          require('node:http').createServer(answer).listen(process.env.PORT);`,
       );
       return repository.commit(before);
@@ -200,7 +199,8 @@ describe('scenarios', () => {
     const scenario = { name: 'shop', description: 'x', system, loads: { shop: { ...load, preAllocatedVUs: 20 } } };
     writeFileSync(join(repository.folder, 'shop.cjs'), `module.exports = ${JSON.stringify(scenario)};`);
     write(1);
-    write(8);
+    // Far more than a busy machine adds to both sides.
+    write(80);
     const words = ['--base', 'HEAD~1', '--benchmarks', 'off', '--scenarios', './shop.cjs', '--budget', '30s'];
     const { result } = await gate(repository, ...words);
     const { base, head } = known(result.subjects[0], 'p50 is judged');
