@@ -232,6 +232,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
     const { ok, dropped } = result.totals;
     const failed = result.errors.reduce((sum, { count }) => sum + count, 0);
     expect(failed).toBeGreaterThan(0);
+    expect((await shown('harness.json', 'Failed'))[0]?.value).toBe(0);
     expect([await last('Succeeded'), await last('Failed'), await last('Dropped')]).toEqual([ok, failed, dropped]);
   });
 
