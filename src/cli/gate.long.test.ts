@@ -189,18 +189,19 @@ describe('scenarios', () => {
     const write = (delayMs: number) => {
       writeFileSync(
         join(repository.folder, 'server.cjs'),
-        `const answer = (_, response) => setTimeout(() => response.end('ok'), ${delayMs});
+        `const asleep = new Int32Array(new SharedArrayBuffer(4));
+         const answer = (_, response) => response.end(Atomics.wait(asleep, 0, 0, ${delayMs}));
          require('node:http').createServer(answer).listen(process.env.PORT);`,
       );
       return repository.commit(before);
     };
-    const load = { executor: 'constant-arrival-rate', rate: 100, duration: '4s', workload: { kind: 'http', url: '/' } };
+    const load = { executor: 'constant-arrival-rate', rate: 20, duration: '4s', workload: { kind: 'http', url: '/' } };
     const system = { kind: 'processes', services: { api: { command: ['node', 'server.cjs'] } } };
     const scenario = { name: 'shop', description: 'x', system, loads: { shop: { ...load, preAllocatedVUs: 20 } } };
     writeFileSync(join(repository.folder, 'shop.cjs'), `module.exports = ${JSON.stringify(scenario)};`);
     write(1);
     // Far more than a busy machine adds to both sides.
-    write(80);
+    write(30);
     const words = ['--base', 'HEAD~1', '--benchmarks', 'off', '--scenarios', './shop.cjs', '--budget', '30s'];
     const { result } = await gate(repository, ...words);
     const { base, head } = known(result.subjects[0], 'p50 is judged');
