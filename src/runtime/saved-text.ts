@@ -1,0 +1,26 @@
+// Reads text that people saved. Windows editors put a byte order mark in front of UTF-8, and
+// PowerShell's `>` writes UTF-16.
+
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+
+/** The encoding that a byte order mark at the start of `bytes` names. Default: UTF-8. */
+export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
+  return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : 'utf-8';
+}
+
+/** Returns the text without its byte order mark. */
+export function decodeSavedText(bytes: Uint8Array): string {
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
+
+/** Rejects like `readFile`. */
+export async function readSavedText(path: string | URL): Promise<string> {
+  return decodeSavedText(await readFile(path));
+}
+
+/** Throws like `readFileSync`. */
+export function readSavedTextSync(path: string | URL): string {
+  return decodeSavedText(readFileSync(path));
+}
