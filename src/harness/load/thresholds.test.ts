@@ -7,7 +7,7 @@ import type { PlannedOperation } from './operation.ts';
 import { Recorder } from './recorder.ts';
 import { closedLoop, scenarioOf } from './testing/fake-server.ts';
 import type { RunningTime } from './load-times.ts';
-import { evaluateThresholds, LiveThresholds } from './thresholds.ts';
+import { evaluateThresholds, LiveThresholds, type Observation } from './thresholds.ts';
 
 const PHASES: readonly Phase[] = ['warmup', 'baseline', 'fault', 'recovery', 'after'];
 const phaseAt = (ms: number) => PHASES[Math.floor(ms / 1_000)] as Phase;
@@ -333,4 +333,19 @@ describe('thresholds that end the run', () => {
       [false, true],
     ]);
   });
+});
+
+test('a metric of members may be undecided, with or without a value', () => {
+  const judged = (answer: Observation) =>
+    evaluateThresholds(parsed({ 'metric{name:up}': ['count<5'] }), new Recorder(phaseAt), DURATIONS, {
+      faults: [],
+      members: () => answer,
+    })[0];
+  expect(judged({ observed: 1, undecided: true, note: 'a gap' })).toMatchObject({
+    passed: false,
+    undecided: true,
+    note: 'a gap',
+  });
+  expect(judged({ undecided: true, note: 'a gap' })).toMatchObject({ passed: false, undecided: true });
+  expect(judged({ observed: 1, note: 'restarted' })).toMatchObject({ passed: true, note: 'restarted' });
 });

@@ -34,8 +34,18 @@ export interface Findings {
   readonly knee?: Knee | undefined;
 }
 
+/**
+ * What is known about a threshold's value. With `undecided`, the threshold has neither passed nor
+ * failed, and `note` says why. Otherwise it is judged by `observed`, and fails without it.
+ */
+export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided'>;
+
 /** A figure of the members' metrics; undefined if no member has it. */
-export type MemberFigures = (tags: ThresholdTags, aggregation: Aggregation) => number | undefined;
+export type MemberFigures = (
+  tags: ThresholdTags,
+  aggregation: Aggregation,
+  expression?: ThresholdExpression,
+) => Observation | number | undefined;
 
 export interface Knee {
   /** Per second; 0 if no step held. */
@@ -63,7 +73,7 @@ export function evaluateThresholds(
       metric: threshold.metric,
       threshold: threshold.threshold,
       ...observation,
-      passed: observation !== undefined && observation.undecided !== true && holds(observation.observed, threshold.expression),
+      passed: judge(observation, threshold.expression) === true,
       aborted: aborted.has(threshold),
     };
   });
@@ -94,7 +104,7 @@ export class LiveThresholds {
         return largestMs !== undefined && !holds(largestMs, threshold.expression);
       }
       const observation = observe(threshold, this.#measurements, runningTime, { faults: [] });
-      return observation !== undefined && observation.undecided !== true && !holds(observation.observed, threshold.expression);
+      return judge(observation, threshold.expression) === false;
     });
     for (const threshold of crossed) this.#aborted.add(threshold);
     return crossed;
@@ -105,8 +115,10 @@ export class LiveThresholds {
   }
 }
 
-interface Observation extends Pick<ThresholdResult, 'bound' | 'note' | 'undecided'> {
-  readonly observed: number;
+/** Whether the expression holds. Undefined if it is undecided, or nothing was measured. */
+function judge(observation: Observation | undefined, expression: ThresholdExpression): boolean | undefined {
+  if (observation?.observed === undefined || observation.undecided === true) return undefined;
+  return holds(observation.observed, expression);
 }
 
 /** Undefined if nothing was measured. */
@@ -119,8 +131,8 @@ function observe(
   const { selector, expression } = threshold;
   const { tags } = selector;
   if (selector.name !== 'response_time' && selector.name !== 'service_time') {
-    const observed = figureOf(threshold, measurements, runningTime, findings);
-    return observed === undefined ? undefined : { observed };
+    const figure = figureOf(threshold, measurements, runningTime, findings);
+    return typeof figure === 'number' ? { observed: figure } : figure;
   }
   const time = selector.name === 'response_time' ? 'responseTime' : 'serviceTime';
   const outcome = tags.outcome ?? 'ok';
@@ -140,7 +152,7 @@ function figureOf(
   measurements: Measurements,
   runningTime: RunningTime,
   findings: Findings,
-): number | undefined {
+): Observation | number | undefined {
   const { selector, expression } = threshold;
   const { tags } = selector;
   if (isFaultMetric(selector.name)) return ofFaults(selector.name, tags, findings.faults, expression.aggregation);
@@ -171,7 +183,7 @@ function figureOf(
       return expression.aggregation.kind === 'count' ? errors : errors / all;
     }
     case 'metric':
-      return findings.members?.(tags, expression.aggregation);
+      return findings.members?.(tags, expression.aggregation, expression);
     case 'operations_lost':
       return findings.operationsLost;
     case 'knee':
@@ -319,7 +331,7 @@ function withDrops(observation: Observation | undefined, dropped: number): Obser
   return { ...rest, ...(bound !== 'at most' && { bound: 'at least' }), note: notes };
 }
 
-function holds(observed: number, { operator, limit }: ThresholdExpression): boolean {
+export function holds(observed: number, { operator, limit }: ThresholdExpression): boolean {
   switch (operator) {
     case '<':
       return observed < limit;

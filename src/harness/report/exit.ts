@@ -68,7 +68,7 @@ function failuresFirst(reasons: readonly Reason[]): Reason[] {
 }
 
 function hasFailed(scenario: ScenarioResult): boolean {
-  const isCrossed = scenario.thresholds.some((threshold) => !threshold.passed && isAboutFailures(threshold));
+  const isCrossed = scenario.thresholds.some((result) => !result.passed && result.undecided !== true && isAboutFailures(result));
   return isCrossed || loadsWithoutSuccess(scenario).length > 0;
 }
 
@@ -134,10 +134,13 @@ function ofThresholds(scenario: ScenarioResult): Reason[] {
   const isDown = hasNoSuccess(scenario);
   const failed = thresholds.filter((result) => !result.passed && !(isDown && isAboutFailures(result)));
   const crossed = failed.map((result) => {
-    const { metric, threshold, undecided, note } = result;
+    const { metric, threshold, observed, undecided, note } = result;
+    // Without a value, only the note explains the result.
+    const why = observed === undefined ? (note ?? observedText(result)) : observedText(result);
+    const doubt = observed === undefined || note === undefined ? why : `${why}, ${note}`;
     return undecided === true
-      ? { code: EXIT.invalid, text: `threshold ${metric} ${threshold} could not be decided: ${observedText(result)}, ${note}` }
-      : { code: EXIT.thresholds, text: `threshold ${metric} ${threshold} did not hold: ${observedText(result)}` };
+      ? { code: EXIT.invalid, text: `threshold ${metric} ${threshold} could not be decided: ${doubt}` }
+      : { code: EXIT.thresholds, text: `threshold ${metric} ${threshold} did not hold: ${why}` };
   });
   const reasons = [...silent, ...crossed];
   if (reasons.length === 0 && status === 'aborted')
