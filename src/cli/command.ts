@@ -30,6 +30,8 @@ export function grouped(group: string, options: Readonly<Record<string, OptionSp
 export interface Invocation {
   readonly options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
   readonly positionals: readonly string[];
+  /** The options in their order. `rawName` is as it was typed: '-d' or '--data'. */
+  readonly typed?: readonly { readonly name: string; readonly rawName: string; readonly value: string | undefined }[];
 }
 
 export interface Command {
@@ -63,8 +65,9 @@ export function parseInvocation(command: Command, argv: readonly string[]): Invo
   const single = beforeDashes(argv).find((word) => command.options[/^-([a-z][a-z-]+)(=|$)/.exec(word)?.[1] ?? ''] !== undefined);
   if (single !== undefined) throw new UsageError(`long options have two dashes: write -${single}`);
   try {
-    const parsed = parseArgs({ args: withValues(command, argv), options, allowPositionals: true, strict: true });
-    return { options: parsed.values as Invocation['options'], positionals: parsed.positionals };
+    const parsed = parseArgs({ args: withValues(command, argv), options, allowPositionals: true, strict: true, tokens: true });
+    const typed = parsed.tokens.filter((token) => token.kind === 'option');
+    return { options: parsed.values as Invocation['options'], positionals: parsed.positionals, typed };
   } catch (error) {
     const unknown = /Unknown option '(-[^']*)'/.exec(errorMessage(error))?.[1];
     const ambiguous = /Option '(?:-\w, )?(--[^ ']+).*' argument is ambiguous/.exec(errorMessage(error))?.[1];

@@ -44,7 +44,7 @@ export interface TlsOptions {
 
 /** One request. Omitted fields come from the workload. Headers are added to the workload's. */
 export interface HttpRequest {
-  /** With the query, such as '/items?page=2'. */
+  /** With the query, such as '/items?page=2'. Spaces and the like are encoded; %20 stays. */
   readonly path?: string;
   readonly method?: HttpWorkload['method'];
   readonly headers?: Readonly<Record<string, string>>;
@@ -57,6 +57,7 @@ export interface HttpAnswer {
   readonly status: number;
   /** Names are in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  /** Decompressed, if the answer has a Content-Encoding. */
   readonly body: Uint8Array;
   /** The body as JSON. Throws if it is not JSON. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the server knows what it is.
@@ -90,15 +91,18 @@ export interface HttpWorkload {
    * JSON. Forms and JSON get their content type unless `headers` has one.
    */
   readonly body?: unknown;
-  /** Makes each request. */
+  /** Makes each request. Results list it under its own method. */
   readonly request?: (context: RequestContext) => HttpRequest;
   /** Statuses that count as ok. Default: 200 to 299. */
   readonly expectStatus?: readonly number[];
   /**
-   * Judges an answer with an expected status. If it throws, or returns false or a text that says
-   * what is wrong, the operation is an error with the code CHECK_FAILED.
+   * Judges an answer with an expected status. If it throws, or returns false, null, 0, NaN or a text
+   * that says what is wrong, the operation is an error with the code CHECK_FAILED. Returning nothing
+   * passes, for checks that only assert.
    */
   readonly check?: (answer: HttpAnswer) => unknown;
+  /** Limit in bytes for the body that `check` receives, also decompressed. Default 32 MiB. */
+  readonly maxAnswerBytes?: number;
   /** Time limit of a request. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;
   /**
@@ -152,9 +156,9 @@ export interface GrpcWorkload {
   readonly metadata?: Readonly<Record<string, string>>;
   /**
    * Judges the reply of a successful call, or the list of replies of a stream. If it throws, or
-   * returns false or a text that says what is wrong, the call is an error with the code
-   * CHECK_FAILED. Replies are protobuf's JSON: fields in camel case, enumerations by name, bytes in
-   * base64, 64-bit numbers as text.
+   * returns false, null, 0, NaN or a text that says what is wrong, the call is an error with the code
+   * CHECK_FAILED. Returning nothing passes, for checks that only assert. Replies are protobuf's JSON:
+   * fields in camel case, enumerations by name, bytes in base64, 64-bit numbers as text.
    */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the .proto file knows what it is.
   readonly check?: (reply: any) => unknown;
@@ -192,8 +196,8 @@ export interface FunctionContext {
    * Runs a named part of the operation, such as 'login', and returns its result. Each step has a
    * row in the statistics, a span, and thresholds: 'response_time{operation:login}'. At most 100
    * names are allowed. Await every step, because an operation that ends before one of its steps has
-   * failed. A step rejects if its result is a Response of `fetch` with a status other than 200 to
-   * 299.
+   * failed. If its result is a Response of `fetch`, the step ends with the body, which can still be
+   * read, and rejects for a status other than 200 to 299.
    */
   readonly step: <T>(name: string, carryOut: () => T | Promise<T>) => Promise<T>;
   /**
@@ -213,6 +217,8 @@ export interface FunctionContext {
 export interface FunctionWorkload {
   readonly kind: 'function';
   readonly run: (context: FunctionContext) => Promise<unknown>;
+  /** Limit in bytes for the body of a Response that a step returns. Default 32 MiB. */
+  readonly maxAnswerBytes?: number;
 }
 
 /** A workload whose descriptor the scenario's module exports. See defineWorkload. */
