@@ -129,3 +129,24 @@ export const gateSchema = z.strictObject({
   }),
 });
 export type Gate = z.infer<typeof gateSchema>;
+
+/** Version 1 measured only times, said 'inconclusive' for 'undecided', and had no `broken`. */
+const gateVersion1 = gateSchema
+  .omit({ broken: true })
+  .extend({
+    schemaVersion: z.literal(1),
+    subjects: z.array(subject.omit({ measure: true }).extend({ verdict: z.enum([...GATE_WORDS, 'inconclusive']) })),
+  })
+  .transform((gate): Gate => ({
+    ...gate,
+    schemaVersion: GATE_VERSION,
+    subjects: gate.subjects.map(({ verdict, ...same }) => ({
+      ...same,
+      measure: 'time',
+      verdict: verdict === 'inconclusive' ? 'undecided' : verdict,
+    })),
+    broken: [],
+  }));
+
+/** Reads the gate.json of any release, in today's shape. */
+export const storedGateSchema: z.ZodType<Gate> = z.discriminatedUnion('schemaVersion', [gateSchema, gateVersion1]);
