@@ -215,7 +215,9 @@ async function checkAnswers(
     ? await checkHistories(scenario, files, { timeLimitMs, clock })
     : uncheckedHistories(files, 'a generator failed, so its history may lack operations');
   // Only our own nodes report what they applied and when they became leader.
-  const events = cluster.events.filter((event) => event.type !== 'traces' && event.type !== 'got-snapshot');
+  const events = cluster.events.filter(
+    (event) => event.type !== 'traces' && event.type !== 'got-snapshot' && event.type !== 'log-cut',
+  );
   const nodes = factsOf(scenario.system).hasOurNodes ? checkNodes(events, clock) : [];
   return writeViolations(
     [...answers, ...nodes].map((check) => withFault(check, measured.faults)),

@@ -1,11 +1,10 @@
 // A program that is one node of a test. Messages are lines. Its standard error goes to a file.
 
-import { createWriteStream, readFileSync } from 'node:fs';
-import { createInterface } from 'node:readline';
-import { finished } from 'node:stream/promises';
 import type { Clock } from '../../runtime/clock.ts';
 import { findProgram } from '../systems/find-program.ts';
 import type { Guard } from '../systems/guard.ts';
+import { LogFile } from '../systems/log-file.ts';
+import { LastLines, readLines } from '../systems/output-lines.ts';
 import { MARK } from '../systems/process-family.ts';
 import { ChildBody, endingOf } from '../systems/server-body.ts';
 import { type Packet, packetOf } from './protocol.ts';
@@ -23,30 +22,38 @@ export interface NodeProcessOptions {
   readonly onFailure: (error: MaelstromError) => void;
 }
 
-const LAST_WORDS = 10;
+/** Characters. */
+const LONGEST_MESSAGE = 16 << 20;
+/** Size of the messages that may wait for a node that does not read them. */
+const MOST_UNREAD = 64 << 20;
 
 export class NodeProcess implements TestedNode {
   readonly #body: ChildBody;
   readonly #logged: Promise<void>;
+  readonly #fail: (problem: string) => void;
   #isStopped = false;
 
   private constructor({ id, command, logFile, clock, hear, onFailure }: NodeProcessOptions, program: string, mark: string) {
     this.#body = new ChildBody({ program, words: command.slice(1), environment: { ...process.env, [MARK]: mark }, mark }, clock);
     const { stdout, stderr, ended } = this.#body;
-    const log = createWriteStream(logFile);
-    stderr.pipe(log);
-    this.#logged = finished(log);
-    createInterface({ input: stdout }).on('line', (line) => {
+    const log = new LogFile(logFile, { replaces: true });
+    const lastLines = new LastLines();
+    this.#logged = readLines(stderr, (line) => {
+      log.write(line);
+      lastLines.add(line);
+    }).then(() => log.close());
+    this.#fail = (problem) => onFailure(new MaelstromError(`${id} ${problem}`.trimEnd()));
+    const onLine = (line: string, isCut: boolean): void => {
       if (this.#isStopped) return;
+      if (isCut) return this.#fail(`printed a line of more than ${LONGEST_MESSAGE} characters: ${line.slice(0, 200)}`);
       const packet = packetOf(line);
       if (packet !== undefined) hear(packet);
-      else onFailure(new MaelstromError(`${id} printed a line that is not a message: ${line.slice(0, 200)}`));
-    });
+      else this.#fail(`printed a line that is not a message: ${line.slice(0, 200)}`);
+    };
+    void readLines(stdout, onLine, LONGEST_MESSAGE);
     void ended.then(async (end) => {
       await this.#logged;
-      if (this.#isStopped) return;
-      const words = readFileSync(logFile, 'utf8').trimEnd().split('\n').slice(-LAST_WORDS).join('\n');
-      onFailure(new MaelstromError(`${id} ended during the test: ${endingOf(end)}\n${words}`.trimEnd()));
+      if (!this.#isStopped) this.#fail(`ended during the test: ${endingOf(end)}\n${lastLines.text}`);
     });
   }
 
@@ -63,7 +70,9 @@ export class NodeProcess implements TestedNode {
   }
 
   receive(packet: Packet): void {
-    this.#body.stdin.write(`${JSON.stringify(packet)}\n`);
+    const { stdin } = this.#body;
+    if (stdin.writableLength > MOST_UNREAD) this.#fail(`does not read its input: more than ${MOST_UNREAD >> 20} MiB wait for it`);
+    else stdin.write(`${JSON.stringify(packet)}\n`);
   }
 
   async stop(): Promise<void> {

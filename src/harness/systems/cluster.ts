@@ -53,6 +53,8 @@ export type ClusterEvent =
     }
   /** Numbers of spans that the node sent and lost. Reported only on a clean shutdown. */
   | ({ readonly type: 'traces'; readonly node: string; readonly wallMs: number } & TraceCounts)
+  /** The node's log is not complete. `note` says why. */
+  | { readonly type: 'log-cut'; readonly node: string; readonly wallMs: number; readonly note: string }
   | { readonly type: 'started'; readonly node: string; readonly wallMs: number }
   /** `expected` is true if the harness stopped or killed the node. */
   | { readonly type: 'exited'; readonly node: string; readonly wallMs: number; readonly expected: boolean; readonly how: string };

@@ -1,11 +1,14 @@
 // A process that somebody else started, as the body of a server.
 
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { type Clock, sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { isRunning, startTimeOf } from '../../runtime/process-identity.ts';
+import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import { LaunchError } from './cluster.ts';
+import { sayCut } from './log-file.ts';
 import { killFamily, membersOfFamily } from './process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
 import type { BodyEnd, ServerBody, StopSignal } from './server-body.ts';
@@ -74,7 +77,7 @@ export class FoundProcess implements ServerBody {
 /** Reads a PID file. Undefined if it contains no process id. */
 export function pidIn(file: string): number | undefined {
   try {
-    const pid = Number(/^\s*(\d+)/.exec(readFileSync(file, 'utf8'))?.[1]);
+    const pid = Number(/^\s*(\d+)/.exec(readSavedTextSync(file))?.[1]);
     return pid > 1 ? pid : undefined;
   } catch {
     return undefined;
@@ -93,9 +96,9 @@ export function startForGood(
   words: readonly string[],
   { folder, logFile }: { readonly folder: string; readonly logFile: string },
 ): StartedForGood {
-  const log = openSync(logFile, 'a');
+  const log = outputTo(logFile);
   const child = spawn(words[0] as string, words.slice(1), { cwd: folder, stdio: ['ignore', log, log], detached: true });
-  closeSync(log);
+  if (log !== 'ignore') closeSync(log);
   child.unref();
   let problem: LaunchError | undefined;
   const command = `'${words.join(' ')}'`;
@@ -109,4 +112,14 @@ export function startForGood(
       return problem;
     },
   };
+}
+
+/** A full disk must not keep a killed member down. */
+function outputTo(logFile: string): number | 'ignore' {
+  try {
+    return openSync(logFile, 'a');
+  } catch (error) {
+    sayCut(`the log ${logFile} cannot be written (${errorMessage(error)})`);
+    return 'ignore';
+  }
 }

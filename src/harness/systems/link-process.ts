@@ -1,7 +1,7 @@
-import { createWriteStream, mkdirSync } from 'node:fs';
-import { dirname } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
 import { RemoteLinks } from '../links/remote-links.ts';
+import { LogFile } from './log-file.ts';
+import { readLines } from './output-lines.ts';
 import { endingOf, type ServerBody } from './server-body.ts';
 
 const STOP_TIMEOUT_MS = 5_000;
@@ -26,12 +26,13 @@ export class LinkProcess {
   /** If the process did not start, the first command fails with LinkError. */
   constructor({ body, logFile, clock, onDeath }: LinkProcessOptions) {
     this.#clock = clock;
-    mkdirSync(dirname(logFile), { recursive: true });
     this.#body = body;
-    body.stderr.pipe(createWriteStream(logFile, { flags: 'a' }));
+    const log = new LogFile(logFile);
+    const logged = readLines(body.stderr, (line) => log.write(line)).then(() => log.close());
     this.control = new RemoteLinks(body.stdout, body.stdin);
     this.#ended = body.ended.then((end) => {
       if (!this.#stopping) onDeath(endingOf(end));
+      return logged;
     });
   }
 

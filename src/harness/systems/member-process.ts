@@ -10,6 +10,7 @@ import { LaunchError } from './cluster.ts';
 import { findProgram, widened } from './find-program.ts';
 import type { Guard } from './guard.ts';
 import { checked, valueFor } from './member-values.ts';
+import { LastLines, readLines } from './output-lines.ts';
 import { MARK } from './process-family.ts';
 import { type BodyEnd, ChildBody, endingOf, type ServerBody } from './server-body.ts';
 import { indented, ServiceMember, type ServiceMemberOptions } from './service-member.ts';
@@ -65,14 +66,18 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
 
   async #runToEnd(words: readonly string[]): Promise<void> {
     const body = await this.#run(words);
-    const printed: string[] = [];
-    for (const output of [body.stdout, body.stderr]) output.on('data', (bytes: Buffer) => printed.push(bytes.toString('utf8')));
+    const printed = new LastLines();
+    const keep = (line: string): void => {
+      this.log(line);
+      printed.add(line);
+    };
+    const heard = Promise.all([readLines(body.stdout, keep), readLines(body.stderr, keep)]);
     const { readyWithin } = this.#options.service;
     const cancel = this.clock.schedule(readyWithin, () => body.kill('SIGKILL'));
     const end = await body.ended;
     cancel();
-    const text = printed.join('').trimEnd();
-    this.log(text);
+    await heard;
+    const { text } = printed;
     if (end.code === 0) return;
     const late = end.signal === 'SIGKILL' ? `, because it took longer than ${formatDuration(readyWithin)}` : '';
     throw new LaunchError(

@@ -1,13 +1,11 @@
 // One server of a cluster across its restarts. The subclass knows the kind of server, and the body
 // whether it is a process or a container.
 
-import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs';
-import { dirname } from 'node:path';
-import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
-import { finished } from 'node:stream/promises';
 import type { Clock } from '../../runtime/clock.ts';
 import { type ClusterEvent, LaunchError } from './cluster.ts';
+import { LogFile, sayCut } from './log-file.ts';
+import { LastLines, readLines } from './output-lines.ts';
 import type { PausedProcess } from './process-pause.ts';
 import { type BodyEnd, endingOf, type ServerBody, type StopSignal } from './server-body.ts';
 
@@ -27,31 +25,27 @@ export interface ServerProcessOptions {
 
 const START_TIMEOUT_MS = 20_000;
 const STOP_TIMEOUT_MS = 5_000;
-/** Number of lines in the message about a failed start. */
-const LAST_WORDS = 10;
-
-/** Stack frames would push out the error that they belong to. */
-function saysNothing(line: string): boolean {
-  return line.trim() === '' || /^\s+at .*(:\d+:\d+|<anonymous>)\)?( \{)?$/.test(line);
-}
 
 export abstract class ServerProcess {
   readonly id: string;
   readonly #options: ServerProcessOptions;
-  readonly #log: WriteStream;
+  readonly #log: LogFile;
   /** Defined from the moment the body is being made. */
   #life: Promise<ServerBody> | undefined;
   #body: ServerBody | undefined;
   #exited: Promise<string> = Promise.resolve('never started');
   protected exitExpected = false;
   #pause: PausedProcess | undefined;
-  #lastWords: string[] = [];
+  #lastWords = new LastLines();
 
   constructor(options: ServerProcessOptions) {
     this.id = options.id;
     this.#options = options;
-    mkdirSync(dirname(options.logFile), { recursive: true });
-    this.#log = createWriteStream(options.logFile, { flags: 'a' });
+    const onCut = (note: string): void => {
+      sayCut(note);
+      this.emit({ type: 'log-cut', note });
+    };
+    this.#log = new LogFile(options.logFile, { onCut });
   }
 
   /** Starts the server, which must exit when standard input closes. Rejects with LaunchError. */
@@ -91,7 +85,7 @@ export abstract class ServerProcess {
   }
 
   protected log(line: string): void {
-    this.#log.write(`${line}\n`);
+    this.#log.write(line);
   }
 
   get #startTimeoutMs(): number {
@@ -111,7 +105,7 @@ export abstract class ServerProcess {
   async start(): Promise<void> {
     if (this.#life) throw new LaunchError(`node ${this.id} is running already`);
     this.exitExpected = false;
-    this.#lastWords = [];
+    this.#lastWords = new LastLines();
     this.#life = this.embody();
     let body: ServerBody;
     try {
@@ -208,12 +202,16 @@ export abstract class ServerProcess {
 
   /** Call it after the last `stop`. */
   closeLog(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#log.end(resolve);
-    });
+    return this.#log.close();
   }
 
-  protected emit(event: { type: 'started' } | { type: 'wiped' } | { type: 'exited'; expected: boolean; how: string }): void {
+  protected emit(
+    event:
+      | { type: 'started' }
+      | { type: 'wiped' }
+      | { type: 'log-cut'; note: string }
+      | { type: 'exited'; expected: boolean; how: string },
+  ): void {
     this.#options.onEvent({ ...event, node: this.id, wallMs: this.clock.wallTime() });
   }
 
@@ -223,27 +221,18 @@ export abstract class ServerProcess {
   }
 
   async #listenTo({ stdout, stderr }: ServerBody): Promise<void> {
-    const keep = (line: string) => {
+    const keep = (line: string, mayExplain: boolean): void => {
+      if (mayExplain) this.#lastWords.add(line);
       this.log(line);
       this.hear(line);
     };
-    const remember = (line: string) => {
-      if (saysNothing(line)) return;
-      this.#lastWords = [...this.#lastWords, line].slice(-LAST_WORDS);
-    };
-    createInterface({ input: stdout }).on('line', (line) => {
-      if (this.explains(line)) remember(line);
-      keep(line);
-    });
-    createInterface({ input: stderr }).on('line', (line) => {
-      remember(line);
-      keep(line);
-    });
-    // A destroyed stream never ends, so `finished` rejects.
-    await Promise.allSettled([finished(stdout), finished(stderr)]);
+    await Promise.all([
+      readLines(stdout, (line) => keep(line, this.explains(line))),
+      readLines(stderr, (line) => keep(line, true)),
+    ]);
   }
 
   get #words(): string {
-    return this.#lastWords.join('\n') || 'it printed nothing';
+    return this.#lastWords.text || 'it printed nothing';
   }
 }

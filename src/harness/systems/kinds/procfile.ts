@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { readSavedTextSync } from '../../../runtime/saved-text.ts';
 import { ScenarioError, text } from '../../scenario/options.ts';
 import { defineSystem } from '../made-system.ts';
 import { processes, type Service } from '../processes.ts';
@@ -61,7 +61,7 @@ function linesOf(path: string): (readonly [string, string])[] {
 
 function readLines(path: string): string[] {
   try {
-    return readFileSync(path, 'utf8').split(/\r?\n/);
+    return readSavedTextSync(path).split(/\r?\n/);
   } catch (error) {
     throw new ScenarioError([`cannot read the Procfile: ${errorMessage(error)}`], { cause: error });
   }

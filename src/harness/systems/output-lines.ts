@@ -1,0 +1,69 @@
+// Splits the output of a program into lines. `readline` would keep a line of any length in memory.
+
+import type { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { StringDecoder } from 'node:string_decoder';
+
+/** Characters. */
+export const LONGEST_LINE = 65_536;
+
+/**
+ * Calls `onLine` for each line, which ends with LF, CR or both. A line of more than `longest`
+ * characters arrives at once, cut and with a note. Resolves when `input` has ended or is destroyed.
+ */
+export async function readLines(
+  input: Readable,
+  onLine: (line: string, isCut: boolean) => void,
+  longest: number = LONGEST_LINE,
+): Promise<void> {
+  const decoder = new StringDecoder('utf8');
+  /** Undefined while the rest of a cut line is skipped. */
+  let begun: string | undefined = '';
+  let isAfterReturn = false;
+  const add = (piece: string): void => {
+    if (begun === undefined) return;
+    begun += piece;
+    if (begun.length <= longest) return;
+    onLine(`${begun.slice(0, longest)} [windtunnel: line cut after ${longest} characters]`, true);
+    begun = undefined;
+  };
+  input.on('data', (bytes: Buffer) => {
+    const text = decoder.write(bytes);
+    const pieces = (isAfterReturn && text.startsWith('\n') ? text.slice(1) : text).split(/\r\n?|\n/);
+    isAfterReturn = text.endsWith('\r');
+    const unfinished = pieces.pop() ?? '';
+    for (const piece of pieces) {
+      add(piece);
+      if (begun !== undefined) onLine(begun, false);
+      begun = '';
+    }
+    add(unfinished);
+  });
+  await finished(input, { writable: false }).catch(() => {});
+  add(decoder.end());
+  if (begun) onLine(begun, false);
+}
+
+const LAST_LINES = 10;
+/** Characters. */
+const LONGEST_LAST_LINE = 2_000;
+
+/** Stack frames would push out the error that they belong to. */
+function saysNothing(line: string): boolean {
+  return line.trim() === '' || (/^\s+at /.test(line) && /(:\d+:\d+|<anonymous>)\)?( \{)?$/.test(line.slice(-40)));
+}
+
+/** The end of a program's output, short enough for a message. */
+export class LastLines {
+  readonly #lines: string[] = [];
+
+  add(line: string): void {
+    if (saysNothing(line)) return;
+    this.#lines.push(line.length > LONGEST_LAST_LINE ? `${line.slice(0, LONGEST_LAST_LINE)}...` : line);
+    if (this.#lines.length > LAST_LINES) this.#lines.shift();
+  }
+
+  get text(): string {
+    return this.#lines.join('\n');
+  }
+}
