@@ -15,8 +15,9 @@ import { encodeOtlp } from '../telemetry/otlp-encoder.ts';
 import { outgoingSpan, resourceOf } from '../telemetry/readable-span.ts';
 import { NODE_SERVICE, resourceFrom } from '../telemetry/resource.ts';
 import { parseTraceDestination } from '../telemetry/trace-destination.ts';
-import { Tracing } from '../telemetry/tracing.ts';
+import { type TraceCounts, Tracing } from '../telemetry/tracing.ts';
 import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from './command.ts';
+import { openTraceReceiver, type TraceReceiver, wantedTraces } from './node-trace-receiver.ts';
 
 export const node: Command = {
   name: 'node',
@@ -79,6 +80,12 @@ export const node: Command = {
       description: 'where the spans of sampled traces go; the others are kept as with --keep-spans',
     },
     'fault-control': { type: 'boolean', description: 'let faults be injected through standard input (with --exit-with-parent)' },
+    recovering: { type: 'boolean', description: 'deprecated: the disk of this node was lost; a node finds that out by itself' },
+    'trace-receiver': {
+      type: 'string',
+      placeholder: 'URL',
+      description: 'deprecated, use --keep-spans: where the spans of traces go that are asked for through standard input',
+    },
   },
   async run(invocation) {
     const { promise: ended, resolve: end } = Promise.withResolvers<number>();
@@ -92,7 +99,7 @@ export const node: Command = {
     let restart = Promise.resolve();
     const start = async () => {
       await running?.stop();
-      running = await startNode(options);
+      running = await startNode({ ...options, lostDisk: running === undefined && flag(invocation, 'recovering') });
     };
     const startAgain = () => start().catch(() => end(EXIT.error));
     const options: NodeOptions = {
@@ -120,7 +127,11 @@ export const node: Command = {
     if (flag(invocation, 'exit-with-parent')) {
       // The pipe closes when the parent process exits, for whatever reason.
       process.stdin.on('end', () => end(EXIT.passed)).on('error', () => end(EXIT.passed));
-      createInterface({ input: process.stdin }).on('line', (line) => say(obey(line, injections)));
+      createInterface({ input: process.stdin }).on('line', (line) => {
+        const wanted = wantedTraces(line);
+        if (wanted === undefined) say(obey(line, injections));
+        else void Promise.resolve(traced?.receiver?.send(wanted.want)).then(() => wanted.answer && say({ event: 'spans-sent' }));
+      });
     }
     const code = await ended;
     injections?.end();
@@ -136,8 +147,7 @@ export const node: Command = {
     if (endsAlone) await running?.handOver();
     await running?.stop();
     cancelKill();
-    await traced?.tracing.close(TRACES_TIMEOUT_MS);
-    if (traced !== undefined) say({ event: 'traces', ...traced.tracing.counts });
+    if (traced !== undefined) say({ event: 'traces', ...(await closeTracing(traced)) });
     process.stdin.destroy();
     return code;
   },
@@ -207,18 +217,20 @@ const TRACES_TIMEOUT_MS = 2_000;
 
 interface NodeTracing {
   readonly tracing: Tracing;
+  readonly receiver: TraceReceiver | undefined;
   readonly options: Pick<NodeOptions, 'tracer' | 'traceCounts' | 'takeSpans'>;
 }
 
 async function tracingOf(invocation: Invocation, id: string): Promise<NodeTracing | undefined> {
-  const traces = text(invocation, 'traces');
-  if (traces === undefined && !flag(invocation, 'keep-spans')) return undefined;
+  const [traces, receiver] = [text(invocation, 'traces'), text(invocation, 'trace-receiver')];
+  if (traces === undefined && receiver === undefined && !flag(invocation, 'keep-spans')) return undefined;
   const resource = resourceFrom(process.env, NODE_SERVICE, { 'service.instance.id': id });
   const destination = traces === undefined ? undefined : parseTraceDestination(traces, process.env);
   const tracing = await Tracing.start({ resource, destination });
   const origin = resourceOf(resource);
   return {
     tracing,
+    receiver: receiver === undefined ? undefined : await openTraceReceiver(receiver, tracing, resource),
     options: {
       tracer: tracing.tracer,
       traceCounts: () => tracing.counts,
@@ -227,6 +239,13 @@ async function tracingOf(invocation: Invocation, id: string): Promise<NodeTracin
       },
     },
   };
+}
+
+async function closeTracing({ tracing, receiver }: NodeTracing): Promise<TraceCounts> {
+  const [wanted] = await Promise.all([receiver?.close(TRACES_TIMEOUT_MS), tracing.close(TRACES_TIMEOUT_MS)]);
+  const { counts } = tracing;
+  if (wanted === undefined) return counts;
+  return { ...counts, ...wanted, exported: counts.exported + wanted.exported, dropped: counts.dropped + wanted.dropped };
 }
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;

@@ -10,7 +10,7 @@ test(
     const found = await windtunnelHere('simulate', '--mutant', 'reads-by-previous-round', '--nodes', '3', '--seeds', '300');
     expect(found).toMatchObject({ code: 0, err: '' });
     expect(found.out).toMatch(/^seed \d+ violates 'reads are confirmed': /m);
-    const [, words = ''] = /^To repeat it: npx windtunnel (.+)$/m.exec(found.out) ?? [];
+    const [, words = ''] = /^To repeat it: npx --no-install windtunnel (.+)$/m.exec(found.out) ?? [];
     expect(words).toMatch(/^simulate --seeds 1 --from \d+ --nodes 3 --mutant reads-by-previous-round --events$/);
     const again = await windtunnelHere(...words.split(' '));
     const violation = /^seed .+$/m;

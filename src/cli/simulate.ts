@@ -127,7 +127,7 @@ function describe({ seed, violation }: Failed, nodes: number | undefined, mutant
     `seed ${seed} violates '${invariant}': ${detail}`,
     INVARIANTS[invariant],
     '',
-    `To repeat it: npx windtunnel simulate --seeds 1 ${options.join(' ')} --events`,
+    `To repeat it: npx --no-install windtunnel simulate --seeds 1 ${options.join(' ')} --events`,
     '',
   ].join('\n');
 }

@@ -14,6 +14,7 @@ import { isUnusableFile } from '../store/connection.ts';
 import { NodeAddresses } from './addresses.ts';
 import type { Canary } from './canary.ts';
 import { openDataFolder } from './data-folder.ts';
+import { declareLostDisk } from './deprecated.ts';
 import { startHttpServer } from './http-server.ts';
 import type { LogFolder } from './log-files.ts';
 import { type NodeData, openNodeData } from './node-data.ts';
@@ -26,6 +27,7 @@ import { RaftTracing } from './raft-tracing.ts';
 import { DamagedStoreError, Replica, type Said } from './replica.ts';
 
 export { DataFolderError } from './data-folder.ts';
+export { LostLogError } from './deprecated.ts';
 export { DamagedDataError } from './node-data.ts';
 export type { NodeEvent } from '../rpc/node-event.ts';
 export type { ServerTls } from '../rpc/access.ts';
@@ -47,7 +49,7 @@ export interface NodeOptions {
    * Proves that a node belongs to the cluster. Without it, everybody who reaches the port can pose
    * as a node.
    */
-  readonly secret: string | undefined;
+  readonly secret?: string | undefined;
   /**
    * PEM certificate and key of this node, and the authority that signed those of its peers.
    * Default: no TLS.
@@ -66,6 +68,11 @@ export interface NodeOptions {
   readonly leaseClockRatio?: number | undefined;
   readonly clock: Clock;
   readonly random: Random;
+  /**
+   * The node has lost its disk, and must recover before it votes. Only for a folder without a log.
+   * @deprecated A node finds this out by itself.
+   */
+  readonly lostDisk?: boolean;
   readonly canaries?: ReadonlySet<Canary>;
   /** Injects faults between the log and its files. */
   readonly aroundLog?: ((folder: LogFolder) => LogFolder) | undefined;
@@ -133,6 +140,7 @@ async function assemble(options: NodeOptions, cleanup: AsyncDisposableStack): Pr
   const shared = share(options, cleanup);
   const { say } = shared;
   const data = await openNodeData({ ...shared, folder: folder.path, nodes: [id, ...peers.keys()] });
+  if (options.lostDisk === true) Object.assign(data, { record: await declareLostDisk(data, options.clock) });
   const readers = startReaders(shared, data);
   for (const canary of shared.canaries) say({ event: 'canary', canary });
   const replica = connectReplica(shared, data);

@@ -4,7 +4,7 @@
 import { AssertionError, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { InFlight } from '../../runtime/in-flight.ts';
-import type { RaftCore } from '../raft/core.ts';
+import type { RaftCore, RaftStatus } from '../raft/core.ts';
 import type { Configuration, Effect, Entry, Input, Message, NodeId, Proposal, RaftEvent } from '../raft/protocol.ts';
 import { type Leader, RpcError } from '../rpc/errors.ts';
 import type { SpanRequest } from '../rpc/peer-wire.ts';
@@ -141,15 +141,15 @@ export class RaftHost {
   constructor(core: RaftCore, ports: HostPorts) {
     this.#core = core;
     this.#ports = ports;
-    this.#commitIndex = core.status.commitIndex;
+    this.#commitIndex = core.ownStatus.commitIndex;
   }
 
   configurationAt(index: number): Configuration {
     return this.#core.configurationAt(index);
   }
 
-  get status(): RaftCore['status'] {
-    return this.#core.status;
+  get status(): RaftStatus {
+    return this.#core.ownStatus;
   }
 
   /** Number of writes proposed but not yet applied. */
@@ -202,13 +202,13 @@ export class RaftHost {
 
   #tellSettled(): void {
     if (this.#settling.length === 0) return;
-    const { role, appliedIndex, lastIndex } = this.#core.status;
+    const { role, appliedIndex, lastIndex } = this.#core.ownStatus;
     if (role === 'leader' && appliedIndex < lastIndex) return;
     for (const resolve of this.#settling.splice(0)) resolve();
   }
 
   #isNext({ term, after }: LogPlace, proposals: number): boolean {
-    const { status } = this.#core;
+    const { status } = this;
     // If this node does not lead, the write is refused anyway, with the leader's name.
     return status.role !== 'leader' || (proposals === 0 && status.term === term && status.lastIndex === after);
   }
@@ -222,7 +222,7 @@ export class RaftHost {
   }
 
   #operate(request: OperatorRequest): void {
-    const { status } = this.#core;
+    const { status } = this;
     if (status.role !== 'leader') {
       request.reject(this.#notLeader(status.leader));
       return;
@@ -377,13 +377,13 @@ export class RaftHost {
     if (this.#persists.length > 0 && !this.#persisting) void this.#persist();
     if (this.#toApply.length > 0 && !this.#applying && this.#isApplyDue) void this.#orFail(this.#apply());
     this.#tellSettled();
-    if (this.#operators.areWaiting) this.#operators.settle(this.#core.status);
+    if (this.#operators.areWaiting) this.#operators.settle(this.#core.ownStatus);
   }
 
   /** A transaction costs far more than an entry. If nobody waits, entries gather for a while. */
   get #isApplyDue(): boolean {
     if (this.#ticksUntilApply <= 0 || this.#toApply.length >= MOST_ENTRIES_PER_APPLY) return true;
-    return this.#reads.size > 0 || this.#core.status.role === 'leader';
+    return this.#reads.size > 0 || this.#core.ownStatus.role === 'leader';
   }
 
   /** Writes all queued records in one append. Later arrivals go into the next one. */

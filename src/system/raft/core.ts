@@ -149,7 +149,18 @@ export class RaftCore {
     return this.#settle();
   }
 
-  get status(): RaftStatus {
+  get status(): RaftStatus & {
+    /** @deprecated Use `followers` of the core, which makes no copy. */
+    readonly followers: ReadonlyMap<NodeId, FollowerStatus>;
+  } {
+    const followers = new Map<NodeId, FollowerStatus>();
+    for (const [id, { matchIndex, nextIndex, state, inflight }] of this.followers)
+      followers.set(id, { matchIndex, nextIndex, state, inflight });
+    return Object.assign(this.ownStatus, { followers });
+  }
+
+  /** `status` without the copy of the followers, for a host that asks at every request. */
+  get ownStatus(): RaftStatus {
     const state = this.#state;
     const leader = state.role.name === 'leader' ? state.role : undefined;
     const unconfirmed = leader === undefined ? 0 : leader.queuedReads.length + (leader.confirming?.reads.length ?? 0);

@@ -1,0 +1,52 @@
+// The deprecated `node --trace-receiver`: a line `{"want": [TRACE_ID, ...], "answer": true}` on
+// standard input sends the spans of those traces to an OTLP receiver.
+
+import type { ResourceAttributes } from '../telemetry/readable-span.ts';
+import { type ExportCounts, SpanExport } from '../telemetry/span-export.ts';
+import { createExporter } from '../telemetry/trace-destination.ts';
+import type { Tracing } from '../telemetry/tracing.ts';
+
+/** Spans of this many of the latest wanted traces are also sent if they end later. */
+const MOST_WANTED = 16_384;
+
+export interface TraceReceiver {
+  /** Resolves when the spans that exist of all wanted traces are sent or dropped. */
+  send(traceIds: readonly string[]): Promise<void>;
+  close(timeoutMs: number): Promise<ExportCounts>;
+}
+
+export async function openTraceReceiver(
+  url: string,
+  tracing: Pick<Tracing, 'take'>,
+  resource: ResourceAttributes,
+): Promise<TraceReceiver> {
+  const spans = new SpanExport({ exporter: await createExporter({ kind: 'otlp', url }), resource });
+  let wanted: readonly string[] = [];
+  const collect = () => {
+    for (const part of tracing.take(wanted)) spans.add(part);
+  };
+  return {
+    send(traceIds) {
+      wanted = [...wanted, ...traceIds];
+      collect();
+      wanted = wanted.slice(-MOST_WANTED);
+      return spans.flush();
+    },
+    async close(timeoutMs) {
+      collect();
+      await spans.close(timeoutMs);
+      return spans.counts;
+    },
+  };
+}
+
+/** The traces that a line asks for, and whether it wants an answer. Undefined for other lines. */
+export function wantedTraces(line: string): { readonly want: readonly string[]; readonly answer: boolean } | undefined {
+  if (!line.startsWith('{"want":')) return undefined;
+  try {
+    const { want, answer } = JSON.parse(line) as { want: unknown; answer?: unknown };
+    return Array.isArray(want) ? { want: want.filter((id) => typeof id === 'string'), answer: answer === true } : undefined;
+  } catch {
+    return undefined;
+  }
+}
