@@ -685,6 +685,10 @@ export const runSchema = z.strictObject({
   schemaVersion: z.literal(SCHEMA_VERSION),
   id: z.string().describe('The name of the result folder: <UTC>-<commit>'),
   status: z.enum(['complete', 'interrupted']),
+  unfinished: z
+    .literal(true)
+    .optional()
+    .describe('Written while the run went on: it still does, or it was killed. Its last scenario has not been judged'),
   startedAt: timestamp,
   finishedAt: timestamp,
   command: z.array(z.string()).describe('The arguments of the windtunnel command'),
