@@ -1,42 +1,71 @@
 import { expect, test } from 'vitest';
-import { commandWithoutSecrets, withoutSecrets } from './secrets.ts';
+import { commandWithoutSecrets, rememberSecretsOf, runWithoutSecrets, withoutSecrets } from './secrets.ts';
+import type { Run } from './schema.ts';
 
-test('headers and metadata that prove who asks, and passwords in URLs, are not kept; nothing else changes', () => {
-  const workload = (token: string, user: string) => ({
-    url: `https://${user}@a.example/login?next=/x@y`,
-    headers: { Authorization: token, 'x-api-key': token, Cookie: token, accept: 'text/html' },
-    metadata: { 'x-auth-token': token, tenant: 'tea' },
-    body: '{"password": "is part of the test"}',
-    expectStatus: [200],
-    cookie: 'no header',
+test('what a scenario sends is hidden unless it is harmless; nothing else changes', () => {
+  const scenario = (value: string) => ({
+    loads: {
+      request: {
+        executor: 'constant-vus',
+        workload: {
+          url: `https://a.example/login?page=2&k=${value}`,
+          headers: { Authorization: value, 'x-odd': value, accept: 'text/html' },
+          metadata: { tenant: value },
+          body: `{"password":"${value}","count":2}`,
+          request: { id: 7, name: value },
+          expectStatus: [200],
+          tls: { key: 'client.pem' },
+          statements: [{ sql: 'select ?, ?', params: [value, 1] }],
+        },
+      },
+      bytes: { workload: { body: { base64: value } } },
+    },
+    system: { kind: 'shop-cluster', adminPassword: value, tokenFile: 'token.txt', store: `redis://${value}@cache` },
   });
-  expect(withoutSecrets({ loads: { a: { workload: workload('Bearer 123', 'me:secret') } } })).toEqual({
-    loads: { a: { workload: workload('***', '***') } },
-  });
+  expect(withoutSecrets(scenario('abc'))).toEqual(scenario('***'));
+  expect(withoutSecrets(scenario('***'))).toEqual(scenario('***'));
 });
 
 test.each([
   [
-    ['-H', 'Authorization: Bearer 123', '-X', 'PUT'],
-    ['-H', 'Authorization: ***', '-X', 'PUT'],
+    ['-H', 'Authorization: Bearer 123', '-X', 'PUT', '-kH', 'X-Odd: abc'],
+    ['-H', 'Authorization: ***', '-X', 'PUT', '-kH', 'X-Odd: ***'],
   ],
   [
     ['--header=Cookie:123', '-Hx-api-key: 1'],
-    ['--header=Cookie: ***', '-Hx-api-key: ***'],
+    ['--header=Cookie:***', '-Hx-api-key: ***'],
   ],
   [
     ['-u', 'me:123', '-ume:123', '--user=me:123'],
     ['-u', '***', '-u***', '--user=***'],
   ],
   [
-    ['http://me:123@a:1/x', 'me:123@a:1/x', 'https://token@a/'],
-    ['http://***@a:1/x', '***@a:1/x', 'https://***@a/'],
+    ['http', 'http://me:123@a:1/x', 'me:123@a:1/x', 'https://token@a/', 'a:1/?k=v'],
+    ['http', 'http://***@a:1/x', '***@a:1/x', 'https://***@a/', 'a:1/?k=***'],
+  ],
+  [
+    ['-d', '{"token":"x"}', '-dpw=x', '--data=x', '--data-raw', '@x'],
+    ['-d', '{"token":"***"}', '-dpw=***', '--data=***', '--data-raw', '***'],
+  ],
+  [
+    ['run', '--traces', 'otlp=https://me:123@a/v1?k=v'],
+    ['run', '--traces', 'otlp=https://***@a/v1?k=***'],
   ],
   ...[
-    ['-H', 'accept: text/html'],
-    ['localhost:1', 'a.B/C', '-d', '{"token":"x"}'],
-    ['./my.scenario.ts', '--target', 'etcd', 'http://a:1/?next=x:y@z'],
+    ['-H', 'accept: text/html', '-d', '@body.json', '--duration', '5s'],
+    ['localhost:1', 'a.B/C', '-d', '{"id": 7}'],
+    ['run', './my?.scenario.ts', '--target', 'etcd', '--threshold', 'errors{code:HTTP_500}:count==0'],
   ].map((harmless) => [harmless, harmless]),
 ])('%j', (words, kept) => {
   expect(commandWithoutSecrets(words)).toEqual(kept);
+});
+
+test('a result hides a secret where it quotes a server, and keeps its own words', () => {
+  rememberSecretsOf({ loads: { a: { workload: { body: '{"key":"result-7c21","state":"result-code"}' } } } });
+  const run = (secret: string) =>
+    ({
+      scenarios: [{ failures: [{ code: 'result-code', message: `no such key: ${secret}` }] }],
+      exit: { reasons: [`failed: ${secret}`] },
+    }) as unknown as Run;
+  expect(runWithoutSecrets(run('result-7c21'))).toEqual(run('***'));
 });

@@ -1,34 +1,128 @@
 // Keeps credentials out of results, which are committed, sent around and shown as pages.
 
-const SECRET_NAME = /^(proxy-)?authorization$|cookie|token|secret|password|api-?key/i;
-const HIDDEN = '***';
+import {
+  type OnSecret,
+  secretsOfEnvironment,
+  shownBody,
+  shownData,
+  shownHeader,
+  shownUrl,
+  shownUser,
+} from '../../runtime/hidden-values.ts';
+import { HIDDEN, hideSecrets, rememberSecrets } from '../../runtime/secrets.ts';
+import type { Run } from './schema.ts';
 
-/** Replaces secret headers, and users and passwords in URLs, by '***'. @param value plain JSON */
-export function withoutSecrets<T>(value: T): T {
-  return hide(value) as T;
+const ignore: OnSecret = () => {};
+
+/**
+ * Hides the values that a scenario sends: queries, headers, bodies, messages and parameters. Hiding
+ * twice changes nothing more, so results of any version can be compared after it.
+ * @param configuration plain JSON
+ */
+export function withoutSecrets<T>(configuration: T): T {
+  return mapTexts(shownConfiguration(configuration, ignore), (text) => hideSecrets(text)) as T;
 }
 
-function hide(value: unknown, isHeaders = false): unknown {
-  if (typeof value === 'string') return value.replace(/^(https?:\/\/)[^/@\s]+@/, `$1${HIDDEN}@`);
-  if (Array.isArray(value)) return value.map((each) => hide(each));
-  // Other objects serialise themselves.
-  if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([name, each]) => [
-      name,
-      isHeaders && SECRET_NAME.test(name) ? HIDDEN : hide(each, name === 'headers' || name === 'metadata'),
-    ]),
-  );
+/**
+ * Remembers the secrets of a scenario and of the environment, so that they are hidden where a
+ * server repeats them.
+ * @param variables names of the environment variables that the scenario reads
+ */
+export function rememberSecretsOf(configuration: unknown, variables: readonly string[] = []): void {
+  const found = secretsOfEnvironment(process.env, variables);
+  shownConfiguration(JSON.parse(JSON.stringify(configuration)), (secret) => found.push(secret));
+  rememberSecrets(found);
 }
 
-/** The same for a command line: -H 'Authorization: ...', -u name:password. */
+function shownConfiguration(value: unknown, onSecret: OnSecret, name = ''): unknown {
+  if (name === 'body' && typeof value === 'string') return shownBody(value, onSecret);
+  if (['body', 'request', 'params', 'env'].includes(name)) return shownData(value, onSecret);
+  if (typeof value === 'string') return name === 'url' || /^[a-z\d+.-]+:\/\//i.test(value) ? shownUrl(value, onSecret) : value;
+  if (Array.isArray(value)) return value.map((each) => shownConfiguration(each, onSecret));
+  if (typeof value !== 'object' || value === null) return value;
+  const shownEntry = (key: string, each: unknown): unknown => {
+    // Users name loads, services and checks as they like, 'request' included.
+    if (['loads', 'services', 'checks'].includes(name)) return shownConfiguration(each, onSecret);
+    if (typeof each !== 'string') return shownConfiguration(each, onSecret, key);
+    if (name === 'headers' || name === 'metadata') return shownHeader(key, each, onSecret);
+    // Options of the user's own kinds.
+    if (/(password|secret|token|api_?key)$/i.test(key)) return shownData(each, onSecret, key);
+    return shownConfiguration(each, onSecret, key);
+  };
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, shownEntry(key, each)]));
+}
+
+type Shown = (value: string, onSecret: OnSecret) => string;
+
+const shownHeaderLine: Shown = (line, onSecret) => {
+  const [, start, name = '', value = ''] = /^(([^:\s]+):\s*)(.*)$/s.exec(line) ?? [];
+  return start === undefined ? shownHeader('', line, onSecret) : start + shownHeader(name, value, onSecret);
+};
+const shownBodyOrFile: Shown = (body, onSecret) => (body.startsWith('@') ? body : shownBody(body, onSecret));
+
+/** Flags whose values may be secret. Short flags may follow -k, which takes no value. */
+const FLAGS: readonly (readonly [RegExp, Shown])[] = [
+  [/^(-k*H|--header(?:=|$))(.*)/s, shownHeaderLine],
+  [/^(-k*u|--user(?:=|$))(.*)/s, shownUser],
+  [/^(--data-(?:raw|urlencode)(?:=|$))(.*)/s, shownBody],
+  [/^(-k*d|--(?:data|data-[a-z]+|json)(?:=|$))(.*)/s, shownBodyOrFile],
+];
+
+/** Hides the secrets of a command line, and remembers them. */
 export function commandWithoutSecrets(words: readonly string[]): string[] {
-  return words.map((word, at) => {
-    if (['-u', '--user'].includes(words[at - 1] ?? '')) return HIDDEN;
-    const [, start = '', name = ''] = /^((?:-H|--header=)?([\w-]+):)/.exec(word) ?? [];
-    if (SECRET_NAME.test(name)) return `${start} ${HIDDEN}`;
-    return withoutSecrets(word)
-      .replace(/^(-u|--user=).+/, `$1${HIDDEN}`)
-      .replace(/^(https?:\/\/)?[^/@\s:]+:[^/@\s]+@/, `$1${HIDDEN}@`);
+  const found = secretsOfEnvironment(process.env);
+  const onSecret: OnSecret = (secret) => void found.push(secret);
+  let ofNext: Shown | undefined;
+  const kept = words.map((word) => {
+    const ofThis = ofNext;
+    ofNext = undefined;
+    if (ofThis !== undefined) return ofThis(word, onSecret);
+    for (const [pattern, shown] of FLAGS) {
+      const [, flag, value = ''] = pattern.exec(word) ?? [];
+      if (flag === undefined) continue;
+      if (value === '' && !flag.endsWith('=')) ofNext = shown;
+      return value === '' ? word : flag + shown(value, onSecret);
+    }
+    // Also 'otlp=URL' and '--traces=otlp=URL'. Globs and thresholds are no URLs.
+    const [, start = '', url] = /^((?:[\w-]+=)*)([a-z\d+.-]+:\/\/.*)$/is.exec(word) ?? [];
+    if (url !== undefined) return start + shownUrl(url, onSecret);
+    return words[0] === 'http' && !word.startsWith('-') ? shownUrl(word, onSecret) : word;
   });
+  rememberSecrets(found);
+  return kept.map((word) => hideSecrets(word));
+}
+
+/** Whether a command line of a result lacks values, so that it cannot be repeated as it is. */
+export function hasHiddenValues(words: readonly string[]): boolean {
+  return words.some((word) => word.includes(HIDDEN));
+}
+
+/** Fields of a result that may quote a server, a program or a user's function. */
+const QUOTING = new Set([
+  'description',
+  'error',
+  'explanation',
+  'invalid',
+  'labels',
+  'lostBecause',
+  'message',
+  'missing',
+  'note',
+  'observations',
+  'reason',
+  'reasons',
+  'stack',
+  'statusReason',
+]);
+
+/** Hides remembered secrets wherever a result quotes somebody else. */
+export function runWithoutSecrets(run: Run): Run {
+  return mapTexts(run, (text, name) => (QUOTING.has(name) ? hideSecrets(text) : text)) as Run;
+}
+
+function mapTexts(value: unknown, change: (text: string, name: string) => string, name = ''): unknown {
+  if (typeof value === 'string') return change(value, name);
+  if (Array.isArray(value)) return value.map((each) => mapTexts(each, change, name));
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, mapTexts(each, change, key)]));
 }

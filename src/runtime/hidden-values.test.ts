@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest';
+import { secretsOfEnvironment, secretsOfRequest, shownBody, shownHeader, shownUrl } from './hidden-values.ts';
+
+test.each([
+  ['http://a/items?page=2&sort=name&q=tea&k=abc&pin=1234&debug', 'http://a/items?page=2&sort=name&q=***&k=***&pin=***&debug'],
+  ['/hook?c2VjcmV0MTIzNA==', '/hook?***'],
+  ['https://a/#access_token=abc', 'https://a/#access_token=***'],
+  ['redis://:p@ss@cache:6379/0', 'redis://***@cache:6379/0'],
+  ['me:123@a:1/x', '***@a:1/x'],
+  ['/users/@ada', '/users/@ada'],
+])('the URL %s', (url, shown) => {
+  expect(shownUrl(url)).toBe(shown);
+  expect(shownUrl(shown)).toBe(shown);
+});
+
+test.each([
+  ['Accept', 'text/html', 'text/html'],
+  ['X-Retries', '3', '3'],
+  ['X-Pin', '1234', '***'],
+  ['Ocp-Apim-Subscription', 'abc', '***'],
+])('the header %s', (name, value, shown) => {
+  expect(shownHeader(name, value)).toBe(shown);
+});
+
+test.each([
+  ['{"id": 7, "new": true}', '{"id": 7, "new": true}'],
+  [
+    '{"user":"ada","card":4111111111111111,"otp":{"n":12},"n":[1,"x"]}',
+    '{"user":"***","card":"***","otp":{"n":"***"},"n":[1,"***"]}',
+  ],
+  ['user=ada&count=2', 'user=***&count=2'],
+  ['<login pw="abc"/>', '***'],
+  ['x'.repeat(50_000), '*** (50 kB)'],
+])('body %#', (body, shown) => {
+  expect(shownBody(body)).toBe(shown);
+  expect(shownBody(shown)).toBe(shown);
+});
+
+test('the secrets of a request are the parts that a server may repeat', () => {
+  const headers = {
+    authorization: `Basic ${Buffer.from('ada:open sesame').toString('base64')}`,
+    cookie: 'theme=dark; sid=9f8e7d',
+    'x-odd': 'Custom 0123456789',
+    accept: 'application/json',
+  };
+  const secrets = secretsOfRequest('/a?q=tea&k=a%2Fb-12345678', headers, '<a><Password>hunter2</Password></a>');
+  expect(secrets).toEqual(expect.arrayContaining(['open sesame', '9f8e7d', '0123456789', 'a/b-12345678', 'hunter2']));
+  for (const harmless of ['tea', 'dark', 'ada', 'application/json']) expect(secrets).not.toContain(harmless);
+});
+
+test('the secrets of an environment', () => {
+  const environment = {
+    STRIPE_KEY: 'sk_live_1',
+    PGPASSWORD: 'hunter2',
+    DATABASE_URL: 'postgres://ada:p%40ss1@db/shop',
+    SLACK_HOOK: 'https://hooks.example/T1/abcdefgh1234',
+    OTEL_EXPORTER_OTLP_HEADERS: 'x-team=team-1234,n=1',
+    TENANT: 'acme-7f3a90',
+    POSTGRES_PASSWORD: 'postgres',
+    PWD: import.meta.dirname,
+    GIT_AUTHOR_NAME: 'Ada Lovelace',
+    TOKENIZERS_PARALLELISM: 'false',
+    BASE: 'localhost:3000',
+    READS: 'linearizable',
+    UNREAD: 'other-7f3a90',
+  };
+  expect(new Set(secretsOfEnvironment(environment, ['TENANT', 'BASE', 'READS']))).toEqual(
+    new Set(['sk_live_1', 'hunter2', 'p@ss1', 'abcdefgh1234', 'team-1234', 'acme-7f3a90']),
+  );
+});

@@ -1,0 +1,153 @@
+// Decides which values of a request or an environment may be shown. A value is hidden unless it is
+// known to be harmless, because no list of secret names is complete.
+
+import { existsSync } from 'node:fs';
+import { HIDDEN } from './secrets.ts';
+
+/** Receives the hidden values that are distinct enough to be looked for in other texts. */
+export type OnSecret = (secret: string) => void;
+const ignore: OnSecret = () => {};
+
+const SECRET_PART = /passw|passphrase|secret|token(?!i)|credential|cookie|api_?key|authorization|signature|session_?id/i;
+const SECRET_WORD = /(^|[^a-z])(key|pass|pwd?|pin|otp|code|cv[cv]|auth|jwt|sig|sid|salt|dsn)($|[^a-z])/i;
+const HARMLESS_HEADER =
+  /^(accept(-.+)?|content-(type|encoding|language)|cache-control|connection|host|origin|pragma|range|te|user-agent)$/i;
+/** Names whose value is harmless if it consists of short words: `sort=name`. */
+const HARMLESS_NAME = /^(sort|order|sort_?by|order_?by|format|fields|include|lang|locale|type|status|version)$/i;
+const HARMLESS_VALUE = /^(true|false|null|-?\d{0,5}(\.\d{1,6})?)$/i;
+/** Passwords of examples protect nothing, and hiding them would garble logs and messages. */
+const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|postgres|redis|root|secret|test|token|user)$/i;
+/** Longer values keep their size, so that runs with other payloads are not taken for the same. */
+const LARGE = 4_096;
+
+function isSecretName(name: string): boolean {
+  return SECRET_PART.test(name) || SECRET_WORD.test(name.replaceAll(/([a-z])([A-Z])/g, '$1_$2'));
+}
+
+function hide(name: string, value: string, onSecret: OnSecret): string {
+  if (value === '' || value.startsWith(HIDDEN)) return value;
+  if (value.length > LARGE) return `${HIDDEN} (${Math.round(value.length / 1_000)} kB)`;
+  const shortest = isSecretName(name) ? (/^\d+$/.test(value) ? 6 : 4) : 8;
+  if (value.length >= shortest && !COMMON_WORD.test(value) && !/^(true|false|null)$/i.test(value)) onSecret(value);
+  return HIDDEN;
+}
+
+function shown(name: string, value: string, onSecret: OnSecret): string {
+  const isHarmless = HARMLESS_VALUE.test(value) || (HARMLESS_NAME.test(name) && /^[a-z,_ +-]{1,40}$/i.test(value));
+  return isHarmless && !isSecretName(name) ? value : hide(name, value, onSecret);
+}
+
+/** Hides 'name:password', or a token in its place. */
+export function shownUser(user: string, onSecret: OnSecret = ignore): string {
+  hide('password', user.slice(user.indexOf(':') + 1) || user.slice(0, -1), onSecret);
+  return HIDDEN;
+}
+
+/** Hides the user, and values of query and fragment. `url` may lack its scheme, or be a path. */
+export function shownUrl(url: string, onSecret: OnSecret = ignore): string {
+  return url
+    .replace(/^([a-z][a-z\d+.-]*:\/\/|(?=[^/?#@\s]*:))([^/?#\s]+)@/i, (_, scheme: string, user: string) => {
+      return `${scheme}${shownUser(decoded(user.replaceAll('+', '%2B')), onSecret)}@`;
+    })
+    .replaceAll(/([?#])([^#]*)/g, (_, mark: string, query: string) => mark + shownQuery(query, onSecret));
+}
+
+/** Hides the values of 'a=1&b=2'. */
+export function shownQuery(query: string, onSecret: OnSecret = ignore): string {
+  return query.replaceAll(/[^&]+/g, (pair) => {
+    // A part without a name may be a token, also one that ends in the '=' of base64.
+    const [, name, value = ''] = /^([\w.%[\]$-]{1,60})=(?!=*$)(.*)$/s.exec(pair) ?? [];
+    if (name === undefined) return /^[a-z_-]{1,12}=?$/i.test(pair) ? pair : hide('', pair, onSecret);
+    const kept = shown(decoded(name), decoded(value), onSecret);
+    if (!kept.startsWith(HIDDEN)) return pair;
+    hide(name, value, onSecret);
+    return `${name}=${kept}`;
+  });
+}
+
+/** Hides the value of an HTTP header or of gRPC metadata. */
+export function shownHeader(name: string, value: string, onSecret: OnSecret = ignore): string {
+  if (HARMLESS_HEADER.test(name)) return value;
+  // A server may repeat only a part: the token, the password, or one cookie.
+  const [, scheme, credentials] = /^(\w+) +(\S+)$/.exec(value) ?? [];
+  if (credentials !== undefined) hide(name, credentials, onSecret);
+  if (credentials !== undefined && /^basic$/i.test(scheme ?? ''))
+    shownUser(Buffer.from(credentials, 'base64').toString(), onSecret);
+  for (const [, key = '', part = ''] of value.matchAll(/(?:^|[\s;,])([\w.-]+)="?([^\s;,"]+)/g)) shown(key, part, onSecret);
+  return shown(name, value, onSecret);
+}
+
+/** Hides the values of plain data, and keeps its shape. */
+export function shownData(data: unknown, onSecret: OnSecret = ignore, name = ''): unknown {
+  if (typeof data === 'string') return shown(name, data, onSecret);
+  if (typeof data === 'number' || typeof data === 'bigint') return shown(name, String(data), onSecret) === HIDDEN ? HIDDEN : data;
+  if (Array.isArray(data)) return data.map((item) => shownData(item, onSecret, name));
+  if (typeof data !== 'object' || data === null) return data;
+  // All that is below a secret name is secret.
+  const nameOf = (key: string): string => (isSecretName(name) ? name : key);
+  return Object.fromEntries(Object.entries(data).map(([key, item]) => [key, shownData(item, onSecret, nameOf(key))]));
+}
+
+/** Hides the values of a body of JSON or of a form. Any other body is hidden as a whole. */
+export function shownBody(body: string, onSecret: OnSecret = ignore): string {
+  const data = parsed(body);
+  if (data !== undefined) {
+    const kept = JSON.stringify(shownData(data, onSecret));
+    return kept === JSON.stringify(data) ? body : kept;
+  }
+  if (/^[\w.%[\]-]+=[^\n]*$/.test(body)) return shownQuery(body, onSecret);
+  // Finds the credentials of XML, YAML, GraphQL and multipart forms.
+  for (const [, name = '', value = ''] of body
+    .slice(0, 16 * LARGE)
+    .matchAll(/\b([\w-]{1,40})\b(?=["']?(?:[>=:]|\r\n\r\n) ?["']?([^\s"'<>,;&)]+))/g))
+    if (isSecretName(name)) hide(name, value, onSecret);
+  return hide('', body, onSecret);
+}
+
+/**
+ * Returns the secrets among environment variables: values with a secret name, and credentials in
+ * URLs.
+ * @param used names that a scenario reads. Their values are secret unless they look harmless.
+ */
+export function secretsOfEnvironment(environment: Readonly<Record<string, unknown>>, used: readonly string[] = []): string[] {
+  const found: string[] = [];
+  const onSecret: OnSecret = (secret) => void found.push(secret);
+  for (const [name, value] of Object.entries(environment)) {
+    if (typeof value !== 'string') continue;
+    if (/^OTEL_.*HEADERS$/.test(name)) shownQuery(value.replaceAll(',', '&'), onSecret);
+    else if (/^[a-z][a-z\d+.:-]*:\/\//i.test(value)) {
+      shownUrl(value.replace(/^jdbc:/, ''), onSecret);
+      // The path of a webhook is its key.
+      if (isSecretName(name) || /hook/i.test(name)) for (const part of value.split('/').slice(3)) hide('', part, onSecret);
+    } else if (isSecretName(name) || (used.includes(name) && !/^([a-z]+|[\d.]+[a-z]{0,2}|([\w.-]+:\d+,?)+)$/.test(value))) {
+      if (!existsSync(value)) shownHeader(isSecretName(name) ? 'secret' : '', value, onSecret);
+    }
+  }
+  return found;
+}
+
+/** Returns the secrets of one request. */
+export function secretsOfRequest(url: string, headers: Readonly<Record<string, unknown>>, body?: string): string[] {
+  const found: string[] = [];
+  const onSecret: OnSecret = (secret) => void found.push(secret);
+  shownUrl(url, onSecret);
+  for (const [name, value] of Object.entries(headers)) shownHeader(name, String(value), onSecret);
+  if (body !== undefined) shownBody(body, onSecret);
+  return found;
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text.replaceAll('+', ' '));
+  } catch {
+    return text;
+  }
+}
+
+function parsed(body: string): unknown {
+  try {
+    return JSON.parse(body);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,49 @@
+import { Worker } from 'node:worker_threads';
+import { once } from 'node:events';
+import { expect, test } from 'vitest';
+import { hideSecrets, rememberSecrets } from './secrets.ts';
+
+const SECRET = 'plüm/4471 "&" lantern';
+
+test.each([
+  ['as it is', SECRET],
+  ['in JSON', JSON.stringify(SECRET).slice(1, -1)],
+  ["in Python's JSON", String.raw`pl\u00fcm/4471 \"&\" lantern`],
+  ["in PHP's JSON", String.raw`plüm\/4471 \"&\" lantern`],
+  ['in a URL', encodeURIComponent(SECRET)],
+  ['in a form', 'pl%C3%BCm%2F4471+%22%26%22+lantern'],
+  ['in HTML', 'plüm/4471 &quot;&amp;&quot; lantern'],
+  ['in base64', Buffer.from(SECRET).toString('base64').replace(/=+$/, '')],
+])('a secret is hidden %s', (_, spelling) => {
+  expect(hideSecrets(`got ${spelling}, and ${spelling}!`, [SECRET])).toBe('got ***, and ***!');
+});
+
+test('a secret that a limit has cut is hidden, but not a text that only begins like it', () => {
+  const secret = ['k7f3a90c1d2e55aa'];
+  expect(hideSecrets('bad k7f3a90c1d', secret)).toBe('bad ***');
+  expect(hideSecrets('bad k7f3a90c1d… (cut)', secret)).toBe('bad ***… (cut)');
+  expect(hideSecrets('k7f3a90c is k7f3a90c1d2e55aa', secret)).toBe('k7f3a90c is ***');
+});
+
+test('a short secret is hidden only as a word', () => {
+  expect(hideSecrets('tree, street, "tree"', ['tree'])).toBe('***, street, "***"');
+});
+
+test.each([
+  ['connect postgres://ada:pw1@db:5432/shop failed', 'connect postgres://***@db:5432/shop failed'],
+  ['GET /a?page=2&access_token=abc.def HTTP/1.1', 'GET /a?page=2&access_token=*** HTTP/1.1'],
+  ['{"user":"ada","password":"a\\"b"}', '{"user":"ada","password":"***"}'],
+  ['refused Bearer eyJhbGciOi.x1 today', 'refused Bearer *** today'],
+  ...['Basic authentication failed', 'Unexpected token: }', 'mail ada@example.com at http://a/b@c'].map((text) => [text, text]),
+])('credentials that nobody announced: %s', (text, hidden) => {
+  expect(hideSecrets(text)).toBe(hidden);
+});
+
+test('a thread knows the secrets that were remembered before it started', async () => {
+  rememberSecrets(['inherited-93c1e7']);
+  const code = `import { parentPort } from 'node:worker_threads';
+    import { hideSecrets } from '${new URL('./secrets.ts', import.meta.url).href}';
+    parentPort.postMessage(hideSecrets('it is inherited-93c1e7.'));`;
+  const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(code)}`), { execArgv: [] });
+  expect(await once(worker, 'message')).toEqual(['it is ***.']);
+});

@@ -1,0 +1,83 @@
+// Remembers the secrets of this process, and hides them in free text, where a server, a log or an
+// error may repeat them. `hidden-values.ts` decides which values are secrets.
+
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+
+export const HIDDEN = '***';
+
+/** Threads inherit what was remembered before they started. */
+const INHERITED = 'windtunnel.secrets';
+/** Bounds the time that a text takes. A large body can have any number of values. */
+const MOST_SECRETS = 1_000;
+/** Shorter secrets are hidden only as whole words. */
+const LONG = 8;
+
+/** Credentials that a text names as such. The first group stays. */
+const NAMED = [
+  /(\b[a-z][a-z\d+.-]{0,30}:\/\/)[^\s/?#@"'<>]{1,500}(?=@)/gi,
+  /(\b(?:Bearer|Basic) )(?![a-z][a-z-]*(?:[\s.,:=]|$))[\w.~+/-]{8,}=*/g,
+  /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private)[-_]?key)=)[^\s&;,"'<>]+/gi,
+  /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private)[-_]?key)": ?")(?:[^"\\\n]|\\.){1,4000}/gi,
+];
+
+const secrets = new Set<string>(getEnvironmentData(INHERITED) as string[] | undefined);
+let spellings = spellingsOf(secrets);
+
+/** From now on, `hideSecrets` hides these values, also in threads that start later. */
+export function rememberSecrets(values: Iterable<string>): void {
+  const before = secrets.size;
+  for (const value of values) if (secrets.size < MOST_SECRETS) secrets.add(value);
+  if (secrets.size === before) return;
+  spellings = spellingsOf(secrets);
+  setEnvironmentData(INHERITED, [...secrets]);
+}
+
+/**
+ * Replaces remembered secrets and named credentials by '***', also a secret that is cut off at the
+ * end of the text.
+ * @param more secrets of this text alone, such as those of the request that it answers
+ */
+export function hideSecrets(text: string, more: readonly string[] = []): string {
+  const all = more.length === 0 ? spellings : [...spellingsOf(more), ...spellings];
+  const withoutKnown = all.reduce(hideOne, text);
+  return NAMED.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), withoutKnown);
+}
+
+function hideOne(text: string, secret: string): string {
+  const start = secret.slice(0, LONG);
+  let [done, from] = ['', 0];
+  for (let at = text.indexOf(start); at >= 0; at = text.indexOf(start, Math.max(from, at + 1))) {
+    let end = at + start.length;
+    while (end - at < secret.length && text[end] === secret[end - at]) end++;
+    const isWhole = end - at === secret.length;
+    const isCutOff = end === text.length || text[end] === '…';
+    const isWord = () => !/[\p{L}\d]/u.test(`${text[at - 1] ?? ''}${text[end] ?? ''}`);
+    if (secret.length >= LONG ? !isWhole && !isCutOff : !isWord()) continue;
+    done += text.slice(from, at) + HIDDEN;
+    from = end;
+  }
+  return done + text.slice(from);
+}
+
+/** The forms in which programs repeat a value, the longest first. */
+function spellingsOf(values: Iterable<string>): string[] {
+  const all = [...values].flatMap((value) => {
+    const json = JSON.stringify(value).slice(1, -1);
+    const percent = encodeURIComponent(value.toWellFormed());
+    return [
+      value,
+      json,
+      // PHP escapes slashes, and Python all that is not ASCII.
+      json.replaceAll('/', '\\/'),
+      json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
+      percent,
+      new URLSearchParams({ value }).toString().slice('value='.length),
+      value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
+      // Messages are put on one line, and logs are read line by line.
+      value.replaceAll(/\s+/g, ' '),
+      ...value.split(/\r?\n/).filter((line) => line.length >= 2 * LONG),
+      ...(value.length >= LONG ? [Buffer.from(value).toString('base64').replace(/=+$/, '')] : []),
+    ];
+  });
+  return [...new Set(all)].filter((spelling) => spelling !== '').sort((a, b) => b.length - a.length);
+}
