@@ -266,7 +266,7 @@ const headline = z.strictObject({
   phase,
   load: z.string().optional().describe('Absent: all loads together'),
   ended: count.describe(
-    'Operations that were due in the phase, and sent; those that were under way when a fault began count in `fault`',
+    'Operations that were due in the phase, and sent; those that were under way when a fault began count in `fault`. `baseline` includes the warm-up in `ended` and `failed`',
   ),
   failed: count,
   dropped: count,
@@ -311,7 +311,7 @@ export type NetworkResult = z.infer<typeof networkResult>;
 const failure = z.strictObject({
   load: z.string(),
   operation: z.string(),
-  code: z.string(),
+  code: z.string().describe("'(other)' for codes beyond the limit of a load"),
   outcome: z.enum(['fail', 'info']),
   phase: phase.describe('Phase in which the operations were due, or `fault` when one began before they ended'),
   message: z
@@ -360,8 +360,8 @@ const thresholdResult = z.strictObject({
     .enum(['at least', 'at most'])
     .optional()
     .describe('`observed` is only a bound of what was asked for, because arrivals were dropped or operations were too few'),
-  note: z.string().optional().describe('Why it is only a bound'),
-  undecided: z.literal(true).optional().describe('Operations were too few to say whether it holds; it has not passed'),
+  note: z.string().optional().describe('Why it is only a bound, undecided or not measured'),
+  undecided: z.literal(true).optional().describe('The evidence does not say whether it holds; it has not passed'),
   passed: z.boolean(),
   aborted: z.boolean(),
 });
@@ -505,6 +505,10 @@ const warmUp = z.strictObject({
   settled: z.boolean().describe('Whether response times had stopped falling when it ended; else its time was up'),
   firstP50Ms: ms.optional().describe('Median time of an operation at its beginning; absent when nothing succeeded'),
   lastP50Ms: ms.optional().describe('The same at its end'),
+  ended: count
+    .optional()
+    .describe("Operations of a warm-up before the load. They are not the scenario's, and no threshold judges them"),
+  failed: count.optional().describe('Those of them that failed'),
 });
 export type WarmUp = z.infer<typeof warmUp>;
 
@@ -576,15 +580,19 @@ const scenarioResult = z.strictObject({
   headline: z
     .array(headline)
     .optional()
-    .describe('What each phase came to, the warm-up left out unless there was nothing else; absent in results of older versions'),
+    .describe(
+      'What each phase came to. The warm-up has its own entry only without a baseline; absent in results of older versions',
+    ),
   loads: z
     .array(loadResult)
     .optional()
-    .describe('Without the warm-up, unless a load had nothing else; absent in results of older versions'),
+    .describe(
+      'Counts include the warm-up; `runningMs` and `okPerSecond` leave it out, unless a load had nothing else; absent in results of older versions',
+    ),
   network: z
     .array(networkResult)
     .optional()
-    .describe('Of loads over HTTP and gRPC, milliseconds and bytes, without the warm-up; absent without any'),
+    .describe('Of loads over HTTP and gRPC, milliseconds and bytes; times leave out the warm-up; absent without any'),
   statistics: z.array(statistic),
   steps: z
     .array(statistic)
@@ -626,6 +634,10 @@ const scenarioResult = z.strictObject({
   checks: z.array(checkResult),
   checked: checkedOperations.optional().describe('What the verdict on correctness rests on; absent in results of older versions'),
   invalid: z.array(z.string()).describe('Why the numbers of this run must not be used; empty when they may'),
+  notes: z
+    .array(z.string())
+    .optional()
+    .describe('What was cut or could not be kept, such as a log on a full disk. The numbers may still be used'),
   verdicts: z.strictObject({
     fast: z.enum(['passed', 'failed', 'unknown', 'unchecked', 'invalid']),
     correct: z
@@ -670,11 +682,15 @@ const observerCost = z.strictObject({
   rounds: z.int().min(1).describe('How often each way of tracing was measured'),
   invalidRuns: count.describe('Runs with failed operations, lost spans or no valid history'),
   observers: z.array(
-    // Not strict, because older results also have latencies.
-    z.object({
+    z.strictObject({
       observer: z.enum(OBSERVERS),
       okPerSecond: z.array(z.number()).describe('Of each round'),
-      toOff: z.object({ okPerSecond: ratioEstimate }).optional().describe('Absent for the one without traces'),
+      p50Ms: z.array(ms).optional().describe('Of the service time, of each round. Only in older results'),
+      p99Ms: z.array(ms).optional().describe('Only in older results'),
+      toOff: z
+        .strictObject({ okPerSecond: ratioEstimate, p50Ms: ratioEstimate.optional(), p99Ms: ratioEstimate.optional() })
+        .optional()
+        .describe('Absent for the one without traces'),
     }),
   ),
 });

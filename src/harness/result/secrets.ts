@@ -108,6 +108,7 @@ const QUOTING = new Set([
   'message',
   'missing',
   'note',
+  'notes',
   'observations',
   'reason',
   'reasons',
