@@ -2,6 +2,7 @@
 
 import { EXIT } from '../harness/report/exit.ts';
 import { type Clock, systemClock } from '../runtime/clock.ts';
+import { exitWithoutThreads } from '../runtime/exit-at-once.ts';
 
 export interface Interruption {
   readonly signal: AbortSignal;
@@ -16,12 +17,12 @@ export interface Interruption {
 const ECHO_MS = 500;
 
 /** @param onFirst called at the first signal, to announce what happens now */
-export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock): Interruption {
+export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock, exitAtOnce = exitInterrupted): Interruption {
   const controller = new AbortController();
   let firstMs: number | undefined;
   const onSignal = (name: NodeJS.Signals) => {
     if (firstMs !== undefined) {
-      if (clock.now() - firstMs >= ECHO_MS) process.exit(EXIT.interrupted);
+      if (clock.now() - firstMs >= ECHO_MS) exitAtOnce();
       return;
     }
     firstMs = clock.now();
@@ -36,4 +37,9 @@ export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock)
       for (const name of signals) process.off(name, onSignal);
     },
   };
+}
+
+function exitInterrupted(): void {
+  exitWithoutThreads();
+  process.exit(EXIT.interrupted);
 }
