@@ -30,7 +30,7 @@ ${dataTable(
   columns,
   checks.map((check) => checkRow(check)),
 )}
-${historyFiles.length > 0 && markup`<p class="note">Histories: ${historyFiles.map((path, at) => [at > 0 && ', ', link(path)])}; <code>npx windtunnel check FILE</code> checks one again.</p>`}
+${historyFiles.length > 0 && markup`<p class="note">Histories: ${historyFiles.map((path, at) => [at > 0 && ', ', link(path)])}; <code>npx --no-install windtunnel check FILE</code> checks one again.</p>`}
 </section>`;
 }
 
