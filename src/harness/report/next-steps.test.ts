@@ -16,7 +16,7 @@ test.each<[command: string[], again: string]>([
   // Repeats only the scenario, not the microbenchmarks.
   [['bench', '--profile', 'quick'], 'run steady --seed 7'],
 ])('%j is repeated with its seed', (command, again) => {
-  expect(runAgain({ command }, { name: 'steady', seed: 7 })).toBe(`npx windtunnel ${again}`);
+  expect(runAgain({ command }, { name: 'steady', seed: 7 })).toBe(`npx --no-install windtunnel ${again}`);
 });
 
 test('a command stands there once, with its most serious reason; what must be mended is said by INVALID alone', () => {

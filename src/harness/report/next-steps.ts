@@ -31,7 +31,7 @@ export function nextSteps(run: Run): NextStep[] {
   const slow = find(({ verdicts }) => verdicts.fast === 'failed');
   if (slow !== undefined) again(slow, 'the same load again');
   const benchmark = run.microbenchmarks.find(({ status }) => status === 'failed');
-  if (benchmark !== undefined) steps.push({ command: `npx windtunnel micro ${benchmark.id}`, why: 'only the one that failed' });
+  if (benchmark !== undefined) steps.push({ command: `npx --no-install windtunnel micro ${benchmark.id}`, why: 'only the one that failed' });
   return steps.length > 0 ? steps.slice(0, 3) : afterSuccess(run);
 }
 
@@ -39,7 +39,7 @@ function afterSuccess(run: Run): NextStep[] {
   const last = run.scenarios.at(-1);
   const steps: NextStep[] = [];
   if (run.profile === 'quick') steps.push({ command: 'npm run bench -- --profile full', why: 'longer, with tighter intervals' });
-  if (last === undefined) steps.push({ command: 'npx windtunnel bench', why: 'the standard scenarios too' });
+  if (last === undefined) steps.push({ command: 'npx --no-install windtunnel bench', why: 'the standard scenarios too' });
   else steps.push({ command: runAgain(run, last), why: `one scenario, the same operations${withVariables(last)}` });
   return steps;
 }
@@ -63,7 +63,7 @@ export function runAgain(
 
 /** Returns a windtunnel command that can be pasted into a shell. */
 export function commandLine(words: readonly string[]): string {
-  return ['npx windtunnel', ...words.map(quoted)].join(' ');
+  return ['npx --no-install windtunnel', ...words.map(quoted)].join(' ');
 }
 
 /** The file that --write created exists now, so the flag would fail. */

@@ -212,12 +212,12 @@ describe('what to run next', () => {
   test('follows from how the run went', () => {
     const good = sampleRun();
     good.microbenchmarks = [];
-    expect(commands(good)).toEqual(['npm run bench -- --profile full', 'npx windtunnel run leader-crash --seed 4712']);
-    expect(commands(sampleRun())).toEqual(['npx windtunnel micro pool/acquire-release']);
-    expect(commands({ ...good, status: 'interrupted' })).toEqual(['npx windtunnel bench --profile quick']);
-    expect(commands(troubledRun())[0]).toBe('npx windtunnel run leader-crash --seed 4712');
+    expect(commands(good)).toEqual(['npm run bench -- --profile full', 'npx --no-install windtunnel run leader-crash --seed 4712']);
+    expect(commands(sampleRun())).toEqual(['npx --no-install windtunnel micro pool/acquire-release']);
+    expect(commands({ ...good, status: 'interrupted' })).toEqual(['npx --no-install windtunnel bench --profile quick']);
+    expect(commands(troubledRun())[0]).toBe('npx --no-install windtunnel run leader-crash --seed 4712');
     expect(commands({ ...good, scenarios: [], microbenchmarks: sampleRun().microbenchmarks.slice(0, 1) })).toContain(
-      'npx windtunnel bench',
+      'npx --no-install windtunnel bench',
     );
   });
 
