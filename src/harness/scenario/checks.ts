@@ -15,7 +15,7 @@ export interface CheckedOperation extends RecordedOperation {
 
 /**
  * Nothing, true or an empty list means that the check holds. A reason, the operations that
- * contradict it, or false means that it is violated.
+ * contradict it, or false means that it is violated. So do null, 0 and NaN.
  */
 export type CheckAnswer =
   | undefined

@@ -1,3 +1,4 @@
+import { ReadStream, statSync } from 'node:fs';
 import { isPlainJson } from './plain-json.ts';
 
 export interface HttpBody {
@@ -5,6 +6,8 @@ export interface HttpBody {
   readonly type: string | undefined;
   /** An iterable is sent in pieces, and only once. */
   readonly content: string | Uint8Array | AsyncIterable<Uint8Array>;
+  /** Bytes of an iterable, if they are known before it is read. */
+  readonly length?: number | undefined;
 }
 
 /**
@@ -20,7 +23,8 @@ export function httpBodyOf(value: unknown): HttpBody | undefined {
   if (value instanceof URLSearchParams)
     return { type: 'application/x-www-form-urlencoded;charset=UTF-8', content: value.toString() };
   if (value instanceof FormData) return formBody(value);
-  if (value instanceof Blob) return { type: value.type || undefined, content: piecesOf([value]) };
+  if (value instanceof Blob) return { type: value.type || undefined, content: piecesOf([value]), length: value.size };
+  if (value instanceof ReadStream) return { type: undefined, content: value, length: lengthOfFile(value) };
   if (isIterable(value)) return { type: undefined, content: value };
   return isPlainJson(value) ? { type: 'application/json', content: JSON.stringify(value) } : undefined;
 }
@@ -31,6 +35,20 @@ export function isStream(content: HttpBody['content']): content is AsyncIterable
 
 function isIterable(value: unknown): value is AsyncIterable<Uint8Array> {
   return typeof value === 'object' && value !== null && Symbol.asyncIterator in value;
+}
+
+/** Undefined unless the stream will read a regular file, unchanged, from its own start. */
+function lengthOfFile(stream: ReadStream & { readonly start?: number; readonly end?: number }): number | undefined {
+  const { path, start = 0, end = Infinity } = stream;
+  if (stream.readableDidRead || stream.readableEncoding !== null) return undefined;
+  try {
+    const file = statSync(path);
+    // Files of /proc claim to be empty.
+    return file.isFile() && file.size > 0 ? Math.max(0, Math.min(file.size, end + 1) - start) : undefined;
+  } catch {
+    // The stream has no path, or will report the error itself.
+    return undefined;
+  }
 }
 
 /** Encodes multipart/form-data (RFC 7578). Files are read while they are sent. */
@@ -47,8 +65,10 @@ function formBody(form: FormData): HttpBody {
     return [`${head}; filename="${escaped(value.name)}"\r\nContent-Type: ${type}\r\n\r\n`, value, '\r\n'];
   });
   pieces.push(`--${boundary}--\r\n`);
-  const isText = pieces.every((piece) => typeof piece === 'string');
-  return { type: `multipart/form-data; boundary=${boundary}`, content: isText ? pieces.join('') : piecesOf(pieces) };
+  const type = `multipart/form-data; boundary=${boundary}`;
+  if (pieces.every((piece) => typeof piece === 'string')) return { type, content: pieces.join('') };
+  const length = pieces.reduce((sum, piece) => sum + (typeof piece === 'string' ? Buffer.byteLength(piece) : piece.size), 0);
+  return { type, content: piecesOf(pieces), length };
 }
 
 function escaped(name: string): string {
@@ -56,5 +76,5 @@ function escaped(name: string): string {
 }
 
 async function* piecesOf(pieces: readonly (string | Blob)[]): AsyncGenerator<Uint8Array> {
-  for (const piece of pieces) yield typeof piece === 'string' ? Buffer.from(piece) : await piece.bytes();
+  for (const piece of pieces) yield* typeof piece === 'string' ? [Buffer.from(piece)] : piece.stream();
 }

@@ -1,9 +1,11 @@
 import { z } from 'zod';
 import { type HttpBody, httpBodyOf, isStream } from './http-body.ts';
 import { aFunction, integer, matching, oneOf, options, text, trueOrFalse } from './options.ts';
-import { requestOptions } from './request-options.ts';
+import { maxAnswerBytes, requestOptions } from './request-options.ts';
 import { tlsOptions } from './tls-options.ts';
 import type { ValidHttp } from './valid-requests.ts';
+
+export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 
 const body = z.unknown().transform((value, context): HttpBody | undefined => {
   if (value === undefined) return undefined;
@@ -23,7 +25,7 @@ export const http = options({
     (url) => URL.canParse(url, 'http://localhost'),
     'must be a URL',
   ),
-  method: oneOf('GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE').optional(),
+  method: oneOf(...METHODS).optional(),
   headers: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
   body: body.optional(),
   request: aFunction().optional(),
@@ -32,6 +34,7 @@ export const http = options({
     .min(1, 'must be a list of HTTP statuses')
     .optional(),
   ...requestOptions,
+  maxAnswerBytes,
   http2: trueOrFalse().default(false),
   tls: tlsOptions.optional(),
   socketPath: text('the path of a unix socket').optional(),

@@ -5,6 +5,9 @@ import { aFunction, duration, integer, text } from './options.ts';
 
 const MAX_CONNECTIONS = 10_000;
 
+/** Option of http and function workloads. */
+export const maxAnswerBytes = integer(1, 2 ** 32).optional();
+
 export const requestOptions = {
   service: text('the name of a service').optional(),
   check: aFunction().optional(),

@@ -41,6 +41,8 @@ export interface ValidHttp {
   readonly timeoutMs?: number | undefined;
   /** Maximum connections per endpoint. Undefined for as many as needed. */
   readonly connections?: number | undefined;
+  /** Limit for a body that the check receives. Undefined for the default. */
+  readonly maxAnswerBytes?: number | undefined;
   readonly http2?: boolean | undefined;
   readonly tls?: ValidTls | undefined;
   /** Path of a unix socket to connect to instead of the URL's host. */

@@ -120,11 +120,11 @@ test.each<[unknown, string]>([
   ],
   [
     { kind: 'http', url: '/', headers: { 'two words': 'x' } },
-    "loads.a.workload.headers['two words'] must be a header that HTTP allows, not 'x'",
+    "loads.a.workload.headers['two words'] must be a header that HTTP allows: a name without spaces, and a value of Latin-1 on one line",
   ],
   [
     { kind: 'http', url: '/', headers: { a: 'x\r\nb: y' } },
-    "loads.a.workload.headers['a'] must be a header that HTTP allows, not 'x\r\nb: y'",
+    "loads.a.workload.headers['a'] must be a header that HTTP allows: a name without spaces, and a value of Latin-1 on one line",
   ],
   [
     { kind: 'http', url: '/', expectStatus: [99] },

@@ -33,6 +33,10 @@ interface Parser {
   readonly type: string;
   readonly hadError: boolean;
   readonly headerSize: number;
+  /** The line that is being read: of a header, a chunk or a trailer. */
+  readonly line: string;
+  /** Names and values. */
+  readonly trailers: readonly string[];
   /** To be called at the end of a connection, which completes an answer without a length. */
   finish(): void;
   reinitialize(type: string): void;
@@ -185,7 +189,8 @@ export class AutocannonConnection {
   /** autocannon ignores what its parser cannot read, and would wait until the time is up. */
   #inspect(conn: Socket): void {
     const { parser } = this.#client;
-    if (!this.#state.invalid && !parser.hadError && parser.headerSize <= LARGEST_HEADERS_BYTES) return;
+    const keptBytes = parser.trailers.reduce((sum, text) => sum + text.length, parser.line.length);
+    if (!this.#state.invalid && !parser.hadError && Math.max(parser.headerSize, keptBytes) <= LARGEST_HEADERS_BYTES) return;
     conn.destroy(Object.assign(new Error('the server sent an invalid answer'), { code: INVALID_RESPONSE }));
   }
 }

@@ -206,6 +206,7 @@ describe('connections that end', () => {
 });
 
 describe('a server that misbehaves', () => {
+  const CHUNKED = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n';
   test.each<[string, string, string, (socket: Socket) => void]>([
     ['sends garbage', 'invalid-response', 'info', (socket) => socket.write('\u0000\u0001 not http\r\n\r\n')],
     [
@@ -213,6 +214,13 @@ describe('a server that misbehaves', () => {
       'invalid-response',
       'info',
       (socket) => socket.write(`HTTP/1.1 200 OK\r\nx: ${'y'.repeat(100_000)}`),
+    ],
+    ['never ends the size of a chunk', 'invalid-response', 'info', (socket) => socket.write(CHUNKED + '1'.repeat(100_000))],
+    [
+      'never ends its trailers',
+      'invalid-response',
+      'info',
+      (socket) => socket.write(`${CHUNKED}0\r\n${`a: ${'b'.repeat(999)}\r\n`.repeat(100)}`),
     ],
     ['says more than it was asked', 'invalid-response', 'info', (socket) => socket.write(ok() + ok())],
     ['says much more than it was asked', 'invalid-response', 'info', (socket) => socket.write(ok().repeat(5))],

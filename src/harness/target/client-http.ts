@@ -2,6 +2,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import { type Clock, LONGEST_TIMER_MS } from '../../runtime/clock.ts';
+import { shownUrl } from '../../runtime/hidden-values.ts';
 import { currentContext } from '../../telemetry/current-context.ts';
 import { drawRequest } from '../../telemetry/request-span.ts';
 import { formatTraceparent } from '../../telemetry/trace-context.ts';
@@ -11,8 +12,10 @@ import { Deadlines } from '../load/deadlines.ts';
 import type { Answer } from '../load/operation.ts';
 import { endedRequest } from '../load/operation-spans.ts';
 import type { HttpClient, HttpReply, RequestOptions } from '../scenario/workloads/client.ts';
+import { DEFAULT_MAX_ANSWER_BYTES } from './answer-limits.ts';
 import type { ReceivedAnswer } from './http-check.ts';
 import { HttpConnections } from './http-connections.ts';
+import { textOf } from './http-decoding.ts';
 import { HttpExchange } from './http-exchange.ts';
 import { Outgoing } from './http-outgoing.ts';
 import { inTurn } from './http-request.ts';
@@ -73,7 +76,12 @@ export class SharedHttp {
         done({ outcome: 'ok' });
       };
       const exchange = new HttpExchange(
-        { clock: this.#clock, check, loop: this.#tracer?.loop },
+        {
+          clock: this.#clock,
+          check,
+          maxAnswerBytes: options.maxAnswerBytes ?? DEFAULT_MAX_ANSWER_BYTES,
+          loop: this.#tracer?.loop,
+        },
         this.#deadlines,
         this.#connectionsTo(origin),
         outgoing,
@@ -84,7 +92,7 @@ export class SharedHttp {
             underWay.delete(exchange);
             trace?.ended(answer);
             if (answer.outcome === 'ok') resolve(replyOf(known(received, 'an answer was received')));
-            else reject(new HttpRequestError(`${method} ${url}`, answer));
+            else reject(new HttpRequestError(`${method} ${shownUrl(url)}`, answer));
           },
         },
       );
@@ -123,7 +131,7 @@ export class SharedHttp {
 
   #urlOf(url: string): URL {
     if (url.startsWith('/') && this.#next === undefined)
-      throw Object.assign(new Error(`'${url}' is a path, but the system has no HTTP endpoints: give a whole URL`), {
+      throw Object.assign(new Error(`'${shownUrl(url)}' is a path, but the system has no HTTP endpoints: give a whole URL`), {
         code: 'no-endpoint',
         maybeApplied: false,
       });
@@ -144,8 +152,8 @@ function replyOf({ status, headers, body }: ReceivedAnswer): HttpReply {
   return {
     status,
     headers,
-    text: () => body.toString(),
-    json: () => (body.length === 0 ? undefined : (JSON.parse(body.toString()) as unknown)),
+    text: () => textOf(body, headers),
+    json: () => (body.length === 0 ? undefined : (JSON.parse(textOf(body, headers)) as unknown)),
   };
 }
 

@@ -6,7 +6,8 @@ import { sleep } from '../../runtime/clock.ts';
 import { type Duration, parseDuration } from '../../runtime/duration.ts';
 import { inUserSpan } from '../../telemetry/user-spans.ts';
 import type { Answer, Step } from '../load/operation.ts';
-import { failureOf, refuseErrorStatus } from './function-errors.ts';
+import { type BodyLimits, finishResponses } from './fetched-answer.ts';
+import { failureOf } from './function-errors.ts';
 
 /** Each name gets a row in the result. Names with an id in them would make thousands. */
 const MOST_NAMES = 100;
@@ -19,6 +20,7 @@ interface OpenStep {
 export class FlowTimes {
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
+  readonly #limits: BodyLimits;
   readonly #names: Set<string>;
   readonly #startedMs: number;
   readonly #steps: Step[] = [];
@@ -28,10 +30,12 @@ export class FlowTimes {
   #pausedMs = 0;
 
   /**
-   * @param signal ends pauses when nobody waits for the operation any more
+   * @param limits for bodies of steps; its signal also ends pauses when nobody waits for the operation any more
    * @param names the known names of steps of all such operations; grows
    */
-  constructor(clock: Clock, signal: AbortSignal, names: Set<string>) {
+  constructor(limits: BodyLimits, names: Set<string>) {
+    const { clock, signal } = limits;
+    this.#limits = limits;
     this.#clock = clock;
     this.#signal = signal;
     this.#names = names;
@@ -89,7 +93,7 @@ export class FlowTimes {
     try {
       const result = await inUserSpan(name, async () => {
         const found = await carryOut();
-        refuseErrorStatus(found);
+        await finishResponses(found, this.#limits);
         return found;
       });
       end({ outcome: 'ok' });

@@ -6,8 +6,10 @@ import type { Random } from '../../runtime/random.ts';
 import { asParentOfUserSpans, belowUserSpan } from '../../telemetry/user-spans.ts';
 import type { Answer, PlannedOperation } from '../load/operation.ts';
 import type { FunctionContext, FunctionWorkload, Workload } from '../scenario/workloads.ts';
+import { DEFAULT_MAX_ANSWER_BYTES } from './answer-limits.ts';
+import { finishResponses } from './fetched-answer.ts';
 import { FlowTimes } from './flow-times.ts';
-import { failureOf, refuseErrorStatus, StackTraces } from './function-errors.ts';
+import { failureOf, StackTraces } from './function-errors.ts';
 
 export interface FunctionTargetOptions {
   /** By load. */
@@ -15,6 +17,8 @@ export interface FunctionTargetOptions {
   readonly context: Pick<FunctionContext, 'address' | 'endpoints' | 'httpEndpoints' | 'execute'>;
   readonly clock: Clock;
   readonly random: Random;
+  /** Time for the body of a Response that a step or function returns. Default: no limit. */
+  readonly timeoutMs?: number;
 }
 
 export type FunctionOperation = Extract<PlannedOperation, { kind: 'function' }>;
@@ -37,10 +41,13 @@ export class FunctionTarget {
 
   /** Every operation has its own random numbers, so that its draws do not depend on others. */
   async invoke(operation: FunctionOperation, signal: AbortSignal): Promise<Answer> {
-    const { workloads, context, clock, random } = this.#options;
+    const { workloads, context, clock, random, timeoutMs } = this.#options;
     const { load, iteration } = operation;
-    const { run } = known(workloads.get(load), `the load ${load} has no function`) as FunctionWorkload;
-    const flow = new FlowTimes(clock, signal, this.#stepsOf(load));
+    const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = known(
+      workloads.get(load),
+      `the load ${load} has no function`,
+    ) as FunctionWorkload;
+    const flow = new FlowTimes({ clock, signal, timeoutMs, keptBytes: maxAnswerBytes }, this.#stepsOf(load));
     this.#flows.set(operation, flow);
     try {
       const result = await asParentOfUserSpans(() =>
@@ -56,7 +63,7 @@ export class FunctionTarget {
         }),
       );
       flow.finish();
-      refuseErrorStatus(result);
+      await finishResponses(result, { clock, signal, timeoutMs, keptBytes: undefined });
       return { outcome: 'ok', ...flow.times };
     } catch (error) {
       const failure = failureOf(error);

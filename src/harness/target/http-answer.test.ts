@@ -1,11 +1,6 @@
 import { expect, test } from 'vitest';
-import { known } from '../../runtime/assert.ts';
-import { Random } from '../../runtime/random.ts';
-import { scenarioOf } from '../load/testing/fake-server.ts';
-import { planOf } from '../load/workload.ts';
-import type { HttpWorkload } from '../scenario/workloads.ts';
 import { answered, messageOf } from './http-answer.ts';
-import { httpServer, targetOf } from './testing/servers.ts';
+import { httpServer, sendOnce } from './testing/servers.ts';
 
 const request = { method: 'GET', expectStatus: undefined } as const;
 
@@ -30,15 +25,23 @@ test('what broke off says whether an answer had begun, and OpenSSL only what is 
 
 test('the message comes from the answer', async () => {
   const server = await httpServer((_, response) => response.writeHead(500).end('the database is away'));
-  const workload: HttpWorkload = { kind: 'http', url: '/' };
-  const target = await targetOf(workload, { httpEndpoints: [server.address] });
   try {
-    const { loads } = scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload } });
-    const plan = planOf('a', known(loads['a'], 'the load').workload, new Random(1), { index: 0, of: 1 });
-    const answer = await target.invoke(plan.next(), new AbortController().signal);
+    const answer = await sendOnce({ kind: 'http', url: `http://${server.address}/` });
     expect(answer).toMatchObject({ code: 'HTTP_500', message: 'the database is away' });
   } finally {
-    await target.close();
+    await server.close();
+  }
+});
+
+test('a message does not repeat a value that request() made, also where it is cut', async () => {
+  const server = await httpServer((request, response) =>
+    response.writeHead(403).end(`${'.'.repeat(193)} ${String(request.headers['x-own'])}`),
+  );
+  try {
+    const request = () => ({ headers: { 'x-own': 'made-at-run-time' } });
+    const answer = await sendOnce({ kind: 'http', url: `http://${server.address}/`, request });
+    expect(answer).toMatchObject({ code: 'HTTP_403', message: `${'.'.repeat(193)} ***` });
+  } finally {
     await server.close();
   }
 });

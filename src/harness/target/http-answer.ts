@@ -1,10 +1,17 @@
 // Translates the result of an HTTP request into a Jepsen outcome, for every engine.
 
+import { maxHeaderSize } from 'node:http';
+import { hideSecrets } from '../../runtime/secrets.ts';
 import type { Answer } from '../load/operation.ts';
 import type { ValidHttp } from '../scenario/valid-scenario.ts';
+import type { HttpAnswer } from '../scenario/workloads.ts';
+import { decompressed, textOf } from './http-decoding.ts';
 import { plainMessage } from './tls.ts';
 
-export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'>;
+export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'> & {
+  /** Values of this request that a message must not repeat. */
+  readonly secrets?: readonly string[];
+};
 
 /** Codes for unanswered requests, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
 export const DEADLINE_EXCEEDED = 'deadline-exceeded';
@@ -16,22 +23,33 @@ export const INVALID_RESPONSE = 'invalid-response';
  * Judges a complete answer. An unexpected one gets a code such as HTTP_503.
  * @param explanation beginning of its body, which becomes the message if it is text
  */
-export function answered(request: JudgedRequest, status: number, explanation?: Buffer): Answer {
-  const { expectStatus } = request;
-  const expected = expectStatus === undefined ? status >= 200 && status <= 299 : expectStatus.includes(status);
-  if (expected) return { outcome: 'ok' };
-  const message = explanation === undefined ? undefined : readable(explanation);
+export function answered(request: JudgedRequest, status: number, explanation?: Buffer, headers?: HttpAnswer['headers']): Answer {
+  if (isExpected(request, status)) return { outcome: 'ok' };
+  const message = explanation === undefined ? undefined : readable(request, explanation, headers ?? {});
   return { outcome: outcomeOf(request, saysNothing(status)), code: `HTTP_${status}`, ...(message !== undefined && { message }) };
 }
+
+export function isExpected({ expectStatus }: JudgedRequest, status: number): boolean {
+  return expectStatus === undefined ? status >= 200 && status <= 299 : expectStatus.includes(status);
+}
+
+/** How much of an error's body is kept for its message, and how large that may become. */
+export const EXPLANATION_BYTES = 16 * 2 ** 10;
+const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
 
 /** In characters. */
 const LONGEST_MESSAGE = 200;
 
 /** Beginning of a body on one line. Undefined for HTML and binary data. */
-function readable(body: Buffer): string | undefined {
-  // A character has at most four bytes, and the last one may be cut.
-  const text = body
-    .toString('utf8', 0, LONGEST_MESSAGE * 4)
+function readable(request: JudgedRequest, beginning: Buffer, headers: HttpAnswer['headers']): string | undefined {
+  let body: Buffer;
+  try {
+    body = decompressed(beginning, headers, DECOMPRESSED_EXPLANATION_BYTES, 'beginning');
+  } catch {
+    // The status says enough.
+    return undefined;
+  }
+  const text = hideSecrets(textOf(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4), request.secrets)
     .replaceAll(/\s+/g, ' ')
     .trim()
     .slice(0, LONGEST_MESSAGE);
@@ -40,7 +58,11 @@ function readable(body: Buffer): string | undefined {
 
 /** @param sent whether the server may have seen the request */
 export function unanswered(request: JudgedRequest, code: string, sent: boolean, message?: string): Answer {
-  return { outcome: outcomeOf(request, sent), code, ...(message !== undefined && { message }) };
+  return {
+    outcome: outcomeOf(request, sent),
+    code,
+    ...(message !== undefined && { message: hideSecrets(message, request.secrets) }),
+  };
 }
 
 /** undici's codes for broken connections and for answers that are not HTTP. */
@@ -58,7 +80,9 @@ export function codeOf(error: Error & { readonly code?: unknown }): string {
 }
 
 /** Explains a missing or incomplete answer. @param status 0 if no answer had begun */
-export function messageOf(error: Error, status: number): string {
+export function messageOf(error: Error & { readonly code?: unknown }, status: number): string {
+  if (error.code === 'UND_ERR_HEADERS_OVERFLOW')
+    return `the headers have more than ${maxHeaderSize} bytes (NODE_OPTIONS=--max-http-header-size=BYTES raises the limit)`;
   return status === 0 ? plainMessage(error) : `${error.message}, after an answer with status ${status} had begun`;
 }
 

@@ -3,19 +3,24 @@
 
 import type { Dispatcher } from 'undici';
 import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { BusyLoop } from '../../telemetry/busy-loop.ts';
 import { type Deadlines, Timed } from '../load/deadlines.ts';
 import type { Answer, Caller, Exchange } from '../load/operation.ts';
 import type { HttpAnswer } from '../scenario/workloads.ts';
+import { AnswerTooLarge, KeptBody } from './answer-limits.ts';
 import type { HttpConnection, HttpConnections, Waiting } from './http-connections.ts';
 import type { HttpCheck } from './http-check.ts';
+import { decompressed } from './http-decoding.ts';
 import type { Outgoing } from './http-outgoing.ts';
 import {
   answered,
   CANCELLED,
   codeOf,
   DEADLINE_EXCEEDED,
+  EXPLANATION_BYTES,
   INVALID_RESPONSE,
+  isExpected,
   isLengthMismatch,
   isUpgrade,
   messageOf,
@@ -28,10 +33,15 @@ export interface ExchangeContext {
   readonly loop?: BusyLoop | undefined;
   /** Judges answers with an expected status. Answers are kept in memory only for this. */
   readonly check: HttpCheck | undefined;
+  /** Limit for a body that `check` receives, as sent and decompressed. */
+  readonly maxAnswerBytes: number;
 }
 
 /** Codes of a connection that the other side had closed. */
 const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
+
+/** A part of a compressed body cannot be decompressed. */
+const PARTIAL_CONTENT = 206;
 
 export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchHandler {
   readonly #context: ExchangeContext;
@@ -49,9 +59,10 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
   #firstByteMs: number | undefined = undefined;
   #status = 0;
   #headers: HttpAnswer['headers'] = {};
-  #pieces: Buffer[] | undefined = undefined;
+  /** Body for the check. */
+  #body: KeptBody | undefined = undefined;
   /** Beginning of the body of an error, in which most services explain it. */
-  #explanation: Buffer | undefined = undefined;
+  #explanation: KeptBody | undefined = undefined;
   /** Milliseconds for which the connection was idle before the last attempt. */
   #idleMs = 0;
   /** Error that ended the first attempt, if there is a second. */
@@ -105,19 +116,24 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
 
   onResponseStart(_controller: Dispatcher.DispatchController, status: number, headers: HttpAnswer['headers']): void {
     this.#status = status;
-    if (this.#context.check === undefined) return;
+    if (this.#context.check === undefined && status < 400) return;
     this.#headers = headers;
-    this.#pieces = [];
+    if (!isExpected(this.#outgoing, status)) this.#explanation = status < 400 ? undefined : new KeptBody(EXPLANATION_BYTES);
+    else if (this.#context.check !== undefined) this.#body = new KeptBody(this.#context.maxAnswerBytes);
   }
 
-  onResponseData(_controller: Dispatcher.DispatchController, piece: Buffer): void {
-    this.#pieces?.push(piece);
-    if (this.#status >= 400) this.#explanation ??= piece;
+  onResponseData(controller: Dispatcher.DispatchController, piece: Buffer): void {
+    this.#explanation?.add(piece.subarray(0, this.#explanation.leftBytes));
+    try {
+      this.#body?.add(piece);
+    } catch (error) {
+      controller.abort(error as AnswerTooLarge);
+    }
   }
 
   onResponseEnd(): void {
     this.#connection?.ended(this.#context.clock.now());
-    this.#end(answered(this.#outgoing, this.#status, this.#explanation));
+    this.#end(answered(this.#outgoing, this.#status, this.#explanation?.take(), this.#headers));
   }
 
   onResponseError(_controller: Dispatcher.DispatchController | null, error: Error): void {
@@ -168,7 +184,7 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
     const begun = this.#status === 0 ? undefined : `an answer with status ${this.#status} began and did not end`;
     const answer = unanswered(this.#outgoing, code, this.#sentMs !== undefined, begun);
     const exchange = this.#measured();
-    this.#isOver = true;
+    this.#close();
     if (connection === undefined) this.#connections.leave(this);
     else if (controller === undefined) this.#connections.withdraw(connection);
     else {
@@ -180,15 +196,36 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
 
   #end(answer: Answer): void {
     const exchange = this.#measured();
-    this.#isOver = true;
+    const body = this.#close();
     this.#deadlines.remove(this);
     if (this.#connection !== undefined) this.#connections.giveBack(this.#connection);
     const { check } = this.#context;
     if (check === undefined || answer.outcome !== 'ok') this.#tell({ ...answer, exchange });
-    else {
-      const received = { status: this.#status, headers: this.#headers, body: Buffer.concat(this.#pieces ?? []) };
-      check(this.#outgoing, received, (judged) => this.#tell({ ...judged, exchange }));
+    else this.#judge(check, body ?? Buffer.alloc(0), (judged) => this.#tell({ ...judged, exchange }));
+  }
+
+  /** Stops keeping what arrives. Returns the body for the check. */
+  #close(): Buffer | undefined {
+    const body = this.#body?.take();
+    this.#explanation?.take();
+    this.#body = undefined;
+    this.#explanation = undefined;
+    this.#isOver = true;
+    return body;
+  }
+
+  #judge(check: HttpCheck, sent: Buffer, done: (answer: Answer) => void): void {
+    const [status, headers] = [this.#status, this.#headers];
+    let body = sent;
+    try {
+      if (status !== PARTIAL_CONTENT) body = decompressed(sent, headers, this.#context.maxAnswerBytes, 'whole');
+    } catch (error) {
+      done(
+        unanswered(this.#outgoing, error instanceof AnswerTooLarge ? error.code : INVALID_RESPONSE, true, errorMessage(error)),
+      );
+      return;
     }
+    check(this.#outgoing, { status, headers, body, compressed: body === sent ? undefined : sent }, done);
   }
 
   /** Rethrows later. undici would mistake the error for a request failure and hide a bug. */

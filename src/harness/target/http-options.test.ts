@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { createReadStream, openAsBlob, readFileSync, rmSync, statSync } from 'node:fs';
 import { createServer as createHttp2Server, createSecureServer, type Http2Server } from 'node:http2';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
@@ -10,8 +10,10 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
-import type { Answer, HttpOperation } from '../load/operation.ts';
+import { type Answer, type HttpOperation, isRead } from '../load/operation.ts';
 import { scenarioOf } from '../load/testing/fake-server.ts';
+import { planOf } from '../load/workload.ts';
+import { operationNames } from '../scenario/valid-scenario.ts';
 import type { HttpRequest, HttpWorkload } from '../scenario/workloads.ts';
 import { prepareHttp } from './http.ts';
 import { httpServer, rawServer, type TestServer } from './testing/servers.ts';
@@ -144,6 +146,62 @@ describe('a function makes requests', () => {
     ]);
   });
 
+  test('with the length of every upload that has one', async () => {
+    const lengths: unknown[] = [];
+    const server = await served(
+      httpServer((request, response) =>
+        request.resume().on('end', () => response.end(String(lengths.push(request.headers['content-length'])))),
+      ),
+    );
+    const file = import.meta.filename;
+    const form = new FormData();
+    form.set('ü', new File(['茶'], 'ä'));
+    const parts = [{ start: 5, end: 14 }, {}].map((part) => createReadStream(file, part));
+    const bodies: unknown[] = [form, new Blob([]), await openAsBlob(file), ...parts, Readable.from(['unknown'])];
+    const send = sender({ url: `http://${server.address}/`, request: ({ iteration }) => ({ body: bodies[iteration] }) });
+    for (let at = 0; at < bodies.length; at++) expect(await send(at)).toMatchObject({ outcome: 'ok' });
+    const size = String(statSync(file).size);
+    expect(lengths).toEqual(['163', '0', size, '10', size, undefined]);
+  });
+
+  test('with a file that is missing, which fails the request and not the process', async () => {
+    const { url } = await echoServer();
+    expect(await sender({ url, request: () => ({ body: createReadStream('/nonexistent') }) })()).toMatchObject({
+      code: 'ENOENT',
+    });
+  });
+
+  test.each([
+    ['/green tea?q=ü 茶🎈', '/green%20tea?q=%C3%BC%20%E8%8C%B6%F0%9F%8E%88'],
+    ['/a%20b%2f c?d=100%&e[]=+', '/a%20b%2f%20c?d=100%25&e[]=+'],
+    ['//a/../b\r\n?c={"d"}#e', '//a/../b%0D%0A?c=%7B%22d%22%7D'],
+  ])('with the path %j, which is encoded once', async (path, sent) => {
+    const { url, seen } = await echoServer();
+    await sender({ url, request: () => ({ path }) })();
+    expect(seen).toEqual([['GET', sent, '', '']]);
+  });
+
+  test('that are listed under their own method, and count as writes', async () => {
+    const { url } = await echoServer();
+    const requests: HttpRequest[] = [{ method: 'DELETE' }, {}, { body: 'a' }];
+    const workload: HttpWorkload = { kind: 'http', url, request: ({ iteration }) => requests[iteration] ?? {} };
+    const scenario = scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload } });
+    const target = prepareHttp({
+      workloads: new Map([['a', workload]]),
+      httpEndpoints: [],
+      scenario,
+      clock,
+      random: new Random(1),
+    });
+    cleanups.push(() => target.close());
+    const valid = known(scenario.loads['a'], 'the load').workload;
+    const plan = planOf('a', valid, new Random(1), { index: 0, of: 1 });
+    const operations = requests.map(() => plan.next(0) as HttpOperation);
+    for (const operation of operations) await target.invoke(operation, new AbortController().signal);
+    expect(operations.map((each) => `${each.operation} ${isRead(each)}`)).toEqual(['DELETE false', 'GET true', 'POST false']);
+    expect(operationNames(valid)).toContain('DELETE');
+  });
+
   test.each<[unknown, string]>([
     [undefined, 'request() must return an object'],
     [{ path: 'items' }, "the path that request() returned must begin with '/', not 'items'"],
@@ -174,6 +232,11 @@ describe('a function judges answers', () => {
     ['true', ({ status, headers, json }) => status === 200 && headers['x-seen'] === '1' && json().seen === 1, { outcome: 'ok' }],
     ['nothing', () => {}, { outcome: 'ok' }],
     ['false', () => false, { outcome: 'fail', code: 'CHECK_FAILED', message: 'the check returned false' }],
+    ['a match', ({ body }) => /seen/.exec(String(body)), { outcome: 'ok' }],
+    ['no match', ({ body }) => /other/.exec(String(body)), { code: 'CHECK_FAILED', message: 'the check returned null' }],
+    ['0', () => 0, { code: 'CHECK_FAILED', message: 'the check returned 0' }],
+    ['NaN, later', () => Promise.resolve(Number.NaN), { code: 'CHECK_FAILED', message: 'the check returned NaN' }],
+    ['an empty text', () => '', { code: 'CHECK_FAILED', message: "the check returned ''" }],
     ['a text', ({ body }) => `got ${body.length} bytes`, { outcome: 'fail', code: 'CHECK_FAILED', message: 'got 10 bytes' }],
     ['an error', ({ json }) => json().a.b, { outcome: 'fail', code: 'CHECK_FAILED', message: /undefined/ }],
     ['an error that is returned', () => new Error('odd'), { outcome: 'fail', code: 'CHECK_FAILED', message: 'odd' }],

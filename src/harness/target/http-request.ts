@@ -1,6 +1,7 @@
 // Addresses and bytes of an http workload's requests.
 
 import { known } from '../../runtime/assert.ts';
+import { shownUrl } from '../../runtime/hidden-values.ts';
 import { ScenarioError } from '../scenario/options.ts';
 import type { ValidGrpc, ValidHttp } from '../scenario/valid-scenario.ts';
 
@@ -33,13 +34,13 @@ export function urlsOf(load: string, workload: ValidHttp, servers: HttpServers):
     : [url];
   const urls = texts.map((text) => {
     const parsed = URL.parse(text);
-    if (parsed === null) throw new ScenarioError([`loads.${load}.workload.url: '${text}' is not a URL`]);
+    if (parsed === null) throw new ScenarioError([`loads.${load}.workload.url: '${shownUrl(text)}' is not a URL`]);
     return parsed;
   });
   const [first, ...others] = urls;
   if (first === undefined)
     throw new ScenarioError([
-      `loads.${load}.workload.url ('${url}') is a path, but the system has no HTTP servers: give a whole URL`,
+      `loads.${load}.workload.url ('${shownUrl(url)}') is a path, but the system has no HTTP servers: give a whole URL`,
     ]);
   return [first, ...others];
 }

@@ -12,6 +12,7 @@ import { Deadlines } from '../load/deadlines.ts';
 import type { Answer, Caller, HttpOperation, Send } from '../load/operation.ts';
 import type { ValidHttp, ValidScenario } from '../scenario/valid-scenario.ts';
 import type { HttpWorkload, Workload } from '../scenario/workloads.ts';
+import { DEFAULT_MAX_ANSWER_BYTES } from './answer-limits.ts';
 import { CANCELLED, unanswered } from './http-answer.ts';
 import { httpCheck } from './http-check.ts';
 import { HttpConnections } from './http-connections.ts';
@@ -81,7 +82,7 @@ class HttpLoad {
 
   constructor(name: string, workload: ValidHttp, options: HttpTargetOptions) {
     const { workloads, scenario, clock, random, tracer } = options;
-    const { http2 = false, socketPath, connections: most } = workload;
+    const { http2 = false, socketPath, connections: most, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
     const own = workloads.get(name) as HttpWorkload | undefined;
     const tls = workload.tls && tlsOptionsOf(name, workload.tls);
     this.#name = name;
@@ -89,7 +90,7 @@ class HttpLoad {
     this.#make = own?.request;
     this.#random = random;
     this.#timeoutMs = workload.timeoutMs ?? scenario.operationTimeoutMs;
-    this.#context = { clock, check: own?.check && httpCheck(own.check), loop: tracer?.loop };
+    this.#context = { clock, check: own?.check && httpCheck(own.check), maxAnswerBytes, loop: tracer?.loop };
     this.#destinations = urlsOf(name, workload, options).map((url) => ({
       url,
       connections: new HttpConnections({ origin: url.origin, clock, http2, tls, socketPath, most }),
@@ -107,6 +108,7 @@ class HttpLoad {
       answerLater(caller, { outcome: 'fail', code: REQUEST_FAILED, message: errorMessage(error) });
       return;
     }
+    if (outgoing.method !== operation.operation) listUnder(outgoing.method, operation);
     if (caller.signal.aborted) {
       answerLater(caller, unanswered(outgoing, CANCELLED, false));
       return;
@@ -140,6 +142,14 @@ class HttpLoad {
     };
     signal.addEventListener('abort', cancel, { once: true });
   }
+}
+
+/**
+ * The plan cannot know the method that `request()` will choose. It makes an object for each such
+ * operation, and that object is recorded at the end, also if the operation is cut off.
+ */
+function listUnder(method: string, operation: HttpOperation): void {
+  Object.assign(operation, { operation: method, request: { ...operation.request, method } });
 }
 
 function answerLater(caller: Caller, answer: Answer): void {

@@ -1,8 +1,8 @@
 // Reads the TLS files of a workload.
 
-import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import { ScenarioError } from '../scenario/options.ts';
 import type { ValidTls } from '../scenario/valid-scenario.ts';
 
@@ -25,7 +25,7 @@ export function tlsOptionsOf(load: string, { ca, cert, key, insecure, serverName
   const read = (option: string, path: string | undefined) => {
     if (path === undefined) return {};
     try {
-      return { [option]: readFileSync(path) };
+      return { [option]: Buffer.from(readSavedTextSync(path)) };
     } catch (error) {
       throw new ScenarioError([`loads.${load}.workload.tls.${option}: ${errorMessage(error)}`], { cause: error });
     }

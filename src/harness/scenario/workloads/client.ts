@@ -7,6 +7,8 @@ export interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** Statuses that resolve. Others reject, with codes such as HTTP_503. Default: 200 to 299. */
   readonly expect?: number | readonly number[];
+  /** Limit in bytes for the body of the answer, also decompressed. Default 32 MiB. */
+  readonly maxAnswerBytes?: number;
 }
 
 export interface HttpReply {

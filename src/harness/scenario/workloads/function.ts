@@ -1,11 +1,13 @@
 import { z } from 'zod';
 import { options } from '../options.ts';
+import { maxAnswerBytes } from '../request-options.ts';
 import type { ValidFunction } from '../valid-requests.ts';
 import type { WorkloadKind } from './workload-kind.ts';
 
 const schema = options({
   kind: z.literal('function'),
   run: z.custom((value) => typeof value === 'function', 'must be a function that returns a promise'),
+  maxAnswerBytes,
 });
 
 export const userFunction: WorkloadKind<z.output<typeof schema>, ValidFunction> = {

@@ -2,7 +2,8 @@
 
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { z } from 'zod';
-import { http as schema, validHttp } from '../http-options.ts';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { http as schema, METHODS, validHttp } from '../http-options.ts';
 import { serviceProblems } from '../request-options.ts';
 import type { ValidHttp } from '../valid-requests.ts';
 import type { WorkloadKind } from './workload-kind.ts';
@@ -13,21 +14,25 @@ export const http: WorkloadKind<z.output<typeof schema>, ValidHttp> = {
   summary: 'HTTP requests to any endpoint; answers are judged by their status, and by a check of your own',
   schema,
   valid: validHttp,
-  operationNames: ({ method }) => [method],
+  operationNames: ({ method, isMade }) => (isMade === true ? [...METHODS] : [method]),
   hasFunctions: ({ isMade, isChecked }) => isMade === true || isChecked === true,
   problems(path, { url, headers, service }, { httpEndpoints, services }) {
     const problems = Object.entries(headers).flatMap(([name, value]) => {
       if (/^(content-length|transfer-encoding)$/i.test(name))
         return [`${path}.headers must not have '${name}': it follows from the body`];
-      return isHeader(name, value) ? [] : [`${path}.headers['${name}'] must be a header that HTTP allows, not '${value}'`];
+      return isHeader(name, value)
+        ? []
+        : [
+            `${path}.headers['${name}'] must be a header that HTTP allows: a name without spaces, and a value of Latin-1 on one line`,
+          ];
     });
     if (/^\w+:\/\/[^/?#]*@/.test(url))
       problems.push(`${path}.url must have no name and password, which are sent as the Authorization header`);
     if (!url.startsWith('/') && service !== undefined)
-      problems.push(`${path}.url must be a path on the service '${service}', not '${url}'`);
+      problems.push(`${path}.url must be a path on the service '${service}', not '${shownUrl(url)}'`);
     if (url.startsWith('/') && service === undefined && httpEndpoints?.length === 0)
       problems.push(
-        `${path}.url must be a whole URL, not the path '${url}', or the system have HTTP servers: external({ httpEndpoints: ['host:port'] }), or --http-endpoint host:port`,
+        `${path}.url must be a whole URL, not the path '${shownUrl(url)}', or the system have HTTP servers: external({ httpEndpoints: ['host:port'] }), or --http-endpoint host:port`,
       );
     return [...problems, ...serviceProblems(path, service, services)];
   },

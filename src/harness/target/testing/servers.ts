@@ -2,15 +2,18 @@
 
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from 'node:net';
+import { known } from '../../../runtime/assert.ts';
 import { sleep, systemClock } from '../../../runtime/clock.ts';
 import { garbageCollector } from '../../../runtime/garbage-collector.ts';
 import { Random } from '../../../runtime/random.ts';
-import type { Target } from '../../load/operation.ts';
+import type { Answer, HttpOperation, Target } from '../../load/operation.ts';
 import { scenarioOf } from '../../load/testing/fake-server.ts';
+import { planOf } from '../../load/workload.ts';
 import type { Load } from '../../scenario/loads.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import type { Workload } from '../../scenario/workloads.ts';
+import type { HttpWorkload, Workload } from '../../scenario/workloads.ts';
 import { connectTarget } from '../connect.ts';
+import { prepareHttp } from '../http.ts';
 
 export interface TestServer {
   /** host:port */
@@ -106,4 +109,17 @@ export function targetOf(
     clock: systemClock,
     random: new Random(1),
   });
+}
+
+/** Sends the first request of a workload, on a target of its own. */
+export async function sendOnce(workload: HttpWorkload): Promise<Answer> {
+  const scenario = scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload } }, { operationTimeout: '30s' });
+  const [clock, random] = [systemClock, new Random(1)];
+  const target = prepareHttp({ workloads: new Map([['a', workload]]), httpEndpoints: [], scenario, clock, random });
+  try {
+    const plan = planOf('a', known(scenario.loads['a'], 'the load').workload, random, { index: 0, of: 1 });
+    return await target.invoke(plan.next(0) as HttpOperation, new AbortController().signal);
+  } finally {
+    target.close();
+  }
 }
