@@ -52,7 +52,7 @@ test(
     const words = ['http', url, '-d', '{"name": "tea"}', '--rate', '20', '--duration', '3s', '--write', 'tea.scenario.ts'];
     const first = await windtunnel(...words);
     expect(first.err).toContain(`POST ${url}: 20 requests a second for 3s.`);
-    expect(first.err).toContain('wrote tea.scenario.ts; run it again: npx windtunnel run ./tea.scenario.ts');
+    expect(first.err).toContain('wrote tea.scenario.ts; run it again: npx --no-install windtunnel run ./tea.scenario.ts');
     expect(seen).toEqual(Array.from({ length: 60 }, () => 'POST application/json {"name": "tea"}'));
 
     const again = await windtunnel('run', './tea.scenario.ts');

@@ -1,18 +1,15 @@
 // `windtunnel http URL`: loads an HTTP service without a scenario file.
 
-import { isUtf8 } from 'node:buffer';
-import { readFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
-import { errorMessage } from '../runtime/error-message.ts';
+import { shownUrl } from '../runtime/hidden-values.ts';
 import { external } from '../harness/systems/external.ts';
-import { withHeaders } from '../harness/scenario/http-options.ts';
+import { METHODS } from '../harness/scenario/http-options.ts';
 import type { HttpWorkload } from '../harness/scenario/scenario.ts';
 import { type Command, flag, type Invocation, text, UsageError } from './command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from './connection-options.ts';
+import { refuseAmbiguousFlags } from './http-ambiguous-flags.ts';
+import { contentOf } from './http-content.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, runRequests } from './request-scenario.ts';
 import { asScenarioName } from './scenario-file.ts';
-
-const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 
 export const http: Command = {
   name: 'http',
@@ -31,13 +28,22 @@ export const http: Command = {
       short: 'H',
       multiple: true,
       placeholder: "'NAME: VALUE'",
-      description: 'a header; may be repeated',
+      description: "a header, or '@FILE' with one on each line; may be repeated",
     },
     data: {
       type: 'string',
       short: 'd',
+      multiple: true,
       placeholder: 'BODY',
-      description: "the body: JSON or a form, unless -H sets a Content-Type; '@FILE' reads a file, '@-' standard input",
+      description:
+        "the body: JSON or a form, unless -H sets a Content-Type; '@FILE' reads a file, '@-' standard input; several are joined with &",
+    },
+    'data-raw': { type: 'string', multiple: true, placeholder: 'BODY', description: "like --data, but '@' reads no file" },
+    'data-binary': {
+      type: 'string',
+      multiple: true,
+      placeholder: 'BODY',
+      description: "like --data, but '@FILE' is always sent byte for byte; --data puts JSON and forms on one line",
     },
     user: { type: 'string', short: 'u', placeholder: 'NAME:PASSWORD', description: 'basic authentication' },
     'expect-status': {
@@ -51,7 +57,16 @@ export const http: Command = {
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
   },
-  elsewhere: { ...LOAD_OPTIONS_ELSEWHERE, '-m': '--request', '--method': '--request', '--body': '--data', '-a': '--user' },
+  elsewhere: {
+    ...LOAD_OPTIONS_ELSEWHERE,
+    '-m': '--request',
+    '--method': '--request',
+    '--body': '--data',
+    '--json': '--data, which recognises JSON',
+    '-a': '--iterations for the number of requests, --user to log in',
+    '-b': "--data for a body, -H 'Cookie: ...' for cookies",
+    '-D': '--data-binary @FILE',
+  },
   notes: `Measures what users wait for: requests start at an even pace, and times count from when they should have started. The report, the
 result in results/ and the exit codes are those of windtunnel run.
 
@@ -68,19 +83,19 @@ Examples:
   async run(invocation) {
     const [url, ...more] = invocation.positionals;
     if (url === undefined) throw new UsageError('http takes a URL: windtunnel http http://localhost:3000/');
-    if (more.length > 0) throw new UsageError(`http takes one URL, not also '${more.join("', '")}'`);
+    if (more.length > 0)
+      throw new UsageError(`http takes one URL, not also '${more.map((word) => shownUrl(word)).join("', '")}'`);
     return runRequests(await httpRequest(url, invocation), invocation);
   },
 };
 
 /** @throws UsageError */
 export async function httpRequest(word: string, invocation: Invocation): Promise<Request> {
+  refuseAmbiguousFlags(invocation);
   const url = urlOf(word);
   const user = text(invocation, 'user') ?? userIn(url);
-  const body = await bodyOf(text(invocation, 'data'));
+  const { headers, body } = await contentOf(invocation, user);
   const method = methodOf(text(invocation, 'request') ?? (body === undefined ? 'GET' : 'POST'));
-  const headers = headersOf(invocation, user);
-  if (body !== undefined && !hasHeader(headers, 'content-type')) headers['content-type'] = contentTypeOf(body);
   const expectStatus = statusesOf(text(invocation, 'expect-status'));
   const [connections, socketPath, tls] = [connectionsOf(invocation), text(invocation, 'unix-socket'), tlsOf(invocation)];
   const workload: HttpWorkload = {
@@ -107,7 +122,7 @@ export async function httpRequest(word: string, invocation: Invocation): Promise
 function urlOf(word: string): URL {
   const url = URL.parse(/^[a-z][a-z\d+.-]*:\/\//i.test(word) ? word : `http://${word}`);
   if (url === null || !/^https?:$/.test(url.protocol))
-    throw new UsageError(`http takes a URL such as http://localhost:3000/, not '${word}'`);
+    throw new UsageError(`http takes a URL such as http://localhost:3000/, not '${shownUrl(word)}'`);
   return url;
 }
 
@@ -123,49 +138,6 @@ function methodOf(word: string): (typeof METHODS)[number] {
   const method = METHODS.find((known) => known === word.toUpperCase());
   if (method === undefined) throw new UsageError(`--request takes one of ${METHODS.join(', ')}, not '${word}'`);
   return method;
-}
-
-function headersOf(invocation: Invocation, user: string | undefined): Record<string, string> {
-  const headers: Record<string, string> = {};
-  for (const line of (invocation.options['header'] ?? []) as readonly string[]) {
-    const [, name, value = ''] = /^([^:\s]+):\s*(.*)$/s.exec(line) ?? [];
-    if (name === undefined) throw new UsageError(`--header takes 'Name: value', not '${line}'`);
-    const known = Object.keys(headers).find((other) => other.toLowerCase() === name.toLowerCase());
-    // Several headers of one name equal one with all values (RFC 9110, section 5.3).
-    const separator = name.toLowerCase() === 'cookie' ? '; ' : ', ';
-    headers[known ?? name] = known === undefined ? value.trim() : `${headers[known]}${separator}${value.trim()}`;
-  }
-  const authorization = `Basic ${Buffer.from(user ?? '').toString('base64')}`;
-  return user === undefined ? headers : { ...withHeaders(headers, { authorization }) };
-}
-
-function hasHeader(headers: Readonly<Record<string, string>>, name: string): boolean {
-  return Object.keys(headers).some((known) => known.toLowerCase() === name);
-}
-
-/**
- * Returns the text, or the content of '@FILE': as text if possible, which is more readable in a
- * saved scenario.
- */
-async function bodyOf(word: string | undefined): Promise<string | Buffer | undefined> {
-  if (/^\d+(ms|s|m|h)$/.test(word ?? ''))
-    throw new UsageError(`-d is the body, as in curl; for a load that lasts ${word}, write --duration ${word}`);
-  if (word === undefined || !word.startsWith('@')) return word;
-  const file = word.slice(1);
-  const bytes = await (file === '-' ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
-    throw new UsageError(`--data @${file}: ${errorMessage(error)}`);
-  });
-  return isUtf8(bytes) ? bytes.toString() : bytes;
-}
-
-function contentTypeOf(body: string | Buffer): string {
-  if (typeof body !== 'string') return 'application/octet-stream';
-  try {
-    JSON.parse(body);
-    return 'application/json';
-  } catch {
-    return 'application/x-www-form-urlencoded';
-  }
 }
 
 function statusesOf(list: string | undefined): number[] | undefined {

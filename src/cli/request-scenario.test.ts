@@ -96,7 +96,7 @@ test.each([
   [['a', '--timeout', '0s'], /--timeout takes a time .*, not '0s'/],
   [['a', '-n', '10', '--rate', '5'], /--iterations sends as fast as answers come; with --rate/],
   [['a', '--expect-status', '2xx'], /--expect-status takes HTTP statuses such as '200,404', not '2xx'/],
-  [['a', '-d', '30s'], /-d is the body, as in curl; for a load that lasts 30s, write --duration 30s/],
+  [['a', '-d', '30s'], /-d 30s is ambiguous: .* write --duration 30s; .* write --data-raw 30s/],
   [['a', '--write', 'notes.md'], /--write writes a module such as my\.scenario\.ts, not 'notes\.md'/],
 ])('http %j is refused', async (words, message) => {
   await expect(http.run(parseInvocation(http, words))).rejects.toThrow(message);

@@ -134,9 +134,13 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
   };
   if (file !== undefined) {
     await createFile(file, requestSource(scenario, file));
-    process.stderr.write(`wrote ${file}; run it again: npx windtunnel run ${asArgument(file)}\n`);
+    process.stderr.write(`wrote ${file}; run it again: npx --no-install windtunnel run ${asArgument(file)}\n`);
   }
   process.stderr.write(`${scenario.description}\n`);
+  // In autocannon and wrk, this flag sets the load.
+  const connections = text(invocation, 'connections');
+  if (connections !== undefined && ['vus', 'rate', 'iterations'].every((name) => invocation.options[name] === undefined))
+    process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
   const { measure } = await import('./measure.ts');
   return measure({ ...options, scenarios: [valid], results: text(invocation, 'results') ?? resultsFolder() });
 }
@@ -275,9 +279,12 @@ export function requestSource(scenario: PlainScenario, file: string): string {
   return scenarioSource(scenario, {
     file,
     module: moduleFor(file),
-    heading: [`Run it: npx windtunnel run ${asArgument(file)}`, 'Your editor shows the documentation of every option.'],
+    heading: [
+      `Run it: npx --no-install windtunnel run ${asArgument(file)}`,
+      'Your editor shows the documentation of every option.',
+    ],
     comments: {
-      name: ['Later runs of this name are compared with it: npx windtunnel history'],
+      name: ['Later runs of this name are compared with it: npx --no-install windtunnel history'],
       system: ['A service that is already running. The run only sends it requests.'],
       operationTimeout: [`A request without an answer after ${formatDuration(parseDuration(operationTimeout))} has failed.`],
       warmup: ["The first part of the load, measured separately. '0s' measures a cold start."],
