@@ -15,25 +15,38 @@ const source = join(root, 'src', 'cli', 'main.ts');
  * because Node strips no types below node_modules, and runs on every maintained Node.
  */
 const isCheckout = existsSync(source);
+const program = isCheckout ? source : join(root, 'dist', 'src', 'cli', 'main.js');
 
-if (isAtLeast(isCheckout ? '26.0' : '22.19')) await run();
+if (process.platform === 'win32')
+  refuse('windtunnel does not run on Windows: it starts, pauses and stops programs with POSIX signals. Run it in WSL 2');
+else if (isAtLeast(isCheckout ? '26.0' : '22.19')) await run();
 else if (isCheckout && pinnedNode() !== undefined) handOver(pinnedNode());
 else {
   const advice = isCheckout
     ? 'run npm ci, which brings Node 26 for Linux, or install Node 26'
     : 'install the newest LTS release of Node (24), then run the same command again';
   const needed = isCheckout ? 'the sources of windtunnel need Node 26' : 'windtunnel needs Node 22.19';
-  process.stderr.write(`${needed} or newer, and this is Node ${process.versions.node}: ${advice}\n`);
+  refuse(`${needed} or newer, and this is Node ${process.versions.node}: ${advice}`);
+}
+
+function refuse(message) {
+  process.stderr.write(`${message}\n`);
   process.exit(1);
 }
 
 async function run() {
+  if (!existsSync(program)) {
+    refuse(
+      'windtunnel was installed without its code: from a git URL a script must build it, and scripts were turned off. ' +
+        'Remove the package and install it without --ignore-scripts, or install the file that `npm ci && npm pack` makes in a checkout',
+    );
+  }
   // Stripping types and compiling takes half the startup time, and a run starts many processes.
   // Nodes and their readers find the cache through the environment. It is Node's built-in cache,
   // and NODE_DISABLE_COMPILE_CACHE turns it off.
   process.env.NODE_COMPILE_CACHE ||= join(tmpdir(), 'node-compile-cache');
   modules.enableCompileCache(process.env.NODE_COMPILE_CACHE);
-  const { main } = await import(pathToFileURL(isCheckout ? source : join(root, 'dist', 'src', 'cli', 'main.js')).href);
+  const { main } = await import(pathToFileURL(program).href);
   await main(process.argv.slice(2));
 }
 

@@ -1,4 +1,4 @@
-// The message of bin/windtunnel.js on a Node that is too old.
+// The messages of bin/windtunnel.js where it cannot start.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
@@ -14,8 +14,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function startOn(version: string) {
-  const pretend = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } })`;
+function startOn(version: string, platform = 'linux') {
+  const pretend = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });
+    Object.defineProperty(process, 'platform', { value: '${platform}' })`;
   const words = ['--import', `data:text/javascript,${encodeURIComponent(pretend)}`, join(folder, 'bin', 'windtunnel.js')];
   return spawnSync(process.execPath, words, { encoding: 'utf8' });
 }
@@ -28,6 +29,10 @@ test.each(['18.20.0', '22.18.0'])('on Node %s the first line says what to do', (
   );
 });
 
-test.each(['22.19.0', '24.0.0'])('on Node %s it starts', (version) => {
-  expect(startOn(version).stderr).toMatch(/Cannot find module .*dist/);
+test.each(['22.19.0', '24.0.0'])('on Node %s it goes on, and says that its code was not built', (version) => {
+  expect(startOn(version)).toMatchObject({ status: 1, stderr: expect.stringMatching(/without its code.*--ignore-scripts/) });
+});
+
+test('on Windows it refuses, with the reason', () => {
+  expect(startOn('24.0.0', 'win32')).toMatchObject({ status: 1, stderr: expect.stringMatching(/on Windows: .*signals.*WSL 2/) });
 });
