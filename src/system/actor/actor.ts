@@ -87,7 +87,7 @@ export interface ActorRef<M> extends Recipient<M> {
    * type of the reply, which the compiler checks against M: `ref.ask<number>((replyTo) => ({ type:
    * 'get', replyTo }), { timeoutMs: 100 })`.
    *
-   * Rejects with what the handler gives to `replyTo.fail`, or with an error whose `mayHaveHappened`
+   * Rejects with what the handler gives to `replyTo.fail`, or with an error whose `maybeApplied`
    * says whether the handler may have seen the message: AskTimeoutError after `timeoutMs` (> 0, at
    * most 2^31 - 1), ActorStoppedError, MailboxFullError, or AskFailedError if the handler throws
    * first. An actor whose handler awaits an ask to itself waits until the deadline.

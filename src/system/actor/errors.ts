@@ -2,7 +2,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 
 export abstract class ActorError extends Error {
   abstract readonly code: string;
-  /** Whether a handler may have acted on the message. If false, sending it again is safe. */
+  /** @deprecated Use `maybeApplied`, which `retry` and the checked workloads read. */
   abstract readonly mayHaveHappened: boolean;
   /** The actor that the message was sent to. */
   readonly actorId: string;
@@ -11,6 +11,11 @@ export abstract class ActorError extends Error {
     super(message, options);
     this.name = new.target.name;
     this.actorId = actorId;
+  }
+
+  /** Whether a handler may have acted on the message. If false, sending it again is safe. */
+  get maybeApplied(): boolean {
+    return this.mayHaveHappened;
   }
 }
 

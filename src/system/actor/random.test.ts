@@ -181,7 +181,7 @@ class World {
       .then(() => (fate.promise = 'fulfilled'))
       .catch((error: unknown) => {
         if (!(error instanceof ActorError)) this.surprises.push(String(error));
-        fate.promise = (error as ActorError).mayHaveHappened ? 'maybe' : 'certainly-not';
+        fate.promise = (error as ActorError).maybeApplied ? 'maybe' : 'certainly-not';
       });
   }
 

@@ -231,7 +231,7 @@ describe('ask', () => {
     expect(clock.pendingTimers).toBe(1);
     await clock.advanceAsync(1);
     expect(await outcome).toBeInstanceOf(AskTimeoutError);
-    expect(await outcome).toMatchObject({ code: 'ask-timeout', actorId: 'calculator', timeoutMs: 50, mayHaveHappened: true });
+    expect(await outcome).toMatchObject({ code: 'ask-timeout', actorId: 'calculator', timeoutMs: 50, maybeApplied: true });
     kept[0]?.tell(7);
     kept[0]?.fail(new Error('sorry'));
     expect(deadLetters()).toEqual(['late-reply:7', 'late-reply:Error: sorry']);
@@ -252,7 +252,7 @@ describe('ask', () => {
       .ask<number>((replyTo) => ({ type: 'double', value: 1, replyTo }), { timeoutMs: 50 })
       .catch((error: unknown) => error);
     await clock.advanceAsync(200);
-    expect(await outcome).toMatchObject({ code: 'ask-timeout', mayHaveHappened: false });
+    expect(await outcome).toMatchObject({ code: 'ask-timeout', maybeApplied: false });
     expect(values).toEqual([]);
     expect(deadLetters()).toEqual(['expired:[object Object]']);
     expect(ref.statistics()).toMatchObject({ processed: 1, mailboxDepth: 0, deadLetters: 1 });
@@ -275,7 +275,7 @@ describe('ask', () => {
     const ref = system.spawn(() => calculator(), { supervision: { onFailure: 'resume' } });
     const failed = await ask(ref, 'throw').catch((error: unknown) => error);
     expect(failed).toBeInstanceOf(AskFailedError);
-    expect(failed).toMatchObject({ mayHaveHappened: true, cause: new Error('no idea') });
+    expect(failed).toMatchObject({ maybeApplied: true, cause: new Error('no idea') });
     await expect(ask(ref, 'refuse')).rejects.toThrow(new RangeError('too far'));
     expect(clock.pendingTimers).toBe(0);
   });
@@ -323,7 +323,7 @@ describe('ask', () => {
     const outcome = ask(ref, 'double').catch((error: unknown) => error);
     expect(clock.pendingTimers).toBe(0);
     expect(await outcome).toBeInstanceOf(ActorStoppedError);
-    expect(await outcome).toMatchObject({ mayHaveHappened: false });
+    expect(await outcome).toMatchObject({ maybeApplied: false });
     expect(system.statistics().deadLetters.stopped).toBe(1);
   });
 
@@ -371,8 +371,8 @@ describe('ask', () => {
     await clock.advanceAsync(300);
     const [first, second, third, fourth] = await Promise.all(asked);
     expect([first, second]).toEqual([1, 2]);
-    expect(third).toMatchObject({ code: 'ask-timeout', mayHaveHappened: true });
-    expect(fourth).toMatchObject({ code: 'ask-timeout', mayHaveHappened: false });
+    expect(third).toMatchObject({ code: 'ask-timeout', maybeApplied: true });
+    expect(fourth).toMatchObject({ code: 'ask-timeout', maybeApplied: false });
     expect(seen).toEqual([1, 2, 3]);
   });
 

@@ -6,7 +6,13 @@ import type { Lease } from './lease.ts';
 import { ManagerTimeoutError, PoolClosedError, PoolCreateError, PoolExhaustedError, PoolTimeoutError } from './pool-errors.ts';
 import { PoolOptionError, type PoolOptions } from './pool-options.ts';
 import { Pool } from './pool.ts';
+import { TcpConnectionError } from './tcp-manager.ts';
 import { HandManager, setUp, type Thing, watch } from './testing/hand-manager.ts';
+
+test.each([ManagerTimeoutError, PoolClosedError, PoolCreateError, PoolExhaustedError, PoolTimeoutError, TcpConnectionError])(
+  '$name says that the operation did not begin, so that it may be retried',
+  (Failure) => expect(new Failure('no resource').maybeApplied).toBe(false),
+);
 
 describe('leasing', () => {
   test('makes on demand, reuses the one used last, and never lends one twice', async () => {

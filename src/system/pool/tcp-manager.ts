@@ -17,6 +17,7 @@ export interface TcpManagerOptions {
 export class TcpConnectionError extends Error {
   override readonly name = 'TcpConnectionError';
   readonly code = 'TCP_CONNECTION';
+  readonly maybeApplied = false;
 }
 
 interface Endpoint {
