@@ -1,7 +1,7 @@
 // Flags that choose the machines that issue the load.
 
-import { readFile } from 'node:fs/promises';
 import type { AgentsSource } from '../harness/generate/agents.ts';
+import { readSavedText } from '../runtime/saved-text.ts';
 import { userSecret } from '../system/node/cluster-secret.ts';
 import { grouped, type Invocation, text, UsageError } from './command.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
@@ -56,7 +56,7 @@ export async function agentsOf(invocation: Invocation, loadMs: number): Promise<
   if (twice !== undefined) throw new UsageError(`--agents names ${twice} twice`);
   const [tokenFile, ca] = [text(invocation, 'agent-token-file'), text(invocation, 'agent-ca')];
   const read = async (path: string) =>
-    readFile(path, 'utf8').catch((error: Error) => {
+    readSavedText(path).catch((error: Error) => {
       throw new UsageError(`cannot read ${path}: ${error.message}`);
     });
   const access = {

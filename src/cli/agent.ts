@@ -1,10 +1,10 @@
 // `windtunnel agent`: issues load for runs that another machine controls.
 
-import { readFile } from 'node:fs/promises';
 import { AgentServer } from '../harness/generate/agent-server.ts';
 import { EXIT } from '../harness/report/exit.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { parseDuration } from '../runtime/duration.ts';
+import { readSavedText } from '../runtime/saved-text.ts';
 import { readSecret, userSecret } from '../system/node/cluster-secret.ts';
 import { type Command, flag, text, UsageError } from './command.ts';
 import { catchInterrupts } from './interrupt.ts';
@@ -52,7 +52,7 @@ Examples:
     const tokenFile = text(invocation, 'token-file');
     const token = tokenFile === undefined ? await userSecret(process.env) : await readSecret(tokenFile);
     const read = (path: string) =>
-      readFile(path).catch((error: Error) => {
+      readSavedText(path).catch((error: Error) => {
         throw new UsageError(`cannot read ${path}: ${error.message}`);
       });
     const idleLimit = text(invocation, 'idle-limit');

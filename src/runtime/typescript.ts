@@ -68,7 +68,7 @@ function syntaxError(reason: unknown, path: string): Error {
 
 const COMMON_JS = ['exports', 'require', 'module', '__filename', '__dirname'];
 
-function isCommonJs(code: string): boolean {
+export function isCommonJs(code: string): boolean {
   try {
     compileFunction(code, COMMON_JS);
     return true;

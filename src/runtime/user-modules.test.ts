@@ -25,7 +25,7 @@ console.log(JSON.stringify(seen));
 if (isMainThread) new Worker(new URL(import.meta.url), { argv: [process.argv[2]] });
 `;
 
-function project(files: Readonly<Record<string, string>>): string {
+function project(files: Readonly<Record<string, string | Buffer>>): string {
   const folder = mkdtempSync(join(root, 'project-'));
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -35,7 +35,7 @@ function project(files: Readonly<Record<string, string>>): string {
 }
 
 /** Returns what main.ts exports. Fails if the threads differ or Node warns of a deprecation. */
-function load(files: Readonly<Record<string, string>>, type?: 'module' | 'commonjs'): unknown {
+function load(files: Readonly<Record<string, string | Buffer>>, type?: 'module' | 'commonjs'): unknown {
   const folder = project({ 'package.json': JSON.stringify({ type }), ...files });
   writeFileSync(join(root, 'program.mjs'), PROGRAM);
   const words = ['--throw-deprecation', join(root, 'program.mjs'), join(folder, 'main.ts')];
@@ -133,4 +133,22 @@ test('is compiled once, by the version that package.json names', () => {
   expect(after).toBeGreaterThan(0);
   expect(load({ 'main.ts': text }, 'module')).toBe(first);
   expect(count()).toBe(after);
+});
+
+test.each(['utf8', 'utf16le'] as const)('modules and tsconfig.json may be %s with a byte order mark and CRLF', (encoding) => {
+  const saved = (text: string) => Buffer.from(`\uFEFF${text}\r\n`, encoding);
+  const files = {
+    'tsconfig.json': saved('{ "extends": "./base.json" }'),
+    'base.json': saved('{ "compilerOptions": { "paths": { "@/*": ["./lib/*"] } } }'),
+    'lib/a.ts': saved("export enum A { Tea = 'thé' }"),
+    'b.js': saved("export const b = 'β';"),
+    'c.cjs': saved("module.exports = 'ç';"),
+    'd.json': saved('"δ"'),
+    'main.ts': saved(`import { A } from '@/a';
+import { b } from './b.js';
+import c from './c.cjs';
+import d from './d.json' with { type: 'json' };
+export default [A.Tea, b, c, d];`),
+  };
+  expect(load(files)).toEqual(['thé', 'β', 'ç', 'δ']);
 });

@@ -3,11 +3,12 @@
 // ./sort.js. Imports stay imports, because compiled to CommonJS they would slow down benchmarks.
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { createRequire, findPackageJSON, registerHooks } from 'node:module';
+import { createRequire, findPackageJSON, type LoadFnOutput, registerHooks } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Tsconfig from 'get-tsconfig';
-import { compileTypeScript } from './typescript.ts';
+import { decodeSavedText, encodingOf, readSavedTextSync } from './saved-text.ts';
+import { compileTypeScript, isCommonJs } from './typescript.ts';
 
 /** Windtunnel's own modules, in the sources and as built. Node loads these without help. */
 const OURS = new URL('..', import.meta.url).href;
@@ -70,12 +71,22 @@ const resolve: Hooks['resolve'] = (specifier, context, next) => {
 
 const load: Hooks['load'] = (url, context, next) => {
   const path = url.startsWith('file:') ? fileURLToPath(url) : '';
-  if (isOfUser(url)) loaded.add(path);
-  if (!TYPESCRIPT.test(path) || !isOfUser(url)) return next(url, context);
+  if (!isOfUser(url)) return next(url, context);
+  loaded.add(path);
+  if (!TYPESCRIPT.test(path)) return loadJavaScript(path, context.format) ?? next(url, context);
   const isModule = context.format === 'module-typescript';
-  const { code, format } = compileTypeScript(readFileSync(path, 'utf8'), path, isModule);
+  const { code, format } = compileTypeScript(readSavedTextSync(path), path, isModule);
   return { format, source: code, shortCircuit: true };
 };
+
+/** Decodes a module in UTF-16. Undefined for all others, which Node reads itself. */
+function loadJavaScript(path: string, format: string | null | undefined): LoadFnOutput | undefined {
+  if (!/\.([cm]?js|json)$/.test(path) || !isFile(path)) return undefined;
+  const bytes = readFileSync(path);
+  if (encodingOf(bytes) === 'utf-8') return undefined;
+  const source = decodeSavedText(bytes);
+  return { format: format ?? (isCommonJs(source) ? 'commonjs' : 'module'), source, shortCircuit: true };
+}
 
 function isOfUser(url: string): boolean {
   return url.startsWith('file:') && !url.includes('/node_modules/') && !url.startsWith(OURS);
@@ -114,6 +125,14 @@ function ownExport(specifier: string): readonly string[] {
 function aliased(specifier: string, importer: string): readonly string[] {
   // Loaded late, because few projects need it.
   const { getTsconfig, createPathsMatcher } = createRequire(import.meta.url)('get-tsconfig') as typeof Tsconfig;
-  const config = getTsconfig(importer);
+  const config = getTsconfig(importer, 'tsconfig.json', new SavedTexts());
   return (config && createPathsMatcher(config)?.(specifier)) ?? [];
+}
+
+/** A cache for get-tsconfig that answers its reads of files. It knows only UTF-8; tsc knows more. */
+class SavedTexts extends Map<string, unknown> {
+  override get(key: string): unknown {
+    const [, path] = /^readFileSync:(.+):utf8$/s.exec(key) ?? [];
+    return path === undefined ? super.get(key) : readSavedTextSync(path);
+  }
 }

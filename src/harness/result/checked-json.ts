@@ -1,8 +1,8 @@
 // Reads JSON files that must fit a schema. Each error names the file, and the field if any.
 
-import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { readSavedText } from '../../runtime/saved-text.ts';
 import { ResultError } from './error.ts';
 
 /**
@@ -10,7 +10,7 @@ import { ResultError } from './error.ts';
  * @throws ResultError missing, unreadable, empty, truncated, not-json or invalid
  */
 export async function readChecked<T>(path: string, schema: z.ZodType<T>, what: string): Promise<T> {
-  const text = await readFile(path, 'utf8').catch((cause: NodeJS.ErrnoException) => {
+  const text = await readSavedText(path).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'ENOENT') throw new ResultError('missing', `no ${what} at ${path}`, { cause });
     throw new ResultError('unreadable', `${path} cannot be read: ${errorMessage(cause)}`, { cause });
   });

@@ -1,7 +1,8 @@
 // Result folders: results/<UTC>-<commit>/run.json. Every read and write is validated.
 
-import { mkdir, readFile, stat } from 'node:fs/promises';
+import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readSavedText } from '../../runtime/saved-text.ts';
 import { parseJson, problems } from './checked-json.ts';
 import { ResultError } from './error.ts';
 import { layOut } from './layout.ts';
@@ -60,7 +61,7 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
  */
 export async function readRun(path: string): Promise<Run> {
   const file = await runFile(path);
-  const value = parseJson(await readFile(file, 'utf8'), file);
+  const value = parseJson(await readSavedText(file), file);
   const { schema, schemaVersion: version } = (value ?? {}) as { schema?: unknown; schemaVersion?: unknown };
   if (typeof value !== 'object' || Array.isArray(value) || schema !== 'windtunnel-run') {
     throw new ResultError('not-a-result', `${file} is not a result of Windtunnel: it lacks "schema": "windtunnel-run"`);

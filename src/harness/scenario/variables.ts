@@ -1,6 +1,7 @@
 // Repeating a run may need the environment variables that its scenario reads.
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { readSavedTextSync } from '../../runtime/saved-text.ts';
 
 const ONE = /process\.env(?:\.(\w+)|\[\s*['"](\w+)['"]\s*\])/g;
 const SEVERAL = /\{([^{}]*)\}\s*=\s*process\.env\b/g;
@@ -8,7 +9,7 @@ const SEVERAL = /\{([^{}]*)\}\s*=\s*process\.env\b/g;
 /** Returns the names of variables that are set, in the file's order. Values may be secret. */
 export function variablesReadBy(file: string, environment: NodeJS.ProcessEnv): string[] {
   if (!existsSync(file)) return [];
-  const source = readFileSync(file, 'utf8');
+  const source = readSavedTextSync(file);
   const alone = [...source.matchAll(ONE)].map(([, dotted, quoted]) => dotted ?? quoted ?? '');
   const together = [...source.matchAll(SEVERAL)].flatMap(([, names = '']) => names.match(/(?<![:=]\s*)\b[A-Za-z_]\w*/g) ?? []);
   return [...new Set([...alone, ...together])].filter((name) => environment[name] !== undefined);
