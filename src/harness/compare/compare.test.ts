@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { type Comparison, comparisonSchema } from '../result/comparison.ts';
 import type { Environment, Microbenchmark, Run, ScenarioResult } from '../result/schema.ts';
+import { withoutSecrets } from '../result/secrets.ts';
 import { compareRuns } from './compare.ts';
 import { emptyRun, normal, recorded, responseTimes, sample } from './testing/recordings.ts';
 
@@ -239,6 +240,16 @@ describe('what is not comparable says why', () => {
     expect(
       compare(base, head).measurements.filter(({ verdict, kind }) => kind === 'scenario' && verdict === 'incomparable'),
     ).toEqual([]);
+  });
+
+  test('a secret that only an older result shows is no other configuration', () => {
+    const [base, head] = [sample(), sample()];
+    const loads = { api: { workload: { kind: 'http', url: 'http://shop/items?key=hunter2hunter2' } } };
+    Object.assign((base.scenarios[0] as ScenarioResult).configuration, { loads });
+    Object.assign((head.scenarios[0] as ScenarioResult).configuration, withoutSecrets({ loads }));
+    expect(JSON.stringify(head)).not.toContain('hunter2');
+    const { measurements } = compare(base, head);
+    expect(measurements.filter(({ verdict, kind }) => kind === 'scenario' && verdict === 'incomparable')).toEqual([]);
   });
 
   test('a benchmark that failed', () => {

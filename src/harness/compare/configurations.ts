@@ -1,18 +1,19 @@
 // Whether two runs of a scenario had the same load, which its name does not guarantee.
 
 import type { ScenarioResult } from '../result/schema.ts';
+import { withoutSecrets } from '../result/secrets.ts';
 
 /** Configuration keys that do not affect the measurements. */
 const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds']);
 
-/** The part of a scenario's configuration that its times depend on. */
+/** The part of a scenario's configuration that its times depend on. Older results have secrets. */
 export function loadOf({ configuration, target, nodes, seed }: ScenarioResult): Record<string, unknown> {
   const {
     system,
     cluster = system,
     target: _,
     ...kept
-  } = Object.fromEntries(Object.entries(configuration).filter(([key]) => !WITHOUT_INFLUENCE.has(key)));
+  } = Object.fromEntries(Object.entries(withoutSecrets(configuration)).filter(([key]) => !WITHOUT_INFLUENCE.has(key)));
   // A nemesis draws its faults from the seed.
   const drawn = configuration['nemesis'] === undefined ? {} : { seed };
   return { ...kept, ...howReached(cluster), target, nodes: nodes.length, ...drawn };
