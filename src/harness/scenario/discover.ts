@@ -102,7 +102,7 @@ export async function workloadsWithFunctions(scenario: ValidScenario): Promise<R
 
 /** Reads the system from another version of a scenario's module. Throws ScenarioError. */
 export async function systemIn(path: string): Promise<SystemData> {
-  const { default: scenario } = (await importUserModule(path)) as { readonly default?: Scenario };
+  const scenario = modernised((await importUserModule(path)).default).scenario as Scenario | undefined;
   const parsed = systemSchema.safeParse(scenario?.system ?? reference(), { reportInput: true });
   if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, `${path}: system`));
   return resolved(parsed.data, path, { folder: dirname(path) });

@@ -19,7 +19,7 @@ export function modernised(value: unknown): Modern {
   const system = systemFor(target, (cluster ?? {}) as Options);
   const { kind, ...own } = system;
   const call = `${String(kind)}(${Object.keys(own).length === 0 ? '' : inspect(own, { depth: null, breakLength: Infinity })})`;
-  return { scenario: { ...same, system }, advice: `write \`system: ${call}\` instead of ${old}, which will be removed` };
+  return { scenario: { ...same, system }, advice: `write \`system: ${call}\` instead of ${old}, which is deprecated` };
 }
 
 function systemFor(target: unknown, cluster: Options): Options {

@@ -6,6 +6,7 @@ import type { Check } from './checks.ts';
 import type { Load } from './loads.ts';
 import type { System } from '../systems/kinds/registry.ts';
 import type { Nemesis } from './nemesis-options.ts';
+import type { TargetSpec } from './old-types.ts';
 
 export { defineExecutor, type LoadData } from '../executors/executor-kind.ts';
 export type { Executor, ExecutorContext, User } from '../executors/executor.ts';
@@ -29,6 +30,8 @@ export { procfile } from '../systems/kinds/procfile.ts';
 export { reference, type ReferenceOptions, type ContainerOptions } from '../systems/kinds/reference.ts';
 export type { System } from '../systems/kinds/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
+export type * from './old-types.ts';
+export type { SqlParameter } from './valid-requests.ts';
 export type * from './workloads.ts';
 export { defineWorkload, type InputOf, numberFrom, numbersFrom } from './workloads/checked-workload.ts';
 export type * from './workloads/client.ts';
@@ -62,6 +65,10 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    * `reference` or `etcd`. The command line may replace it with --target. Default: reference().
    */
   readonly system?: System;
+  /** @deprecated Use `system`. A run prints what to write instead. */
+  readonly target?: TargetSpec;
+  /** @deprecated Use `system: reference({ nodes, reads, links })`. */
+  readonly cluster?: { readonly nodes: number; readonly reads?: 'leader' | 'any'; readonly links?: boolean };
   /**
    * Number of threads that issue the load, 1 to 16, for rates that one thread cannot reach. Each
    * has a part of all users and arrivals. To repeat a run, use the same seed and number. Default: 1
@@ -73,7 +80,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly operationTimeout?: Duration;
   /**
    * First part of the load, with separate statistics. '0s' turns off all warm-ups, to measure a
-   * cold start. Default '2s', at most half of the scenario.
+   * cold start. Only times and rates leave it out: its failures count. Default '2s', or less, to
+   * measure half of every load, and all of a load with a number of iterations.
    */
   readonly warmup?: Duration;
   /**

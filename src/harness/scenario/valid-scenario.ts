@@ -88,6 +88,8 @@ export interface ScenarioData {
   readonly generators: number;
   readonly operationTimeoutMs: number;
   readonly warmupMs: number;
+  /** The default warm-up became 0 for a counted load. A launched system still warms up. */
+  readonly skipsWarmupPhase?: true;
   /** Maximum time to wait for response times to stop falling. */
   readonly warmupLimitMs: number;
   readonly recoveryMs: number;
