@@ -28,7 +28,7 @@ jobs:
       - run: npm ci
       # Add --prepare 'npm run build' when benchmarks import what a build makes, and --benchmarks 'packages/*/bench' for those of workspaces.
       - name: measure both
-        run: npx windtunnel gate --base HEAD^1 --profile --budget 40m --format markdown > gate.md
+        run: npx --no-install windtunnel gate --base HEAD^1 --profile --budget 40m --format markdown > gate.md
       - name: job summary
         if: always()
         run: cat gate.md >> "$GITHUB_STEP_SUMMARY"

@@ -44,7 +44,7 @@ const all = new Map((await publicCommands()).map((command) => [command.name, com
 
 describe('every command exists, with the flags it is given', () => {
   const named = FILES.flatMap((file) =>
-    [...textOf(file).matchAll(/(?:npx )windtunnel ([a-z]+)([^`\n|]*)/g)].map(([, name = '', rest = '']) => ({
+    [...textOf(file).matchAll(/npx (?:--no-install )?windtunnel ([a-z]+)([^`\n|]*)/g)].map(([, name = '', rest = '']) => ({
       file,
       name,
       rest,

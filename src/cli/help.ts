@@ -44,7 +44,7 @@ function notesOf(notes: string, width: number): string[] {
 
 /** A command continues with a backslash, so that it still works when it is pasted. */
 function foldIndented(line: string, width: number): string[] {
-  if (line.length <= width || !/^ +(npx )?windtunnel /.test(line)) return fold(line, width);
+  if (line.length <= width || !/^ +(npx --no-install )?windtunnel /.test(line)) return fold(line, width);
   const [first = '', ...words] = line.match(/ *(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
   const lines: string[] = [];
   let last = first;

@@ -34,7 +34,7 @@ test('writes one file that type-checks, is a valid scenario with a fault, and ru
   const written = await windtunnelIn(folder, 'init', '--reference', 'My first.scenario.ts');
   expect(written).toEqual({
     code: 0,
-    out: 'wrote My first.scenario.ts\nrun it: npx windtunnel run ./My first.scenario.ts\n',
+    out: 'wrote My first.scenario.ts\nrun it: npx --no-install windtunnel run ./My first.scenario.ts\n',
     err: '',
   });
   expect(readdirSync(folder)).toEqual(['My first.scenario.ts']);

@@ -52,7 +52,7 @@ Examples:
         ? template({ name: scenarioNameOf(file, 'init'), module: moduleFor(file), file })
         : requestSource(request.scenario(file), file);
     await createFile(file, source);
-    process.stdout.write(`wrote ${file}\nrun it: npx windtunnel run ${asArgument(file)}\n`);
+    process.stdout.write(`wrote ${file}\nrun it: npx --no-install windtunnel run ${asArgument(file)}\n`);
     return EXIT.passed;
   },
 };

@@ -27,9 +27,9 @@ function others(kinds: { all(): readonly Descriptor[] }, indent: number, ...used
 const COLUMNS = 100;
 
 function heading({ file, module }: TemplateOptions, system: string): string {
-  return `// Run it: npx windtunnel run ${asArgument(file)}
+  return `// Run it: npx --no-install windtunnel run ${asArgument(file)}
 // The terms come from k6 (loads, thresholds) and Jepsen (faults, checkers). Your editor shows the
-// documentation of every option. For a list of all kinds: npx windtunnel run --list
+// documentation of every option. For a list of all kinds: npx --no-install windtunnel run --list
 
 import { defineScenario, ${system} } from '${module.replaceAll(/[\\']/g, '\\$&')}';`;
 }
@@ -88,7 +88,7 @@ ${others(faultKinds, 2, 'partition', 'crash')}
   ],
 
   // A crossed threshold gives exit code 99. Times are milliseconds, and shares go from 0 to 1. The
-  // phases are warmup, baseline, fault, recovery and after. By default, all but warmup count.
+  // phases are warmup, baseline, fault, recovery and after. By default, times leave out the warmup.
   thresholds: {
     operations_failed: ['rate<0.3'],
     'response_time{phase:baseline}': ['p(99)<100'],
@@ -156,7 +156,7 @@ ${others(faultKinds, 2, 'crash')}
   // },
 
   // A crossed threshold gives exit code 99. Times are milliseconds, and shares go from 0 to 1. The
-  // phases are warmup, baseline, fault, recovery and after. By default, all but warmup count.
+  // phases are warmup, baseline, fault, recovery and after. By default, times leave out the warmup.
   thresholds: {
     operations_failed: ['rate<0.05'],
     'response_time{phase:recovery}': ['p(99)<5000'],
