@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { styleOf } from '../harness/report/text.ts';
+import { safeForTerminal } from './terminal-guard.ts';
+
+const TERMINAL = { isTerminal: true, hasColour: true };
+const PIPE = { isTerminal: false, hasColour: false };
+
+test.each([
+  ['a title', 'a\u001b]0;owned\u0007b', 'ab'],
+  ['a cleared screen', 'a\u001b[2J\u001b[Hb', 'ab'],
+  ['hidden text', 'a\u001b[8mb', 'ab'],
+  ['a line that overwrites itself', 'failed\r\u001b[2Kpassed', 'failed\\u000dpassed'],
+  ['a bell and a backspace', 'a\u0007\b', 'a\\u0007\\u0008'],
+  ['an escape of one character', 'a\u009b2J', 'a\\u009b2J'],
+  ['reversed text', 'a\u202eb', 'a\\u202eb'],
+  ["Windows's line ends", 'a\r\n\tb\n', 'a\n\tb\n'],
+])('%s', (_, text, shown) => {
+  expect(safeForTerminal(text, TERMINAL)).toBe(shown);
+});
+
+test('our own colours and progress reach a terminal, and no pipe', () => {
+  const line = Object.values(styleOf(true))
+    .map((paint) => paint('x'))
+    .join('');
+  expect(safeForTerminal(`\r\u001b[2K${line}`, TERMINAL)).toBe(`\r\u001b[2K${line}`);
+  expect(safeForTerminal(line, PIPE)).toBe('xxxxxx');
+});
+
+test('JSON keeps its meaning', () => {
+  const value = { text: 'a\u001b[2J\u009b2J\u007f\u202e\r\n' };
+  const shown = safeForTerminal(JSON.stringify(value), PIPE);
+  expect(shown).toMatch(/^[ -~]+$/);
+  expect(JSON.parse(shown)).toEqual(value);
+});

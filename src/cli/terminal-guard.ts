@@ -1,0 +1,54 @@
+// The last check on all that a command prints. Messages quote servers, logs and files, and a control
+// sequence in them could rewrite the screen, set the window's title or fill the clipboard.
+
+import { StringDecoder } from 'node:string_decoder';
+import { stripVTControlCharacters } from 'node:util';
+import { hideSecrets } from '../runtime/secrets.ts';
+import { wantsColour } from './terminal.ts';
+
+/* oxlint-disable no-control-regex -- these are what it looks for */
+/** How a line of progress replaces the previous one. */
+const REDRAW = /^\r\u001b\[2?K/;
+/** Colours, bold and faint. Not 5 and 8, which make text blink or hide it. */
+const COLOUR = /(\u001b\[(?:(?:[0-4]|2[2-4]|[349][0-79]|10[0-7]);?){0,4}m)/;
+/** Control characters but tab and line feed, and those that change the direction of text. */
+const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g;
+/* oxlint-enable no-control-regex */
+
+/**
+ * Removes control sequences, and shows other control characters as JSON does. So JSON keeps its
+ * meaning.
+ */
+export function safeForTerminal(text: string, { isTerminal, hasColour }: { isTerminal: boolean; hasColour: boolean }): string {
+  if (text.search(CONTROL) < 0) return text;
+  const redraw = (isTerminal && REDRAW.exec(text)?.[0]) || '';
+  const parts = text.slice(redraw.length).replaceAll('\r\n', '\n').split(COLOUR);
+  const isColour = (at: number): boolean => at % 2 === 1;
+  return redraw + parts.map((part, at) => (isColour(at) ? (hasColour ? part : '') : withoutControls(part))).join('');
+}
+
+function withoutControls(text: string): string {
+  const shown = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  // Escapes that begin with a character above 127 are valid in JSON, so they are shown, not removed.
+  return stripVTControlCharacters(text.replaceAll(/[\u0080-\u009f]/g, shown)).replaceAll(CONTROL, shown);
+}
+
+/**
+ * Passes all later output through `safeForTerminal`, that of threads and of users' functions too.
+ * Standard error also hides known secrets. Standard output may be a file that needs them, such as a
+ * manifest.
+ */
+export function guardTerminal(): void {
+  guard(process.stdout, (text) => text);
+  guard(process.stderr, hideSecrets);
+}
+
+function guard(stream: NodeJS.WriteStream, hide: (text: string) => string): void {
+  const write = stream.write.bind(stream) as (chunk: string | Uint8Array, ...rest: unknown[]) => boolean;
+  const kind = { isTerminal: stream.isTTY, hasColour: wantsColour(stream) };
+  const decoder = new StringDecoder();
+  stream.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
+    if (typeof chunk === 'string') return write(safeForTerminal(hide(chunk), kind), ...rest);
+    return write(Buffer.from(safeForTerminal(hide(decoder.write(chunk)), kind)), ...rest);
+  };
+}
