@@ -1,4 +1,4 @@
-// Shared by `bench`, `run` and `micro`: measures, saves and prints everything, sets the exit code.
+// Shared by `bench`, `run` and `micro`: measures, prints and saves everything, sets the exit code.
 
 import { systemClock } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';
@@ -10,6 +10,7 @@ import { type MicroOptions, runSuites } from '../harness/micro/runner.ts';
 import { type ListenAddress, type MetricsServer, serveMetrics } from '../harness/metrics/metrics-server.ts';
 import { formatCount } from '../harness/report/numbers.ts';
 import { createProgress } from '../harness/report/progress.ts';
+import { EXIT } from '../harness/report/exit.ts';
 import { renderSummary } from '../harness/report/summary.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../harness/result/schema.ts';
 import type { AgentsOptions, AgentsSource } from '../harness/generate/agents.ts';
@@ -30,6 +31,9 @@ import { catchInterrupts } from './interrupt.ts';
 import { LiveUi } from './live-ui.ts';
 import { RunRecord } from './run-record.ts';
 import { wantsColour, widthOf } from './terminal.ts';
+
+/** Before the first second has ended, a scenario has nothing to save. */
+const FIRST_SAVE_MS = 1_200;
 
 export interface Plan {
   readonly profile?: string;
@@ -58,8 +62,8 @@ export interface Plan {
 }
 
 /**
- * Carries out a plan and resolves with the exit code. Always writes results/<UTC>-<commit>/run.json
- * and its page.
+ * Carries out a plan and resolves with the exit code. Prints the summary, then writes
+ * results/<UTC>-<commit>/run.json and its page.
  * @throws ScenarioError before anything runs, if a threshold could never fail;
  *   TraceDestinationError if nobody accepts the traces; LivePageError or MetricsServerError if the
  *   page or the metrics cannot be served; RequestLogError if requests cannot be written
@@ -76,9 +80,12 @@ export async function measure(plan: Plan): Promise<number> {
   const record = await RunRecord.create(plan.results, plan.profile, systemClock);
   const stream = process.stderr;
   const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream) });
-  const interruption = catchInterrupts(() =>
-    progress.note('interrupted: stopping, and keeping what has been measured (press Ctrl-C again to exit at once)'),
-  );
+  let isOver = false;
+  const interruption = catchInterrupts(() => {
+    if (!isOver && (record.underWay !== undefined || !record.isEmpty)) record.saveUnfinished();
+    progress.note('interrupted: stopping, and keeping what has been measured (press Ctrl-C again to exit at once)');
+  });
+  cleanup.defer(() => interruption.dispose());
   const { signal } = interruption;
   if (metrics) progress.note(`the harness's own metrics: ${metrics.url}`);
   if (ui !== undefined) {
@@ -93,19 +100,31 @@ export async function measure(plan: Plan): Promise<number> {
     throw error;
   } finally {
     progress.end();
-    interruption.dispose();
+    isOver = true;
   }
-  const { run, path, page } = await record.save(signal.aborted ? 'interrupted' : 'complete');
-  printSummary(run, shortPath(path), page && shortPath(page));
-  await ui?.finish(run, page && shortPath(page));
-  if (requests !== undefined) {
-    requests.close();
-    process.stderr.write(`${requests.path} has ${formatCount(requests.count)} requests\n`);
-  }
-  return run.exit.code;
+  const run = record.soFar(signal.aborted ? 'interrupted' : 'complete');
+  // First, because the disk may be full or stalled.
+  printSummary(run, shortPath(record.path), shortPath(record.page));
+  const { hasResult, hasPage } = await record.save(run);
+  const hasRequests = requests === undefined || closeRequests(requests);
+  interruption.dispose();
+  await ui?.finish(run, hasPage ? shortPath(record.page) : undefined);
+  return run.exit.code === EXIT.passed && !(hasResult && hasRequests) ? EXIT.error : run.exit.code;
 }
 
-/** Measures one part after another. Saves each as interrupted, in case this process is killed. */
+/** Returns whether the file is complete. */
+function closeRequests(requests: RequestLog): boolean {
+  try {
+    requests.close();
+    process.stderr.write(`${requests.path} has ${formatCount(requests.count)} requests\n`);
+    return true;
+  } catch (error) {
+    process.stderr.write(`windtunnel: ${errorMessage(error)}\n`);
+    return false;
+  }
+}
+
+/** Measures one part after another. Saves each as unfinished, in case this process is killed. */
 async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroundings): Promise<void> {
   const { signal, progress, ui } = surroundings;
   using ownTime = new OwnTime(systemClock);
@@ -116,11 +135,18 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
       plan.micro,
       plan.scenarios.length === 0,
       { now: ownTime.now, speedNow: () => machine.now(), watchThread: ownTime.watch },
-      { progress, ui, onResult: (result) => (record.microbenchmarks = [...record.microbenchmarks, result]) },
+      {
+        progress,
+        ui,
+        onResult: (result) => {
+          record.microbenchmarks = [...record.microbenchmarks, result];
+          record.saveIfDue();
+        },
+      },
       signal,
     );
     record.yardstick = await machine.summary();
-    await record.save('interrupted');
+    record.saveUnfinished();
   }
   if (plan.observerRounds !== undefined) {
     const costs = measureObserverCost({
@@ -135,7 +161,7 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
     });
     for await (const cost of costs) {
       record.observerCost = cost;
-      await record.save('interrupted');
+      record.saveUnfinished();
     }
   }
   await using agents = await plan.agents?.({ signal, onStep: (step) => progress.note(step) }).catch((error: unknown) => {
@@ -144,15 +170,16 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
   });
   for (const scenario of plan.scenarios) {
     if (signal.aborted) break;
-    record.scenarios.push(await runOne(scenario, { ...plan, agents }, record.folder, surroundings));
+    record.scenarios.push(await runOne(scenario, { ...plan, agents }, record, surroundings));
+    record.underWay = undefined;
     ui?.scenarioEnded();
-    await record.save('interrupted');
+    record.saveUnfinished();
   }
 }
 
-function printSummary(run: Run, path: string, page: string | undefined): void {
+function printSummary(run: Run, path: string, page: string): void {
   const out = process.stdout;
-  out.write(renderSummary(run, { colour: wantsColour(out), width: widthOf(out), path, ...(page !== undefined && { page }) }));
+  out.write(renderSummary(run, { colour: wantsColour(out), width: widthOf(out), path, page }));
 }
 
 /**
@@ -215,14 +242,14 @@ interface Surroundings extends Show {
 async function runOne(
   scenario: ValidScenario,
   plan: Omit<Plan, 'agents'> & { readonly agents: AgentsOptions | undefined },
-  folder: string,
+  record: RunRecord,
   { progress, ui, metrics, requests, signal }: Surroundings,
 ): Promise<ScenarioResult> {
   const startedWallMs = systemClock.wallTime();
   let loading = false;
   try {
     return await runScenario(scenario, {
-      folder,
+      folder: record.folder,
       seed: plan.seed,
       clock: systemClock,
       signal,
@@ -234,7 +261,10 @@ async function runOne(
         if (metrics) metrics.source = source;
       },
       onStep: (step) => {
-        if (loading) progress.end();
+        if (loading) {
+          progress.end();
+          record.saveUnfinished();
+        }
         loading = step === 'load';
         if (loading) progress.begin(scenario.name, scenario.totalDurationMs);
         else progress.note(`${scenario.name}: ${step}`);
@@ -244,6 +274,8 @@ async function runOne(
         const { elapsedMs, phase, fault, snapshot } = known;
         // Readers of the file see new requests soon, and a killed run loses only the last ones.
         requests?.flush();
+        record.underWay = known.soFar;
+        if (elapsedMs >= FIRST_SAVE_MS) record.saveIfDue();
         ui?.progress(scenario, known);
         progress.update({
           elapsedMs,
@@ -258,6 +290,10 @@ async function runOne(
   } catch (error) {
     // A failed scenario must not lose the others or earlier results.
     progress.end();
-    return failedResult(scenario, plan.seed, startedWallMs, errorMessage(error));
+    const reason = errorMessage(error);
+    const measured = record.underWay?.();
+    return measured
+      ? { ...measured, status: 'failed', statusReason: reason }
+      : failedResult(scenario, plan.seed, startedWallMs, reason);
   }
 }

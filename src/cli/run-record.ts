@@ -1,27 +1,35 @@
-// Collects a run's results, and writes run.json and its page after each part.
+// Collects a run's results, and writes run.json now and then, and with its page at the end.
 
-import { rmdir } from 'node:fs/promises';
+import { renameSync, writeFileSync } from 'node:fs';
+import { mkdtemp, rm, rmdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Clock } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';
-import { writePage } from '../harness/page/write-page.ts';
+import { PAGE_FILE, writePage } from '../harness/page/write-page.ts';
 import { exitOf } from '../harness/report/exit.ts';
 import { captureEnvironment } from '../harness/result/environment.ts';
-import { createResultFolder, resultId, writeRun } from '../harness/result/files.ts';
+import { createResultFolder, resultId, RUN_FILE, writeRun } from '../harness/result/files.ts';
+import { layOut } from '../harness/result/layout.ts';
 import {
   type Microbenchmark,
   type ObserverCost,
   type Run,
+  runSchema,
   SCHEMA_VERSION,
   type ScenarioResult,
 } from '../harness/result/schema.ts';
-import { commandWithoutSecrets } from '../harness/result/secrets.ts';
+import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/secrets.ts';
 
-export interface SavedRun {
-  readonly run: Run;
-  readonly path: string;
-  /** Path of the page. Undefined if it could not be made. */
-  readonly page: string | undefined;
+/** Which files could be written. */
+export interface Saved {
+  readonly hasResult: boolean;
+  readonly hasPage: boolean;
 }
+
+const SAVE_EVERY_MS = 2_000;
+/** Most of this thread's time that saving an unfinished run may take. */
+const SAVING_SHARE = 0.01;
 
 type Known = Pick<Run, 'id' | 'startedAt' | 'command' | 'profile' | 'environment'>;
 
@@ -33,6 +41,9 @@ export class RunRecord {
   microbenchmarks: readonly Microbenchmark[] = [];
   readonly scenarios: ScenarioResult[] = [];
   observerCost: ObserverCost | undefined;
+  /** Makes the entry of the scenario that runs now. Undefined before its load has begun. */
+  underWay: (() => ScenarioResult) | undefined;
+  #dueMs = -Infinity;
 
   private constructor(folder: string, known: Known, clock: Clock) {
     this.folder = folder;
@@ -55,11 +66,26 @@ export class RunRecord {
     return new RunRecord(folder, known, clock);
   }
 
+  /** Path of run.json. */
+  get path(): string {
+    return join(this.folder, RUN_FILE);
+  }
+
+  /** Path of the page. */
+  get page(): string {
+    return join(this.folder, PAGE_FILE);
+  }
+
+  /** Whether anything has been measured. */
+  get isEmpty(): boolean {
+    return this.scenarios.length + this.microbenchmarks.length === 0 && this.observerCost === undefined;
+  }
+
   /** @param underWay unfinished scenarios */
   soFar(status: Run['status'], underWay: readonly ScenarioResult[] = []): Run {
     const { yardstick, scenarios, observerCost } = this;
     const microbenchmarks = [...this.microbenchmarks];
-    return {
+    return runWithoutSecrets({
       schema: 'windtunnel-run',
       schemaVersion: SCHEMA_VERSION,
       status,
@@ -70,12 +96,41 @@ export class RunRecord {
       scenarios: [...scenarios, ...underWay],
       ...(observerCost && { observerCost }),
       exit: exitOf({ status, microbenchmarks, scenarios, observerCost }),
-    };
+    });
   }
 
-  async save(status: Run['status']): Promise<SavedRun> {
-    const run = this.soFar(status);
-    return { run, path: await writeRun(this.folder, run), page: await pageOf(run, this.folder) };
+  /** Calls `saveUnfinished` now and then, so seldom that the measurement does not suffer. */
+  saveIfDue(): void {
+    if (this.#clock.now() >= this.#dueMs) this.saveUnfinished();
+  }
+
+  /**
+   * Replaces run.json by the run so far, in case this process is killed. It is synchronous, so that
+   * it is over before the next benchmark or signal. If it fails, the previous file stays.
+   */
+  saveUnfinished(): void {
+    const startMs = this.#clock.now();
+    const temporary = `${this.path}.tmp-${process.pid}`;
+    try {
+      const run = { ...this.soFar('interrupted', this.underWay && [this.underWay()]), unfinished: true };
+      writeFileSync(temporary, layOut(runSchema.parse(run), ['configuration']));
+      renameSync(temporary, this.path);
+    } catch {
+      // The final `save` reports a problem that lasts.
+      void rm(temporary, { force: true }).catch(() => {});
+    }
+    const endMs = this.#clock.now();
+    this.#dueMs = endMs + Math.max(SAVE_EVERY_MS, (endMs - startMs) / SAVING_SHARE);
+  }
+
+  /**
+   * Writes run.json and the page, and says on standard error what could not be written. If the
+   * folder has no room, the result goes to the temporary folder.
+   */
+  async save(run: Run): Promise<Saved> {
+    const hasResult = await attempt(`${this.path} was not written`, () => writeRun(this.folder, run));
+    if (!hasResult) await attempt('no copy of the result either', () => saveElsewhere(run));
+    return { hasResult, hasPage: hasResult && (await attempt('no page', () => writePage(run, this.folder))) };
   }
 
   /** Removes the folder if nothing has been saved. */
@@ -84,12 +139,22 @@ export class RunRecord {
   }
 }
 
-/** Writes the page. A failure is only reported, because the results do not depend on it. */
-async function pageOf(run: Run, folder: string): Promise<string | undefined> {
+async function saveElsewhere(run: Run): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'windtunnel-result-'));
+  const path = await writeRun(folder, run).catch(async (error: unknown) => {
+    await rmdir(folder);
+    throw error;
+  });
+  process.stderr.write(`windtunnel: the result is in ${path}\n`);
+}
+
+/** Resolves with whether `write` succeeded. */
+async function attempt(failure: string, write: () => Promise<unknown>): Promise<boolean> {
   try {
-    return await writePage(run, folder);
+    await write();
+    return true;
   } catch (error) {
-    process.stderr.write(`windtunnel: no page: ${errorMessage(error)}\n`);
-    return undefined;
+    process.stderr.write(`windtunnel: ${failure}: ${errorMessage(error)}\n`);
+    return false;
   }
 }

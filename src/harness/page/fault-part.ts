@@ -11,20 +11,24 @@ import { dataTable, figures } from './tables.ts';
 /** With more faults, only unproven ones are open. */
 const OPEN = 4;
 
-export function faultPart({ faults, skippedFaults = [], roles }: ScenarioResult): Part {
+export function faultPart({ faults, skippedFaults = [], roles, status }: ScenarioResult): Part {
   if (faults.length + skippedFaults.length === 0) return undefined;
   const unproven = faults.filter(({ proof }) => !proof.proven).length;
+  const isJudged = status === 'complete' || status === 'aborted';
   const note =
     unproven === 0
       ? `${formatCount(faults.length)}, all proven`
       : `${formatCount(unproven)} of ${formatCount(faults.length)} not proven`;
   return markup`<section class="part"><h3>Faults <span class="note">${faults.length > 0 && note}</span></h3>
-<div class="faults">${faults.map((fault) => faultDetails(fault, roles, faults.length <= OPEN))}</div>${skippedFaults.length > 0 && skippedTable(skippedFaults)}</section>`;
+<div class="faults">${faults.map((fault) => faultDetails(fault, roles, faults.length <= OPEN, isJudged))}</div>${skippedFaults.length > 0 && skippedTable(skippedFaults)}</section>`;
 }
 
-function faultDetails(fault: FaultWindow, roles: readonly RoleChange[], isOpen: boolean): Markup {
+function faultDetails(fault: FaultWindow, roles: readonly RoleChange[], isOpen: boolean, isJudged: boolean): Markup {
   const { kind, startMs, endMs, proof } = fault;
-  const observations = proof.observations.length === 0 ? ['no observed effect'] : proof.observations;
+  const observations =
+    proof.observations.length === 0
+      ? [isJudged ? 'no observed effect' : 'the run ended before it was judged']
+      : proof.observations;
   const mood = proof.proven ? 'good' : 'bad';
   return markup`<details class="fault" ${isOpen || !proof.proven ? markup`open` : ''}>
 <summary><span class="${mood}"><span aria-hidden="true">${proof.proven ? '✓' : '✗'}</span><span class="unseen">${proof.proven ? 'proven' : 'not proven'}:</span></span> <strong>${kind}</strong> of ${targetWords(fault)} <span class="note">${formatDuration(startMs)} to ${formatDuration(endMs)}</span></summary>

@@ -59,6 +59,7 @@ function outcome(run: Run): Markup {
   const { exit, status } = run;
   return markup`<div class="outcome ${passed ? 'good' : 'bad'}"><p><strong>${passed ? '✓' : '✗'} ${words}</strong> <span class="note whole">exit code ${exit.code}</span></p>
 ${reasons.length > 0 && markup`<ul>${reasons.map((reason) => markup`<li>${reason}</li>`)}</ul>`}
+${run.unfinished === true && markup`<p>Unfinished: the run was killed, or still goes on. This is what it had measured.</p>`}
 ${status === 'interrupted' && exit.code !== EXIT.interrupted && markup`<p>Interrupted: this is what had been measured until then.</p>`}</div>`;
 }
 

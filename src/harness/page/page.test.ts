@@ -60,7 +60,7 @@ describe('what it says', () => {
       'fail, not applied 32',
       'info, maybe applied 23',
       'PoolClosedError: the pool is closed',
-      'npx windtunnel run leader-crash --seed 4712',
+      'npx --no-install windtunnel run leader-crash --seed 4712',
     ])
       expect(said).toContain(phrase);
   });

@@ -71,7 +71,7 @@ ${repeatPart(scenario, context.again)}</section>`;
 }
 
 function alarms(scenario: ScenarioResult): Part {
-  const { status, statusReason, invalid } = scenario;
+  const { status, statusReason, invalid, notes = [] } = scenario;
   const unsteady = unsteadyLoads(scenario);
   return [
     loadsWithoutSuccess(scenario).map((silent) => {
@@ -82,6 +82,8 @@ function alarms(scenario: ScenarioResult): Part {
       markup`<div class="alarm" role="note"><p><strong>${status}</strong> not all of this scenario was run</p>${statusReason !== undefined && reasonParts(statusReason)}</div>`,
     invalid.length > 0 &&
       markup`<div class="alarm" role="note"><p><strong>invalid</strong> do not use the numbers of this scenario:</p><ul>${invalid.map((reason) => markup`<li>${reason}</li>`)}</ul></div>`,
+    notes.length > 0 &&
+      markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> not everything could be kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
     unsteady.length > 0 &&
       markup`<div class="alarm doubtful" role="note"><p><strong>not steady</strong> the baseline has a trend, so its numbers depend on when it was measured:</p><ul>${unsteady.map((sentence) => markup`<li>${sentence}</li>`)}</ul></div>`,
   ];
