@@ -1,16 +1,7 @@
 // Reads and writes metrics as text: OpenMetrics 1.0 and the Prometheus text format 0.0.4. A family
 // has its OpenMetrics name, which lacks the '_total' of a counter.
 
-export interface Sample {
-  /** Metric name with its suffix: '..._total', '..._bucket'. */
-  readonly name: string;
-  /** Labels in exposition format, without the braces: 'method="read",outcome="ok"', or ''. */
-  readonly labels: string;
-  /** The value as written, so that nothing is lost: '0.25', '1e+06', '+Inf', 'NaN'. */
-  readonly value: string;
-  /** '{trace_id="..."} 0.25 1796000000.1', or undefined. */
-  readonly exemplar: string | undefined;
-}
+import { labelText, NAME, nameText, parseSample, type Sample, seriesText, unquoted } from './sample-line.ts';
 
 export interface Family {
   readonly name: string;
@@ -26,34 +17,54 @@ export class ExpositionError extends Error {
   override readonly name = 'ExpositionError';
 }
 
-const COMMENT = /^# (HELP|TYPE) ([a-zA-Z_:][\w:]*) ?(.*)$/;
-// name {labels} value timestamp # exemplar. Labels may contain braces, blanks and escaped quotes.
-const SAMPLE = /^([a-zA-Z_:][\w:]*)(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\})? +(\S+)(?: +-?[\d.eE+-]+)?(?: # (\{.*))?$/;
+const COMMENT = new RegExp(String.raw`^#[ \t]*(HELP|TYPE)[ \t]+(${NAME})[ \t]*(.*)$`, 's');
 const NEXT_FAMILY = '\n# HELP ';
 const SUFFIX = /_(?:total|created|bucket|count|sum)$/;
 
-/** @throws ExpositionError */
-export function parseExposition(text: string): Family[] {
+/** Limits for one exposition. Beyond one it is refused whole, as by Prometheus. */
+export const MOST_SAMPLES = 50_000;
+export const LONGEST_SAMPLE = 8_192;
+/** A longer help text is cut. */
+const LONGEST_HELP = 1_024;
+
+/** @param text the whole text, or its lines @throws ExpositionError */
+export function parseExposition(text: string | Iterable<string>): Family[] {
   const families = new Map<string, { name: string; type: string; help: string; samples: Sample[] }>();
-  const declared = new Map<string, { type?: string; help?: string }>();
-  for (const raw of text.split('\n')) {
-    const line = raw.trimEnd();
+  const declared = new Map<string, Declaration>();
+  let count = 0;
+  for (const raw of typeof text === 'string' ? text.split('\n') : text) {
+    // This removes a byte order mark too.
+    const line = raw.trim();
     if (line === '') continue;
     if (line.startsWith('#')) {
-      const [, what, name, rest = ''] = COMMENT.exec(line) ?? [];
-      if (name !== undefined)
-        declared.set(name, { ...declared.get(name), ...(what === 'TYPE' ? { type: rest } : { help: rest }) });
+      declare(line.slice(0, LONGEST_SAMPLE), declared);
       continue;
     }
-    const [, name, labels = '', value, exemplar] = SAMPLE.exec(line) ?? [];
-    if (name === undefined || value === undefined || !isValue(value))
-      throw new ExpositionError(`not a line of metrics: ${JSON.stringify(line.slice(0, 120))}`);
-    const { key, type, help } = familyOf(name, declared);
+    if (++count > MOST_SAMPLES) throw new ExpositionError(`more than ${MOST_SAMPLES} series`);
+    if (line.length > LONGEST_SAMPLE)
+      throw new ExpositionError(`a line of more than ${LONGEST_SAMPLE} characters: ${JSON.stringify(line.slice(0, 60))}`);
+    const sample = parseSample(line);
+    if (sample === undefined) throw new ExpositionError(`not a line of metrics: ${JSON.stringify(line.slice(0, 120))}`);
+    const { key, type, help } = familyOf(sample.name, declared);
     let family = families.get(key);
     if (family === undefined) families.set(key, (family = { name: key, type, help, samples: [] }));
-    family.samples.push({ name, labels, value, exemplar });
+    family.samples.push(sample);
   }
   return [...families.values()];
+}
+
+interface Declaration {
+  readonly type?: string;
+  readonly help?: string;
+}
+
+function declare(comment: string, declared: Map<string, Declaration>): void {
+  const [, what, written, rest = ''] = COMMENT.exec(comment) ?? [];
+  if (written === undefined) return;
+  const name = unquoted(written);
+  // A cut must not leave half of an escape.
+  const text = rest.length > LONGEST_HELP ? `${rest.slice(0, LONGEST_HELP).split('\\', 1)[0]}…` : rest;
+  declared.set(name, { ...declared.get(name), ...(what === 'TYPE' ? { type: text.toLowerCase() } : { help: text }) });
 }
 
 /**
@@ -82,7 +93,7 @@ export class ExpositionReader {
 }
 
 /** A sample belongs to the family of its whole name, or of its name without a suffix. */
-function familyOf(sample: string, declared: ReadonlyMap<string, { type?: string; help?: string }>) {
+function familyOf(sample: string, declared: ReadonlyMap<string, Declaration>) {
   const stem = sample.replace(SUFFIX, '');
   const found = declared.get(sample) ?? declared.get(stem);
   const name = declared.has(sample) ? sample : declared.has(stem) ? stem : sample;
@@ -93,18 +104,13 @@ function familyOf(sample: string, declared: ReadonlyMap<string, { type?: string;
   return sample.endsWith('_total') ? { key: stem, type, help } : { key: name, type: 'unknown', help };
 }
 
-/** Case-insensitive, because prom-client writes 'Nan' when it has measured nothing. */
-function isValue(text: string): boolean {
-  return /^(?:[+-]?inf|nan)$/i.test(text) || (text !== '' && Number.isFinite(Number(text)));
-}
-
 /** Merges expositions. Both formats want each family in one piece. */
 export function mergeFamilies(expositions: readonly (readonly Family[])[]): Family[] {
   const merged = new Map<string, Family & { samples: Sample[] }>();
   for (const family of expositions.flat()) {
     const same = merged.get(family.name);
     if (same === undefined) merged.set(family.name, { ...family, samples: [...family.samples] });
-    else same.samples.push(...family.samples);
+    else for (const sample of family.samples) same.samples.push(sample);
   }
   return [...merged.values()];
 }
@@ -118,10 +124,6 @@ export function withLabel(families: readonly Family[], name: string, value: stri
   }));
 }
 
-export function labelText(name: string, value: string): string {
-  return `${name}="${value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')}"`;
-}
-
 export function labelsText(labels: Readonly<Record<string, string>>): string {
   return joinLabels(...Object.entries(labels).map(([name, value]) => labelText(name, value)));
 }
@@ -131,7 +133,7 @@ export function joinLabels(...parts: readonly string[]): string {
 }
 
 export function familyHead({ name, type, help }: Omit<Family, 'samples'>, openMetrics: boolean): string {
-  const shown = !openMetrics && type === 'counter' ? `${name}_total` : name;
+  const shown = nameText(!openMetrics && type === 'counter' ? `${name}_total` : name);
   const shownType = !openMetrics && type === 'unknown' ? 'untyped' : type;
   return `# HELP ${shown} ${help}\n# TYPE ${shown} ${shownType}\n`;
 }
@@ -139,7 +141,7 @@ export function familyHead({ name, type, help }: Omit<Family, 'samples'>, openMe
 /** Writes OpenMetrics, or the Prometheus text format, which has no exemplars. */
 export function formatFamilies(families: readonly Family[], openMetrics: boolean): string {
   const line = ({ name, labels, value, exemplar }: Sample) =>
-    `${name}${labels === '' ? '' : `{${labels}}`} ${value}${openMetrics && exemplar !== undefined ? ` # ${exemplar}` : ''}\n`;
+    `${seriesText(name, labels)} ${value}${openMetrics && exemplar !== undefined ? ` # ${exemplar}` : ''}\n`;
   const text = families.map((family) => familyHead(family, openMetrics) + family.samples.map(line).join('')).join('');
   return openMetrics ? `${text}# EOF\n` : text;
 }

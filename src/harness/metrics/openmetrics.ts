@@ -1,8 +1,9 @@
 // Writes a recorded run as OpenMetrics text with timestamps, which `promtool tsdb
 // create-blocks-from openmetrics` loads.
 
-import { type Family, familyHead, joinLabels, labelText } from './exposition.ts';
+import { type Family, familyHead, joinLabels } from './exposition.ts';
 import type { MetricsRecord, ScrapeLine } from './record.ts';
+import { labelText, parseLabels, seriesText } from './sample-line.ts';
 
 export interface LabelledRecord {
   readonly record: MetricsRecord;
@@ -80,8 +81,8 @@ function sourcesOf({ record, labels: added }: LabelledRecord): Source[] {
 
 /** Renames a target's own label if it clashes with one of ours, as Prometheus does. */
 function withoutClash(own: string, added: LabelledRecord['labels']): string {
-  const isOurs = (name: string) => name === 'job' || name === 'instance' || name in added;
-  return own.replace(/(\w+)=("(?:[^"\\]|\\.)*")/g, (pair, name: string) => (isOurs(name) ? `exported_${pair}` : pair));
+  const isOurs = (name: string) => name === 'job' || name === 'instance' || Object.hasOwn(added, name);
+  return joinLabels(...parseLabels(own).map(([name, value]) => labelText(isOurs(name) ? `exported_${name}` : name, value)));
 }
 
 interface Change {
@@ -127,5 +128,5 @@ function* seriesLines(
 }
 
 function sampleLine(name: string, labels: string, value: number | string, atMs: number, exemplar?: string): string {
-  return `${name}{${labels}} ${value} ${(atMs / 1_000).toFixed(3)}${exemplar === undefined ? '' : ` # ${exemplar}`}\n`;
+  return `${seriesText(name, labels)} ${value} ${(atMs / 1_000).toFixed(3)}${exemplar === undefined ? '' : ` # ${exemplar}`}\n`;
 }

@@ -1,11 +1,13 @@
 // The metrics of a running scenario: the harness's own, and the record of all targets.
 
 import { join } from 'node:path';
-import type { Clock } from '../../runtime/clock.ts';
+import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
+import type { Cluster } from '../systems/cluster.ts';
 import { HarnessMetrics, type HarnessMetricsOptions } from './harness-metrics.ts';
+import { readMetrics } from './read-metrics.ts';
 import { METRICS_FILE, MetricsRecorder } from './record.ts';
-import { readMetrics, Scraper, type ScrapeTarget } from './scraper.ts';
+import { type Scrape, scrapePatiently, Scraper, type ScrapeTarget } from './scraper.ts';
 
 /** The same jobs as in the Prometheus configuration of dashboards/. */
 export const NODE_JOB = 'windtunnel-node';
@@ -19,34 +21,52 @@ export interface MetricsEndpoint {
   readonly endpoint: string;
   /** Default: '/metrics'. */
   readonly path?: string | undefined;
+  /** See `withFirstScrapes`. */
+  readonly first?: Scrape | undefined;
+}
+
+/** Scrapes the endpoints before the load, so that what its first requests cause is counted. */
+export async function withFirstScrapes(endpoints: readonly MetricsEndpoint[], clock: Clock): Promise<MetricsEndpoint[]> {
+  const scraped = await Promise.all(
+    endpoints.map(async (each) => ({ ...each, first: await scrapePatiently(targetOf(each).read, clock) })),
+  );
+  // The record has whole milliseconds, and must show that these scrapes came first.
+  await sleep(clock, 2);
+  return scraped;
+}
+
+function targetOf({ job = NODE_JOB, instance, endpoint, path, first }: MetricsEndpoint): ScrapeTarget {
+  return { job, instance, first, read: (signal) => readMetrics(endpoint, signal, path) };
 }
 
 export interface RunMetricsOptions extends HarnessMetricsOptions {
   readonly folder: string;
   readonly endpoints: readonly MetricsEndpoint[];
   readonly clock: Clock;
+  /** Reports when members end and start, because their counters then begin anew. */
+  readonly cluster?: Pick<Cluster, 'onEvent'>;
 }
 
 export class RunMetrics {
   /** Must receive the events of the load. */
   readonly harness: HarnessMetrics;
   readonly path: string;
+  /** What is missing in the record, and why. `stop` fills it. */
+  readonly notes: string[] = [];
   readonly #record: MetricsRecorder;
   readonly #scraper: Scraper;
-  readonly #self: ScrapeTarget;
+  readonly #unsubscribe: (() => void) | undefined;
 
   constructor(options: RunMetricsOptions) {
-    const { folder, endpoints, clock } = options;
+    const { folder, endpoints, clock, cluster } = options;
     this.harness = new HarnessMetrics(options);
     this.path = join(folder, METRICS_FILE);
     this.#record = new MetricsRecorder(this.path);
-    this.#self = { job: HARNESS_JOB, instance: 'harness', read: () => this.harness.families() };
-    const nodes = endpoints.map(({ job = NODE_JOB, instance, endpoint, path }): ScrapeTarget => ({
-      job,
-      instance,
-      read: (signal) => readMetrics(endpoint, signal, path),
-    }));
-    this.#scraper = new Scraper({ targets: [...nodes, this.#self], record: this.#record, clock });
+    const self = { job: HARNESS_JOB, instance: 'harness', read: () => this.harness.families() };
+    this.#scraper = new Scraper({ targets: [...endpoints.map(targetOf), self], record: this.#record, clock });
+    this.#unsubscribe = cluster?.onEvent(({ type, node, wallMs }) => {
+      if (type === 'exited' || type === 'started') this.#scraper.lived(node, type, wallMs);
+    });
   }
 
   start(): void {
@@ -57,21 +77,26 @@ export class RunMetrics {
     return this.harness.expose(accept);
   }
 
-  /** Scrapes at once, so that even a short fault is in the record. */
+  /** Scrapes at once, so that even a short fault is in the record, and phases have clear edges. */
   faultBegan(fault: { readonly kind: string; readonly target: string }): void {
     this.harness.faultBegan(fault);
-    void this.#scraper.scrapeNow(this.#self);
+    this.#scraper.scrapeNow();
   }
 
   faultEnded(fault: { readonly kind: string; readonly target: string }): void {
     this.harness.faultEnded(fault);
-    void this.#scraper.scrapeNow(this.#self);
+    this.#scraper.scrapeNow();
   }
 
-  /** Resolves when the record is complete on disk. @throws the error of a failed write */
+  /** Scrapes one last time, and resolves when the record is on disk. Never rejects. */
   async stop(): Promise<void> {
     await this.#scraper.stop();
+    this.#unsubscribe?.();
     this.harness.close();
     await this.#record.close();
+    const { problem } = this.#record;
+    if (problem !== undefined) this.notes.push(`${METRICS_FILE} ends early: ${problem}`);
+    for (const silent of this.#scraper.silent)
+      if (silent.job !== NODE_JOB) this.notes.push(`${silent.instance} never answered with metrics: ${silent.problem}`);
   }
 }

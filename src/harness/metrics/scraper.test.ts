@@ -3,11 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { ExpositionError, parseExposition } from './exposition.ts';
+import { parseExposition } from './exposition.ts';
+import { readMetrics } from './read-metrics.ts';
 import { MetricsRecorder, readMetricsRecord, type ScrapeLine } from './record.ts';
-import { readMetrics, Scraper, type ScrapeTarget } from './scraper.ts';
+import { Scraper, type ScrapeTarget } from './scraper.ts';
 
 let folder: string;
 let clock: VirtualClock;
@@ -60,7 +62,7 @@ test('every target is scraped once a second, whether or not the others answer', 
   await passTime(1_000);
   const stopped = scraper.stop();
   // The paused target delays the scrape under way, and then the last one.
-  await passTime(2_000);
+  await passTime(4_000);
   await stopped;
   const found = await scrapes();
   const upOf = (of: number) =>
@@ -72,18 +74,32 @@ test('every target is scraped once a second, whether or not the others answer', 
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('what is no metrics is not asked again, and is no error', async () => {
+test('a failed scrape is recorded with its reason, and the target is asked again', async () => {
   let asked = 0;
-  const page = target('page', async () => {
-    asked++;
-    return '<html></html>';
-  });
-  const scraper = new Scraper({ targets: [page], record, clock });
+  const once = target('once', async () => (++asked === 2 ? '<html></html>' : 'g 1\n'));
+  const never = target('never', () => Promise.reject(new Error('/metrics answered HTTP 404')));
+  const scraper = new Scraper({ targets: [once, never], record, clock });
   scraper.start();
-  await passTime(3_000);
-  await scraper.stop();
-  expect(asked).toBe(1);
-  expect(await scrapes()).toEqual([]);
+  await passTime(2_500);
+  const stopped = scraper.stop();
+  await passTime(1_000);
+  await stopped;
+  const problems = (await scrapes()).filter(({ of }) => of === 0).map(({ problem }) => problem);
+  expect(problems).toEqual([undefined, 'not a line of metrics: "<html></html>"', undefined, undefined]);
+  expect(scraper.silent).toEqual([{ job: 'j', instance: 'never', problem: '/metrics answered HTTP 404' }]);
+});
+
+test('the scrape from before the start comes first, and a refused last scrape is repeated', async () => {
+  let asked = 0;
+  const limited = target('limited', async () => (++asked === 2 ? Promise.reject(new Error('HTTP 429')) : `g ${asked}\n`));
+  const first = { atMs: 999_990, answer: { families: parseExposition('g 0\n'), tookMs: 1 } };
+  const scraper = new Scraper({ targets: [{ ...limited, first }], record, clock });
+  scraper.start();
+  await passTime(500);
+  const stopped = scraper.stop();
+  await passTime(500);
+  await stopped;
+  expect((await scrapes()).map(({ changed }) => changed?.[0]?.[1])).toEqual([0, 1, 3]);
 });
 
 test('a scrape out of turn waits for the one that is under way', async () => {
@@ -99,9 +115,9 @@ test('a scrape out of turn waits for the one that is under way', async () => {
   const scraper = new Scraper({ targets: [slow], record, clock });
   scraper.start();
   await passTime(100);
-  const extra = scraper.scrapeNow(slow);
+  scraper.scrapeNow();
+  scraper.scrapeNow();
   await passTime(700);
-  await extra;
   expect(order).toEqual(['begin 1', 'end 1', 'begin 2', 'end 2']);
   const stopped = scraper.stop();
   await passTime(500);
@@ -127,12 +143,15 @@ test('in a long run the interval grows, so that the record does not grow with it
 describe('over HTTP', () => {
   let server: Server;
   let endpoint: string;
-  let answer: { status: number; text: string };
+  let answer: { status: number; text: string; isPacked?: boolean };
   let accept: string | undefined;
   beforeEach(async () => {
     server = createServer((request, response) => {
       accept = request.headers.accept;
-      response.writeHead(request.url === '/metrics' ? answer.status : 418).end(answer.text);
+      if (answer.isPacked) response.setHeader('content-encoding', 'gzip');
+      response
+        .writeHead(request.url === '/metrics' ? answer.status : 418)
+        .end(answer.isPacked ? gzipSync(answer.text) : answer.text);
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -150,17 +169,18 @@ describe('over HTTP', () => {
     expect(accept).toBe('application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5');
   });
 
-  test('a server without /metrics will never have it; one in trouble may', async () => {
-    answer = { status: 404, text: '' };
-    await expect(read()).rejects.toThrow(ExpositionError);
-    answer = { status: 503, text: '' };
-    const error = await read().catch((reason: unknown) => reason);
-    expect(error).toBeInstanceOf(Error);
-    expect(error).not.toBeInstanceOf(ExpositionError);
+  test('a status is the reason', async () => {
+    answer = { status: 429, text: 'up 1\n' };
+    await expect(read()).rejects.toThrow('/metrics answered HTTP 429');
   });
 
-  test('an answer without end is not read to its end', async () => {
-    answer = { status: 200, text: 'x'.repeat(9 << 20) };
-    await expect(read()).rejects.toThrow('is larger than');
+  test('an answer may be compressed, and have a byte order mark, CRLF and no last newline', async () => {
+    answer = { status: 200, text: '\uFEFF# TYPE a gauge\r\n\r\na{b="ü"} 1\r\n\nc 2', isPacked: true };
+    expect(await read()).toEqual(parseExposition('# TYPE a gauge\na{b="ü"} 1\nc 2\n'));
+  });
+
+  test.each([false, true])('an answer without end is not read to its end (compressed: %s)', async (isPacked) => {
+    answer = { status: 200, text: 'x'.repeat(9 << 20), isPacked };
+    await expect(read()).rejects.toThrow('/metrics is larger than 8 MiB');
   });
 });

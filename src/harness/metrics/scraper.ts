@@ -1,12 +1,22 @@
 // Scrapes targets once a second, as a Prometheus would, into the record of the run.
 
-import type { Cancel, Clock } from '../../runtime/clock.ts';
-import { ExpositionError, type Family, parseExposition } from './exposition.ts';
-import { type MetricsRecorder, type TargetName } from './record.ts';
+import { type Cancel, type Clock, sleep } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
+import type { Family } from './exposition.ts';
+import type { MetricsRecorder, ScrapeAnswer, TargetName } from './record.ts';
 
 export interface ScrapeTarget extends TargetName {
-  /** Rejects if the target does not answer, with ExpositionError if it never will. */
+  /** Rejects if the target does not answer with metrics. */
   readonly read: (signal: AbortSignal) => Promise<readonly Family[]>;
+  /** A scrape from before the start. Counters grow from its values. */
+  readonly first?: Scrape | undefined;
+}
+
+export interface Scrape {
+  /** Wall-clock time of the request. */
+  readonly atMs: number;
+  readonly answer: ScrapeAnswer;
 }
 
 export interface ScraperOptions {
@@ -16,40 +26,67 @@ export interface ScraperOptions {
 }
 
 const INTERVAL_MS = 1_000;
-/** Less than the interval, so that a paused target does not delay the next scrape of the others. */
-const TIMEOUT_MS = 900;
+/** Less than the interval, so that a paused target shows as down in every second. */
+export const TIMEOUT_MS = 900;
 /** After this many scrapes, the interval grows with elapsed time: about 9,000 scrapes in a day. */
 const SCRAPES_AT_FULL_RATE = 1_800;
-const LARGEST_ANSWER_BYTES = 8 << 20;
+/** The first and last scrape decide the totals of counters, so they get more time and attempts. */
+const PATIENT = { timeoutMs: 3_000, attempts: 3, pauseMs: 150 };
+const LONGEST_PROBLEM = 200;
+
+interface TargetState {
+  /** Position in the record. */
+  readonly place: number;
+  /** Resolves when no scrape is under way. */
+  idle: Promise<void>;
+  /** Scrapes that are under way, or wait for one. */
+  open: number;
+  hasAnswered: boolean;
+  /** Why the latest scrape failed. */
+  problem?: string;
+}
 
 export class Scraper {
   readonly #options: ScraperOptions;
-  readonly #places: ReadonlyMap<ScrapeTarget, number>;
-  /** Targets that may have metrics, with the scrape of each that is under way. */
-  readonly #pending = new Map<ScrapeTarget, Promise<void>>();
+  readonly #states = new Map<ScrapeTarget, TargetState>();
   #startedMs = 0;
   #cancel: Cancel = () => {};
   #stopped = false;
 
   constructor(options: ScraperOptions) {
     this.#options = options;
-    this.#places = new Map(options.targets.map((target) => [target, options.record.addTarget(target)]));
-    for (const target of options.targets) this.#pending.set(target, Promise.resolve());
+    for (const target of options.targets) {
+      const place = options.record.addTarget({ job: target.job, instance: target.instance });
+      const state = { place, idle: Promise.resolve(), open: 0, hasAnswered: false };
+      this.#states.set(target, state);
+      if (target.first !== undefined) this.#record(state, target.first);
+    }
   }
 
   start(): void {
     this.#startedMs = this.#options.clock.now();
-    void this.#round();
+    this.#round();
   }
 
-  /** Scrapes a target now, because something may be over before the next regular scrape. */
-  scrapeNow(target: ScrapeTarget): Promise<void> {
-    const before = this.#pending.get(target);
-    if (before === undefined) return Promise.resolve();
-    // Sequential, because the record needs a target's scrapes in order.
-    const scrape = before.then(() => this.#scrape(target));
-    this.#pending.set(target, scrape);
-    return scrape;
+  /**
+   * Scrapes every target now, because something may be over before the next regular scrape. A slow
+   * target gets at most one scrape that waits for another.
+   */
+  scrapeNow(): void {
+    if (!this.#stopped) this.#scrapeAll(1);
+  }
+
+  /** Notes that the process of a target has ended, or that a new one serves. */
+  lived(instance: string, event: 'exited' | 'started', atMs: number): void {
+    for (const [target, { place }] of this.#states)
+      if (target.instance === instance) this.#options.record.lived(place, event, atMs);
+  }
+
+  /** Targets that never answered with metrics, and why. */
+  get silent(): (TargetName & { readonly problem: string })[] {
+    return [...this.#states].flatMap(([{ job, instance }, { hasAnswered, problem }]) =>
+      hasAnswered || problem === undefined ? [] : [{ job, instance, problem }],
+    );
   }
 
   /** Scrapes every target one last time. Never rejects. */
@@ -57,56 +94,62 @@ export class Scraper {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#cancel();
-    await this.#scrapeAll();
-  }
-
-  async #round(): Promise<void> {
     const { clock } = this.#options;
-    const beganMs = clock.now();
-    await this.#scrapeAll();
-    if (this.#stopped) return;
-    const intervalMs = Math.max(INTERVAL_MS, (beganMs - this.#startedMs) / SCRAPES_AT_FULL_RATE);
-    this.#cancel = clock.scheduleBackground(Math.max(0, beganMs + intervalMs - clock.now()), () => void this.#round());
+    await Promise.all([...this.#states].map(([{ read }, state]) => this.#enqueue(state, () => scrapePatiently(read, clock))));
   }
 
-  async #scrapeAll(): Promise<void> {
-    await Promise.all([...this.#pending.keys()].map((target) => this.scrapeNow(target)));
+  #round(): void {
+    const { clock } = this.#options;
+    this.#scrapeAll(0);
+    const intervalMs = Math.max(INTERVAL_MS, (clock.now() - this.#startedMs) / SCRAPES_AT_FULL_RATE);
+    this.#cancel = clock.scheduleBackground(intervalMs, () => this.#round());
   }
 
-  async #scrape(target: ScrapeTarget): Promise<void> {
-    if (!this.#pending.has(target)) return;
-    const { clock, record } = this.#options;
-    const place = this.#places.get(target) as number;
-    const [atMs, beganMs] = [clock.wallTime(), clock.now()];
-    const timeout = new AbortController();
-    const cancel = clock.schedule(TIMEOUT_MS, () => timeout.abort(new Error(`no answer within ${TIMEOUT_MS} ms`)));
-    try {
-      const families = await target.read(timeout.signal);
-      record.scraped(place, atMs, { families, tookMs: clock.now() - beganMs });
-    } catch (error) {
-      // A target that answers something else has no metrics, and is not asked again.
-      if (error instanceof ExpositionError) this.#pending.delete(target);
-      else record.scraped(place, atMs, undefined);
-    } finally {
-      cancel();
-    }
+  /** Leaves out targets with more than `mostOpen` open scrapes. */
+  #scrapeAll(mostOpen: number): void {
+    for (const [{ read }, state] of this.#states)
+      if (state.open <= mostOpen) void this.#enqueue(state, () => scrapeOnce(read, this.#options.clock, TIMEOUT_MS));
+  }
+
+  /** Sequential, because the record needs a target's scrapes in order. */
+  #enqueue(state: TargetState, scrape: () => Promise<Scrape>): Promise<void> {
+    state.open++;
+    state.idle = state.idle.then(async () => {
+      this.#record(state, await scrape());
+      state.open--;
+    });
+    return state.idle;
+  }
+
+  #record(state: TargetState, { atMs, answer }: Scrape): void {
+    if ('problem' in answer) state.problem = answer.problem;
+    else state.hasAnswered = true;
+    this.#options.record.scraped(state.place, atMs, answer);
   }
 }
 
-/** @param endpoint host:port of an HTTP server */
-export async function readMetrics(endpoint: string, signal: AbortSignal, path = '/metrics'): Promise<readonly Family[]> {
-  const accept = 'application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5';
-  const response = await fetch(`http://${endpoint}${path}`, { headers: { accept }, signal });
-  if (response.status >= 400 && response.status < 500)
-    throw new ExpositionError(`${endpoint} has no ${path}: HTTP ${response.status}`);
-  if (!response.ok) throw new Error(`HTTP ${response.status}`);
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of response.body ?? []) {
-    bytes += chunk.length;
-    if (bytes > LARGEST_ANSWER_BYTES)
-      throw new ExpositionError(`${endpoint}${path} is larger than ${LARGEST_ANSWER_BYTES} bytes`);
-    chunks.push(chunk);
+/** Returns the first scrape that succeeds, or the last of a few that fail. Never rejects. */
+export async function scrapePatiently(read: ScrapeTarget['read'], clock: Clock): Promise<Scrape> {
+  const untilMs = clock.now() + PATIENT.timeoutMs;
+  for (let attempt = 1; ; attempt++) {
+    const scrape = await scrapeOnce(read, clock, Math.max(TIMEOUT_MS, Math.round(untilMs - clock.now())));
+    if (!('problem' in scrape.answer) || attempt === PATIENT.attempts || clock.now() + TIMEOUT_MS > untilMs) return scrape;
+    await sleep(clock, PATIENT.pauseMs);
   }
-  return parseExposition(Buffer.concat(chunks).toString('utf8'));
+}
+
+async function scrapeOnce(read: ScrapeTarget['read'], clock: Clock, timeoutMs: number): Promise<Scrape> {
+  const [atMs, beganMs] = [clock.wallTime(), clock.now()];
+  const timeout = new AbortController();
+  const cancel = clock.schedule(timeoutMs, () => timeout.abort(new Error(`no answer within ${timeoutMs} ms`)));
+  try {
+    const families = await read(timeout.signal);
+    return { atMs, answer: { families, tookMs: clock.now() - beganMs } };
+  } catch (error) {
+    // `fetch` says only 'fetch failed', and has the reason in `cause`.
+    const reason = error instanceof TypeError && error.cause !== undefined ? error.cause : error;
+    return { atMs, answer: { problem: hideSecrets(errorMessage(reason)).slice(0, LONGEST_PROBLEM) } };
+  } finally {
+    cancel();
+  }
 }

@@ -3,7 +3,8 @@
 
 import { HARNESS_METRICS } from '../../telemetry/harness-metrics.ts';
 import { LabelGuard } from '../../telemetry/label-guard.ts';
-import { type Family, joinLabels, labelsText, labelText, type Sample } from './exposition.ts';
+import { type Family, joinLabels, labelsText } from './exposition.ts';
+import { labelText, type Sample } from './sample-line.ts';
 
 type Name = {
   [K in keyof typeof HARNESS_METRICS]: (typeof HARNESS_METRICS)[K]['type'] extends 'histogram' ? K : never;

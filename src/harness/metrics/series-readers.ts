@@ -3,7 +3,8 @@
 
 import { type CounterName, type GaugeName, type LabelsOf, METRICS } from '../../telemetry/catalogue.ts';
 import { LabelGuard } from '../../telemetry/label-guard.ts';
-import { type Family, labelsText, type Sample } from './exposition.ts';
+import { type Family, labelsText } from './exposition.ts';
+import type { Sample } from './sample-line.ts';
 
 type Name = CounterName | GaugeName;
 

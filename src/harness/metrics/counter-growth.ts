@@ -1,0 +1,55 @@
+// How much the counters of a member grew between its scrapes, and where that is not known.
+
+import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
+
+/** A time between two good scrapes, or before the first one. */
+export interface Step {
+  /** Position of the scrape at its end. */
+  readonly moment: number;
+  /** -Infinity before the first good scrape. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Present if the process was replaced. `atMs` is when the old one ended, if that is known. */
+  readonly restart?: { readonly atMs: number | undefined };
+}
+
+/** Growth within a step. Both are equal if it is known. */
+export interface Growth {
+  readonly least: number;
+  readonly most: number;
+}
+
+export function stepsOf({ scrapes, downtimes }: MemberSeries): Step[] {
+  const steps: Step[] = [];
+  for (const [moment, { atMs: toMs, problem, isNewProcess }] of scrapes.entries()) {
+    if (problem !== undefined) continue;
+    const fromMs = steps.at(-1)?.toMs ?? -Infinity;
+    const atMs = downtimes.find((down) => down.fromMs >= fromMs && down.fromMs < toMs)?.fromMs;
+    steps.push({ moment, fromMs, toMs, ...((atMs !== undefined || isNewProcess === true) && { restart: { atMs } }) });
+  }
+  return steps;
+}
+
+/**
+ * Growth of a series in each step. A new series, and any series of a new process, begins at 0. What
+ * the old process counted after its last scrape is not included.
+ */
+export function growthOf(series: Series, member: MemberSeries, steps: readonly Step[]): Growth[] {
+  const values = valuesOf(series, member);
+  let [last, wasAbsent] = [0, true];
+  return steps.map(({ moment, fromMs, restart }): Growth => {
+    if (restart !== undefined) [last, wasAbsent] = [0, true];
+    const value = values[moment] ?? null;
+    if (value !== null && !Number.isFinite(value)) return { least: 0, most: Infinity };
+    const [before, isBack] = [last, wasAbsent];
+    wasAbsent = value === null;
+    if (value === null) return { least: 0, most: 0 };
+    last = value;
+    if (restart !== undefined) return { least: value, most: value };
+    if (fromMs === -Infinity) return { least: 0, most: value };
+    if (value < before) return { least: Math.max(0, value), most: Infinity };
+    // It may have begun anew, and passed its old value.
+    if (series.recreated.has(moment)) return { least: value - before, most: Infinity };
+    return { least: value - before, most: isBack ? value : value - before };
+  });
+}

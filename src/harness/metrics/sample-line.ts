@@ -1,0 +1,110 @@
+// Reads one sample of an exposition, as freely as Prometheus and promtool do: blanks and tabs
+// between the parts, a comma after the last label, and names in quotes.
+
+export interface Sample {
+  /** Metric name with its suffix: '..._total', '..._bucket'. Without quotes. */
+  readonly name: string;
+  /** Labels in exposition format, without braces and blanks: 'method="read",outcome="ok"', or ''. */
+  readonly labels: string;
+  /** The value as written, so that nothing is lost: '0.25', '1e+06', '+Inf', 'NaN'. */
+  readonly value: string;
+  /** '{trace_id="..."} 0.25 1796000000.1', or undefined. */
+  readonly exemplar: string | undefined;
+}
+
+const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
+const BARE_NAME = String.raw`[a-zA-Z_:][\w:]*`;
+/** Source of a regular expression for the name of a metric or label. */
+export const NAME = `(?:${BARE_NAME}|${QUOTED})`;
+/** Any case, as in Go. prom-client writes 'Nan' when it has measured nothing. */
+const NUMBER = String.raw`[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?|inf(?:inity)?)|nan`;
+const PLAIN_LABEL = `${BARE_NAME}=${QUOTED}`;
+
+const IS_BARE = new RegExp(`^${BARE_NAME}$`);
+/** The form that nearly every library writes. Its labels need no rewriting. */
+const PLAIN_SERIES = new RegExp(String.raw`(${BARE_NAME})(?:\{(${PLAIN_LABEL}(?:,${PLAIN_LABEL})*)\}|(?= [^ \t{]))`, 'sy');
+const OPENING = new RegExp(String.raw`(${BARE_NAME})?(?:[ \t]*(\{)[ \t]*|[ \t])`, 'y');
+/** A label, or the metric's name in quotes. */
+const ITEM = new RegExp(String.raw`(${NAME})[ \t]*(?:=[ \t]*(${QUOTED})[ \t]*)?(?:,[ \t]*)?`, 'sy');
+/** Value, timestamp and exemplar. */
+const TAIL = new RegExp(String.raw`[ \t]*(${NUMBER})(?:[ \t]+(?:${NUMBER}))?(?:[ \t]+#[ \t]+(\{.*))?$`, 'isy');
+const LABELS = new RegExp(`(${NAME})=(${QUOTED})`, 'gs');
+
+/** Returns undefined if the line is no sample. @param line without blanks around it */
+export function parseSample(line: string): Sample | undefined {
+  const series = plainSeries(line) ?? anySeries(line);
+  if (series === undefined) return undefined;
+  const [, value, exemplar] = matchAt(TAIL, line, series.end) ?? [];
+  return value === undefined ? undefined : { name: series.name, labels: series.labels, value, exemplar };
+}
+
+interface WrittenSeries extends Pick<Sample, 'name' | 'labels'> {
+  /** Position in the line after the labels. */
+  readonly end: number;
+}
+
+function plainSeries(line: string): WrittenSeries | undefined {
+  const [, name, labels = ''] = matchAt(PLAIN_SERIES, line, 0) ?? [];
+  return name === undefined ? undefined : { name, labels, end: PLAIN_SERIES.lastIndex };
+}
+
+function anySeries(line: string): WrittenSeries | undefined {
+  const opening = matchAt(OPENING, line, 0);
+  if (opening === null) return undefined;
+  let name = opening[1];
+  let end = OPENING.lastIndex;
+  const labels: string[] = [];
+  if (opening[2] !== undefined) {
+    while (line[end] !== '}') {
+      const [, key, value] = matchAt(ITEM, line, end) ?? [];
+      if (key === undefined) return undefined;
+      end = ITEM.lastIndex;
+      if (value !== undefined) labels.push(`${nameText(unquoted(key))}=${value}`);
+      else if (name === undefined && key.startsWith('"')) name = unquoted(key);
+      else return undefined;
+    }
+    end++;
+  }
+  return name === undefined ? undefined : { name, labels: labels.join(','), end };
+}
+
+function matchAt(pattern: RegExp, line: string, at: number): RegExpExecArray | null {
+  pattern.lastIndex = at;
+  return pattern.exec(line);
+}
+
+/** Names and values of a sample's labels, without quotes and escapes. */
+export function parseLabels(labels: string): [name: string, value: string][] {
+  return [...labels.matchAll(LABELS)].map(([, name = '', value = '']) => [unquoted(name), unquoted(value)]);
+}
+
+/** The number that a sample's value stands for. */
+export function numberOf(value: number | string): number {
+  if (typeof value === 'number') return value;
+  return /inf/i.test(value) ? (value.startsWith('-') ? -Infinity : Infinity) : Number(value);
+}
+
+/** Returns text without quotes as it is. An unknown escape keeps its backslash, as in Prometheus. */
+export function unquoted(text: string): string {
+  if (!text.startsWith('"')) return text;
+  return text.slice(1, -1).replaceAll(/\\([\\"n])/g, (_, escaped: string) => (escaped === 'n' ? '\n' : escaped));
+}
+
+function quoted(text: string): string {
+  return `"${text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')}"`;
+}
+
+/** The name of a metric or label, in quotes if it needs them. */
+export function nameText(name: string): string {
+  return IS_BARE.test(name) ? name : quoted(name);
+}
+
+export function labelText(name: string, value: string): string {
+  return `${nameText(name)}=${quoted(value)}`;
+}
+
+/** 'name{labels}'. A name that needs quotes stands within the braces. */
+export function seriesText(name: string, labels: string): string {
+  if (IS_BARE.test(name)) return labels === '' ? name : `${name}{${labels}}`;
+  return `{${quoted(name)}${labels === '' ? '' : ','}${labels}}`;
+}
