@@ -78,7 +78,7 @@ describe('identity', () => {
   test.each([
     ['{"format":1,"clus', 'identity.json'],
     ['[]', 'identity.json'],
-    ['{"format":2,"clusterId":"c1","nodeId":"n1"}', 'format 2'],
+    ['{"format":3,"clusterId":"c1","nodeId":"n1"}', 'format 3'],
   ])('an identity that reads %s is refused', async (text, message) => {
     await (await open()).release();
     writeFileSync(join(base, 'data', 'identity.json'), text);

@@ -4,7 +4,9 @@ import { mkdir, open, readdir, readFile, realpath, rename, writeFile } from 'nod
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { isRunning } from '../../runtime/process-identity.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
 import { syncNames } from './log-files.ts';
 
@@ -19,6 +21,7 @@ export class DataFolderError extends Error {
     | 'not-ours'
     | 'in-use'
     | 'damaged-identity'
+    | 'not-lost'
     | 'unusable';
   constructor(code: DataFolderError['code'], message: string, options?: ErrorOptions) {
     super(message, options);
@@ -44,6 +47,11 @@ export interface DataFolderOptions {
 const IDENTITY = 'identity.json';
 const IDENTITY_DRAFT = 'identity.json.tmp';
 const FORMAT = 1;
+/**
+ * The format of a folder whose log began under the first rules. Earlier releases refuse it, because
+ * they would misread that log.
+ */
+const FORMAT_WITH_FIRST_RULES = 2;
 /** SQLite may put a journal beside it. */
 const LOCK = 'lock';
 const HOLDER = 'lock-holder';
@@ -67,6 +75,7 @@ export async function openDataFolder({ path, clusterId, nodeId }: DataFolderOpti
         'not-ours',
         `${folder} is not a data folder of windtunnel: it has no ${IDENTITY}, but ${foreign.slice(0, 3).join(', ')}`,
       );
+    refuseFirstReleaseLock(folder, names);
     const unlock = await lock(folder);
     try {
       await checkIdentity(folder, clusterId, nodeId);
@@ -91,16 +100,16 @@ async function checkIdentity(folder: string, clusterId: string, nodeId: string):
     throw error;
   });
   if (text === undefined) {
-    await writeIdentity(folder, clusterId, nodeId);
+    await writeIdentity(folder, { format: FORMAT, clusterId, nodeId });
     return;
   }
   const identity = parseIdentity(text);
   if (identity === undefined)
     throw new DataFolderError('damaged-identity', `${file} is not what windtunnel writes: ${text.slice(0, 100)}`);
-  if (identity.format !== FORMAT)
+  if (identity.format !== FORMAT && identity.format !== FORMAT_WITH_FIRST_RULES)
     throw new DataFolderError(
       'damaged-identity',
-      `${file} has format ${String(identity.format)}; this program reads format ${FORMAT}`,
+      `${file} has format ${String(identity.format)}; this program reads formats up to ${FORMAT_WITH_FIRST_RULES}: start the newer windtunnel that wrote it`,
     );
   if (identity.clusterId !== clusterId)
     throw new DataFolderError(
@@ -114,7 +123,13 @@ async function checkIdentity(folder: string, clusterId: string, nodeId: string):
     );
 }
 
-function parseIdentity(text: string): { format: unknown; clusterId: string; nodeId: string } | undefined {
+interface Identity {
+  readonly format: unknown;
+  readonly clusterId: string;
+  readonly nodeId: string;
+}
+
+function parseIdentity(text: string): Identity | undefined {
   try {
     const { format, clusterId, nodeId } = JSON.parse(text) as Record<string, unknown>;
     return typeof clusterId === 'string' && typeof nodeId === 'string' ? { format, clusterId, nodeId } : undefined;
@@ -123,8 +138,21 @@ function parseIdentity(text: string): { format: unknown; clusterId: string; node
   }
 }
 
-async function writeIdentity(folder: string, clusterId: string, nodeId: string): Promise<void> {
-  await writeDurably(folder, IDENTITY, `${JSON.stringify({ format: FORMAT, clusterId, nodeId }, undefined, 2)}\n`);
+async function writeIdentity(folder: string, identity: Identity): Promise<void> {
+  await writeDurably(folder, IDENTITY, `${JSON.stringify(identity, undefined, 2)}\n`);
+}
+
+const identityOf = async (folder: string) =>
+  known(parseIdentity(await readFile(join(folder, IDENTITY), 'utf8')), 'an open folder has an identity');
+
+/** Whether `recordFirstRules` was ever called for this open folder. */
+export async function hasRecordOfFirstRules(folder: string): Promise<boolean> {
+  return (await identityOf(folder)).format === FORMAT_WITH_FIRST_RULES;
+}
+
+/** Records durably that the log in this open folder began under the first rules. */
+export async function recordFirstRules(folder: string): Promise<void> {
+  await writeIdentity(folder, { ...(await identityOf(folder)), format: FORMAT_WITH_FIRST_RULES });
 }
 
 /** Writes the whole file or nothing, even if the power fails. */
@@ -139,6 +167,15 @@ export async function writeDurably(folder: string, name: string, text: string): 
   }
   await rename(draft, join(folder, name));
   await syncFolder(folder);
+}
+
+/** The first release locked a folder with a file whose name has the id and start of its process. */
+function refuseFirstReleaseLock(folder: string, names: readonly string[]): void {
+  for (const name of names) {
+    const [, pid, startTime] = /^lock-(\d+)-(\d+)$/.exec(name) ?? [];
+    if (pid !== undefined && isRunning(Number(pid), Number(startTime)))
+      throw new DataFolderError('in-use', `${folder} is used by process ${pid}: stop that one first, or choose another folder`);
+  }
 }
 
 /** Keeps locks from being garbage collected, which would release them. */

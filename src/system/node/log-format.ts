@@ -18,7 +18,7 @@ import { crc32 } from 'node:zlib';
 import { assert, known } from '../../runtime/assert.ts';
 import { type DatedConfiguration, decodeConfiguration, encodeConfiguration } from '../raft/configuration.ts';
 import type { Base, Entry, EntryKind, HardState } from '../raft/protocol.ts';
-import { ByteReader, ByteWriter } from '../store/bytes.ts';
+import { ByteReader, BytesError, ByteWriter } from '../store/bytes.ts';
 
 /** Room for two configurations of some twenty nodes. */
 export const HEADER_BYTES = 1_024;
@@ -26,6 +26,8 @@ const VERSION_1_BYTES = 40;
 export const FRAME_HEADER_BYTES = 16;
 const MAGIC = 0x4c525457; // 'WTRL', little-endian
 const VERSION = 3;
+/** Larger numbers are what a torn write has left. */
+const LARGEST_VERSION = 255;
 /** On disk, a kind is its position in this list. */
 const KINDS: readonly EntryKind[] = ['command', 'noop', 'configuration'];
 /** Bytes before the hard state. The last four are the length of the rest. */
@@ -86,6 +88,22 @@ export function encodeSegmentHeader(header: SegmentHeader & { readonly start: Se
 export function headerBytesOf(bytes: Buffer): number {
   const isVersion1 = bytes.byteLength >= 8 && bytes.readUInt32LE(0) === MAGIC && bytes.readUInt32LE(4) === 1;
   return isVersion1 ? VERSION_1_BYTES : HEADER_BYTES;
+}
+
+/**
+ * Returns the version of a segment that begins with these bytes, if a newer program wrote it. Its
+ * header may have any layout, so damage is assumed only if one of our versions fits the checksum.
+ */
+export function newerVersionOf(bytes: Buffer): number | undefined {
+  if (bytes.byteLength < 8 || bytes.readUInt32LE(0) !== MAGIC) return undefined;
+  const version = bytes.readUInt32LE(4);
+  if (version <= VERSION || version > LARGEST_VERSION) return undefined;
+  const repaired = Buffer.from(bytes);
+  for (let ours = 1; ours <= VERSION; ours++) {
+    repaired.writeUInt32LE(ours, 4);
+    if (typeof decodeSegmentHeader(repaired) !== 'string') return undefined;
+  }
+  return version;
 }
 
 /** Returns the header, or what is wrong with it. */
@@ -210,8 +228,14 @@ function readRecord(reader: ByteReader): LogRecord {
   const entries = Array.from({ length: count }, (_, at) => ({
     index: firstIndex + at,
     term: reader.varint(),
-    kind: KINDS[reader.byte()] ?? 'noop',
+    kind: kindOf(reader.byte()),
     data: reader.blob(),
   }));
   return { hardState, entries };
+}
+
+function kindOf(byte: number): EntryKind {
+  const kind = KINDS[byte];
+  if (kind === undefined) throw new BytesError(`an entry of the unknown kind ${byte}`);
+  return kind;
 }

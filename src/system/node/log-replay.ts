@@ -3,6 +3,7 @@
 
 import { join } from 'node:path';
 import { BytesError, ByteReader } from '../store/bytes.ts';
+import { FIRST_RULES } from '../store/rules.ts';
 import { known } from '../../runtime/assert.ts';
 import { Configurations } from '../raft/configuration.ts';
 import type { Base, Entry, HardState } from '../raft/protocol.ts';
@@ -88,9 +89,18 @@ export const segmentName = (segment: number) => `log-${String(segment).padStart(
 
 const CHUNK_BYTES = 1 << 20;
 
-/** @throws LogDamagedError, or what the file system throws */
-export async function replayLog(folder: LogFolder, mark: Marked): Promise<ReplayedLog> {
-  return new Replay(folder, mark).run();
+/** Returns the number of a segment's file. Undefined for other files. */
+export function segmentOf(name: string): number | undefined {
+  const number = /^log-(\d{10})\.wal$/.exec(name)?.[1];
+  return number === undefined ? undefined : Number(number);
+}
+
+/**
+ * @param hasFirstRules see LogOptions
+ * @throws LogDamagedError, or what the file system throws
+ */
+export async function replayLog(folder: LogFolder, mark: Marked, hasFirstRules = false): Promise<ReplayedLog> {
+  return new Replay(folder, mark, hasFirstRules).run();
 }
 
 interface SegmentFile {
@@ -103,6 +113,7 @@ class Replay {
   readonly #folder: LogFolder;
   readonly #durableFrame: number;
   readonly #firstSegment: number;
+  readonly #hasFirstRules: boolean;
   #base: Base | undefined;
   #configurations: Configurations | undefined;
   #entries: Entry[] = [];
@@ -113,7 +124,8 @@ class Replay {
   #tail: ReplayedLog['tail'];
   #cut: CutTail | undefined;
 
-  constructor(folder: LogFolder, { frame, firstSegment }: Marked) {
+  constructor(folder: LogFolder, { frame, firstSegment }: Marked, hasFirstRules: boolean) {
+    this.#hasFirstRules = hasFirstRules;
     this.#folder = folder;
     this.#durableFrame = frame;
     this.#firstSegment = firstSegment;
@@ -162,8 +174,8 @@ class Replay {
   /** Finds the segments that are needed, and older ones whose deletion a crash has undone. */
   async #segments(): Promise<{ segments: SegmentFile[]; leftovers: SegmentFile[] }> {
     const files = (await this.#folder.list()).flatMap(({ name, size }) => {
-      const number = /^log-(\d{10})\.wal$/.exec(name)?.[1];
-      return number === undefined ? [] : [{ name, size, segment: Number(number) }];
+      const segment = segmentOf(name);
+      return segment === undefined ? [] : [{ name, size, segment }];
     });
     files.sort((a, b) => a.segment - b.segment);
     const first = this.#firstSegment || (files[0]?.segment ?? 1);
@@ -209,7 +221,7 @@ class Replay {
       if (this.#nextFrame > this.#durableFrame) doubtfulFrom = Math.min(doubtfulFrom, offset);
       const frame = await this.#takeFrame(chunks, seed);
       if (typeof frame !== 'string') {
-        this.#applyFrame(frame, name, offset);
+        this.#applyFrame(frame, name, offset, this.#hasFirstRules && header.start === undefined);
         continue;
       }
       // Zeros are reserved space. If they replaced frames, the mark or the next header reveals it.
@@ -277,9 +289,13 @@ class Replay {
       throw new LogDamagedError(name, offset, `${problem}, and intact frames follow it`);
   }
 
-  #applyFrame(frame: Buffer, name: string, offset: number): void {
+  #applyFrame(frame: Buffer, name: string, offset: number, isOfFirstRules: boolean): void {
     try {
-      for (const record of readRecords(new ByteReader(frame.subarray(FRAME_HEADER_BYTES)))) this.#applyRecord(record);
+      for (const record of readRecords(new ByteReader(frame.subarray(FRAME_HEADER_BYTES)))) {
+        // Only in memory. From there the commands reach the store and other nodes.
+        if (isOfFirstRules) for (const { kind, data } of record.entries) if (kind === 'command') data[0] = FIRST_RULES.version;
+        this.#applyRecord(record);
+      }
     } catch (error) {
       if (error instanceof BytesError) throw new LogDamagedError(name, offset, error.message);
       throw error;

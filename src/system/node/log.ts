@@ -85,6 +85,13 @@ export interface LogOptions {
   /** Fallback for a log that does not name its voters: a new one, or an earlier version. */
   readonly configuration?: Configuration;
   /**
+   * Whether the commands in segments of version 1 were committed under the first rules; see
+   * upgrade.ts. They are read with that version, and nothing is added to these segments.
+   */
+  readonly hasFirstRules?: boolean;
+  /** A committed index. The log opens as if it had forgotten the entries up to there. Default 0. */
+  readonly hiddenThrough?: number;
+  /**
    * Called after each fsync of records with its duration in seconds and the bytes it made durable.
    */
   readonly onFsync?: (seconds: number, bytes: number) => void;
@@ -120,9 +127,9 @@ export async function openLogIn(folder: LogFolder, options: LogOptions = {}): Pr
   );
   const mark = await LogMark.open(folder, options.clock ?? systemClock);
   try {
-    const replayed = await replayLog(folder, mark);
+    const replayed = await replayLog(folder, mark, options.hasFirstRules);
     const log = new SegmentedLog(folder, mark, replayed, { ...options, segmentBytes });
-    await log.openTail(replayed.tail);
+    await log.openTail(replayed.tail, options.hasFirstRules === true);
     return log;
   } catch (error) {
     await mark.close();
@@ -181,7 +188,7 @@ class SegmentedLog implements RaftLog {
     folder: LogFolder,
     mark: LogMark,
     replayed: ReplayedLog,
-    { segmentBytes, configuration = { voters: [] }, onFsync, clock }: LogOptions & { segmentBytes: number },
+    { segmentBytes, configuration = { voters: [] }, hiddenThrough = 0, onFsync, clock }: LogOptions & { segmentBytes: number },
   ) {
     this.#folder = folder;
     this.#mark = mark;
@@ -194,6 +201,11 @@ class SegmentedLog implements RaftLog {
     this.isNew = replayed.tail === undefined;
     this.cut = replayed.cut;
     this.#configurations = replayed.configurations ?? new Configurations([this.base]);
+    // Changes of the members may have been appended to a segment of version 1.
+    if (replayed.configurations === undefined) this.#configurations.append(this.entries);
+    const hidden = this.entries.splice(0, Math.max(0, hiddenThrough - this.base.index)).at(-1);
+    if (hidden !== undefined)
+      this.base = { index: hidden.index, term: hidden.term, configuration: this.#configurations.at(hidden.index) };
     const last = this.entries.at(-1) ?? this.base;
     this.#lastIndex = last.index;
     this.#lastTerm = last.term;
@@ -208,7 +220,7 @@ class SegmentedLog implements RaftLog {
     return this.#configurations.latest.configuration;
   }
 
-  async openTail(tail: ReplayedLog['tail']): Promise<void> {
+  async openTail(tail: ReplayedLog['tail'], hasFirstRules: boolean): Promise<void> {
     if (tail === undefined) {
       await this.#beginSegment();
       return;
@@ -225,6 +237,7 @@ class SegmentedLog implements RaftLog {
     await this.#file.sync();
     await this.#folder.sync();
     await this.#mark.sync(this.#nextFrame - 1, this.#segments[0]?.segment);
+    if (hasFirstRules && tail.header.start === undefined) await this.#beginSegment();
   }
 
   compact(index: number): void {

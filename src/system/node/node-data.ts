@@ -7,7 +7,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { membersOf } from '../raft/configuration.ts';
 import type { NodeId } from '../raft/protocol.ts';
-import { isOtherFormat, isUnusableFile } from '../store/connection.ts';
+import { isUnusableFile } from '../store/connection.ts';
 import { openStore, type Store } from '../store/store.ts';
 import { type Canary, forgetfulFolder } from './canary.ts';
 import { DataFolderError } from './data-folder.ts';
@@ -18,7 +18,8 @@ import { openMembershipRecord, recordFilesOf } from './membership-record.ts';
 import type { NodeMetrics } from './node-metrics.ts';
 import { DamagedStoreError, type ReplicaOptions, type Said } from './replica.ts';
 import type { SnapshotFiles } from './snapshot-files.ts';
-import { breakSeal, condemnStore, problemOfStore, sealStore } from './store-seal.ts';
+import { breakSeal, condemnStore, contradictionOf, problemOfStore, sealStore } from './store-seal.ts';
+import { beginUpgrade, upgradeStore } from './upgrade.ts';
 
 const STORE = 'store.db';
 /** An unusable database. It stays until another node has sent one, which may not happen. */
@@ -69,12 +70,12 @@ export interface NodeData extends Pick<ReplicaOptions, 'log' | 'snapshots' | 're
 export async function openNodeData(options: DataOptions): Promise<NodeData> {
   const { folder, cleanup } = options;
   const path = join(folder, STORE);
-  const log = await openOwnLog(options);
+  const log = await openOwnLog(options, await beginUpgrade(folder, path));
   const store = await openOrRebuildStore(options, log);
   const data: Pick<NodeData, 'failure' | 'digest'> = {};
   cleanup.defer(async () => {
     await store.close();
-    if (data.failure instanceof DamagedStoreError) await condemnStore(path, data.failure.message);
+    if (data.failure instanceof DamagedStoreError) await condemnStore(path, data.failure.message, data.failure.contradictedAt);
     else if (data.failure === undefined) await sealStore(path, store.appliedIndex);
   });
   checkFit(options, log, store);
@@ -87,11 +88,14 @@ export async function openNodeData(options: DataOptions): Promise<NodeData> {
   return Object.assign(data, { log, store, record, recordFiles, snapshots: await openSnapshots(folder, store) });
 }
 
-async function openOwnLog(options: DataOptions): Promise<RaftLog> {
+async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise<RaftLog> {
   const { folder, nodes, founders = nodes, aroundLog = (same) => same, canaries, clock, metrics, cleanup } = options;
   const log = await openLog({
     folder: join(folder, 'log'),
     configuration: { voters: founders },
+    hasFirstRules,
+    // The own log may lead to the same wrong database again. Without it, the node fetches one.
+    hiddenThrough: await contradictionOf(join(folder, STORE)),
     onFsync: metrics.onFsync,
     around: (files) => (canaries.has('ack-before-fsync') ? forgetfulFolder(aroundLog(files), clock) : aroundLog(files)),
   }).catch((error: unknown) => {
@@ -112,7 +116,8 @@ async function openOwnLog(options: DataOptions): Promise<RaftLog> {
 }
 
 /** Replaces an unusable database by an empty one. It is refilled from the log or a snapshot. */
-async function openOrRebuildStore({ folder, nodes, canaries, clock, metrics, say }: DataOptions, log: RaftLog): Promise<Store> {
+async function openOrRebuildStore(options: DataOptions, log: RaftLog): Promise<Store> {
+  const { folder, nodes, canaries, clock, metrics, say } = options;
   const storePath = join(folder, STORE);
   const [baseIndex, lastIndex] = [log.base.index, lastIndexOf(log)];
   const makeAgain = async (reason: string) => {
@@ -125,27 +130,28 @@ async function openOrRebuildStore({ folder, nodes, canaries, clock, metrics, say
   const problem = await problemOfStore(storePath, lastIndex);
   if (problem !== undefined) await makeAgain(problem);
   await breakSeal(storePath);
-  return openStoreOf(storePath, lastIndex, canaries, clock).catch(async (error: unknown) => {
-    // All nodes may have been upgraded at once. Then no other database is left to fetch.
-    if (baseIndex > 0 && isOtherFormat(error))
-      throw new DataFolderError(
-        'other-format',
-        `${storePath}: ${errorMessage(error)}. It cannot be made again, because the log does not go back to its beginning any more: start the version of windtunnel that wrote it`,
-      );
+  try {
+    const ahead = upgradeStore(storePath, log);
+    if (ahead !== undefined) throw lostLog(options, ahead, lastIndex);
+    return await openStoreOf(storePath, lastIndex, canaries, clock);
+  } catch (error) {
     if (!isUnusableFile(error)) throw error;
     await makeAgain(errorMessage(error));
     return openStoreOf(storePath, lastIndex, canaries, clock);
-  });
+  }
 }
 
 const lastIndexOf = ({ entries, base }: RaftLog) => (entries.at(-1) ?? base).index;
 
-function checkFit({ folder, nodes }: DataOptions, log: RaftLog, store: Store): void {
+function lostLog({ folder, nodes }: DataOptions, appliedIndex: number, lastIndex: number): DamagedDataError {
+  const problem = `the store has applied entry ${appliedIndex}, but the log ends at ${lastIndex}: a part of the log is lost`;
+  return new DamagedDataError(problem, folder, nodes.length === 1);
+}
+
+function checkFit(options: DataOptions, log: RaftLog, store: Store): void {
+  const { folder, nodes } = options;
   const [baseIndex, lastIndex] = [log.base.index, lastIndexOf(log)];
-  if (store.appliedIndex > lastIndex) {
-    const problem = `the store has applied entry ${store.appliedIndex}, but the log ends at ${lastIndex}: a part of the log is lost`;
-    throw new DamagedDataError(problem, folder, nodes.length === 1);
-  }
+  if (store.appliedIndex > lastIndex) throw lostLog(options, store.appliedIndex, lastIndex);
   if (store.appliedIndex < baseIndex && nodes.length === 1) {
     const problem = `the store has applied entry ${store.appliedIndex}, but the log begins after ${baseIndex}: a part of the store is lost`;
     throw new DamagedDataError(problem, folder, true);

@@ -81,6 +81,13 @@ export interface ReplicaOptions {
 /** This node's database differs from the cluster's. The next start rebuilds it. */
 export class DamagedStoreError extends Error {
   override readonly name = 'DamagedStoreError';
+  /** Index at which a majority had another database. Undefined for a damaged file. */
+  readonly contradictedAt: number | undefined;
+
+  constructor(message: string, options?: ErrorOptions & { readonly contradictedAt?: number }) {
+    super(message, options);
+    this.contradictedAt = options?.contradictedAt;
+  }
 }
 
 const TICK_MS = 10;
@@ -244,7 +251,8 @@ export class Replica {
         meter.onReplicaDiffers();
         say({ event: 'replicas-differ', index, peer });
       },
-      onDamage: (index) => this.#fail(new DamagedStoreError(`it differed from that of a majority at entry ${index}`)),
+      onDamage: (index) =>
+        this.#fail(new DamagedStoreError(`it differed from that of a majority at entry ${index}`, { contradictedAt: index })),
     });
   }
 

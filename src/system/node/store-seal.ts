@@ -10,7 +10,9 @@ import { writeDurably } from './data-folder.ts';
 
 const SEAL = 'store-seal.json';
 
-type Seal = { readonly appliedIndex: number; readonly checksum: number } | { readonly problem: string };
+type Seal =
+  | { readonly appliedIndex: number; readonly checksum: number }
+  | { readonly problem: string; readonly contradictedAt?: number | undefined };
 
 /** Records the checksum of a closed store. */
 export async function sealStore(path: string, appliedIndex: number): Promise<void> {
@@ -21,9 +23,10 @@ export async function sealStore(path: string, appliedIndex: number): Promise<voi
 /**
  * Records that a store must not be used again.
  * @param problem a clause that calls the store 'it', like 'it differed from ...'
+ * @param contradictedAt index at which a majority had another database
  */
-export async function condemnStore(path: string, problem: string): Promise<void> {
-  const seal: Seal = { problem };
+export async function condemnStore(path: string, problem: string, contradictedAt?: number): Promise<void> {
+  const seal: Seal = { problem, contradictedAt };
   await writeDurably(dirname(path), SEAL, `${JSON.stringify(seal)}\n`);
 }
 
@@ -38,13 +41,22 @@ export async function breakSeal(path: string): Promise<void> {
  * @param lastIndex the log's last index. A store ahead of it cannot be rebuilt, so it is kept
  */
 export async function problemOfStore(path: string, lastIndex: number): Promise<string | undefined> {
-  const file = join(dirname(path), SEAL);
-  const text = await readFile(file, 'utf8').catch(() => undefined);
-  if (text === undefined) return undefined;
-  const seal = JSON.parse(text) as Seal;
+  const seal = await sealOf(path);
+  if (seal === undefined) return undefined;
   if ('problem' in seal) return seal.problem;
   if (seal.appliedIndex > lastIndex || (await checksumOf(path)) === seal.checksum) return undefined;
   return `it was changed after the node had closed it at entry ${seal.appliedIndex}`;
+}
+
+/** The index at which a majority contradicted a condemned store. 0 if none did. */
+export async function contradictionOf(path: string): Promise<number> {
+  const seal = await sealOf(path);
+  return seal !== undefined && 'problem' in seal ? (seal.contradictedAt ?? 0) : 0;
+}
+
+async function sealOf(path: string): Promise<Seal | undefined> {
+  const text = await readFile(join(dirname(path), SEAL), 'utf8').catch(() => undefined);
+  return text === undefined ? undefined : (JSON.parse(text) as Seal);
 }
 
 /** Includes the write-ahead log, which stays if a reader closed the database last. */

@@ -3,6 +3,7 @@
 import { lastingCopy } from '../../runtime/slab.ts';
 import { ByteReader, ByteWriter, BytesError, problemOfValue } from './bytes.ts';
 import type { SqlValue } from './bytes.ts';
+import { CURRENT_RULES, rulesOf } from './rules.ts';
 
 /**
  * Invariants of a command with a session (`clientId` not empty):
@@ -31,7 +32,6 @@ export const MAX_PARAMS = 32_766;
  */
 export const MAX_COMMAND_BYTES = 2 << 20;
 const MAX_CLIENT_ID_BYTES = 256;
-const VERSION = 1;
 
 /** Shared by all calls, because encoding is synchronous. */
 const writer = new ByteWriter(4_096);
@@ -42,12 +42,12 @@ export class CommandError extends Error {
   readonly code = 'bad-command';
 }
 
-/** Equal commands have equal bytes. Throws CommandError. */
+/** Equal commands have equal bytes. The first names the current rules. Throws CommandError. */
 export function encodeCommand(command: Command): Uint8Array {
   const problem = problemOfCommand(command);
   if (problem !== undefined) throw new CommandError(problem);
   writer.reset();
-  writer.byte(VERSION);
+  writer.byte(CURRENT_RULES.version);
   writer.text(command.clientId);
   writer.varint(command.sequence);
   writer.varint(command.oldestPending);
@@ -65,8 +65,7 @@ export function encodeCommand(command: Command): Uint8Array {
  */
 export function decodeCommand(bytes: Uint8Array): Command {
   const reader = new ByteReader(bytes);
-  const version = reader.byte();
-  if (version !== VERSION) throw new BytesError(`a command of version ${version}; this program reads version ${VERSION}`);
+  rulesOf(reader.byte());
   const clientId = reader.text();
   const sequence = reader.varint();
   const oldestPending = reader.varint();

@@ -17,14 +17,16 @@ export class StoreFailedError extends Error {
   readonly code = 'store-failed';
 }
 
-/** Whether the database file is damaged or of another version, so that it must be rebuilt. */
+/** Whether the database file is damaged, so that it must be rebuilt. */
 export function isUnusableFile(error: unknown): boolean {
-  return (error instanceof StoreFailedError && /malformed|not a database/.test(error.message)) || isOtherFormat(error);
+  return error instanceof StoreFailedError && /malformed|not a database/.test(error.message);
 }
 
-/** Whether the database is intact but of another version. */
-export function isOtherFormat(error: unknown): boolean {
-  return error instanceof StoreFailedError && error.message.includes('has format');
+const SQLITE_FULL = 13;
+
+/** Whether SQLite said "database or disk is full". */
+export function isFull(error: unknown): boolean {
+  return error instanceof StoreFailedError && (error.cause as { errcode?: unknown } | undefined)?.errcode === SQLITE_FULL;
 }
 
 /** A statement failed, in the same way on every replica. */
@@ -109,7 +111,10 @@ export class SqlConnection {
     });
   }
 
-  /** Compiles one of our own statements, once. */
+  /**
+   * Compiles one of our own statements, once. They write `temp.pragma_...`, because a table from
+   * the first rules may hide the function in the main schema.
+   */
   internal(sql: string): StatementSync {
     let statement = this.#internal.get(sql);
     if (statement === undefined) {
@@ -150,7 +155,7 @@ export class SqlConnection {
         const rowsAffected = ROW_CHANGING.has(statement.keyword) ? Number(changes) : 0;
         return { result: { columns: [], rows: [], rowsAffected }, facts: prepared.facts, lastRowId: BigInt(lastInsertRowid) };
       }
-      if (prepared.columns * MAX_VALUE_BYTES > MAX_ROW_BYTES) {
+      if (this.policy.rules.limitsWideRows && prepared.columns * MAX_VALUE_BYTES > MAX_ROW_BYTES) {
         largestValue = Math.floor(MAX_ROW_BYTES / prepared.columns);
         this.database.limits.length = largestValue;
       }

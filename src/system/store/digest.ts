@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import type { SqlConnection } from './connection.ts';
+import { columnsOf, rowIdAlias } from './row-ids.ts';
 import { quoteName } from './schema-check.ts';
 
 const META = '_windtunnel_meta';
@@ -30,7 +31,7 @@ export function* digestInSteps(connection: SqlConnection): Generator<void, strin
     .all(META);
   for (const row of schema) hashRow(hash, row as unknown as unknown[]);
   const tables = connection
-    .internal("SELECT name, wr FROM pragma_table_list WHERE schema = 'main' AND type = 'table' ORDER BY name")
+    .internal("SELECT name, wr FROM temp.pragma_table_list WHERE schema = 'main' AND type = 'table' ORDER BY name")
     .all();
   for (const [name, withoutRowId] of tables as unknown as [string, bigint][]) {
     // sqlite_schema was hashed above, without its root pages, which differ between replicas.
@@ -51,8 +52,7 @@ export function* digestInSteps(connection: SqlConnection): Generator<void, strin
 }
 
 function rowIdColumn(connection: SqlConnection, table: string): string {
-  const columns = connection.internal('SELECT lower(name) FROM pragma_table_xinfo(?)').all(table) as unknown as [string][];
-  const alias = ['rowid', '_rowid_', 'oid'].find((name) => !columns.some(([column]) => column === name));
+  const alias = rowIdAlias(columnsOf(connection, table));
   return alias === undefined ? '' : `${alias}, `;
 }
 

@@ -129,9 +129,9 @@ export class Lookups {
     const finds = (sql: string) => this.#connection.internal(sql).get(name) !== undefined;
     return (
       finds("SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = ? COLLATE NOCASE") &&
-      !finds('SELECT 1 FROM pragma_table_xinfo(?) WHERE hidden') &&
+      !finds('SELECT 1 FROM temp.pragma_table_xinfo(?) WHERE hidden') &&
       // Only a table without rowid is also an index.
-      !finds('SELECT 1 FROM pragma_index_info(?)')
+      !finds('SELECT 1 FROM temp.pragma_index_info(?)')
     );
   }
 }

@@ -10,6 +10,8 @@ import { encodeCommand } from './command.ts';
 let machine: StateMachine;
 beforeEach(() => {
   machine = new StateMachine({ path: ':memory:' });
+  // The first command adds a table of our own, even if it is refused.
+  accepted('select 1');
 });
 afterEach(() => machine.close());
 

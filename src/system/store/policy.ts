@@ -4,6 +4,7 @@
 
 import { constants } from 'node:sqlite';
 import { DANGEROUS_FUNCTIONS, DETERMINISTIC_FUNCTIONS, reasonAgainst } from './functions.ts';
+import { CURRENT_RULES, type Rules } from './rules.ts';
 
 /** `internal`: our own statements. `explain`: shows a statement's plan without running it. */
 export type SqlMode = 'internal' | 'write' | 'read' | 'explain';
@@ -17,8 +18,8 @@ export interface Denial {
 export interface StatementFacts {
   /** Tables that get rows, directly, through triggers or through foreign keys. */
   readonly insertsInto: Set<string>;
-  /** Tables with an updated column, directly or indirectly. */
-  readonly updates: Set<string>;
+  /** Columns that are updated, directly or indirectly, by table. */
+  readonly updates: Map<string, Set<string>>;
   /** Created or altered tables. */
   readonly touchedTables: Set<string>;
   /** Tables and views that got a trigger. */
@@ -29,6 +30,8 @@ export interface StatementFacts {
   selects: boolean;
   /** Whether it reads a column of a table. */
   reads: boolean;
+  /** Whether it reads the column `sql` of sqlite_master. */
+  readsDefinitions: boolean;
   firesTriggers: boolean;
 }
 
@@ -114,12 +117,13 @@ const CHANGES = new Set([
 export function noFacts(): StatementFacts {
   return {
     insertsInto: new Set(),
-    updates: new Set(),
+    updates: new Map(),
     touchedTables: new Set(),
     triggeredTables: new Set(),
     functions: new Set(),
     selects: false,
     reads: false,
+    readsDefinitions: false,
     firesTriggers: false,
   };
 }
@@ -131,6 +135,8 @@ const differs = (message: string): Denial => ({ code: 'not-deterministic', messa
 export class SqlPolicy {
   /** The first refusal since `enter`, because SQLite's message says only "not authorized". */
   denial: Denial | undefined;
+  /** Statements that were compiled under other rules must not be used again. */
+  rules: Rules = CURRENT_RULES;
   #mode: SqlMode = 'internal';
   #keyword = '';
   #facts: StatementFacts = noFacts();
@@ -205,10 +211,14 @@ export class SqlPolicy {
     // ALTER TABLE also looks for its table in the temporary schema, which is empty.
     if (database === 'temp' && action === SQLITE_CREATE_TABLE)
       return forbidden('temporary tables do not survive a restart: create ordinary ones');
-    if (action === SQLITE_ANALYZE) return forbidden(STATISTICS);
+    const { keepsStatistics, guardsEveryRow } = this.rules;
+    if (action === SQLITE_ANALYZE && !keepsStatistics) return forbidden(STATISTICS);
+    if (action === SQLITE_ANALYZE && isInternal(first))
+      return forbidden('ANALYZE without a table also counts rows of windtunnel itself: name your table');
     if (isInternal(first) || isInternal(second)) return reserved(isInternal(first) ? first : second);
-    if (first?.startsWith('sqlite_stat') === true) return forbidden(STATISTICS);
-    if (action === SQLITE_UPDATE && second === 'ROWID')
+    // DROP also deletes statistics. The leader may weigh one before the last statistics are gone.
+    if (!keepsStatistics && first?.startsWith('sqlite_stat') === true && this.#keyword !== 'DROP') return forbidden(STATISTICS);
+    if (guardsEveryRow && action === SQLITE_UPDATE && second === 'ROWID')
       return forbidden(`the row ids of '${first}' cannot be updated: declare an INTEGER PRIMARY KEY to have ids of your own`);
     if (first === 'sqlite_sequence' && (action === SQLITE_INSERT || (action === SQLITE_UPDATE && second === 'seq')))
       return forbidden('sqlite_sequence belongs to AUTOINCREMENT: insert a row with the id to continue from');
@@ -247,11 +257,13 @@ export class SqlPolicy {
   #note(action: number, first: string | null, second: string | null, via: string | null): void {
     const facts = this.#facts;
     if (via !== null && !via.startsWith(INTERNAL_PREFIX)) facts.firesTriggers = true;
+    if (action === SQLITE_READ && first === 'sqlite_master' && second === 'sql') facts.readsDefinitions = true;
     if (action === SQLITE_SELECT) facts.selects = true;
     else if (action === SQLITE_READ) facts.reads = true;
     else if (action === SQLITE_FUNCTION) facts.functions.add((second ?? '').toLowerCase());
     else if (action === SQLITE_INSERT && first !== null && !first.startsWith('sqlite_')) facts.insertsInto.add(first);
-    else if (action === SQLITE_UPDATE && first !== null && !first.startsWith('sqlite_')) facts.updates.add(first);
+    else if (action === SQLITE_UPDATE && first !== null && !first.startsWith('sqlite_'))
+      facts.updates.set(first, (facts.updates.get(first) ?? new Set<string>()).add(second ?? ''));
     else if (action === SQLITE_CREATE_TABLE && first !== null) facts.touchedTables.add(first);
     else if (action === SQLITE_ALTER_TABLE && second !== null) facts.touchedTables.add(second);
     else if (action === SQLITE_CREATE_TRIGGER && second !== null) facts.triggeredTables.add(second);

@@ -8,8 +8,8 @@ import { StatementError } from './connection.ts';
 import { INTERNAL_PREFIX } from './policy.ts';
 import { quoteName } from './schema-check.ts';
 
-const LARGEST = 2n ** 63n - 1n;
-const MESSAGE = `row id ${LARGEST} is not allowed: after it SQLite chooses row ids at random, which would differ between replicas`;
+export const LARGEST_ROW_ID = 2n ** 63n - 1n;
+const MESSAGE = `row id ${LARGEST_ROW_ID} is not allowed: after it SQLite chooses row ids at random, which would differ between replicas`;
 
 interface Guard {
   insert: boolean;
@@ -33,7 +33,7 @@ export class RowIdGuard {
    * Call before a statement runs. Makes it fail if it uses the largest row id even for a moment.
    */
   protect({ facts, columns }: PreparedStatement): void {
-    for (const table of facts.updates) this.#protect(table, 'update');
+    for (const table of facts.updates.keys()) this.#protect(table, 'update');
     // `check` can look at a single row that is not returned. This usual case needs no trigger.
     if (facts.selects || facts.firesTriggers || columns > 0)
       for (const table of facts.insertsInto) this.#protect(table, 'insert');
@@ -41,11 +41,11 @@ export class RowIdGuard {
 
   /** Call after a statement. Throws StatementError for the largest id. The caller must undo it. */
   check({ facts, lastRowId }: StatementRun): void {
-    if (lastRowId !== LARGEST) return;
+    if (lastRowId !== LARGEST_ROW_ID) return;
     // SQLite repeats the id of the last insert, which may have been undone.
     for (const table of facts.insertsInto) {
       const id = this.#idOf(table);
-      const find = id && `SELECT 1 FROM ${quoteName(table)} WHERE ${id.name} = ${LARGEST}`;
+      const find = id && `SELECT 1 FROM ${quoteName(table)} WHERE ${id.name} = ${LARGEST_ROW_ID}`;
       if (find !== undefined && this.#connection.database.prepare(find).get() !== undefined)
         throw new StatementError('not-deterministic', MESSAGE);
     }
@@ -81,7 +81,7 @@ export class RowIdGuard {
     const when = event === 'insert' ? 'INSERT' : `UPDATE OF ${id.key}`;
     this.#connection.database.exec(`
       DROP TRIGGER IF EXISTS ${name};
-      CREATE TEMP TRIGGER ${name.slice('temp.'.length)} AFTER ${when} ON main.${quoteName(table)} WHEN new.${id.name} = ${LARGEST}
+      CREATE TEMP TRIGGER ${name.slice('temp.'.length)} AFTER ${when} ON main.${quoteName(table)} WHEN new.${id.name} = ${LARGEST_ROW_ID}
       BEGIN SELECT RAISE(ABORT, '${MESSAGE}'); END`);
   }
 
@@ -90,17 +90,28 @@ export class RowIdGuard {
    * choose.
    */
   #idOf(table: string): { readonly name: string; readonly key: string | undefined } | undefined {
-    const kind = this.#connection
-      .internal("SELECT type, wr FROM pragma_table_list(?) WHERE schema = 'main'")
-      .get(table) as unknown as [string, bigint] | undefined;
-    if (kind === undefined || kind[0] !== 'table' || kind[1] !== 0n) return undefined;
-    const columns = this.#connection
-      .internal('SELECT name, upper(type), pk FROM pragma_table_xinfo(?)')
-      .all(table) as unknown as [string, string, bigint][];
+    if (!hasRowIds(this.#connection, table)) return undefined;
+    const columns = columnsOf(this.#connection, table);
     const keys = columns.filter(([, , pk]) => pk > 0n);
     const [key] = keys.length === 1 ? keys.filter(([, type]) => type === 'INTEGER').map(([name]) => quoteName(name)) : [];
-    const alias = ['rowid', '_rowid_', 'oid'].find((name) => !columns.some(([column]) => column.toLowerCase() === name));
-    const name = key ?? alias;
+    const name = key ?? rowIdAlias(columns);
     return name === undefined ? undefined : { name, key };
   }
+}
+
+/** `pk` is the position in the primary key, or 0. */
+type Column = readonly [name: string, type: string, pk: bigint];
+
+export function hasRowIds(connection: SqlConnection, table: string): boolean {
+  const find = connection.internal("SELECT 1 FROM temp.pragma_table_list(?) WHERE schema = 'main' AND type = 'table' AND NOT wr");
+  return find.get(table) !== undefined;
+}
+
+export function columnsOf(connection: SqlConnection, table: string): Column[] {
+  return connection.internal('SELECT name, upper(type), pk FROM temp.pragma_table_xinfo(?)').all(table) as unknown as Column[];
+}
+
+/** A name of the row id that no column has taken. */
+export function rowIdAlias(columns: readonly Column[]): string | undefined {
+  return ['rowid', '_rowid_', 'oid'].find((name) => !columns.some(([column]) => column.toLowerCase() === name));
 }

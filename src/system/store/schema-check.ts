@@ -3,10 +3,9 @@
 // ALTER TABLE adds it with a column), and about a trigger's body only when a statement fires it.
 // policy.test.ts tries each path.
 
-import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { SqlConnection, StatementError } from './connection.ts';
-import { INTERNAL_PREFIX, noFacts } from './policy.ts';
+import { INTERNAL_PREFIX, isInternal, noFacts } from './policy.ts';
 import type { Denial, StatementFacts } from './policy.ts';
 import { scan } from './sql-tokens.ts';
 
@@ -16,23 +15,35 @@ export class SchemaCheck {
   readonly #connection: SqlConnection;
   /** Compiles definitions again. Nothing is ever executed in it. */
   readonly #scratch = new SqlConnection(':memory:', { readOnly: false });
-  readonly #internalTables: bigint;
 
-  /** @param connection its internal tables must exist already */
   constructor(connection: SqlConnection) {
     this.#connection = connection;
-    this.#internalTables = this.#countInternal();
+  }
+
+  /** Names that a statement must not add to. Some may be there from earlier rules. */
+  reservedNames(): Set<string> {
+    const names = this.#connection
+      .internal(
+        `SELECT lower(name) FROM sqlite_master
+         WHERE lower(name) GLOB '${INTERNAL_PREFIX}*' OR (type IN ('table', 'view') AND lower(name) GLOB 'pragma_*')`,
+      )
+      .all() as unknown as [string][];
+    return new Set(names.flat());
   }
 
   /**
    * Throws StatementError if the statement created something forbidden. The caller must undo it.
+   * @param before `reservedNames` before the statement
    */
-  verify(facts: StatementFacts): void {
-    if (this.#countInternal() !== this.#internalTables)
+  verify(facts: StatementFacts, before: ReadonlySet<string>): void {
+    const { rules } = this.#connection.policy;
+    const added = [...this.reservedNames()].filter((name) => !before.has(name));
+    if (added.some(isInternal))
       throw new StatementError('forbidden-sql', `names that begin with ${INTERNAL_PREFIX} are reserved for windtunnel`);
-    // Such a table would hide the function of the same name, which our own statements call.
-    if (this.#first("SELECT 1 FROM sqlite_master WHERE type IN ('table', 'view') AND lower(name) GLOB 'pragma_*'") !== undefined)
+    // Such a table would hide the function of the same name.
+    if (added.length > 0 && rules.reservesPragmaNames)
       throw new StatementError('forbidden-sql', 'names that begin with pragma_ are reserved for SQLite');
+    this.#scratch.policy.rules = rules;
     for (const table of facts.touchedTables) this.#verifyTable(table);
     for (const table of facts.triggeredTables) this.#verifyTriggers(table);
   }
@@ -41,17 +52,8 @@ export class SchemaCheck {
     this.#scratch.close();
   }
 
-  #countInternal(): bigint {
-    const row = this.#first(
-      'SELECT count(*) FROM sqlite_master WHERE lower(substr(name, 1, ?)) = ?',
-      BigInt(INTERNAL_PREFIX.length),
-      INTERNAL_PREFIX,
-    );
-    return known(row, 'a count is one row')[0] as bigint;
-  }
-
   #verifyTable(table: string): void {
-    const parents = this.#connection.internal('SELECT "table" FROM pragma_foreign_key_list(?)').all(table) as unknown as [
+    const parents = this.#connection.internal('SELECT "table" FROM temp.pragma_foreign_key_list(?)').all(table) as unknown as [
       string,
     ][];
     // Otherwise our own deletes would have to check, or cascade into, users' tables.
@@ -61,7 +63,7 @@ export class SchemaCheck {
     if (definition === undefined) return;
     this.#refuse(this.#denialOf(this.#scratch, definition[0] as string), `table '${table}'`);
     const columns = this.#connection
-      .internal('SELECT name, dflt_value FROM pragma_table_xinfo(?) WHERE dflt_value IS NOT NULL')
+      .internal('SELECT name, dflt_value FROM temp.pragma_table_xinfo(?) WHERE dflt_value IS NOT NULL')
       .all(table);
     for (const [name, expression] of columns as unknown as [string, string][]) {
       const where = `the default of '${table}.${name}'`;
@@ -76,7 +78,7 @@ export class SchemaCheck {
   /** Compiles one statement of each kind on the table, and its triggers with them. */
   #verifyTriggers(table: string): void {
     const columns = this.#connection
-      .internal('SELECT name FROM pragma_table_xinfo(?) WHERE hidden = 0')
+      .internal('SELECT name FROM temp.pragma_table_xinfo(?) WHERE hidden = 0')
       .all(table) as unknown as [string][];
     const target = quoteName(table);
     const assignments = columns.map(([name]) => `${quoteName(name)} = ${quoteName(name)}`).join(', ');

@@ -52,9 +52,13 @@ export class Sessions {
       );
       CREATE TABLE IF NOT EXISTS _windtunnel_results (
         session INTEGER NOT NULL, sequence INTEGER NOT NULL, outcome BLOB NOT NULL, PRIMARY KEY (session, sequence)
-      ) WITHOUT ROWID;
-      CREATE TABLE IF NOT EXISTS _windtunnel_forgotten (client INTEGER PRIMARY KEY)`);
+      ) WITHOUT ROWID`);
     this.#load();
+  }
+
+  /** Call this before the first command whose rules remember evictions. */
+  beginRememberingEvictions(): void {
+    this.#connection.database.exec('CREATE TABLE IF NOT EXISTS _windtunnel_forgotten (client INTEGER PRIMARY KEY)');
   }
 
   /**
@@ -124,7 +128,8 @@ export class Sessions {
       this.#sessions.delete(oldest.clientId);
       this.#changed.delete(oldest);
       this.#evicted.push(oldest.id);
-      this.#connection.internal('INSERT OR IGNORE INTO _windtunnel_forgotten VALUES (?)').run(fingerprint(oldest.clientId));
+      if (this.#connection.policy.rules.remembersEvictions)
+        this.#connection.internal('INSERT OR IGNORE INTO _windtunnel_forgotten VALUES (?)').run(fingerprint(oldest.clientId));
     }
     const session = { id: index, clientId, lastIndex: index, oldestPending: 1, results: new Map() };
     this.#sessions.set(clientId, session);
@@ -135,6 +140,7 @@ export class Sessions {
    * Whether the session was evicted. A late retry must not look like a new client's first write.
    */
   #isForgotten(clientId: string): boolean {
+    if (!this.#connection.policy.rules.remembersEvictions) return false;
     const find = this.#connection.internal('SELECT 1 FROM _windtunnel_forgotten WHERE client = ?');
     return find.get(fingerprint(clientId)) !== undefined;
   }

@@ -135,7 +135,7 @@ describe('applying', () => {
     expect(write('insert into t values (1)')).toEqual(affected(1));
   });
 
-  test('a database of an earlier format is refused, and known as one that can be made again', () => {
+  test('a database of another format is refused, and not taken for a damaged one', () => {
     machine.close();
     const database = new DatabaseSync(path);
     database.exec('update _windtunnel_meta set format = 1');
@@ -147,7 +147,7 @@ describe('applying', () => {
       refusal = error;
     }
     expect(refusal).toMatchObject({ message: expect.stringContaining('has format 1') as string });
-    expect(isUnusableFile(refusal)).toBe(true);
+    expect(isUnusableFile(refusal)).toBe(false);
   });
 
   test('a closed machine refuses, and a file that is no database is refused', () => {

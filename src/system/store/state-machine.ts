@@ -6,11 +6,14 @@ import { type Applied, type AppliedEntry, appliedWith } from './applied.ts';
 import type { SqlValue } from './bytes.ts';
 import { decodeCommand } from './command.ts';
 import type { Command } from './command.ts';
-import { guard, MAX_RESULT_BYTES, newBudget, SqlConnection, StatementError, StoreFailedError } from './connection.ts';
+import { guard, isFull, MAX_RESULT_BYTES, newBudget, SqlConnection, StatementError, StoreFailedError } from './connection.ts';
 import type { ResultBudget } from './connection.ts';
 import { digestOf } from './digest.ts';
+import { refuseLargestRowId } from './first-row-ids.ts';
+import { defineMeta, FORMAT, prepareDatabase } from './format.ts';
 import type { StatementOutcome } from './outcome.ts';
 import { RowIdGuard } from './row-ids.ts';
+import { type Rules, rulesOf } from './rules.ts';
 import { SchemaCheck } from './schema-check.ts';
 import { recordSchemaSize } from './schema-size.ts';
 import { Sessions } from './sessions.ts';
@@ -29,7 +32,7 @@ export interface StateMachineOptions {
   readonly forgetsWrites?: boolean;
 }
 
-const SCHEMA_CHANGES = new Set(['CREATE', 'DROP', 'ALTER', 'REINDEX']);
+const SCHEMA_CHANGES = new Set(['CREATE', 'DROP', 'ALTER', 'ANALYZE', 'REINDEX']);
 
 /**
  * Ends a batch once its answers exceed this. An answer can be 60,000 times as large as its entry.
@@ -41,6 +44,24 @@ const CAREFUL_ENTRIES = 100_000;
 
 /** A command without a savepoint failed, and may have left some of its changes behind. */
 class NoSavepointError extends Error {}
+
+/**
+ * SQLite reported a full disk for the command at `index`, and may have undone the whole batch. It
+ * also does so when AUTOINCREMENT has no ids left.
+ */
+class FullError extends Error {
+  readonly index: number;
+  constructor(index: number) {
+    super();
+    this.index = index;
+  }
+}
+
+const NO_IDS_LEFT: StatementOutcome = {
+  ok: false,
+  code: 'sql-error',
+  message: 'a table with AUTOINCREMENT has no ids left: give the row its id',
+};
 
 /**
  * Durability: the consensus log is synced before anything is acknowledged. So the database runs in
@@ -63,6 +84,10 @@ export class StateMachine {
   #applied: Applied;
   /** Batches that begin before this index use savepoints. */
   #carefulUntil = 0;
+  /** The rules for which the database is prepared. Undefined after opening and after a rollback. */
+  #rules: Rules | undefined;
+  /** Indexes of the commands that ran out of ids. Set while a batch runs without touching the disk. */
+  #outOfIds: Set<number> | undefined;
   #failure: Error | undefined;
 
   /** Opens or creates the database. Throws StoreFailedError if it cannot be used. */
@@ -151,6 +176,8 @@ export class StateMachine {
         .internal('UPDATE _windtunnel_meta SET applied_index = ?, applied_term = ?, checksum = ?')
         .run(applied.index, applied.term, applied.checksum);
       this.#connection.internal('COMMIT').run();
+      if (this.#outOfIds !== undefined) this.#connection.database.exec('PRAGMA cache_spill = ON');
+      this.#outOfIds = undefined;
     });
     this.#applied = applied;
     return outcomes;
@@ -161,28 +188,45 @@ export class StateMachine {
    * without savepoints. If a command fails, the whole batch is undone and runs again with them.
    */
   #runOptimistically(entries: readonly AppliedEntry[]): StatementOutcome[] {
-    try {
-      return this.#run(entries);
-    } catch (error) {
-      if (!(error instanceof NoSavepointError)) throw error;
+    for (;;) {
+      try {
+        return this.#run(entries);
+      } catch (error) {
+        if (!(error instanceof NoSavepointError || error instanceof FullError)) throw error;
+        guard('cannot undo a batch', () => {
+          if (this.#connection.database.isTransaction) this.#connection.internal('ROLLBACK').run();
+          this.#rules = undefined;
+          this.#sessions = new Sessions(this.#connection, this.#maxSessions);
+          if (error instanceof FullError) this.#ruleOutDisk(error);
+        });
+      }
     }
-    guard('cannot undo a batch', () => {
-      this.#connection.internal('ROLLBACK').run();
-      this.#connection.forgetPrepared();
-      this.#sessions = new Sessions(this.#connection, this.#maxSessions);
-    });
-    return this.#run(entries);
+  }
+
+  /**
+   * The next run keeps all changes in memory until the commit. So a command that then reports a
+   * full disk is out of ids, on every replica. A disk that is full fails the commit.
+   */
+  #ruleOutDisk({ index }: FullError): void {
+    this.#connection.database.exec('PRAGMA cache_spill = OFF');
+    this.#outOfIds = this.#outOfIds?.add(index) ?? new Set();
+    readSchemaAgain(this.#connection);
   }
 
   /** Begins a transaction and leaves it open. */
   #run(entries: readonly AppliedEntry[]): StatementOutcome[] {
     // A leader applies a heavy write alone. Its client has no time for a second run.
-    const isCareful = entries.length === 1 || this.#applied.index < this.#carefulUntil;
+    const isCareful =
+      entries.length === 1 ||
+      this.#applied.index < this.#carefulUntil ||
+      // A rollback does not undo what ANALYZE has told the planner.
+      entries.some(({ data }) => data.length > 0 && rulesOf(data[0]).keepsStatistics);
     guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
     const outcomes: StatementOutcome[] = [];
     for (let at = 0, bytes = 0; at < entries.length && bytes < LARGE_ANSWERS_BYTES; at++) {
       const { index, data, awaited = true } = entries[at] as AppliedEntry;
       const budget = newBudget();
+      if (data.length > 0) this.#follow(rulesOf(data[0]));
       const outcome = data.length === 0 ? NOTHING : this.#applyOnce(decodeCommand(data), index, budget, isCareful);
       outcomes.push(awaited ? outcome : NOTHING);
       if (awaited) bytes += MAX_RESULT_BYTES - budget.bytes;
@@ -190,20 +234,38 @@ export class StateMachine {
     return outcomes;
   }
 
+  /**
+   * Prepares the database for a command's rules. Doing so again changes nothing, so every replica
+   * changes its database at the same entry, whenever it was upgraded or restarted.
+   */
+  #follow(rules: Rules): void {
+    if (rules === this.#rules) return;
+    const connection = this.#connection;
+    guard(`cannot adopt the rules of version ${rules.version}`, () => {
+      this.#rowIds.withdraw();
+      connection.forgetPrepared();
+      connection.policy.rules = rules;
+      if (rules.remembersEvictions) this.#sessions.beginRememberingEvictions();
+      if (!rules.keepsStatistics) dropStatistics(connection);
+    });
+    this.#rules = rules;
+  }
+
   #applyOnce(command: Command, index: number, budget: ResultBudget, isCareful: boolean): StatementOutcome {
-    if (command.clientId === '' || this.#forgetsWrites) return this.#execute(command, budget, isCareful);
+    if (command.clientId === '' || this.#forgetsWrites) return this.#execute(command, index, budget, isCareful);
     const known = guard('cannot look up a session', () => this.#sessions.admit(command, index));
     if (known !== undefined) return known;
-    const outcome = this.#execute(command, budget, isCareful);
+    const outcome = this.#execute(command, index, budget, isCareful);
     guard('cannot remember a result', () => this.#sessions.record(command, outcome));
     return outcome;
   }
 
-  /** Applies a command completely or not at all. Unless careful, it may throw NoSavepointError. */
-  #execute({ sql, params }: Command, budget: ResultBudget, isCareful: boolean): StatementOutcome {
+  /** Applies a command completely or not at all. May throw NoSavepointError or FullError. */
+  #execute({ sql, params }: Command, index: number, budget: ResultBudget, isCareful: boolean): StatementOutcome {
+    if (this.#outOfIds?.has(index) === true) return NO_IDS_LEFT;
     const connection = this.#connection;
     if (isCareful) connection.internal('SAVEPOINT command').run();
-    const outcome = runScript(sql, params, (statement, its) => this.#runStatement(statement, its, budget));
+    const outcome = runScript(sql, params, (statement, its) => this.#runStatement(statement, its, index, budget));
     if (!outcome.ok) {
       if (!connection.database.isTransaction)
         throw new StoreFailedError(`a statement ended the transaction of its batch: ${outcome.message}`);
@@ -216,23 +278,32 @@ export class StateMachine {
     return outcome;
   }
 
-  #runStatement(statement: SqlStatement, params: readonly SqlValue[], budget: ResultBudget) {
+  #runStatement(statement: SqlStatement, params: readonly SqlValue[], index: number, budget: ResultBudget) {
     // A query plan names pages of the file, which differ between replicas.
     if (statement.explain) throw new StatementError('forbidden-sql', 'EXPLAIN cannot be part of a write: send it as a read');
     const changesSchema = SCHEMA_CHANGES.has(statement.keyword);
     if (changesSchema) this.#rowIds.withdraw();
+    const reserved = changesSchema ? this.#schemaCheck.reservedNames() : undefined;
+    const { guardsEveryRow, visibleFormat } = this.#connection.policy.rules;
+    let showsOtherFormat = false;
     try {
       const run = this.#connection.run(statement, params, 'write', budget, (prepared) => {
-        if (!changesSchema) this.#rowIds.protect(prepared);
+        if (!changesSchema && guardsEveryRow) this.#rowIds.protect(prepared);
+        // SQLite itself reads the definitions for ALTER, which copies none.
+        showsOtherFormat = visibleFormat !== FORMAT && prepared.facts.readsDefinitions && statement.keyword !== 'ALTER';
+        if (showsOtherFormat) defineMeta(this.#connection, visibleFormat);
       });
-      if (changesSchema) {
-        this.#schemaCheck.verify(run.facts);
+      if (reserved !== undefined) {
+        this.#schemaCheck.verify(run.facts, reserved);
         recordSchemaSize(this.#connection);
-      } else this.#rowIds.check(run);
+      } else if (guardsEveryRow) this.#rowIds.check(run);
+      else refuseLargestRowId(this.#connection, run);
       return run.result;
     } catch (error) {
-      throw this.#rowIds.explain(error);
+      throw isFull(error) ? new FullError(index) : this.#rowIds.explain(error);
     } finally {
+      // Without its transaction, the change is undone already.
+      if (showsOtherFormat && this.#connection.database.isTransaction) defineMeta(this.#connection, FORMAT);
       // Also after a failure, because compiled statements may refer to what is now undone.
       if (changesSchema) this.#connection.forgetPrepared();
     }
@@ -246,29 +317,14 @@ export class StateMachine {
 }
 
 const NOTHING: StatementOutcome = { ok: true, results: [] };
-/** Format 3 added the term and the checksum of the last applied entry. */
-const FORMAT = 3n;
 
-function prepareDatabase(connection: SqlConnection): Applied {
-  const { database } = connection;
-  database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -16000');
-  database.exec(`
-    BEGIN IMMEDIATE;
-    CREATE TABLE IF NOT EXISTS _windtunnel_meta (
-      id INTEGER PRIMARY KEY CHECK (id = 1), format INTEGER NOT NULL,
-      applied_index INTEGER NOT NULL DEFAULT 0, applied_term INTEGER NOT NULL DEFAULT 0, checksum INTEGER NOT NULL DEFAULT 0
-    );
-    INSERT INTO _windtunnel_meta (id, format, applied_index) VALUES (1, ${FORMAT}, 0) ON CONFLICT DO NOTHING;
-    COMMIT`);
-  return readApplied(connection);
+function dropStatistics(connection: SqlConnection): void {
+  const find = connection.internal("SELECT name FROM sqlite_master WHERE type = 'table' AND name GLOB 'sqlite_stat[0-9]'");
+  for (const [name] of find.all() as unknown as [string][]) connection.database.exec(`DROP TABLE ${name}`);
+  readSchemaAgain(connection);
 }
 
-/** Reads what a database has applied. Throws StoreFailedError if it is of another version. */
-export function readApplied(connection: SqlConnection): Applied {
-  const [format] = connection.internal('SELECT format FROM _windtunnel_meta').get() as unknown as [bigint];
-  if (format !== FORMAT) throw new StoreFailedError(`the database has format ${format}; this program reads format ${FORMAT}`);
-  const [index, term, checksum] = connection
-    .internal('SELECT applied_index, applied_term, checksum FROM _windtunnel_meta')
-    .get() as unknown as [bigint, bigint, bigint];
-  return { index: Number(index), term: Number(term), checksum: Number(checksum) };
+/** Until then the planner keeps its statistics, even if they were dropped or undone. */
+function readSchemaAgain({ database }: SqlConnection): void {
+  database.exec('PRAGMA writable_schema = RESET');
 }

@@ -8,13 +8,13 @@ import { systemClock } from '../../runtime/clock.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
 import type { Applied, AppliedEntry } from './applied.ts';
 import { SqlConnection, StoreFailedError } from './connection.ts';
+import { FORMAT, headOfStore, otherFormat, readApplied } from './format.ts';
 import { Lookups } from './lookups.ts';
 import type { StatementOutcome } from './outcome.ts';
 import type { SqlValue } from './bytes.ts';
 import { ProcessReader } from './reader.ts';
 import type { QueryOptions, Reader } from './reader.ts';
 import { Scales } from './scales.ts';
-import { readApplied } from './state-machine.ts';
 import { StoreClosedError, Writer } from './writer.ts';
 
 export type { Applied } from './applied.ts';
@@ -215,6 +215,9 @@ class FileStore implements Store {
   };
 
   async #replace(by: string): Promise<void> {
+    // A newer node may have sent it.
+    const format = headOfStore(by)?.format;
+    if (format !== FORMAT) throw otherFormat(format);
     for (const reader of this.#live) reader.retire();
     await this.#rehearsing?.end();
     await this.#database.close();

@@ -1,0 +1,63 @@
+// The rules under which commands are applied. A committed command means for ever what it meant when
+// it was committed, so its first byte names its rules, and released rules never change. To refuse,
+// allow or reword anything in a write, add rules here and make them CURRENT_RULES. rules.test.ts
+// holds all of them to the answers of the release that introduced them.
+
+import { BytesError } from './bytes.ts';
+
+export interface Rules {
+  /** The first byte of a command. */
+  readonly version: number;
+  /** Whether ANALYZE works, and the planner uses what it found. */
+  readonly keepsStatistics: boolean;
+  /**
+   * Whether every row is checked for the largest row id as it arrives. If not, tables are checked
+   * after the statement, and row ids can be updated.
+   */
+  readonly guardsEveryRow: boolean;
+  /** Whether the values in a returned row must be smaller if it has many columns. */
+  readonly limitsWideRows: boolean;
+  /** Whether new tables and views must not be named `pragma_...`. */
+  readonly reservesPragmaNames: boolean;
+  /** Whether a client's first write is refused after its session was evicted. */
+  readonly remembersEvictions: boolean;
+  /** The format whose definition of our own table a write finds in sqlite_master. */
+  readonly visibleFormat: 1 | 3;
+}
+
+/**
+ * The rules of the first release, b721629. It wrote 1 as the first byte too, so its commands get
+ * their version when its log is read; see node/upgrade.ts.
+ */
+export const FIRST_RULES: Rules = {
+  version: 0,
+  keepsStatistics: true,
+  guardsEveryRow: false,
+  limitsWideRows: false,
+  reservesPragmaNames: false,
+  remembersEvictions: false,
+  visibleFormat: 1,
+};
+
+/** The rules of new commands, since the release 36c25bba. */
+export const CURRENT_RULES: Rules = {
+  version: 1,
+  keepsStatistics: false,
+  guardsEveryRow: true,
+  limitsWideRows: true,
+  reservesPragmaNames: true,
+  remembersEvictions: true,
+  visibleFormat: 3,
+};
+
+/** By version. */
+export const ALL_RULES: readonly Rules[] = [FIRST_RULES, CURRENT_RULES];
+
+/** Returns the rules that a command's first byte names. Throws BytesError if they are unknown. */
+export function rulesOf(version: number | undefined): Rules {
+  const rules = ALL_RULES[version ?? -1];
+  if (rules !== undefined) return rules;
+  throw new BytesError(
+    `a command of version ${version}; this program reads versions up to ${CURRENT_RULES.version}: start the newer windtunnel that wrote it`,
+  );
+}
