@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 
 /** Whether `pid` is still the process that started at `startTime`. 0 stands for unknown. */
 export function isRunning(pid: number, startTime: number): boolean {
@@ -22,5 +22,17 @@ export function startTimeOf(pid: number): number | undefined {
     return fields[0] === 'Z' || fields[0] === 'X' ? undefined : Number(fields[19]);
   } catch {
     return undefined;
+  }
+}
+
+/**
+ * Number of this process's PID namespace, or '' if there is none. A container may have the name of
+ * its host, but process ids of its own: then every process of the other side would seem to be gone.
+ */
+export function processNamespace(): string {
+  try {
+    return String(statSync('/proc/self/ns/pid').ino);
+  } catch {
+    return '';
   }
 }

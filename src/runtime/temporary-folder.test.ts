@@ -44,6 +44,8 @@ test('an id that another process has now is none; of other hosts and of what has
   };
   const earlier = like((it) => it.replace(/(?<=gate-\d+-)\d+/, '1'));
   like((it) => it.replace(/(?<=gate-)\d+-\d+-/, '999999999-1-elsewhere_'));
+  // Another PID namespace.
+  like((it) => it.replace(/(?<=gate-)\d+-\d+-(\w*)_\d*-/, '999999999-1-$1_1-'));
   like(() => 'windtunnel-gate-QaMKwv');
   like(() => 'another-gate-999999999-1-host-QaMKwv');
   expect(abandonedFolders()).toEqual([earlier]);

@@ -3,25 +3,30 @@
 import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isRunning, startTimeOf } from './process-identity.ts';
+import { isRunning, processNamespace, startTimeOf } from './process-identity.ts';
 
 const NAME = /^windtunnel-[a-z-]+-(\d+)-(\d+)-(\w*)-[A-Za-z0-9]{6}$/;
 
 /** Containers may share a temporary folder, but each has process ids of its own. */
 const HOST = hostname().replaceAll(/\W/g, '_');
+const PLACE = `${HOST}_${processNamespace()}`;
 
 /** Returns the path without symbolic links, as Node names modules. `purpose` is in lower case. */
 export function makeTemporaryFolder(purpose: string): string {
-  const owner = `${process.pid}-${startTimeOf(process.pid) ?? 0}-${HOST}`;
+  const owner = `${process.pid}-${startTimeOf(process.pid) ?? 0}-${PLACE}`;
   return realpathSync(mkdtempSync(join(tmpdir(), `windtunnel-${purpose}-${owner}-`)));
 }
 
 /** Folders of this host whose process has ended. */
 export function abandonedFolders(): string[] {
   return readdirSync(tmpdir())
-    .filter((name) => {
-      const [, pid, startTime, host] = NAME.exec(name) ?? [];
-      return host === HOST && !isRunning(Number(pid), Number(startTime));
-    })
+    .filter(isAbandoned)
     .map((name) => join(tmpdir(), name));
+}
+
+/** Whether `makeTemporaryFolder` gave this name to a process of this host that has ended. */
+export function isAbandoned(name: string): boolean {
+  const [, pid, startTime, place] = NAME.exec(name) ?? [];
+  // Earlier releases wrote only the host.
+  return (place === PLACE || place === HOST) && !isRunning(Number(pid), Number(startTime));
 }

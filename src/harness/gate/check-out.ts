@@ -2,6 +2,7 @@
 
 import { copyFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isAbandoned } from '../../runtime/temporary-folder.ts';
 import { exists } from './manifests.ts';
 import { runProgram, TreeError } from './run-program.ts';
 
@@ -54,8 +55,9 @@ async function removeTree(repository: string, tree: string): Promise<void> {
 /** Removes worktrees of killed gates. Other missing worktrees may be on a disk that comes back. */
 async function removeAbandoned(repository: string, signal: AbortSignal): Promise<void> {
   const listed = await ask(['worktree', 'list', '--porcelain'], { cwd: repository, signal });
-  for (const [, tree = ''] of listed.matchAll(/^worktree (.*[\\/]windtunnel-gate-.*)$/gm))
-    if (!(await exists(tree))) await runProgram('git', ['worktree', 'remove', '--force', tree], { cwd: repository, signal });
+  for (const [, tree = ''] of listed.matchAll(/^worktree (.*)$/gm))
+    if (tree.split(/[\\/]/).some(isAbandoned) && !(await exists(tree)))
+      await runProgram('git', ['worktree', 'remove', '--force', tree], { cwd: repository, signal });
 }
 
 /** Writes the working tree, new files included, as a git tree object. The index stays as it is. */

@@ -1,7 +1,7 @@
 // Gives a tree the dependencies of its own commit. Copies those of the checkout if they are proven
 // to be the same; otherwise the project's package manager installs them.
 
-import { mkdir, rm, symlink } from 'node:fs/promises';
+import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
 import { delimiter, dirname, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { copyFolder, isWithin } from './copy-folder.ts';
@@ -65,6 +65,7 @@ export async function provideDependencies(options: DependencyOptions): Promise<v
   const declared = await declarationsOf(folder, manifests);
   if (!declared.some(({ manifest }) => DECISIVE.some((field) => field in manifest))) return;
   const { manager, isLocked } = await managerOf(folder);
+  await unlinkPackages(folder, manifests);
   const copy = (shareFiles: boolean) => copyInstalled({ folder, installed, manifests, shareFiles, signal });
   if (manager === NPM && isLocked) {
     const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
@@ -77,6 +78,12 @@ export async function provideDependencies(options: DependencyOptions): Promise<v
   if (await exists(join(folder, '.pnp.cjs')))
     throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: set nodeLinker to node-modules in .yarnrc.yml`);
   await linkOutside(declared, options, place);
+}
+
+/** The pattern 'node_modules/' does not ignore a link. Installing would write through it. */
+async function unlinkPackages(folder: string, manifests: readonly string[]): Promise<void> {
+  for (const path of manifests.map((place) => join(folder, place, 'node_modules')))
+    if ((await lstat(path).catch(() => undefined))?.isSymbolicLink() === true) await rm(path);
 }
 
 /** Nearest folder upwards with a lock file, else with a package.json. Relative to the tree. */

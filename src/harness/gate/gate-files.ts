@@ -6,7 +6,7 @@ import { assert } from '../../runtime/assert.ts';
 import { renderGateMarkdown } from '../report/gate-markdown.ts';
 import { readChecked } from '../result/checked-json.ts';
 import { createResultFolder } from '../result/files.ts';
-import { type Gate, GATE_FILE, gateSchema } from '../result/gate.ts';
+import { type Gate, GATE_FILE, gateSchema, storedGateSchema } from '../result/gate.ts';
 import { layOut } from '../result/layout.ts';
 import { writeWhole } from '../result/whole-file.ts';
 import type { GateOutcome } from './gate.ts';
@@ -37,5 +37,5 @@ export async function listGates(results: string): Promise<string[]> {
 
 /** @throws ResultError naming the file and the field that does not fit */
 export function readGate(path: string): Promise<Gate> {
-  return readChecked(path, gateSchema, 'gate');
+  return readChecked(path, storedGateSchema, 'gate');
 }

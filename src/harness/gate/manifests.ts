@@ -1,7 +1,8 @@
 // Reads package.json files, and other small files that may be missing.
 
-import { access, readFile } from 'node:fs/promises';
+import { access } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { readSavedText } from '../../runtime/saved-text.ts';
 import { runProgram } from './run-program.ts';
 
 export type Manifest = Readonly<Record<string, unknown>>;
@@ -34,5 +35,5 @@ export function exists(path: string): Promise<boolean> {
 }
 
 export async function textOf(path: string): Promise<string | undefined> {
-  return readFile(path, 'utf8').catch(() => undefined);
+  return readSavedText(path).catch(() => undefined);
 }

@@ -8,6 +8,7 @@ import {
   realpathSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -194,6 +195,23 @@ test('each side has the submodule of its commit, and HEAD also what is not commi
   expect(execFileSync('git', ['worktree', 'list'], { cwd: join(repository.folder, 'library'), encoding: 'utf8' })).not.toContain(
     folder,
   );
+});
+
+test('a missing worktree of the user stays registered, whatever its name, and a link to packages is not followed', async () => {
+  put('package.json', '\uFEFF{ "dependencies": {} }');
+  put('package-lock.json', { packages: { '': {} } });
+  mkdirSync(join(folder, 'packages'));
+  writeFileSync(join(folder, 'packages/.package-lock.json'), '{ "packages": {} }');
+  symlinkSync(join(folder, 'packages'), join(repository.folder, 'node_modules'));
+  put('.gitignore', 'node_modules/\n');
+  commit();
+  repository.git('worktree', 'add', '--detach', join(folder, 'windtunnel-gate-fix'));
+  rmSync(join(folder, 'windtunnel-gate-fix'), { recursive: true });
+  const cleanup = new AsyncDisposableStack();
+  const { head } = await prepare('HEAD', undefined, cleanup);
+  expect(lstatSync(join(head.folder, 'node_modules')).isDirectory()).toBe(true);
+  await cleanup.disposeAsync();
+  expect(worktrees()).toBe(2);
 });
 
 test('a tree of which git removed only a part goes away', async () => {
