@@ -65,7 +65,7 @@ export class NodeProcess implements TestedNode {
     const mark = `maelstrom-${process.pid}-${options.id}`;
     const node = new NodeProcess(options, program, mark);
     const { pid } = node.#body;
-    if (pid !== undefined) await options.guard.watch({ root: pid, mark });
+    if (pid !== undefined) await options.guard.watch({ root: pid, mark }, node.#body.ended);
     return node;
   }
 

@@ -1,17 +1,23 @@
 // Starts the services of a compose file, treats them like a running system, and removes them.
 
-import { resolve } from 'node:path';
+import { randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { formatDuration } from '../../runtime/duration.ts';
-import { errorMessage } from '../../runtime/error-message.ts';
 import type { ValidComposeFile } from './compose-file.ts';
 import type { ExternalMember, ValidExternal } from './external.ts';
 import { LaunchError } from './cluster.ts';
+import { isolate } from './compose-isolation.ts';
+import { type ComposeModel, parseComposeModel } from './compose-model.ts';
 import { composeProgram, runCompose } from './compose-program.ts';
-import { dockerEngine } from './docker-engine.ts';
+import { removeMadeFor } from './docker-cleanup.ts';
+import { dockerEngine, labelsOf, thisHarness } from './docker-engine.ts';
 import { ExternalSystem, type ExternalSystemOptions } from './external-system.ts';
+import { isFree } from './free-ports.ts';
 import { Guard } from './guard.ts';
 import { startedOrStopped } from './local-cluster.ts';
+import { MountCopies } from './mount-copies.ts';
 import { Readiness } from './readiness.ts';
 
 export interface ComposeFileOptions extends Omit<ExternalSystemOptions, 'system'> {
@@ -38,18 +44,32 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     throw new LaunchError(
       'a compose file needs Docker Compose: install `docker compose` or docker-compose (Debian package docker-compose)',
     );
-  const project = `windtunnel-${clusterId}`;
-  const command = [...program, '--project-name', project, '--file', resolve(folder, system.file)] as const;
-  const down = [...command, 'down', '--volumes', '--remove-orphans'] as const;
+  const engine = await dockerEngine();
+  // Runs of the same scenario and seed may share an engine.
+  const project = `windtunnel-${clusterId}-${randomBytes(4).toString('hex')}`.toLowerCase().replaceAll(/[^a-z\d]+/g, '-');
+  const file = resolve(folder, system.file);
+  const run = (path: string, ...words: string[]): Promise<string> =>
+    runCompose(
+      [...program, '--project-name', project, '--project-directory', dirname(file), '--file', path, ...words],
+      folder,
+      project,
+    );
+  const model = parseComposeModel(await run(file, 'config'));
+  await checkServices(model, system);
+  const copies = new MountCopies();
   const guard = new Guard();
-  await guard.watchCommand(down);
   const remove = async () => {
-    await runCompose(down, folder).catch((error: unknown) => process.stderr.write(`windtunnel: ${errorMessage(error)}\n`));
+    await removeMadeFor(engine, project, copies);
     await guard.close();
   };
   try {
-    await runCompose([...command, 'up', '--detach', '--build'], folder);
-    const engine = await dockerEngine();
+    await guard.watchMark(project);
+    await guard.watchEngine(thisHarness());
+    const onNote = (note: string): void => void process.stderr.write(`windtunnel: ${note}\n`);
+    await isolate(model, { project, labels: labelsOf(project), copies, onNote });
+    const isolated = join(copies.folder, 'compose.json');
+    await writeFile(isolated, JSON.stringify(model));
+    await run(isolated, 'up', '--detach', '--build').catch(explainTakenPort);
     const members = await Promise.all(
       Object.entries(system.services).map(([service, port]) => memberOf(engine, project, service, port)),
     );
@@ -63,6 +83,24 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     await remove();
     throw error;
   }
+}
+
+/** @throws LaunchError if a service is missing, or if its load would reach another program */
+async function checkServices({ services = {} }: ComposeModel, system: ValidComposeFile): Promise<void> {
+  for (const [name, port] of Object.entries(system.services)) {
+    if (!Object.hasOwn(services, name)) throw new LaunchError(`the compose file has no service '${name}', or does not start it`);
+    if (services[name]?.network_mode === 'host' && !(await isFree(port)))
+      throw new LaunchError(`${name} needs the port ${port} of this machine, which another program uses: stop it first`);
+  }
+}
+
+/** Other ports are no way out: a client that names a published port would reach the other program. */
+function explainTakenPort(error: LaunchError): never {
+  if (!/port is already allocated|address already in use/.test(error.message)) throw error;
+  throw new LaunchError(
+    `a port that the compose file publishes is in use, perhaps by a running project of the same file. Stop that, or load it with external({...}). ${error.message}`,
+    { cause: error },
+  );
 }
 
 class ComposeFileSystem extends ExternalSystem {
@@ -91,9 +129,16 @@ async function memberOf(
   if (found === undefined) throw new LaunchError(`the compose file has no service '${service}', or does not start it`);
   if (others.length > 0)
     throw new LaunchError(`${service} has ${others.length + 1} containers: compose() takes services that have one`);
+  if (found.State === 'exited') throw new LaunchError(`${service} ended before it was ready: ${found.Status}`);
+  const isOnHost = found.HostConfig.NetworkMode === 'host';
   const published = found.Ports.find(({ PrivatePort, PublicPort }) => PrivatePort === port && PublicPort !== undefined);
+  if (published === undefined && !isOnHost && process.platform !== 'linux')
+    throw new LaunchError(
+      `${service} does not publish its port ${port}, and only Linux reaches a container's own address: add it to the service's ports`,
+    );
   const [network] = Object.values(found.NetworkSettings.Networks);
-  const address = published === undefined ? `${network?.IPAddress}:${port}` : `127.0.0.1:${published.PublicPort}`;
+  const address =
+    published === undefined ? `${isOnHost ? '127.0.0.1' : network?.IPAddress}:${port}` : `127.0.0.1:${published.PublicPort}`;
   return { name: service, service, address, control: { kind: 'container', container: found.Id } };
 }
 

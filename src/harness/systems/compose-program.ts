@@ -3,9 +3,12 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { LaunchError } from './cluster.ts';
+import { MARK } from './process-family.ts';
 
 const run = promisify(execFile);
 const PROGRAMS = [['docker', 'compose'], ['docker-compose']] as const;
+/** Characters. */
+const LONGEST_MESSAGE = 8_000;
 const LONGEST_OUTPUT_BYTES = 64 << 20;
 
 /** The command that starts Docker Compose. Undefined if it is not installed. */
@@ -20,15 +23,30 @@ export async function composeProgram(): Promise<readonly [string, ...string[]] |
   return undefined;
 }
 
-/** Resolves with the output. @throws LaunchError with the error output */
-export async function runCompose([name, ...words]: readonly [string, ...string[]], folder: string): Promise<string> {
+/**
+ * Resolves with the output.
+ * @param mark by which a guard finds the process
+ * @throws LaunchError with the end of the error output
+ */
+export async function runCompose(
+  [name, ...words]: readonly [string, ...string[]],
+  folder: string,
+  mark?: string,
+): Promise<string> {
   try {
-    const { stdout } = await run(name, words, { cwd: folder, maxBuffer: LONGEST_OUTPUT_BYTES });
+    const { stdout } = await run(name, words, {
+      cwd: folder,
+      env: { ...process.env, [MARK]: mark },
+      maxBuffer: LONGEST_OUTPUT_BYTES,
+    });
     return stdout;
   } catch (error) {
     const { stderr = '', message } = error as Error & { stderr?: string };
-    throw new LaunchError(`'${[name, ...words].join(' ')}' failed:\n${(stderr || message).trim().replaceAll(/^/gm, '  ')}`, {
-      cause: error,
-    });
+    throw new LaunchError(
+      `'${[name, ...words].join(' ')}' failed:\n${(stderr || message).slice(-LONGEST_MESSAGE).trim().replaceAll(/^/gm, '  ')}`,
+      {
+        cause: error,
+      },
+    );
   }
 }

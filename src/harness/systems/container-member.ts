@@ -4,13 +4,17 @@ import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
 import type { ContainerServiceDefinition } from './containers.ts';
 import { command, type Member } from './services.ts';
 import { LaunchError } from './cluster.ts';
+import { partsOf } from './compose-model.ts';
 import { ContainerBody, READY_BY_ITS_OUTPUT } from './docker-body.ts';
 import { valueFor } from './member-values.ts';
+import type { MountCopies } from './mount-copies.ts';
 import type { ServerBody } from './server-body.ts';
 import { ServiceMember, type ServiceMemberOptions } from './service-member.ts';
 
 export interface ContainerMemberOptions extends ServiceMemberOptions<Member, ContainerServiceDefinition> {
   readonly engine: ContainerRuntimeClient;
+  /** Shared by the members of the system. */
+  readonly copies: MountCopies;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
@@ -23,7 +27,8 @@ export interface ContainerMemberOptions extends ServiceMemberOptions<Member, Con
 /** Protected properties of a GenericContainer. */
 interface Inside {
   readonly createOpts: object;
-  readonly hostConfig: object;
+  /** Binds are 'source:target:mode'. */
+  readonly hostConfig: { Binds?: string[] };
 }
 
 export class ContainerMember extends ServiceMember<Member, ContainerServiceDefinition> {
@@ -39,27 +44,40 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     return this.#container;
   }
 
-  /** Call it after the member has ended. */
-  async remove(): Promise<void> {
+  protected async deleteData(): Promise<void> {
     const id = this.#container;
     this.#container = undefined;
     if (id !== undefined) await this.#options.engine.container.getById(id).remove({ force: true, v: true });
   }
 
-  protected deleteData(): Promise<void> {
-    return this.remove();
-  }
-
   protected async embody(): Promise<ServerBody> {
     const { engine, name } = this.#options;
     if (this.#container !== undefined) return ContainerBody.join(engine, this.#container);
-    const body = await ContainerBody.start(engine, this.#make(), { name, afterwards: 'stays' });
+    const container = this.#make();
+    await this.#isolateMounts((container as unknown as Inside).hostConfig);
+    const body = await ContainerBody.start(engine, container, { name, afterwards: 'stays' });
     this.#container = body.id;
     return body;
   }
 
   protected advice(): string {
     return '';
+  }
+
+  /** Replaces what the container may write to: a path by its copy, a volume by a new one. */
+  async #isolateMounts(hostConfig: Inside['hostConfig']): Promise<void> {
+    const { engine, copies, network, labels } = this.#options;
+    const binds = (hostConfig.Binds ?? []).map((bind) => ({ ...partsOf(bind), rest: bind.replace(/^[^:]*/, '') }));
+    await copies.add(binds.filter(({ kind }) => kind === 'path'));
+    const own: string[] = [];
+    for (const { kind, source, isReadOnly, rest } of binds) {
+      if (kind === 'volume' && !isReadOnly) {
+        const name = `${network}-${source}`;
+        await engine.container.dockerode.createVolume({ Name: name, Labels: { ...labels } });
+        own.push(`${name}${rest}`);
+      } else own.push(`${kind === 'path' ? copies.placeOf(source) : source}${rest}`);
+    }
+    hostConfig.Binds = own;
   }
 
   #make(): GenericContainer {

@@ -1,15 +1,19 @@
 // Needs a Docker engine and a base image: see testing/base-image.ts.
 
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { GenericContainer } from 'testcontainers';
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
+import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { containers, containersSchema, type ContainerService } from './containers.ts';
 import { launchContainerSystem } from './container-system.ts';
 import { dockerEngine } from './docker-engine.ts';
 import type { LocalClusterOptions } from './local-cluster.ts';
+import { attachExternal } from './external-system.ts';
+import { external, externalSchema } from './external.ts';
 import { baseImage } from './testing/base-image.ts';
 import { systemContract } from './testing/system-contract.ts';
 
@@ -18,6 +22,8 @@ const { name: image, problem } = await baseImage();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: systems of containers were NOT tested: ${problem}\n\n`);
 
 const node = ['node', '--input-type=module-typescript', '-e', source];
+
+const docker = (...words: string[]): string => execFileSync('docker', words, { encoding: 'utf8' }).trim();
 
 function launch(services: Readonly<Record<string, ContainerService>>, options: Omit<LocalClusterOptions, 'nodes'>) {
   return launchContainerSystem({ ...options, system: containersSchema.parse(containers(services)), tracing: undefined });
@@ -55,14 +61,53 @@ describe.skipIf(problem !== undefined)('containers', () => {
         options,
       ),
     async remains(clusterId) {
-      const filters = { label: [`windtunnel.cluster=${clusterId}`] };
+      const filters = { label: ['windtunnel.cluster'] };
       const { dockerode } = (await dockerEngine()).container;
       const [left, networks] = await Promise.all([
         dockerode.listContainers({ all: true, filters }),
         dockerode.listNetworks({ filters }),
       ]);
-      return [...left.map(({ Id: id }) => id), ...networks.map(({ Name: name }) => name)];
+      const names = [...left.flatMap(({ Names: all }) => all), ...networks.map(({ Name: name }) => name)];
+      return names.filter((name) => name.includes(`windtunnel-${clusterId}-`));
     },
+  });
+
+  test('members write to copies of folders and to new volumes', async () => {
+    using cleanup = new DisposableStack();
+    const folder = cleanup.adopt(makeTemporaryFolder('test'), (path) => rmSync(path, { recursive: true }));
+    mkdirSync(join(folder, 'data/old'), { recursive: true });
+    const volume = cleanup.adopt(docker('volume', 'create'), (name) => docker('volume', 'rm', name));
+    const container = () =>
+      new GenericContainer(image)
+        .withBindMounts([
+          { source: join(folder, 'data'), target: '/data' },
+          { source: volume, target: '/volume' },
+        ])
+        .withCommand([
+          'sh',
+          '-c',
+          'trap exit TERM; rmdir /data/old && touch /volume/new && while echo written; do sleep 0.1; done',
+        ]);
+    const options = { clusterId: 'mounts', logFolder: folder, clock: systemClock, random: new Random(freshSeed()) };
+    await (await launch({ api: { container, ready: { output: 'written' } } }, options)).stop();
+    expect(readdirSync(join(folder, 'data'))).toEqual(['old']);
+    expect(docker('run', '--rm', '--volume', `${volume}:/volume`, image, 'ls', '/volume')).toBe('');
+    expect(docker('volume', 'ls', '--quiet', '--filter', 'name=windtunnel-mounts')).toBe('');
+  });
+
+  test('external() neither starts a stopped container, nor kills one that the engine would remove', async () => {
+    using cleanup = new DisposableStack();
+    const folder = cleanup.adopt(makeTemporaryFolder('test'), (path) => rmSync(path, { recursive: true }));
+    // Like `docker run --rm --interactive`, it ends when an attached input closes.
+    const id = cleanup.adopt(docker('create', '--rm', '--interactive', image, 'cat'), (it) => docker('rm', '--force', it));
+    const system = externalSchema.parse(external({ services: { api: ['127.0.0.1:1'] }, containers: { api: id } }));
+    const attach = () => attachExternal({ system, folder, logFolder: folder, clock: systemClock });
+    await expect(attach()).rejects.toThrow('does not run (created)');
+    docker('start', id);
+    const cluster = await attach();
+    await expect(cluster.crash('api')).rejects.toThrow('the engine would remove its container');
+    await cluster.stop();
+    expect(docker('exec', id, 'echo', 'runs')).toBe('runs');
   });
 
   test.each<[ContainerService, string | RegExp]>([

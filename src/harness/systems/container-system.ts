@@ -5,15 +5,16 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../runtime/assert.ts';
-import { errorMessage } from '../../runtime/error-message.ts';
 import type { ContainerControl } from '../faults/system-control.ts';
 import type { ContainerServiceDefinition, ValidContainers } from './containers.ts';
 import { definition, type Member } from './services.ts';
 import type { Cluster } from './cluster.ts';
 import { ContainerMember } from './container-member.ts';
-import { controlGroupOf, dockerEngine, labelsOf } from './docker-engine.ts';
+import { removeMadeFor } from './docker-cleanup.ts';
+import { controlGroupOf, dockerEngine, labelsOf, thisHarness } from './docker-engine.ts';
 import { ContainerNetwork } from './docker-network.ts';
 import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from './local-cluster.ts';
+import { MountCopies } from './mount-copies.ts';
 import { MAIN_PORT, type Place, ServiceSystem, type ServiceSystemOptions } from './service-system.ts';
 import { tracingEnvironment, type TraceReceiverAddresses } from './tracing-environment.ts';
 
@@ -61,6 +62,7 @@ interface Means {
 class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMember> {
   readonly #options: ContainerSystemOptions;
   readonly #means: Means;
+  readonly #copies = new MountCopies();
   #network: ContainerNetwork | undefined;
   /** This machine's address in the network. Undefined if it has none there. */
   #gateway: string | undefined;
@@ -74,9 +76,9 @@ class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMem
 
   override async start(): Promise<void> {
     const { engine, name } = this.#means;
-    const { clusterId, tracing } = this.#options;
-    await this.guard.watchEngine();
-    this.#network = await ContainerNetwork.create(engine, name, { labels: labelsOf(clusterId), netAdmin: false });
+    const { tracing } = this.#options;
+    await this.guard.watchEngine(thisHarness());
+    this.#network = await ContainerNetwork.create(engine, name, { labels: labelsOf(name), netAdmin: false });
     const { gateway } = this.#network;
     if (gateway !== undefined && (await isOurs(gateway))) this.#gateway = gateway;
     this.#receiver =
@@ -90,13 +92,8 @@ class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMem
 
   override async stop(): Promise<void> {
     await super.stop();
-    const removed = await Promise.allSettled([...this.processes.values()].map((member) => member.remove()));
-    const problems = [
-      ...removed.flatMap((each) => (each.status === 'rejected' ? [errorMessage(each.reason)] : [])),
-      await this.#network?.remove(),
-    ].filter((problem) => problem !== undefined);
+    await removeMadeFor(this.#means.engine, this.#means.name, this.#copies);
     this.#network = undefined;
-    for (const problem of problems) process.stderr.write(`${problem}; windtunnel doctor --clean removes it\n`);
   }
 
   protected override get linksListen(): string {
@@ -121,14 +118,15 @@ class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMem
 
   protected server(place: ContainerPlace, member: Member): ContainerMember {
     const { engine, controlGroup, name } = this.#means;
-    const { clusterId, logFolder } = this.#options;
+    const { logFolder } = this.#options;
     return new ContainerMember({
       engine,
       controlGroup,
+      copies: this.#copies,
       member,
       service: place.definition,
       name: `${name}-${place.name}`,
-      labels: labelsOf(clusterId),
+      labels: labelsOf(name),
       network: known(this.#network, 'it was made first').name,
       ports: Object.entries(place.ports).map(([port, outside]) => ({ inside: this.portOf(place, port), outside })),
       environment: this.#receiver === undefined ? {} : tracingEnvironment(place.service, this.#receiver),

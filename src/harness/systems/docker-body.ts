@@ -83,8 +83,9 @@ export class ContainerBody implements ServerBody {
    */
   static async join(engine: Engine, id: string): Promise<ContainerBody> {
     try {
-      const body = await ContainerBody.#attach(engine, id, 'stays');
-      const { State: state } = await engine.container.getById(id).inspect();
+      const { State: state, Config: config } = await engine.container.getById(id).inspect();
+      // Without its input: a container of `docker run -i` ends when an attached input closes.
+      const body = await ContainerBody.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
       if (!state.Running) await engine.container.getById(id).start();
       return body;
     } catch (error) {
@@ -94,23 +95,30 @@ export class ContainerBody implements ServerBody {
     }
   }
 
-  static async #attach(engine: Engine, id: string, afterwards: Afterwards): Promise<ContainerBody> {
+  static async #attach(
+    engine: Engine,
+    id: string,
+    afterwards: Afterwards,
+    { hasInput = true, hasTerminal = false } = {},
+  ): Promise<ContainerBody> {
     const stream = await engine.container.getById(id).attach({
       stream: true,
-      stdin: true,
+      stdin: hasInput,
       stdout: true,
       stderr: true,
       hijack: true,
     });
-    return new ContainerBody(engine, id, stream as unknown as Readable & Writable, afterwards);
+    return new ContainerBody(engine, id, stream as unknown as Readable & Writable, afterwards, hasTerminal);
   }
 
-  private constructor(engine: Engine, id: string, stream: Readable & Writable, afterwards: Afterwards) {
+  private constructor(engine: Engine, id: string, stream: Readable & Writable, afterwards: Afterwards, hasTerminal: boolean) {
     this.#engine = engine;
     this.#id = id;
     this.stdin = stream;
     stream.on('error', () => {});
-    engine.container.dockerode.modem.demuxStream(stream, this.stdout, this.stderr);
+    // The output of a terminal has no frames.
+    if (hasTerminal) stream.pipe(this.stdout, { end: false });
+    else engine.container.dockerode.modem.demuxStream(stream, this.stdout, this.stderr);
     // Start waiting before the container starts, so that a quick exit is not missed.
     const exit = engine.container.getById(id).wait({ condition: 'next-exit', abortSignal: this.#left.signal }) as Promise<{
       StatusCode: number;

@@ -3,7 +3,7 @@
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
-import { labelsOf, leftovers, oldImages } from './docker-engine.ts';
+import { labelsOf, leftovers, madeBy, madeFor, oldImages } from './docker-engine.ts';
 
 interface Container {
   readonly id: string;
@@ -99,4 +99,18 @@ test('an image that a container is made of, or the current one, stays', async ()
   })) as [Image, Image, Image];
   const engine = new FakeEngine([{ id: 'n1', image: used.id, labels: labelsOf('c') }], [used, current, old]);
   expect((await oldImages(engine.client, current.tag)).map(({ name }) => name)).toEqual([old.tag]);
+});
+
+test('a run and its guard find only their own, and a harness with other process ids is not gone', async () => {
+  const [host] = labelsOf('a')['windtunnel.harness']?.split('/') ?? [];
+  const of = (harness: string) => ({ 'windtunnel.cluster': 'a', 'windtunnel.harness': `${host}/${harness}` });
+  const { client } = new FakeEngine([
+    { id: 'ours', labels: labelsOf('a') },
+    { id: 'other-system', labels: labelsOf('b') },
+    { id: 'killed', labels: of('999999998/1') },
+    { id: 'killed-earlier', labels: of('999999999/1') },
+    { id: 'other-namespace', labels: of('999999999/1/1') },
+  ]);
+  const found = await Promise.all([madeFor(client, 'a'), madeBy(client, `${host}/999999998/1`), leftovers(client)]);
+  expect(found.map((some) => some.map(({ name }) => name))).toEqual([['ours'], ['killed'], ['killed', 'killed-earlier']]);
 });

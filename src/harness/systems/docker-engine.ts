@@ -4,7 +4,7 @@
 import { hostname } from 'node:os';
 import { type ContainerRuntimeClient, getContainerRuntimeClient, ImageName } from 'testcontainers';
 import { systemClock } from '../../runtime/clock.ts';
-import { isRunning, startTimeOf } from '../../runtime/process-identity.ts';
+import { isRunning, processNamespace, startTimeOf } from '../../runtime/process-identity.ts';
 import { LaunchError } from './cluster.ts';
 
 /** Label on everything that we create. Holds the cluster id. */
@@ -13,6 +13,9 @@ const CLUSTER_LABEL = 'windtunnel.cluster';
 const HARNESS_LABEL = 'windtunnel.harness';
 /** Label on every image that the Dockerfile builds, including its build stage. */
 const IMAGE_LABEL = 'windtunnel.image';
+
+/** Label on a container whose image was built for its run alone. Holds the image's name. */
+export const BUILT_LABEL = 'windtunnel.built';
 
 /** Value of `IMAGE_LABEL` on the build stage. The final image has another value. */
 const BUILD_STAGE = 'build';
@@ -67,6 +70,8 @@ export function labelsOf(clusterId: string): Record<string, string> {
 export interface Leftover {
   readonly kind: 'container' | 'network' | 'volume' | 'image';
   readonly name: string;
+  /** Id of a container's image. */
+  readonly image?: string;
   remove(): Promise<void>;
 }
 
@@ -101,29 +106,56 @@ export async function oldImages(
 }
 
 /** Leftovers of dead harnesses and failed builds, in a safe order for removal. */
-export async function leftovers({ container: { dockerode } }: ContainerRuntimeClient): Promise<Leftover[]> {
+export function leftovers(engine: ContainerRuntimeClient): Promise<Leftover[]> {
+  return labelled(engine, isOfGone, isLeft);
+}
+
+/** What has the labels that `labelsOf(clusterId)` gives in this process. */
+export function madeFor(engine: ContainerRuntimeClient, clusterId: string): Promise<Leftover[]> {
+  const own = Object.entries(labelsOf(clusterId));
+  return labelled(engine, (labels) => own.every(([name, value]) => labels?.[name] === value));
+}
+
+/** What one process made. @param harness its `thisHarness()` */
+export function madeBy(engine: ContainerRuntimeClient, harness: string): Promise<Leftover[]> {
+  return labelled(engine, (labels) => labels?.[HARNESS_LABEL] === harness);
+}
+
+async function labelled(
+  { container: { dockerode } }: ContainerRuntimeClient,
+  isMeant: (labels: Readonly<Record<string, string>> | undefined) => boolean,
+  isMeantContainer = ({ Labels: labels }: ContainerInfo): boolean => isMeant(labels),
+): Promise<Leftover[]> {
   const filters = { label: [HARNESS_LABEL] };
   const [containers, networks, { Volumes: volumes }] = await Promise.all([
     dockerode.listContainers({ all: true }),
     dockerode.listNetworks({ filters }),
     dockerode.listVolumes({ filters }),
   ]);
+  const meant = containers.filter(isMeantContainer);
+  const built = new Set(meant.flatMap(({ Labels: labels }) => labels[BUILT_LABEL] ?? []));
   const found = [
-    ...containers.filter(isLeft).map(({ Id: id, Names: [name = id] }) => ({
+    ...meant.map(({ Id: id, ImageID: image, Names: [name = id] }) => ({
       kind: 'container' as const,
+      image,
       name: name.replace(/^\//, ''),
       remove: () => dockerode.getContainer(id).remove({ force: true, v: true }),
     })),
     ...networks
-      .filter(({ Labels: labels }) => isOfGone(labels))
+      .filter(({ Labels: labels }) => isMeant(labels))
       .map(({ Id: id, Name: name }) => ({ kind: 'network' as const, name, remove: () => dockerode.getNetwork(id).remove() })),
     ...volumes
-      .filter(({ Labels: labels }) => isOfGone(labels))
+      .filter(({ Labels: labels }) => isMeant(labels))
       .map(({ Name: name }) => ({ kind: 'volume' as const, name, remove: () => dockerode.getVolume(name).remove() })),
+    // By name, because the user's image may be the same. Its layers stay as cache of later builds.
+    ...[...built].map((name) => ({
+      kind: 'image' as const,
+      name,
+      remove: () => dockerode.getImage(name).remove({ noprune: true }),
+    })),
   ];
-  return found.map(({ kind, name, remove }) => ({
-    kind,
-    name,
+  return found.map(({ remove, ...same }) => ({
+    ...same,
     remove: async () => {
       await remove();
     },
@@ -149,12 +181,12 @@ function isOfGone(labels: Readonly<Record<string, string>> | undefined): boolean
 }
 
 /** Includes the start time, because process ids are reused. */
-function thisHarness(): string {
-  return [hostname(), process.pid, startTimeOf(process.pid) ?? 0].join('/');
+export function thisHarness(): string {
+  return [hostname(), process.pid, startTimeOf(process.pid) ?? 0, processNamespace()].join('/');
 }
 
-/** A harness on another host counts as running, because we cannot know. */
+/** A harness on another host, or with other process ids, counts as running, because we cannot know. */
 function isGone(harness: string): boolean {
-  const [host, pid, start] = harness.split('/');
-  return host === hostname() && !isRunning(Number(pid), Number(start));
+  const [host, pid, start, namespace = processNamespace()] = harness.split('/');
+  return host === hostname() && namespace === processNamespace() && !isRunning(Number(pid), Number(start));
 }

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -83,9 +83,18 @@ test('one that something else starts again is found by its file, also when the r
 test('one that nobody would start again is not killed', async () => {
   const system = await attach({ processes: { api: await startService() } });
   await expect(system.crash('api')).rejects.toThrow('api is not killed, because nothing says how it starts again');
+  await expect(system.shutDown('api')).rejects.toThrow('api is not killed');
   await serves();
   await system.stop();
   await serves();
+});
+
+test('a PID file may have a byte order mark, but must not be older than its process', async () => {
+  const pid = await startService();
+  writeFileSync(pidFile, `\uFEFF${pid}\r\n`, 'utf16le');
+  await (await attach({ processes: { api: pidFile } })).stop();
+  utimesSync(pidFile, 1e9, 1e9);
+  await expect(attach({ processes: { api: pidFile } })).rejects.toThrow(`is older than the process ${pid} that it names`);
 });
 
 test('what cannot be found, or had started the run, is refused', async () => {

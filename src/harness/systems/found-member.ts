@@ -7,7 +7,7 @@ import { sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { ExternalMember, MemberControl } from './external.ts';
 import { LaunchError } from './cluster.ts';
-import { FoundProcess, pidIn, startForGood } from './found-process.ts';
+import { FoundProcess, isNewerThan, pidIn, startForGood } from './found-process.ts';
 import { Readiness } from './readiness.ts';
 import type { BodyEnd, ServerBody } from './server-body.ts';
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';
@@ -28,20 +28,33 @@ export class FoundMember extends ServerProcess {
   readonly #options: FoundMemberOptions;
   readonly #bodies: (ServerBody & { leave(): void })[] = [];
   #pid: number | undefined;
+  #isRemovedAtExit = false;
 
   constructor(options: FoundMemberOptions) {
     super({ ...options, id: options.member.name, startTimeoutMs: START_TIMEOUT_MS });
     this.#options = options;
   }
 
-  /** Refuses if nobody would start the member again. */
+  /** Refuses if the member would not come back. */
   override async kill(): Promise<string> {
+    this.#refuseLastingEnd();
+    return super.kill();
+  }
+
+  /** Refuses if the member would not come back. */
+  override async stop(withAll?: boolean): Promise<string> {
+    this.#refuseLastingEnd();
+    return super.stop(withAll);
+  }
+
+  #refuseLastingEnd(): void {
     const { control } = this.#options;
     if (control.kind === 'process' && typeof control.process === 'number' && control.start === undefined)
       throw new LaunchError(
         `${this.id} is not killed, because nothing says how it starts again: name the file with its process id, or a program in \`start\``,
       );
-    return super.kill();
+    if (this.#isRemovedAtExit)
+      throw new LaunchError(`${this.id} is not killed, because the engine would remove its container: start it without --rm`);
   }
 
   async leave(): Promise<string | undefined> {
@@ -93,16 +106,35 @@ export class FoundMember extends ServerProcess {
     if (control.kind === 'container') {
       // Imported late, because Testcontainers takes half a second to load.
       const { ContainerBody } = await import('./docker-body.ts');
-      return ContainerBody.join(known(engine, 'there is an engine where there are containers'), control.container);
+      const client = known(engine, 'there is an engine where there are containers');
+      if (this.#bodies.length === 0) await this.#examine(client, control.container);
+      return ContainerBody.join(client, control.container);
     }
     const before = this.#pid;
     this.#pid = before === undefined ? this.#firstPid(control) : await this.#nextPid(control, before);
     return new FoundProcess(this.#pid, this.clock);
   }
 
+  /** @throws LaunchError unless the container runs, because joining would start it */
+  async #examine(engine: ContainerRuntimeClient, container: string): Promise<void> {
+    const { State: state, HostConfig: config } = await engine.container
+      .getById(container)
+      .inspect()
+      .catch((error: unknown) => {
+        throw new LaunchError(`${this.id}: the container ${container} was not found: ${errorMessage(error)}`, { cause: error });
+      });
+    if (!state.Running || state.Paused)
+      throw new LaunchError(`${this.id}: the container ${container} does not run (${state.Status})`);
+    this.#isRemovedAtExit = config.AutoRemove === true;
+  }
+
   #firstPid({ process: given }: ProcessControl): number {
     const pid = typeof given === 'number' ? given : pidIn(given);
     if (pid === undefined) throw new LaunchError(`${this.id}: there is no process id in ${given}: is it running?`);
+    if (typeof given === 'string' && isNewerThan(given, pid, this.clock))
+      throw new LaunchError(
+        `${this.id}: ${given} is older than the process ${pid} that it names, so that is another program: is it running?`,
+      );
     return pid;
   }
 

@@ -1,7 +1,7 @@
 // A process that somebody else started, as the body of a server.
 
 import { spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, openSync, statSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -82,6 +82,19 @@ export function pidIn(file: string): number | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Allows for coarse file times and small steps of the clock. */
+const SLACK_MS = 5_000;
+/** Linux reports start times in hundredths of a second. */
+const TICK_MS = 10;
+
+/** Whether a process began after its PID file was written. Then its id was reused. Linux only. */
+export function isNewerThan(file: string, pid: number, clock: Clock): boolean {
+  const [theirs, ours] = [startTimeOf(pid), startTimeOf(process.pid)];
+  if (theirs === undefined || ours === undefined) return false;
+  const startedWallMs = clock.wallTime() - process.uptime() * 1_000 + (theirs - ours) * TICK_MS;
+  return startedWallMs > statSync(file).mtimeMs + SLACK_MS;
 }
 
 export interface StartedForGood {

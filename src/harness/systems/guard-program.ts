@@ -2,7 +2,6 @@
 // harness started and removes what it made in the Docker engine. Other programs do not notice
 // that the harness is gone.
 
-import { spawnSync } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { startTimeOf } from '../../runtime/process-identity.ts';
 import { type Family, killFamily } from './process-family.ts';
@@ -15,24 +14,24 @@ interface GuardedFamily extends Family {
 /** One line of input. */
 export type Guarded =
   | GuardedFamily
-  /** The harness may have made something in the Docker engine. */
-  | { readonly engine: true }
-  /** Command to run if the harness is killed. */
-  | { readonly command: readonly string[] }
+  /** The first process of a family has ended, so its id may go to another program. */
+  | { readonly ended: number }
+  /** The harness may have made something in the Docker engine. See `thisHarness`. */
+  | { readonly harness: string }
   /** The harness is exiting cleanly, so only process families may be left. */
   | { readonly closed: true };
 
 // The harness handles Ctrl-C and the end of a session.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
-const families: GuardedFamily[] = [];
-const commands: (readonly string[])[] = [];
-let hasEngine = false;
+let families: GuardedFamily[] = [];
+let harness: string | undefined;
 let isClosed = false;
 for await (const line of createInterface({ input: process.stdin })) {
   const guarded = JSON.parse(line) as Guarded;
-  if ('engine' in guarded) hasEngine = true;
-  else if ('command' in guarded) commands.push(guarded.command);
+  if ('harness' in guarded) harness = guarded.harness;
+  else if ('ended' in guarded)
+    families = families.map((each) => (each.root === guarded.ended ? { ...each, root: undefined } : each));
   else if ('closed' in guarded) isClosed = true;
   else families.push(guarded);
 }
@@ -42,9 +41,7 @@ for (const { root, mark, startTime } of families) {
   const isOther = now !== undefined && now !== startTime;
   killFamily({ root: isOther ? undefined : root, mark });
 }
-for (const [program = '', ...words] of isClosed ? [] : commands) spawnSync(program, words, { stdio: 'ignore' });
-if (hasEngine && !isClosed) {
-  const { dockerEngine, leftovers } = await import('./docker-engine.ts');
-  // With the harness gone, everything it created counts as a leftover.
-  for (const each of await leftovers(await dockerEngine())) await each.remove().catch(() => {});
+if (harness !== undefined && !isClosed) {
+  const { dockerEngine, madeBy } = await import('./docker-engine.ts');
+  for (const each of await madeBy(await dockerEngine(), harness)) await each.remove().catch(() => {});
 }

@@ -17,19 +17,24 @@ export class Guard {
     this.#process.stdin?.on('error', () => {});
   }
 
-  /** Resolves when it is certain that the family will die with this process. */
-  watch(family: Family & { readonly root: number }): Promise<void> {
-    return this.#tell({ ...family, startTime: startTimeOf(family.root) ?? 0 });
+  /**
+   * Resolves when it is certain that the family will die with this process.
+   * @param ended resolves when its first process is gone. From then on, only the mark counts.
+   */
+  watch(family: Family & { readonly root: number }, ended: Promise<unknown>): Promise<void> {
+    const { root } = family;
+    void ended.then(() => this.#tell({ ended: root })).catch(() => {});
+    return this.#tell({ ...family, startTime: startTimeOf(root) ?? 0 });
   }
 
-  /** If this process is killed, removes everything it created in the Docker engine. */
-  watchEngine(): Promise<void> {
-    return this.#tell({ engine: true });
+  /** Kills the processes with this value of `MARK` when this process ends. */
+  watchMark(mark: string): Promise<void> {
+    return this.#tell({ mark, startTime: 0 });
   }
 
-  /** Runs a command if this process is killed. */
-  watchCommand(command: readonly string[]): Promise<void> {
-    return this.#tell({ command });
+  /** If this process is killed, removes what it made in the engine. @param harness `thisHarness()` */
+  watchEngine(harness: string): Promise<void> {
+    return this.#tell({ harness });
   }
 
   /** Kills all remaining families. */

@@ -138,3 +138,11 @@ test('a run kills a pod, cuts one off and slows one, and proves it', async () =>
     server.close();
   }
 });
+
+test('a pod that no controller would make again is not deleted', async () => {
+  const metadata = { name: 'bare', labels: { app: 'bare' }, creationTimestamp: new Date(0) };
+  api.add('pods', 'load', { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [] }, status: READY } as V1Pod);
+  const cluster = await attach({ services: { bare: { labels: { app: 'bare' } } } });
+  await expect(cluster.crash('bare')).rejects.toThrow('the pod bare is not deleted, because no controller');
+  expect(pods()).toContain('bare');
+});

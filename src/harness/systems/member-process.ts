@@ -101,7 +101,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, program, ...words.slice(1)] };
     const user = this.#user && { uid: this.#user.uid, gid: this.#user.gid };
     const body = new ChildBody({ ...command, environment: variables, folder, user, mark: this.#mark }, this.clock);
-    if (body.pid !== undefined) await guard.watch({ root: body.pid, mark: this.#mark });
+    if (body.pid !== undefined) await guard.watch({ root: body.pid, mark: this.#mark }, body.ended);
     body.stdin.end('\n');
     return body;
   }

@@ -105,12 +105,18 @@ export class PodMember extends ServerProcess implements AttachedServer {
 
   async #delete(gracePeriodSeconds: number | undefined): Promise<string> {
     const { access } = this.#options;
+    const { uid = '', creationTimestamp, ownerReferences = [] } = this.#pod?.metadata ?? {};
+    // Only a whole record shows that a pod has no owner.
+    if (creationTimestamp !== undefined && ownerReferences.length === 0)
+      throw new LaunchError(`the pod ${this.pod} is not deleted, because no controller such as a Deployment would make it again`);
     this.exitExpected = true;
     const core = access.config.makeApiClient(CoreV1Api);
     const deleted = core.deleteNamespacedPod({
       name: this.pod,
       namespace: access.namespace,
       ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }),
+      // Another pod may have the name by now. The server ignores the query if there is a body.
+      body: { preconditions: { uid }, ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }) },
     });
     await answered(access, `delete the pod ${this.pod}`, deleted);
     return this.ended;
