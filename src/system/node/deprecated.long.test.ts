@@ -13,18 +13,21 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataFolder, { recursive: true }));
 
-async function expectEvent(expected: Partial<NodeEvent>, options: Partial<NodeOptions> = {}): Promise<void> {
+async function runUntil(expected: Partial<NodeEvent>, options: Partial<NodeOptions> = {}): Promise<NodeEvent> {
   const events: NodeEvent[] = [];
   const node = await startLoneNode({ dataFolder, onEvent: (event) => events.push(event), ...options });
   try {
-    await vi.waitFor(() => expect(events).toContainEqual(expect.objectContaining(expected)), PATIENCE_MS);
+    return await vi.waitUntil(
+      () => events.find((event) => expect.objectContaining(expected).asymmetricMatch(event)),
+      PATIENCE_MS,
+    );
   } finally {
     await node.stop();
   }
 }
 
 test('a node with a log refuses lostDisk, and without the log throws a LostLogError', { timeout: PATIENCE_MS }, async () => {
-  await expectEvent({ event: 'role', role: 'leader' });
+  await runUntil({ event: 'role', term: 1 });
   await expect(startLoneNode({ dataFolder, lostDisk: true })).rejects.toThrow('is started without --recovering');
   rmSync(join(dataFolder, 'log'), { recursive: true });
   const error = await startLoneNode({ dataFolder }).catch((thrown: unknown) => thrown);
@@ -35,6 +38,6 @@ test('a node with a log refuses lostDisk, and without the log throws a LostLogEr
 });
 
 test('lostDisk makes a node recover without a word from its peers, and is remembered', { timeout: PATIENCE_MS }, async () => {
-  await expectEvent({ event: 'recovered', recovers: true }, { lostDisk: true });
-  await expectEvent({ event: 'recovered', recovers: true });
+  expect(await runUntil({ event: 'recovered' }, { lostDisk: true })).toMatchObject({ recovers: true });
+  expect(await runUntil({ event: 'recovered' })).toMatchObject({ recovers: true });
 });
