@@ -78,6 +78,34 @@ test('a slow read holds up no other, and its reader is killed only when its call
   expect(trips.map(({ signal }) => signal?.aborted)).toEqual([true, false]);
 });
 
+test('of two long reads, one gives way to a read that waits, and starts again when the other has ended', async () => {
+  const { add, pass, trips, ended } = readsOf();
+  for (const sql of ['first', 'second']) add(sql);
+  await pass(20);
+  await pass(2_000);
+  expect(trips.map(({ signal }) => signal?.aborted)).toEqual([false, false]);
+  add('quick');
+  await pass(20);
+  expect(trips.map(({ signal }) => signal?.aborted)).toEqual([false, true, false]);
+  for (const at of [2, 0, 3]) {
+    trips[at]?.answer();
+    trips[at]?.end();
+    await pass(20);
+  }
+  expect(trips.map(({ reads }) => reads)).toEqual(['first second', 'second', 'quick', 'second']);
+  expect(ended).toEqual(['quick', 'first', 'second']);
+});
+
+test('a read does not wait behind many long ones', async () => {
+  const { add, pass, trips } = readsOf();
+  for (let count = 0; count < 200; count++) add('long');
+  await pass(20);
+  await pass(100);
+  add('quick');
+  await pass(420);
+  expect(trips.at(-1)?.reads).toMatch(/^quick long/);
+});
+
 test('a read waits while its caller takes no answers, and one that was given up never runs', async () => {
   const { reads, add, trips, ended } = readsOf();
   const taken = Promise.withResolvers<void>();

@@ -1,6 +1,6 @@
 // Reads this node's database. Lookups run in the node's own thread, for a short time in each turn
 // of the event loop. Other reads go to reader processes, and those that wait together share a round
-// trip.
+// trip. Only one of the two readers may stay with a long read while other reads wait.
 
 import { known } from '../../runtime/assert.ts';
 import { type Clock, every } from '../../runtime/clock.ts';
@@ -18,6 +18,9 @@ const LOOKUPS_MS = 2;
 /** A read that runs this long is slow. The reads after it may then take another reader. */
 const SLOW_MS = 20;
 
+/** A read that runs this long gives way if the other reader has a long read too. */
+const LONG_MS = 500;
+
 /** Limits per round trip. Reads that a reader skips are resent, so sending must be cheap. */
 const TRIP_READS = 64;
 const TRIP_BYTES = 64 << 10;
@@ -31,6 +34,8 @@ export interface LocalRead extends Read {
   readonly reject: (error: unknown) => void;
   /** Set by LocalReads when the caller stops waiting. */
   isOver?: boolean;
+  /** Set by LocalReads when the read was stopped to make room. It then starts again later. */
+  gaveWay?: boolean;
 }
 
 export interface LocalReadsOptions {
@@ -48,6 +53,8 @@ export class LocalReads {
   readonly #line = new Map<LocalRead, readonly LocalRead[] | undefined>();
   #spentMs = 0;
   #awaitsReader = false;
+  /** The one long read that keeps its reader. */
+  #long: LocalRead | undefined;
 
   constructor(options: LocalReadsOptions) {
     this.#options = options;
@@ -115,8 +122,19 @@ export class LocalReads {
     read.reject(error);
   }
 
+  /** The reads that could start now. */
   *#waiting(): Generator<LocalRead> {
-    for (const [read, trip] of this.#line) if (trip === undefined) yield read;
+    for (const [read, trip] of this.#line) if (trip === undefined && !(read.gaveWay && this.#long)) yield read;
+  }
+
+  /**
+   * The order in which reads start. While long reads pile up, the newest come first: each older one
+   * may be another long read, and it takes LONG_MS to find out.
+   */
+  #nextReads(): Iterable<LocalRead> {
+    return this.#long !== undefined && [...this.#line.keys()].some((read) => read.gaveWay === true && read !== this.#long)
+      ? [...this.#waiting()].reverse()
+      : this.#waiting();
   }
 
   #dispatch(): void {
@@ -140,12 +158,14 @@ export class LocalReads {
   #nextTrip(): readonly LocalRead[] {
     const trip: LocalRead[] = [];
     let bytes = 0;
-    for (const read of this.#waiting()) {
+    for (const read of this.#nextReads()) {
+      if (read.gaveWay && trip.length > 0) break;
       if (!this.#hasRoom(read)) continue;
       this.#line.set(read, trip);
       trip.push(read);
+      if (read.gaveWay) this.#long = read;
       bytes += sizeOf(read);
-      if (trip.length === TRIP_READS || bytes > TRIP_BYTES) break;
+      if (read.gaveWay || trip.length === TRIP_READS || bytes > TRIP_BYTES) break;
     }
     return trip;
   }
@@ -159,8 +179,8 @@ export class LocalReads {
     const running = () => known(trip[at], 'a reader answers each read once');
     const stopWatching = every(clock, SLOW_MS, () => {
       if (clock.now() - beganMs < SLOW_MS) return;
-      if (running().isOver) kill.abort();
       this.#release(trip, at + 1);
+      if (running().isOver || (clock.now() - beganMs >= LONG_MS && this.#givesWay(running()))) kill.abort();
       this.#dispatch();
     });
     const onOutcome = (outcome: StatementOutcome) => {
@@ -169,9 +189,20 @@ export class LocalReads {
       at++;
     };
     for (const { trace } of trip) trace?.beginRead();
-    await reader.queryAll(trip, onOutcome, kill.signal).catch((error: unknown) => this.#fail(running(), error));
+    await reader.queryAll(trip, onOutcome, kill.signal).catch((error: unknown) => {
+      if (!kill.signal.aborted) this.#fail(running(), error);
+    });
     stopWatching();
+    if (this.#long !== undefined && trip.includes(this.#long)) this.#long = undefined;
     this.#release(trip, at);
+  }
+
+  /** Decides whether a long read must stop. One always goes on, so each gets its turn. */
+  #givesWay(read: LocalRead): boolean {
+    this.#long ??= read;
+    if (this.#long === read || this.#waiting().next().done === true) return false;
+    read.gaveWay = true;
+    return true;
   }
 
   /** Requeues the reads of a trip, from position `from` on. They keep their places. */
