@@ -8,6 +8,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { mayCall, NO_TOKEN, type ServerTls } from '../rpc/access.ts';
 import { RpcError, toRpcError } from '../rpc/errors.ts';
 import type { ClusterBackend, QueryBackend } from '../rpc/backend.ts';
+import { limitConnections } from '../rpc/connection-limit.ts';
 import { readMemberChange } from '../rpc/operator-server.ts';
 import { ListenError } from '../rpc/server.ts';
 import { readQuery, writeValue } from '../rpc/wire.ts';
@@ -31,9 +32,6 @@ export interface HttpBackend extends QueryBackend, Pick<ClusterBackend, 'changeM
   readonly defect: string | undefined;
   metrics(accept: string | undefined): Promise<{ readonly contentType: string; readonly text: string }>;
 }
-
-/** Further connections are closed at once. */
-const MOST_CONNECTIONS = 4_096;
 
 export interface HttpServerOptions {
   /** 'host:port'; port 0 picks a free one. */
@@ -72,7 +70,7 @@ export async function startHttpServer(options: HttpServerOptions, backend: HttpB
   });
   // A client that sends its request byte by byte must not hold a socket for ever.
   server.requestTimeout = 30_000;
-  server.maxConnections = MOST_CONNECTIONS;
+  limitConnections(server);
   const at = address.lastIndexOf(':');
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) => reject(new ListenError(`cannot listen on ${address}: ${error.message}`, { cause: error })));

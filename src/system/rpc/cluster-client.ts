@@ -3,6 +3,7 @@
 import type { Client, Metadata, MethodDefinition } from '@grpc/grpc-js';
 import { known } from '../../runtime/assert.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
+import { machineTime } from '../../runtime/machine-time.ts';
 import { type ClientAccess, metadataOf } from './access.ts';
 import type { Leadership, MemberChange, Members } from './backend.ts';
 import { clusterService } from './contract.ts';
@@ -71,7 +72,7 @@ async function askLeader<Request, Response>(
     try {
       const client = await connectChannel(endpoint, { ...options, timeoutMs: Math.max(1, Math.min(remainingMs, 1_000)) });
       try {
-        return await callUnary(client, method, request, metadataOf(options), clock.wallTime() + remainingMs);
+        return await callUnary(client, method, request, metadataOf(options), machineTime() + remainingMs);
       } finally {
         client.close();
       }

@@ -86,6 +86,14 @@ test('a unary call is answered, and its failure carries the registry in its trai
   expect(invalid.code).toBe(status.INVALID_ARGUMENT);
 });
 
+test('a wall clock that is an hour behind does not keep a session from opening', async () => {
+  const node = await fakeNode(async () => ({}));
+  const clock = { ...systemClock, wallTime: () => systemClock.wallTime() - 3_600_000 };
+  const opened = await openSession(node.endpoint, { clock, timeoutMs: 30_000 });
+  cleanups.push(() => opened.close());
+  expect(await opened.submit({ query: 'select 1' }, 30_000)).toMatchObject({ nodeId: 'fake' });
+});
+
 test('the deadline of the call shortens the deadline of the query', async () => {
   const node = await fakeNode(async () => ({}));
   await executeQuery(clientOf(node), 'select 1', systemClock.wallTime() + 2_000);

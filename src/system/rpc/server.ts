@@ -15,9 +15,11 @@ import {
 import { HealthImplementation } from 'grpc-health-check';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { machineTime } from '../../runtime/machine-time.ts';
 import type { Message, NodeId } from '../raft/protocol.ts';
 import { mayCall, NO_TOKEN, serverCredentials, type ServerTls } from './access.ts';
 import type { ClusterBackend, QueryBackend } from './backend.ts';
+import { limitConnections } from './connection-limit.ts';
 import {
   HEADERS,
   type PeerFrame,
@@ -132,7 +134,7 @@ interface RpcServerOptions {
   readonly tls?: ServerTls | undefined;
   /** Token that clients must present. Default: none. */
   readonly token?: string | undefined;
-  /** Further connections are closed at once. Default 4,096. */
+  /** Further connections are closed at once. Default 4,096, or fewer; see connection-limit.ts. */
   readonly mostConnections?: number;
   readonly meter?: StreamMeter;
   readonly clock: Clock;
@@ -169,7 +171,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     });
   });
 
-  limitConnections(server, options.mostConnections ?? 4_096);
+  for (const listener of listenersOf(server)) limitConnections(listener, options.mostConnections);
 
   let isServing = false;
   return {
@@ -204,7 +206,7 @@ function serveQueries(server: Server, options: RpcServerOptions, refusalOf: (met
       }
       const cancelled = new AbortController();
       call.on('cancelled', () => cancelled.abort(new RpcError('cancelled', 'the caller cancelled')));
-      executeUnary(query, call, cancelled.signal, options.clock).then(
+      executeUnary(query, call, cancelled.signal).then(
         (answer) => callback(null, answer),
         (error: unknown) => callback(writeStatus(toRpcError(error))),
       );
@@ -228,10 +230,10 @@ function serveQueries(server: Server, options: RpcServerOptions, refusalOf: (met
   });
 }
 
-/** grpc-js has no such limit, but Node's servers inside it do. */
-function limitConnections(server: Server, mostConnections: number): void {
+/** grpc-js has no limit on connections, but Node's servers inside it do. */
+function listenersOf(server: Server): Iterable<NetServer> {
   const { http2Servers } = server as unknown as { readonly http2Servers: ReadonlyMap<NetServer, unknown> };
-  for (const listener of http2Servers.keys()) listener.maxConnections = mostConnections;
+  return http2Servers.keys();
 }
 
 function countWhileOpen(call: ServerDuplexStream<unknown, unknown>, transport: 'grpc' | 'peer', meter: StreamMeter): void {
@@ -249,12 +251,11 @@ async function executeUnary(
   backend: QueryBackend,
   call: ServerUnaryCall<WireQueryRequest, WireQueryResponse>,
   signal: AbortSignal,
-  clock: Clock,
 ): Promise<WireQueryResponse> {
   const query = readQuery(call.request);
   // Respects gRPC's own deadline if that is sooner.
   const deadline = call.getDeadline();
-  const remainingMs = (typeof deadline === 'number' ? deadline : deadline.getTime()) - clock.wallTime();
+  const remainingMs = (typeof deadline === 'number' ? deadline : deadline.getTime()) - machineTime();
   if (remainingMs <= 0) throw new RpcError('expired', 'the deadline had passed on arrival');
   const timeoutMs = Math.min(query.timeoutMs, remainingMs);
   return writeAnswer(await backend.execute({ ...query, timeoutMs }, { signal, context: call.metadata, called: call.getHost() }));

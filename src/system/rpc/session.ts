@@ -220,11 +220,11 @@ export function connectChannel(
     const secure = secureChannel(endpoint, tls);
     const client = new Client(endpoint, secure.credentials, { ...CHANNEL_OPTIONS, ...secure.options });
     const channel = client.getChannel();
-    const deadline = clock.wallTime() + options.timeoutMs;
     let settled = false;
     const settle = (failure?: string) => {
       if (settled) return;
       settled = true;
+      cancelTimer();
       unlisten?.();
       if (failure === undefined) {
         resolve(client);
@@ -233,6 +233,8 @@ export function connectChannel(
       client.close();
       reject(new RpcError('connect-failed', `${endpoint}: ${failure}`));
     };
+    // A deadline of grpc-js is a date, so it would depend on the wall clock.
+    const cancelTimer = clock.schedule(options.timeoutMs, () => settle(`no connection within ${options.timeoutMs} ms`));
     const unlisten = signal && onAbort(signal, () => settle('connecting was cancelled'));
     const watch = () => {
       if (settled) return;
@@ -240,10 +242,7 @@ export function connectChannel(
       if (state === connectivityState.READY) settle();
       else if (state === connectivityState.TRANSIENT_FAILURE)
         settle(`the connection was refused or broke${tls ? ', or the certificate is not trusted' : ''}`);
-      else
-        channel.watchConnectivityState(state, deadline, (error) =>
-          error ? settle(`no connection within ${options.timeoutMs} ms`) : watch(),
-        );
+      else channel.watchConnectivityState(state, Infinity, watch);
     };
     watch();
   });

@@ -1,0 +1,39 @@
+// Limits the connections of a node's servers, so that its log, database and peers always get file
+// descriptors.
+
+import { readFileSync } from 'node:fs';
+import type { Server } from 'node:net';
+
+const MOST_CONNECTIONS = 4_096;
+
+/** Descriptors for everything but incoming connections. A node of three needs about 50. */
+const RESERVED_FILES = 128;
+
+/** gRPC and HTTP have equal shares, so that clients of HTTP cannot lock out the peers. */
+const SERVERS = 2;
+
+/** Enough for the peers of the largest cluster, and some clients. */
+const LEAST_CONNECTIONS = 16;
+
+/** Makes `server` close further connections at once. Follows the limit of the running process. */
+export function limitConnections(server: Server, most = MOST_CONNECTIONS, openFiles = openFilesLimit): void {
+  const adjust = () => {
+    const files = openFiles();
+    if (files === undefined) return;
+    const share = Math.max(LEAST_CONNECTIONS, Math.floor((files - RESERVED_FILES) / SERVERS));
+    server.maxConnections = Math.min(most, share);
+  };
+  server.maxConnections = most;
+  adjust();
+  server.on('connection', adjust).on('drop', adjust);
+}
+
+/** How many files this process may open. Undefined without /proc, or without a free descriptor. */
+function openFilesLimit(): number | undefined {
+  try {
+    const soft = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1];
+    return soft === undefined ? undefined : Number(soft);
+  } catch {
+    return undefined;
+  }
+}
