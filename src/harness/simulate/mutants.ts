@@ -80,7 +80,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'system/raft/replication',
     change: [
       `for (const [id, other] of leader.followers) {
-        if (id !== to && (other.answeredRound < round || other.matchIndex < upTo)) return {};
+        if (id !== to && !isLearner(state.configuration, id) && (other.answeredRound < round || other.matchIndex < upTo)) return {};
       }`,
       `let confirmed = 1;
       for (const [id, other] of leader.followers) if (id !== to && other.answeredRound >= round) confirmed++;
@@ -190,7 +190,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'transfer-too-early',
     about: 'a leader hands over before its heir has the whole log',
     file: 'system/raft/transfer',
-    change: ['if (matchIndex < lastIndex || state.appliedIndex < lastIndex) return;', ''],
+    change: ['if (matchIndex < lastIndex || (state.appliedIndex < lastIndex && !isBehind(state, leader))) return;', ''],
   },
   {
     name: 'transfer-for-ever',

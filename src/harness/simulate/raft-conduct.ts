@@ -2,6 +2,7 @@
 // Deciding on too little evidence rarely does harm, so the outcome alone would not show it.
 
 import type { Clock } from '../../runtime/clock.ts';
+import { isVoter } from '../../system/raft/configuration.ts';
 import { sizeOf } from '../../system/raft/log.ts';
 import type { RaftOptions } from '../../system/raft/options.ts';
 import type { Effect, Input, Message, NodeId, RaftEvent } from '../../system/raft/protocol.ts';
@@ -37,7 +38,7 @@ interface Memory {
   readonly refusals: Map<string, (() => never) | undefined>;
   /** Terms whose leader asked this node to stand for election in the next term. */
   readonly toldInTerms: Set<number>;
-  /** Tick at which it was last asked to hand over its leadership. */
+  /** Last tick at which it was asked to hand over its leadership, or had a reason of its own. */
   transferTick: number;
   /** Ticks for which it has led without being a voter. */
   oustedTicks: number;
@@ -148,6 +149,9 @@ export class RaftConduct {
     }
     if (input.type === 'propose') this.#checkBacklog(view, effects, appliedIndex());
     if (input.type === 'tick') this.#checkOusted(view, memory);
+    // A leader may hand over while the next entry for its state machine is of a former term.
+    if (input.type === 'tick' && view.role === 'leader' && (view.log[appliedIndex()]?.term ?? Infinity) < view.hardState.term)
+      memory.transferTick = memory.tick;
     if (input.type === 'tick' && view.role === 'leader' && this.#checkQuorum) {
       const heard = this.#who(view, memory, ({ tick }) => memory.tick - tick <= this.#electionMaxTicks);
       if (!this.#properties.canDecide(view, heard))
@@ -371,7 +375,10 @@ export class RaftConduct {
     const earlier = (reason: string): never =>
       fail('recovers from a lost disk', `${view.id} ends its recovery in term ${term}: ${reason}`);
     for (const [votedIn, candidate] of view.votes) {
-      if (votedIn > term) earlier(`it had voted for ${candidate} in term ${votedIn}`);
+      if (votedIn <= term) continue;
+      if (isVoter(this.#properties.configurationOf(view), candidate)) earlier(`it had voted for ${candidate} in term ${votedIn}`);
+      // A former voter cannot win any more. If it did, two leaders in one term would show it.
+      view.votes.delete(votedIn);
     }
     // A vote for another candidate of this term is void: a majority elected the leader without it.
     if (leaderId !== undefined) view.votes.set(term, leaderId);

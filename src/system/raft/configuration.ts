@@ -13,6 +13,11 @@ export function isVoter({ voters, outgoing = [] }: Configuration, id: NodeId): b
   return voters.includes(id) || outgoing.includes(id);
 }
 
+/** A voter that becomes a learner is none until the change is complete. */
+export function isLearner(configuration: Configuration, id: NodeId): boolean {
+  return configuration.learners?.includes(id) === true && !isVoter(configuration, id);
+}
+
 /**
  * Whether both have the same voters and learners, in any order. False while either is in
  * transition.

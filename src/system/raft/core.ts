@@ -39,7 +39,7 @@ import {
 } from './roles.ts';
 import { compact, onSnapshotReceived } from './snapshot.ts';
 import { State } from './state.ts';
-import { advanceTransfer, expireTransfer, onTimeoutNow, transferLeadership } from './transfer.ts';
+import { advanceTransfer, expireTransfer, handOverIfBehind, onTimeoutNow, transferLeadership } from './transfer.ts';
 import type { Leader } from './state.ts';
 
 export { type RaftOptions, RaftOptionsError } from './options.ts';
@@ -235,6 +235,7 @@ export class RaftCore {
       expireTransfer(state, leader);
       stepDownWithoutQuorum(state, leader);
       stepDownWithStalledDisk(state, leader);
+      handOverIfBehind(state, leader);
     } else if (state.nowTick >= state.electionTick && !state.mayStand) {
       if (state.leader !== undefined) becomeFollower(state, state.term, undefined);
       state.resetElectionTimer();

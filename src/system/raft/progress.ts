@@ -32,6 +32,8 @@ export class Progress {
   answeredRound = 0;
   /** Answers to earlier broadcasts don't count, because the follower joined later. */
   sinceRound = 0;
+  /** How far the follower's state machine was at its last answer. */
+  appliedIndex = 0;
   /** The leader's tick at the last answer. */
   heardTick: number;
   /** Identifies the follower's disk; see recovery.ts. */

@@ -111,6 +111,8 @@ export type Message = Envelope &
         readonly round: number;
         readonly accepted: true;
         readonly matchIndex: number;
+        /** How far the follower's state machine is. Without it, no leader hands over for that. */
+        readonly appliedIndex?: number;
         readonly recovery?: Recovery;
       }
     /** Also tells a leader of an older term about the new one. Round and indexes are 0 then. */

@@ -6,7 +6,7 @@
 //
 // Call the node X, and "the former X" what it was before the loss. The recovery ends when:
 // - a leader L of term T has heard of it, and has then appended an empty entry E;
-// - *every* other node has answered L in T since, and has E on disk;
+// - *every* other voter has answered L in T since, and has E on disk, as L has;
 // - X has on disk L's log up to E, and term T with a vote for L.
 //
 // Why this is enough:
@@ -30,14 +30,19 @@
 //    and has answered in T, so V <= T.
 // 4. Entries. Q includes a node that still has its disk. The argument of (2) needs only that one.
 //
-// If members change meanwhile, "every other node" means every node to which L sends its log:
-// 5. Z may have left the cluster and no longer answer L. To win, Z needs a majority of its former
-//    voters. The entry that removed Z needed one too, so some node took part in both. If it stored
-//    the entry first, it refuses to vote for Z, whose log lacks the entry. If it is the former X
-//    and voted first, V is not above the term of that entry, which L has.
+// If members change, "every other voter" means every node to which L sends its log, except for the
+// learners of L's latest configuration. So Z need not answer if it has left, or is a learner:
+// 5. Z may have been a voter before. To win, Z needs a majority of its former voters. The entry
+//    that removed Z from them needed one too, so some node took part in both. If it stored the
+//    entry first, it refuses to vote for Z, whose log lacks the entry. If it voted first, V is not
+//    above the term of that entry, which L has.
 // 6. Z may have the entry that removed it, and stand because it has not heard of the commit. If Z
 //    received E, it was still in T after the loss, so V <= T. If not, every node that has E refuses
 //    to vote for Z, and none of them had voted above T before it stored E.
+// 7. Z may be a voter in a configuration that L lacks. If a leader after T made it, that leader was
+//    elected before the loss, so one of L's voters is beyond T and does not answer. If a leader
+//    before T made it, it was never committed, and Z also needs a majority of the voters before it.
+//    These are L's voters, who refuse Z as in (6), or they were replaced since, as in (5).
 //
 // If a majority has lost its disks, committed entries may be gone, and no leader can be elected any
 // more. One that was elected before can still bring the others back. `incarnation` separates the
@@ -98,8 +103,6 @@ export function finishRecovery(state: State, follower: Follower): void {
   if (recovery === undefined || recovery.over || recovery.reported || leader === undefined || goal === undefined) return;
   if (Math.min(follower.matchedIndex, persistence.durableIndex) < goal) return;
   if (state.votedFor === undefined) state.setHardState(state.term, leader);
-  // Never true: a recovering node votes only here, and a term has one leader.
-  if (state.votedFor !== leader) return;
   if (!persistence.hardStateIsDurable) return;
   recovery.reported = true;
   state.emit({ type: 'recovered', index: persistence.durableIndex });

@@ -2,6 +2,7 @@
 // accepts and acknowledges.
 
 import { known } from '../../runtime/assert.ts';
+import { isLearner } from './configuration.ts';
 import { requestLease } from './lease.ts';
 import type { Progress } from './progress.ts';
 import type { Entry, EntryKind, Message, NodeId, Recovery } from './protocol.ts';
@@ -55,7 +56,7 @@ function sendAppend(state: State, leader: Leader, to: NodeId, previousIndex: num
     commitIndex: state.commitIndex,
     round: leader.round,
     ...(previousIndex === base.index && base.index > 0 && { isBase: true as const }),
-    ...recoveryGoal(leader, to),
+    ...recoveryGoal(state, leader, to),
   });
 }
 
@@ -68,6 +69,7 @@ export function onAppendResponse(state: State, leader: Leader, progress: Progres
   progress.answeredRound = Math.max(progress.answeredRound, message.round);
   if (message.accepted) {
     progress.accepted(message.matchIndex);
+    progress.appliedIndex = message.appliedIndex ?? 0;
   } else {
     const agreeIndex = state.log.lastIndexUpToTerm(message.hintIndex, message.hintTerm);
     if (!progress.rejected(message.rejectedIndex, agreeIndex, state.log.base.index)) return;
@@ -156,6 +158,7 @@ function acknowledge(state: State, follower: Follower, leader: NodeId): void {
     round: follower.round,
     accepted: true,
     matchIndex,
+    appliedIndex: state.appliedIndex,
     ...recoveryOf(state),
   });
 }
@@ -183,14 +186,16 @@ export function recoveryOf({ recovery }: State): { readonly recovery?: Recovery 
 }
 
 /**
- * Says how far a recovering follower must catch up, once all other nodes have confirmed the leader.
+ * Says how far a recovering follower must catch up, once all other nodes but the learners have
+ * confirmed the leader.
  */
-function recoveryGoal(leader: Leader, to: NodeId): Pick<AppendRequest, 'recovery'> {
+function recoveryGoal(state: State, leader: Leader, to: NodeId): Pick<AppendRequest, 'recovery'> {
   const progress = leader.followers.get(to);
   if (progress?.recovery === undefined) return {};
   const { round, upTo } = progress.recovery;
+  if (state.persistence.durableIndex < upTo) return {};
   for (const [id, other] of leader.followers) {
-    if (id !== to && (other.answeredRound < round || other.matchIndex < upTo)) return {};
+    if (id !== to && !isLearner(state.configuration, id) && (other.answeredRound < round || other.matchIndex < upTo)) return {};
   }
   return { recovery: { incarnation: progress.incarnation, upTo } };
 }

@@ -63,6 +63,8 @@ function becomeLeader(state: State): void {
     followers: new Map(followers),
     firstIndex,
     ticksSinceHeartbeat: 0,
+    electedTick: state.nowTick,
+    staysUntilTick: 0,
     settledConfigurationIndex: -1,
     round: 0,
     confirming: undefined,

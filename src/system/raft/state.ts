@@ -54,6 +54,9 @@ export interface Leader {
    */
   readonly firstIndex: number;
   ticksSinceHeartbeat: number;
+  readonly electedTick: number;
+  /** Until this tick it does not hand over by itself, because an attempt has just failed. */
+  staysUntilTick: number;
   /** Latest configuration that needs no further step; see membership.ts. */
   settledConfigurationIndex: number;
   /** Number of the latest heartbeat broadcast. */

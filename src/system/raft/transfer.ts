@@ -25,16 +25,37 @@ export function transferLeadership(state: State, to: NodeId | undefined): void {
   role.transfer = { to: heir, deadlineTick: state.nowTick + settings.electionMaxTicks, askedRound: undefined };
 }
 
+/** How long a new leader may apply the entries of former terms, in longest election timeouts. */
+const CATCH_UP_TIMEOUTS = 2;
+
 /**
- * Asks the heir to stand once it has the whole log and no writer waits here any more. Asks again
- * after each heartbeat, which voids the earlier request.
+ * Elections compare logs, so a node can win whose state machine is far behind. It answers nobody
+ * until it has caught up, so it hands over to a follower that has. If all are behind, it stays.
+ */
+export function handOverIfBehind(state: State, leader: Leader): void {
+  if (state.role !== leader || leader.transfer !== undefined || !isBehind(state, leader)) return;
+  if (state.nowTick < leader.staysUntilTick) return;
+  const heir = bestPrepared(state, leader, leader.firstIndex - 1);
+  if (heir === undefined) return;
+  transferLeadership(state, heir);
+  leader.staysUntilTick = state.nowTick + 2 * state.settings.electionMaxTicks;
+}
+
+function isBehind({ appliedIndex, nowTick, settings }: State, { firstIndex, electedTick }: Leader): boolean {
+  return appliedIndex < firstIndex - 1 && nowTick - electedTick >= CATCH_UP_TIMEOUTS * settings.electionMaxTicks;
+}
+
+/**
+ * Asks the heir to stand once it has the whole log and no writer waits here any more. The writers
+ * of a leader that is behind are better off with the heir. Asks again after each heartbeat, which
+ * voids the earlier request.
  */
 export function advanceTransfer(state: State, leader: Leader): void {
   const { transfer, round } = leader;
   if (transfer === undefined || transfer.askedRound === round) return;
   const { lastIndex } = state.log;
   const { matchIndex = 0 } = leader.followers.get(transfer.to) ?? {};
-  if (matchIndex < lastIndex || state.appliedIndex < lastIndex) return;
+  if (matchIndex < lastIndex || (state.appliedIndex < lastIndex && !isBehind(state, leader))) return;
   transfer.askedRound = round;
   leader.hasAskedHeir = true;
   state.send({ type: 'timeout-now', from: state.settings.id, to: transfer.to, term: state.term, round });
@@ -60,10 +81,11 @@ export function onTimeoutNow(state: State, { round }: Extract<Message, { type: '
   becomeCandidate(state, true);
 }
 
-function bestPrepared(state: State, leader: Leader): NodeId | undefined {
+function bestPrepared(state: State, leader: Leader, leastAppliedIndex = 0): NodeId | undefined {
   const isHeard = ({ heardTick }: Progress) => state.nowTick - heardTick <= state.settings.electionMinTicks;
   const [best] = [...leader.followers]
     .filter(([id, progress]) => state.configuration.voters.includes(id) && progress.counts && isHeard(progress))
+    .filter(([, { appliedIndex }]) => appliedIndex >= leastAppliedIndex)
     .sort(([, a], [, b]) => b.matchIndex - a.matchIndex);
   return best?.[0];
 }

@@ -123,7 +123,7 @@ export interface WireRaftMessage {
     recovery?: { incarnation?: number; upTo?: number };
     isBase?: boolean;
   };
-  appendAccepted?: { round?: number; matchIndex?: number; recovery?: WireRecovery };
+  appendAccepted?: { round?: number; matchIndex?: number; appliedIndex?: number; recovery?: WireRecovery };
   appendRejected?: { round?: number; rejectedIndex?: number; hintIndex?: number; hintTerm?: number; recovery?: WireRecovery };
   readIndexRequest?: { requestId?: number };
   timeoutNow?: { round?: number };

@@ -101,7 +101,15 @@ export function writeMessage(message: Message): WireRaftMessage {
     case 'append-response': {
       const recovery = message.recovery && { recovery: message.recovery };
       return message.accepted
-        ? { term, appendAccepted: { round: message.round, matchIndex: message.matchIndex, ...recovery } }
+        ? {
+            term,
+            appendAccepted: {
+              round: message.round,
+              matchIndex: message.matchIndex,
+              appliedIndex: message.appliedIndex ?? 0,
+              ...recovery,
+            },
+          }
         : {
             term,
             appendRejected: {
@@ -163,6 +171,7 @@ export function readMessage(wire: WireRaftMessage, from: NodeId, to: NodeId): Me
       accepted: true,
       round,
       matchIndex: natural(wire.appendAccepted.matchIndex, 'match_index'),
+      appliedIndex: natural(wire.appendAccepted.appliedIndex, 'applied_index'),
       ...readRecovery(wire.appendAccepted),
     };
   }

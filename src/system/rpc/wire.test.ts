@@ -149,7 +149,7 @@ describe('raft messages', () => {
         { ...envelope, type: 'pre-vote-response', granted: random.chance(0.5) },
         { ...envelope, type: 'vote-response', granted: random.chance(0.5) },
         { ...envelope, type: 'append-request', previousIndex, previousTerm: 1, entries, commitIndex: number(), round: number() },
-        { ...envelope, type: 'append-response', accepted: true, round: number(), matchIndex: number() },
+        { ...envelope, type: 'append-response', accepted: true, round: number(), matchIndex: number(), appliedIndex: number() },
         {
           ...envelope,
           type: 'append-response',
@@ -174,6 +174,7 @@ describe('raft messages', () => {
           ...envelope,
           type: 'append-response',
           accepted: true,
+          appliedIndex: number(),
           round: number(),
           matchIndex: number(),
           recovery: { incarnation: random.integer(1, 2 ** 45), over: random.chance(0.5) },

@@ -5,7 +5,7 @@
 import { assert, known } from '../../../runtime/assert.ts';
 import { Random } from '../../../runtime/random.ts';
 import { RaftCore } from '../core.ts';
-import type { Base, Effect, Entry, HardState, Input, Message, NodeId } from '../protocol.ts';
+import type { Base, Effect, Entry, HardState, Input, Message, NodeId, Recovery } from '../protocol.ts';
 import { formatEffect, formatEntries, formatMessage } from '../format.ts';
 
 interface Node {
@@ -25,6 +25,7 @@ interface Node {
   unapplied: Entry[];
   /** The index of a snapshot that is to be installed. */
   snapshot: number | undefined;
+  recovery?: Recovery;
 }
 
 type Options = Partial<Record<'preVote' | 'checkQuorum', boolean>> &
@@ -44,6 +45,7 @@ type Options = Partial<Record<'preVote' | 'checkQuorum', boolean>> &
  * deliver [a->b|->b|a->]...             messages queued on these links, or on all links
  * drop [a->b|->b|a->]...
  * duplicate [a->b|->b|a->]...           queued messages will be delivered twice
+ * hold [a->b|->b|a->]... / release      queued messages wait aside, and are queued again later
  * settle                                delivers until nothing waits
  * elect a [b c]                         b and c elect a (others hear nothing), or all do. One
  *                                       heartbeat spreads the commit index. Says only who leads
@@ -53,6 +55,8 @@ type Options = Partial<Record<'preVote' | 'checkQuorum', boolean>> &
  * compact a 5                           a's state machine is durable up to index 5
  * snapshot a->b                         b receives a copy of a's state machine
  * forget a                              a crashes and restarts with an empty state machine
+ * lose-disk a                           a restarts with nothing, and must recover
+ * quietly COMMAND                       says nothing of what happens
  * slow-disk a / sync a [N]              sync ends the oldest N writes, or all
  * slow-apply a / apply a
  * crash a / restart a                   a crash loses what was not synced
@@ -62,6 +66,7 @@ type Options = Partial<Record<'preVote' | 'checkQuorum', boolean>> &
 export class TranscriptCluster {
   readonly #nodes = new Map<NodeId, Node>();
   #waiting: Message[] = [];
+  #held: Message[] = [];
   #options: Options = {};
   #output: string[] = [];
   #nextProposal = 1;
@@ -90,6 +95,18 @@ export class TranscriptCluster {
         return this.#take(words).forEach((message) => this.#deliver(message));
       case 'drop':
         return this.#take(words).forEach((message) => this.#say(`lost: ${formatMessage(message)}`));
+      case 'hold':
+        this.#held.push(...this.#take(words));
+        return undefined;
+      case 'release':
+        this.#waiting.push(...this.#held.splice(0));
+        return undefined;
+      case 'quietly':
+        this.#perform(first, words.slice(1));
+        this.#output = [];
+        return undefined;
+      case 'lose-disk':
+        return this.#loseDisk(this.#node(first));
       case 'settle':
         while (this.#waiting.length > 0) this.#deliver(known(this.#waiting.shift(), 'not empty'));
         return undefined;
@@ -151,6 +168,7 @@ export class TranscriptCluster {
   #cluster(words: string[]): void {
     this.#nodes.clear();
     this.#waiting = [];
+    this.#held = [];
     const limit = (name: string) => words.find((word) => word.startsWith(name))?.slice(name.length);
     this.#options = {
       preVote: !words.includes('no-pre-vote'),
@@ -191,6 +209,15 @@ export class TranscriptCluster {
     this.#output = [];
   }
 
+  #loseDisk(node: Node): void {
+    assert(node.base.index === 0, 'only a whole log says who founded the cluster');
+    node.hardState = { term: 0, votedFor: undefined };
+    node.entries = [];
+    node.appliedIndex = 0;
+    node.recovery = { incarnation: (node.recovery?.incarnation ?? 0) + 1, over: false };
+    this.#start(node);
+  }
+
   #start(node: Node): void {
     node.unsynced = [];
     node.unapplied = [];
@@ -207,6 +234,7 @@ export class TranscriptCluster {
       // A fixed timeout of 15 ticks, so that the transcript decides who stands for election.
       electionTimeoutMs: { min: 150, max: 150 },
       ...this.#options,
+      ...(node.recovery && { recovery: node.recovery }),
     });
     this.#say(statusOf(node));
   }
@@ -280,6 +308,10 @@ export class TranscriptCluster {
     }
     if (!node.slowDisk && effects.some(({ type }) => type === 'persist')) this.#sync(node, Number.POSITIVE_INFINITY);
     if (!node.slowApply && effects.some(({ type }) => type === 'apply' || type === 'install-snapshot')) this.#apply(node);
+    if (node.recovery && effects.some(({ type }) => type === 'recovered')) {
+      node.recovery = { ...node.recovery, over: true };
+      this.#step(node, { type: 'recovery-recorded' }, `${node.id} has recorded its recovery`);
+    }
   }
 
   #delete(node: Node, upTo: number): void {
