@@ -1,9 +1,8 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
-import { errorMessage } from '../runtime/error-message.ts';
 import { EXIT } from '../harness/report/exit.ts';
 import { formatBytes } from '../harness/report/numbers.ts';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
@@ -13,6 +12,7 @@ import type { AccessFiles } from '../system/rpc/access-files.ts';
 import type { MemberChange } from '../system/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../system/rpc/cluster-client.ts';
 import { prepareTls } from './cluster-access.ts';
+import { bringBack } from './cluster-restart.ts';
 import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from './command.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER, ENDPOINTS_FILE, type RunningCluster } from './running-cluster.ts';
@@ -156,11 +156,8 @@ async function serve(
       // Users may kill a node to see it come back.
       print(`${event.node} ended (${event.how}); starting it again`);
       restarting.add(event.node);
-      void running
-        .restart(event.node)
-        .then(() => print(`${event.node} is back`))
-        .catch((error: unknown) => print(`${event.node} does not start: ${errorMessage(error)}`))
-        .finally(() => restarting.delete(event.node));
+      const options = { restart: (node: string) => running.restart(node), print, clock: systemClock, signal };
+      void bringBack(event.node, options).then(() => restarting.delete(event.node));
     }
   });
   await new Promise<void>((resolve) => {
@@ -194,7 +191,9 @@ async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {
   const path = join(data, 'cluster.json');
   const before = await readFile(path, 'utf8').catch(() => undefined);
   if (before === undefined) {
-    await writeFile(path, JSON.stringify({ nodes }));
+    // A full disk must not leave an empty file, which no later start could read.
+    await writeFile(`${path}.tmp`, JSON.stringify({ nodes }));
+    await rename(`${path}.tmp`, path);
     return true;
   }
   const size = (JSON.parse(before) as { nodes: number }).nodes;
