@@ -1,10 +1,10 @@
 // `windtunnel node`: runs one node of a cluster. Launchers and the container image start it.
 
-import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { EXIT } from '../harness/report/exit.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
+import { readSavedText } from '../runtime/saved-text.ts';
 import { canariesOf } from '../system/node/canary.ts';
 import { Injections, obey } from '../system/node/injections.ts';
 import { readSecret, userSecret } from '../system/node/cluster-secret.ts';
@@ -199,8 +199,8 @@ function clockRatioOf(invocation: Invocation): number | undefined {
   return Number(given);
 }
 
-function pemOf(path: string): Promise<Buffer> {
-  return readFile(path).catch((error: Error) => {
+function pemOf(path: string): Promise<string> {
+  return readSavedText(path).catch((error: Error) => {
     throw new UsageError(`cannot read ${path}: ${error.message}`);
   });
 }

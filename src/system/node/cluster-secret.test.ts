@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { readAccess } from '../rpc/access-files.ts';
 import { readOrMakeSecret, readSecret, userSecret } from './cluster-secret.ts';
 
 let folder: string;
@@ -19,6 +20,16 @@ test('nodes that start at once agree on one secret, which only their user can re
   expect(readdirSync(join(path, '..'))).toEqual(['secret']);
   expect(await readOrMakeSecret(path)).toBe(secrets[0]);
 });
+
+test.each(['utf8', 'utf16le'] as const)(
+  'a secret that Windows saved as %s is the same for nodes and clients',
+  async (encoding) => {
+    const path = join(folder, 'token');
+    writeFileSync(path, '\ufeff0123456789abcdef\r\n', encoding);
+    expect(await readSecret(path)).toBe('0123456789abcdef');
+    expect(await readAccess({ tokenFile: path })).toMatchObject({ token: '0123456789abcdef' });
+  },
+);
 
 test('a user without a home has it in a temporary folder, unless that is open to others', async () => {
   const home = join(folder, 'file');

@@ -6,6 +6,7 @@ import { link, lstat, mkdir, readFile, unlink, writeFile } from 'node:fs/promise
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { readSavedText } from '../../runtime/saved-text.ts';
 
 /** The secret cannot be read or made. The message says which file. */
 export class SecretError extends Error {
@@ -19,7 +20,7 @@ const SHORTEST = 16;
  * @throws SecretError
  */
 export async function readSecret(path: string): Promise<string> {
-  const text = await readFile(path, 'utf8').catch((error: Error) => {
+  const text = await readSavedText(path).catch((error: Error) => {
     throw new SecretError(`cannot read the secret in ${path}: ${error.message}`, { cause: error });
   });
   const secret = text.trim();

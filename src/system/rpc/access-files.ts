@@ -1,6 +1,6 @@
 // Reads the files that a client needs for nodes with TLS or a token.
 
-import { readFile } from 'node:fs/promises';
+import { readSavedText } from '../../runtime/saved-text.ts';
 import type { ClientAccess } from './access.ts';
 
 /** Paths of files. */
@@ -25,7 +25,7 @@ export async function readAccess({ ca, tokenFile }: AccessFiles): Promise<Client
 }
 
 function read(path: string): Promise<string> {
-  return readFile(path, 'utf8').catch((error: Error) => {
+  return readSavedText(path).catch((error: Error) => {
     throw new AccessFileError(`cannot read ${path}: ${error.message}`, { cause: error });
   });
 }
