@@ -22,7 +22,7 @@ export async function declareLostDisk({ log, record, recordFiles }: NodeData, cl
   if (record.recovery?.over === false) return record;
   if (log.hardState.term > 0)
     throw new DataFolderError(
-      'unusable',
+      'not-lost',
       `${recordFiles.path} has a log: a node that did not lose its disk is started without --recovering`,
     );
   await record.beginRecovery(Math.floor(clock.wallTime()));
