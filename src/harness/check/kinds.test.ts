@@ -45,6 +45,15 @@ test.each<[model: string, verdict: string, history: string]>([
   ['versioned-register', 'violated', '0 write [7 [nil 3]] -> [7 [1 3]]; 0 write [7 [nil 4]] -> [7 [1 4]]'],
   ['versioned-register', 'valid', '0 write [nil 3] -> [1 3]; 0? write [nil 4]; 1 read [nil nil] -> [2 4]'],
   ['versioned-register', 'violated', '0 write [nil 3] -> [1 3]; 0 write [nil 4] -> [2 4]; 1 read [nil nil] -> [1 3]'],
+  ['versioned-register', 'valid', '0 write [nil 3] -> [58 3]; 1 read [nil nil] -> [58 3]; 0 write [nil 4] -> [59 4]'],
+  ['versioned-register', 'valid', '0 write [nil 3] -> [0 3]; 1 read [nil nil] -> [0 3]'],
+  [
+    'versioned-register',
+    'valid',
+    '0 write [1 [nil 3]] -> [1 [9 3]]; 0 write [2 [nil 3]] -> [2 [70 3]]; 1 read [2 [nil nil]] -> [2 [70 3]]',
+  ],
+  ['versioned-register', 'violated', '0 write [nil 3] -> [58 3]; 0 write [nil 4] -> [60 4]; 1 read [nil nil] -> [60 4]'],
+  ['versioned-register', 'violated', '0 write [nil 3] -> [nil 3]; 1 read [nil nil] -> [8 3]; 1 read [nil nil] -> [9 3]'],
   // Function names chosen by users, and keys that only the argument of a read shows.
   ['register', 'violated', '0 store 1; 0 store 2; 1 fetch -> 1'],
   ['register', 'valid', '0 writeValue 1; 1 compareAndSet [1 2]; 1 readValue -> 2'],
@@ -232,4 +241,15 @@ test.each<[consistency: ConsistencyModel, verdict: string, history: string]>([
   expect(checked).toMatchObject({ verdict });
   const [result] = checked.results;
   expect(result !== undefined && 'satisfies' in result && result.satisfies?.includes(consistency)).toBe(verdict === 'valid');
+});
+
+test('a versioned register begins with the given value, at the given version or at any', async () => {
+  const history = asEdn('1 read [nil nil] -> [57 :a]; 0 write [nil 3] -> [58 3]');
+  const verdictWith = async (initial: unknown) => (await check(history, { initial })).verdict;
+  expect(await Promise.all([':a', [57, ':a'], [56, ':a'], ':b'].map(verdictWith))).toEqual([
+    'valid',
+    'valid',
+    'violated',
+    'violated',
+  ]);
 });

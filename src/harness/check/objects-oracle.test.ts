@@ -15,6 +15,7 @@ interface Subject {
   readonly model: HistoryModel;
   readonly step: NaiveModel;
   readonly initial: unknown;
+  readonly otherInitials?: readonly unknown[];
   /** Initial value as the history's header states it. */
   readonly header?: unknown;
   /** Returns an invocation with any possible answer, right or wrong. */
@@ -84,6 +85,8 @@ const SUBJECTS: readonly Subject[] = [
   {
     model: 'versioned-register',
     initial: [0, null],
+    // Six operations cannot reach the answered versions from any other.
+    otherInitials: [-6, -5, -4, -3, -2, -1, 1, 2, 3].map((version) => [version, null]),
     step: (state, { f, input, output, outcome }) => {
       const [version] = state as [number, unknown];
       if (f === 'read') return outcome !== 'ok' || same(state, output) ? { state } : undefined;
@@ -211,7 +214,11 @@ test.each(SUBJECTS.map((subject) => [subject.model, subject] as const))('%s', as
     const results = await check({});
     const verdicts = results.map(({ verdict }) => verdict);
     const operations = (await pairOperations(events)).filter((operation) => !(operation.outcome !== 'ok' && isRead(operation)));
-    const expected = isLinearizable(operations, subject.step, subject.initial, true) ? 'valid' : 'violated';
+    const expected = [subject.initial, ...(subject.otherInitials ?? [])].some((initial) =>
+      isLinearizable(operations, subject.step, initial, true),
+    )
+      ? 'valid'
+      : 'violated';
     const verdict = verdicts.includes('violated') ? 'violated' : verdicts.includes('valid') ? 'valid' : 'unknown';
     if (verdict === 'unknown') {
       // There was nothing that could contradict anything.

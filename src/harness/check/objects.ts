@@ -62,52 +62,68 @@ export function semaphoreModel(name: 'mutex' | 'semaphore', permits: number): Mo
 }
 
 interface Versioned {
-  readonly version: number;
+  /** Null until an operation has shown it. */
+  readonly version: number | null;
   readonly value: unknown;
 }
 
 /**
- * Register with read, write and cas of [version, value]. Every change adds 1 to the version, which
- * starts at 0. Invocations contain no version, and answers may lack it.
+ * Register with read, write and cas of [version, value]. Every change adds 1 to the version.
+ * Invocations contain no version, and answers may lack it.
+ * @param initial a version of null means that the register may begin at any
  */
-export function versionedRegisterModel(initial: unknown): Model {
+export function versionedRegisterModel(initial: Versioned): Model {
   const pairOf = (operation: Operation, value: unknown) =>
     Array.isArray(value) && value.length === 2
       ? (value as [unknown, unknown])
       : refuse(operation, `a value is [version, value], not ${describeValue(value)}`);
   const isSame = (a: unknown, b: unknown) => keyOf(a ?? null) === keyOf(b ?? null);
-  const answeredVersion = (operation: Operation) =>
-    operation.outcome === 'ok' && (operation.output ?? null) !== null ? pairOf(operation, operation.output)[0] : null;
-  return objectModel<Versioned>({
-    name: 'versioned-register',
-    initial: { version: 0, value: initial },
-    role: (operation) => {
-      if (operation.f === 'read') {
-        if (operation.outcome !== 'ok' || (operation.output ?? null) === null) return 'ignored';
-        return pairOf(operation, operation.output).every((part) => part === null) ? 'ignored' : 'required';
-      }
-      if (operation.f !== 'write' && operation.f !== 'cas')
-        refuse(operation, `a register has read, write and cas, not ${operation.f}`);
-      pairOf(operation, operation.input);
-      return roleOfChange(operation);
-    },
-    isBlind: (operation) => operation.f === 'write' && answeredVersion(operation) === null,
-    observes: ({ f }) => f === 'read',
-    step: ({ version, value }, operation) => {
-      const answered = answeredVersion(operation);
-      if (operation.f === 'read') {
-        const [, seen] = pairOf(operation, operation.output);
-        return (answered === null || answered === version) && isSame(seen, value) ? { version, value } : undefined;
-      }
-      if (answered !== null && answered !== version + 1) return undefined;
-      const [, argument] = pairOf(operation, operation.input);
-      if (operation.f === 'write') return { version: version + 1, value: argument };
-      const [from, to] = pairOf(operation, argument);
-      return isSame(from, value) ? { version: version + 1, value: to } : undefined;
-    },
-    describe: ({ f, input, output, outcome }) => {
-      if (f === 'read') return `read -> ${outcome === 'ok' ? describeValue(output) : '?'}`;
-      return `${f} ${describeValue((input as [unknown, unknown])[1])}${outcome === 'ok' && Array.isArray(output) ? ` -> version ${describeValue(output[0])}` : ''}`;
-    },
-  });
+  const answeredVersion = (operation: Operation): number | null => {
+    const version =
+      operation.outcome === 'ok' && (operation.output ?? null) !== null ? pairOf(operation, operation.output)[0] : null;
+    if (version === null || Number.isSafeInteger(version)) return version as number | null;
+    return refuse(operation, `a version is a whole number below 2^53, not ${describeValue(version)}`);
+  };
+  /** The version that the operation found. */
+  const foundVersion = (operation: Operation) => {
+    const answered = answeredVersion(operation);
+    return answered === null || operation.f === 'read' ? answered : answered - 1;
+  };
+  // Versions only grow, so the first operation that shows one has found the lowest.
+  const lowestIn = (operations: readonly Operation[]) =>
+    operations.reduce((lowest, operation) => Math.min(lowest, foundVersion(operation) ?? Infinity), Infinity);
+  const modelWith = (lowest: number) =>
+    objectModel<Versioned>({
+      name: 'versioned-register',
+      initial,
+      role: (operation) => {
+        if (operation.f === 'read') {
+          if (operation.outcome !== 'ok' || (operation.output ?? null) === null) return 'ignored';
+          return pairOf(operation, operation.output).every((part) => part === null) ? 'ignored' : 'required';
+        }
+        if (operation.f !== 'write' && operation.f !== 'cas')
+          refuse(operation, `a register has read, write and cas, not ${operation.f}`);
+        pairOf(operation, operation.input);
+        return roleOfChange(operation);
+      },
+      isBlind: (operation) => operation.f === 'write' && answeredVersion(operation) === null,
+      // A read of the lowest version may be the first to show it, which changes the state.
+      observes: (operation) => operation.f === 'read' && foundVersion(operation) !== lowest,
+      step: ({ version: known, value }, operation) => {
+        const found = foundVersion(operation);
+        if (found !== null && found !== (known ?? lowest)) return undefined;
+        const version = found ?? known;
+        if (operation.f === 'read') return isSame(pairOf(operation, operation.output)[1], value) ? { version, value } : undefined;
+        const next = version === null ? null : version + 1;
+        const [, argument] = pairOf(operation, operation.input);
+        if (operation.f === 'write') return { version: next, value: argument };
+        const [from, to] = pairOf(operation, argument);
+        return isSame(from, value) ? { version: next, value: to } : undefined;
+      },
+      describe: ({ f, input, output, outcome }) => {
+        if (f === 'read') return `read -> ${outcome === 'ok' ? describeValue(output) : '?'}`;
+        return `${f} ${describeValue((input as [unknown, unknown])[1])}${outcome === 'ok' && Array.isArray(output) ? ` -> version ${describeValue(output[0])}` : ''}`;
+      },
+    });
+  return { ...modelWith(Infinity), compile: (operations) => modelWith(lowestIn(operations)).compile(operations) };
 }

@@ -7,8 +7,19 @@ import { type Checker, linearizable, undecidable } from './checker.ts';
 
 export const versionedRegister: Checker = {
   model: 'versioned-register',
-  examine: ({ initial: [first] }) => linearizable(new OperationStore(), [versionedRegisterModel(first ?? null)]),
+  examine: ({ initial: [first] }) => linearizable(new OperationStore(), startsOf(first ?? null).map(versionedRegisterModel)),
 };
+
+/** The initial value is a value at any version, or [version, value]. */
+function startsOf(initial: unknown): { readonly version: number | null; readonly value: unknown }[] {
+  const isVersioned = Array.isArray(initial) && initial.length === 2 && Number.isSafeInteger(initial[0]);
+  if (!isVersioned) return [{ version: null, value: initial }];
+  // The register may also hold pairs, and begin with this one.
+  return [
+    { version: initial[0] as number, value: initial[1] },
+    { version: 0, value: initial },
+  ];
+}
 
 export const kv: Checker = {
   model: 'kv',
