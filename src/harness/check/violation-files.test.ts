@@ -42,9 +42,21 @@ violated:
 
 Times are from the start of the scenario, as in run.json. The node logs are next to this file.
 To check the histories again, in the folder of run.json:
-  npx windtunnel check crash/history-registers.jsonl
+  npx --no-install windtunnel check crash/history-registers.jsonl
 `,
     );
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test('the file hides secrets, and a violation whose file cannot be written is kept', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'windtunnel-violations-'));
+  const violation = check('bank', 'violated', { explanation: 'read -> "password=hunter2"' });
+  try {
+    expect(await writeViolations([violation], { folder, scenario: 'missing', seed: 7, historyFiles: [] })).toEqual([violation]);
+    await writeViolations([violation], { folder, scenario: '.', seed: 7, historyFiles: [] });
+    expect(readFileSync(join(folder, 'violation-bank.txt'), 'utf8')).toContain('read -> "password=***"');
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -2,6 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { hideSecrets } from '../../runtime/secrets.ts';
 import { nameOfCheck } from '../result/evidence.ts';
 import type { CheckResult } from '../result/schema.ts';
 
@@ -14,7 +15,10 @@ export interface ViolationContext {
   readonly historyFiles: readonly string[];
 }
 
-/** Writes `violation-<workload>-<checker>.txt` for each violation. Adds its path to the check. */
+/**
+ * Writes `violation-<workload>-<checker>.txt` for each violation. Adds its path to the check, unless
+ * the file cannot be written.
+ */
 export async function writeViolations(checks: readonly CheckResult[], context: ViolationContext): Promise<CheckResult[]> {
   return Promise.all(
     checks.map(async (check) => {
@@ -22,8 +26,13 @@ export async function writeViolations(checks: readonly CheckResult[], context: V
       if (explanation === undefined) return check;
       const name = ['violation', ...new Set([workload, checker])].join('-');
       const explanationFile = join(context.scenario, `${name}.txt`);
-      await writeFile(join(context.folder, explanationFile), textOf(check, explanation, context));
-      return { ...check, explanationFile };
+      try {
+        await writeFile(join(context.folder, explanationFile), hideSecrets(textOf(check, explanation, context)));
+        return { ...check, explanationFile };
+      } catch {
+        // The check itself has the explanation too, so a full disk loses nothing.
+        return check;
+      }
     }),
   );
 }
@@ -38,7 +47,7 @@ function textOf(check: CheckResult, explanation: string, context: ViolationConte
     '',
     'Times are from the start of the scenario, as in run.json. The node logs are next to this file.',
     ...(historyFiles.length === 0 ? [] : ['To check the histories again, in the folder of run.json:']),
-    ...historyFiles.map((file) => `  npx windtunnel check ${file}`),
+    ...historyFiles.map((file) => `  npx --no-install windtunnel check ${file}`),
   ];
   return `${lines.join('\n')}\n`;
 }
