@@ -69,6 +69,7 @@ type Verdict = CheckerVerdict extends infer Each ? (Each extends unknown ? Omit<
 function verdictOf(answer: CheckAnswer): Verdict {
   if (answer === undefined || answer === true) return { verdict: 'valid' };
   if (answer === false) return violated('it does not hold', []);
+  if (!answer) return violated(`it returned ${inspect(answer)}`, []);
   if (typeof answer === 'string') return violated(answer, []);
   if (isList(answer)) {
     const { length } = answer;
@@ -78,7 +79,7 @@ function verdictOf(answer: CheckAnswer): Verdict {
       answer,
     );
   }
-  if (typeof answer === 'object' && typeof answer?.reason === 'string') return violated(answer.reason, answer.operations ?? []);
+  if (typeof answer === 'object' && typeof answer.reason === 'string') return violated(answer.reason, answer.operations ?? []);
   throw new TypeError(`it must answer true, false, a text, operations or { reason, operations }, not ${inspect(answer)}`);
 }
 
