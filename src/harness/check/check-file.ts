@@ -2,16 +2,21 @@
 
 import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { Budget, BudgetError, requireHeapFor } from '../history/budget.ts';
+import { NEMESIS } from '../history/clients.ts';
 import type { HistoryModel } from '../history/event.ts';
 import { HISTORY_MODELS } from '../history/event.ts';
 import type { HistoryFormat } from '../history/open.ts';
 import { openHistory } from '../history/open.ts';
+import type { HistorySource } from '../history/source.ts';
+import { sourceOf } from '../history/source.ts';
 import { MisfitError } from '../history/translate.ts';
 import type { CheckerResult, Examination, Question } from './checkers/checker.ts';
 import { canShareKeys, examine } from './examination.ts';
 import type { LinearizabilityProgress, LinearizabilityResult } from './linearizability.ts';
+import { describeValue } from './model.ts';
 import type { Evidence } from './operation.ts';
-import { Pairing } from './operation.ts';
+import { OperationList, Pairing } from './operation.ts';
 import { explain, explainAcknowledgedWrites, explainVerdict } from './render.ts';
 import type { Share } from './operation-store.ts';
 import type { ConsistencyModel } from './transactions/consistency.ts';
@@ -48,13 +53,16 @@ export interface CheckFileOptions extends AskedOfFile {
   /** Called from time to time while reading, with the number of operations so far. */
   readonly onRead?: (operations: number) => void;
   readonly onProgress?: (progress: LinearizabilityProgress) => void;
+  /** Heap that the operations may fill, in bytes. Default: half of it. */
+  readonly mostHeapBytes?: number;
   readonly signal?: AbortSignal;
   readonly clock?: Clock;
 }
 
 export interface CheckedFile {
   readonly path: string;
-  readonly format: HistoryFormat;
+  /** 'unread' if a limit ended the reading before the format and the model were known. */
+  readonly format: HistoryFormat | 'unread';
   readonly model: HistoryModel;
   readonly consistency: ConsistencyModel;
   readonly evidence: Evidence;
@@ -74,7 +82,8 @@ export interface CheckedFile {
 export const LEAST_SUCCESSES = 0.1;
 
 /**
- * Reads and checks the history at `path` ('-' is standard input).
+ * Reads and checks the history at `path` ('-' is standard input). The verdict is `unknown` if time
+ * or memory runs out.
  * @throws HistoryFormatError, HistoryStructureError or UnsupportedConsistencyError for an
  * unsuitable history; RangeError for a bad option; Node's error if the file is missing; the
  * signal's reason when aborted
@@ -85,9 +94,24 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   const { timeLimitMs, signal, onProgress, consistency = 'strict-serializable' } = options;
   const begin = clock.now();
   signal?.throwIfAborted();
-  const { format, question, examination, evidence, nilReads, help } = await read(path, consistency, options);
+  const progress: Progress = { format: 'unread', model: options.model ?? 'register', evidence: NO_EVIDENCE };
+  const budget = new Budget({ timeLimitMs, mostHeapBytes: options.mostHeapBytes, signal, clock });
+  let source: HistorySource | undefined;
+  let history: Read;
+  try {
+    source = sourceOf(path, budget);
+    history = await read(source, consistency, options, progress);
+  } catch (error) {
+    if (error instanceof BudgetError) return givenUp({ path, consistency, ...progress }, error.message);
+    throw error;
+  } finally {
+    budget.close();
+    source?.close();
+  }
+  const { examination, notes, help } = history;
   let results: readonly CheckerResult[];
   try {
+    if (examination.sink instanceof OperationList) requireHeapFor(progress.evidence.operations);
     results = await examination.check({
       clock,
       // Leaves the checker a little time in any case, so that it can say what is missing.
@@ -96,27 +120,40 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
       ...(onProgress !== undefined && { onProgress }),
     });
     if (help !== undefined) results = [await help.join(results[0] as LinearizabilityResult)];
+  } catch (error) {
+    if (error instanceof BudgetError) return givenUp({ path, consistency, ...progress }, error.message);
+    throw error;
   } finally {
     await help?.stop();
   }
-  const { operations, succeeded } = evidence;
+  const { operations, succeeded } = progress.evidence;
   const worst = worstOf(results);
   const isThin = worst === 'valid' && succeeded < operations * LEAST_SUCCESSES;
   const reason = `only ${succeeded.toLocaleString('en-US')} of ${operations.toLocaleString('en-US')} operations succeeded`;
   const summary = results.map((result) => summaryOf(result)).join('\n');
   return {
     path,
-    format,
-    model: question.model,
+    ...progress,
     consistency,
-    evidence,
     operations,
     verdict: isThin ? 'unknown' : worst,
     ...(isThin && { reason }),
-    ...(options.nil === undefined && question.nilReadIsUnknown && nilReads > 0 && { note: nilReadsWords(nilReads) }),
+    ...(notes.length > 0 && { note: notes.join('\n') }),
     results,
     summary: isThin ? `unknown: ${reason}\n${summary}` : summary,
   };
+}
+
+/** What is known of a history so far. */
+type Progress = { -readonly [field in 'format' | 'model' | 'evidence']: CheckedFile[field] };
+
+const NO_EVIDENCE: Evidence = { operations: 0, succeeded: 0, failed: 0, unknown: 0, keys: 0 };
+
+/** The verdict on a history for which time or memory did not suffice. */
+function givenUp(known: Progress & Pick<CheckedFile, 'path' | 'consistency'>, reason: string): CheckedFile {
+  const { operations } = known.evidence;
+  const results = [{ checker: 'history', verdict: 'unknown', reason, counts: {} } as const];
+  return { ...known, operations, verdict: 'unknown', reason, results, summary: `unknown: ${reason}` };
 }
 
 /** In many recordings, nil means that the answer was not recorded. */
@@ -138,21 +175,23 @@ function refuseBadOptions({ model, consistency, timeLimitMs }: CheckFileOptions)
 const READS: ReadonlySet<string> = new Set(['read', 'read-all']);
 
 interface Read {
-  readonly format: HistoryFormat;
-  readonly question: Question;
   readonly examination: Examination;
-  readonly evidence: Evidence;
-  readonly nilReads: number;
+  /** What was left out. */
+  readonly notes: readonly string[];
   readonly help: Help | undefined;
 }
 
-async function read(path: string, consistency: ConsistencyModel, options: CheckFileOptions, whole = false): Promise<Read> {
-  const { model, signal, onRead, nil, share } = options;
-  const history = await openHistory(path, {
-    whole,
-    ...(model !== undefined && { model }),
-    ...(signal !== undefined && { signal }),
-  });
+async function read(
+  source: HistorySource,
+  consistency: ConsistencyModel,
+  options: CheckFileOptions,
+  progress: Progress,
+  whole = false,
+): Promise<Read> {
+  const { model, onRead, nil, share } = options;
+  const history = await openHistory(source, { whole, ...(model !== undefined && { model }) });
+  progress.format = history.format;
+  progress.model = history.model;
   const question: Question = {
     model: history.model,
     consistency,
@@ -164,22 +203,31 @@ async function read(path: string, consistency: ConsistencyModel, options: CheckF
   const examination = examine(help === undefined ? question : { ...question, share: help.share });
   const pairing = new Pairing(examination.sink);
   let nilReads = 0;
+  let named: string | undefined;
   try {
     for await (const batch of history.batches) {
-      signal?.throwIfAborted();
+      source.budget.check();
       for (const event of batch) {
         pairing.add(event);
-        if (event.type === 'ok' && (event.value ?? null) === null && READS.has(event.f)) nilReads++;
+        if (event.type !== 'ok') continue;
+        if ((event.value ?? null) === null && READS.has(event.f)) nilReads++;
+        if (typeof event.process === 'string' && event.process !== NEMESIS) named ??= event.process;
       }
-      onRead?.(pairing.evidence.operations);
+      progress.evidence = pairing.evidence;
+      onRead?.(progress.evidence.operations);
     }
   } catch (error) {
     await help?.stop();
     // The beginning of a foreign history was misleading. Read all of it to recognize the format.
-    if (error instanceof MisfitError && !whole) return read(path, consistency, options, true);
+    if (error instanceof MisfitError && !whole) return read(source, consistency, options, progress, true);
     throw error;
   }
-  return { format: history.format, question, examination, evidence: pairing.evidence, nilReads, help };
+  const notes = [
+    nil === undefined && question.nilReadIsUnknown && nilReads > 0 ? nilReadsWords(nilReads) : undefined,
+    history.skipped.note,
+    named && `the operations of process ${describeValue(named)} were left out, because only a number marks a client`,
+  ];
+  return { examination, notes: notes.filter((note) => note !== undefined), help };
 }
 
 function askedIn(options: CheckFileOptions): AskedOfFile {

@@ -2,8 +2,11 @@
 
 import { basename } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
+import { BudgetError } from '../history/budget.ts';
+import { HistoryFormatError } from '../history/event.ts';
 import { isAboutNodes } from '../result/evidence.ts';
 import type { CheckedOperations, CheckResult, ScenarioResult } from '../result/schema.ts';
+import type { CheckedOperation } from '../scenario/checks.ts';
 import { checksOf } from '../scenario/discover.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { workloadKind } from '../scenario/workloads/registry.ts';
@@ -38,10 +41,14 @@ async function checkHistory(path: string, { timeLimitMs, clock }: Limits): Promi
       workload: workloadOf(path),
     }));
   } catch (error) {
-    // A user's client may return anything.
-    if (error instanceof HistoryStructureError) return uncheckedHistories([path], error.message);
+    if (isUnreadable(error)) return uncheckedHistories([path], error.message);
     throw error;
   }
+}
+
+/** A user's client may return anything, of any size. */
+function isUnreadable(error: unknown): error is Error {
+  return error instanceof HistoryStructureError || error instanceof HistoryFormatError || error instanceof BudgetError;
 }
 
 async function runOwnChecks(scenario: ValidScenario, paths: readonly string[], limits: Limits): Promise<CheckResult[]> {
@@ -54,7 +61,13 @@ async function runOwnChecks(scenario: ValidScenario, paths: readonly string[], l
   });
   const wanted = [...ofWorkloads, ...ofScenario];
   if (wanted.length === 0) return [];
-  const operations = (await Promise.all(paths.map((path) => readOperations(path, workloadOf(path))))).flat();
+  let operations: CheckedOperation[];
+  try {
+    operations = (await Promise.all(paths.map((path) => readOperations(path, workloadOf(path))))).flat();
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+    return uncheckedHistories(paths, `the scenario's own checks did not run: ${error.message}`);
+  }
   const checks: CheckResult[] = [];
   for (const { name, check, workload } of wanted) {
     const startMs = limits.clock.now();

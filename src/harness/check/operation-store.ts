@@ -1,6 +1,7 @@
 // Stores long histories by key, in typed arrays: about forty bytes per operation, plus its values.
 // Objects would take five times as much and burden the garbage collector.
 
+import { requireHeapFor } from '../history/budget.ts';
 import { Interner } from './model.ts';
 import type { Operation, OperationSink, Outcome } from './operation.ts';
 
@@ -79,9 +80,12 @@ export class OperationStore implements OperationSink {
     return this.#rowsOf(key).length;
   }
 
-  /** Returns the operations on a key, in the order of their invocation. */
+  /** Returns the operations on a key, in the order of their invocation. @throws BudgetError */
   operationsOf(key: string | undefined): Operation[] {
-    return Array.from(this.#rowsOf(key), (row) => this.at(row));
+    const rows = this.#rowsOf(key);
+    // Looking at the heap costs more than a few operations do.
+    if (rows.length >= 1_000) requireHeapFor(rows.length);
+    return Array.from(rows, (row) => this.at(row));
   }
 
   #rowsOf(key: string | undefined): Int32Array {

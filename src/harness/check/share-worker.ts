@@ -4,6 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { known } from '../../runtime/assert.ts';
 import type { AskedOfFile } from './check-file.ts';
 import { checkFile } from './check-file.ts';
+import type { LinearizabilityResult } from './linearizability.ts';
 import type { Share } from './operation-store.ts';
 
 export interface ShareRequest {
@@ -12,7 +13,11 @@ export interface ShareRequest {
   readonly share: Share;
 }
 
+/** `unread` says why the thread could not read the whole history. */
+export type ShareResult = LinearizabilityResult | { readonly unread: string };
+
 const port = known(parentPort, 'share-worker.ts runs in a thread');
 const { path, options, share } = workerData as ShareRequest;
-const { results } = await checkFile(path, { ...options, share });
-port.postMessage(results[0], []);
+const { results, reason } = await checkFile(path, { ...options, share });
+const result: ShareResult = results.find((each) => 'steps' in each) ?? { unread: known(reason, 'why reading ended') };
+port.postMessage(result, []);

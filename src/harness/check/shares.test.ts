@@ -52,6 +52,16 @@ test.each([4, 5])('a violation on key %i', async (wrong) => {
   });
 });
 
+test('a thread that cannot read the whole history makes a valid share unknown', async () => {
+  const path = record('unread', undefined);
+  // The limit ends before the file is open.
+  const helpers = new Helpers(path, { timeLimitMs: Number.MIN_VALUE }, 2);
+  const own = (await checkFile(path, { share: helpers.share })).results[0] as LinearizabilityResult;
+  expect(own.verdict).toBe('valid');
+  expect(await helpers.join(own)).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('ended while reading') });
+  await helpers.stop();
+});
+
 test('a thread that fails says why', async () => {
   const helpers = new Helpers(join(folder, 'missing'), {}, 2);
   const own = (await checkFile(record('own', undefined))).results[0] as LinearizabilityResult;

@@ -8,7 +8,7 @@ import { STANDARD_INPUT } from '../history/source.ts';
 import type { AskedOfFile, Help } from './check-file.ts';
 import type { LinearizabilityResult } from './linearizability.ts';
 import type { Share } from './operation-store.ts';
-import type { ShareRequest } from './share-worker.ts';
+import type { ShareRequest, ShareResult } from './share-worker.ts';
 
 /** Smallest file size for which a thread saves more time than it takes to start. */
 const LONG_BYTES = 32 * 1024 * 1024;
@@ -30,7 +30,7 @@ export function helpWith(path: string, threads: number): (options: AskedOfFile) 
 export class Helpers implements Help {
   readonly share: Share;
   readonly #workers: readonly Worker[];
-  readonly #answers: readonly Promise<LinearizabilityResult>[];
+  readonly #answers: readonly Promise<ShareResult>[];
 
   /** @param of number of shares, at least 2 */
   constructor(path: string, options: AskedOfFile, of: number) {
@@ -41,7 +41,7 @@ export class Helpers implements Help {
       return new Worker(url, { workerData, execArgv: [], resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } });
     });
     this.#answers = this.#workers.map(async (worker) => {
-      const [result] = (await once(worker, 'message')) as [LinearizabilityResult];
+      const [result] = (await once(worker, 'message')) as [ShareResult];
       return result;
     });
     // A failure is thrown in `join`, which may never be called.
@@ -50,7 +50,12 @@ export class Helpers implements Help {
 
   /** Combines the results of all shares. Rejects if a thread failed. @param own the first one */
   async join(own: LinearizabilityResult): Promise<LinearizabilityResult> {
-    return joined([own, ...(await Promise.all(this.#answers))]);
+    const answers = await Promise.all(this.#answers);
+    const result = joined([own, ...answers.filter((answer) => 'steps' in answer)]);
+    const unread = answers.find((answer) => 'unread' in answer);
+    return unread === undefined || result.verdict === 'violated'
+      ? result
+      : { ...result, verdict: 'unknown', reason: unread.unread };
   }
 
   async stop(): Promise<void> {

@@ -1,11 +1,12 @@
 // Fills in what recorders leave out: numbers for named clients, and `f` for completions.
 
+import type { Budget } from './budget.ts';
 import type { HistoryEvent } from './event.ts';
 import { NO_FUNCTION } from './foreign-event.ts';
 import { isSet } from './value.ts';
 
 /** Jepsen's name for the process that injects faults. */
-const NEMESIS = 'nemesis';
+export const NEMESIS = 'nemesis';
 
 /** Numbers from here on are for clients whose names contain none. */
 const FIRST_FREE = 1_000;
@@ -14,6 +15,8 @@ const FIRST_FREE = 1_000;
 export class Clients {
   readonly #numbers = new Map<string, number>();
   readonly #taken = new Set<number>();
+  /** All numbers from FIRST_FREE up to this one are taken. */
+  #free = FIRST_FREE;
   /** The function that each process invoked last. */
   readonly #invoked = new Map<number, string>();
 
@@ -32,8 +35,9 @@ export class Clients {
   #numberOf(name: string, type: HistoryEvent['type']): number | undefined {
     const known = this.#numbers.get(name);
     if (known !== undefined || name === NEMESIS || type === 'info') return known;
-    let number = Number(/\d{1,9}$/.exec(name)?.[0] ?? FIRST_FREE);
-    while (this.#taken.has(number)) number++;
+    while (this.#taken.has(this.#free)) this.#free++;
+    let number = Number(/\d{1,9}$/.exec(name)?.[0] ?? this.#free);
+    while (this.#taken.has(number)) number = number >= FIRST_FREE ? this.#free : number + 1;
     this.#taken.add(number);
     this.#numbers.set(name, number);
     return number;
@@ -44,7 +48,7 @@ export class Clients {
  * Gives each operation a client of its own. A completion belongs to the earliest invocation that it
  * matches. Returns a completion that matches no invocation, if there is one.
  */
-export function giveClients(events: readonly HistoryEvent[]): HistoryEvent | undefined {
+export function giveClients(events: readonly HistoryEvent[], budget: Budget): HistoryEvent | undefined {
   let clients = 0;
   const open: HistoryEvent[] = [];
   for (const event of events) {
@@ -53,6 +57,7 @@ export function giveClients(events: readonly HistoryEvent[]): HistoryEvent | und
       clients++;
       open.push(event);
     } else {
+      budget.checkTime();
       const at = open.findIndex(({ f, value }) => f === event.f && isAnswered(value, event.value, event.type));
       const [begin] = at < 0 ? [] : open.splice(at, 1);
       if (begin === undefined) return event;

@@ -6,6 +6,7 @@ import { EdnError, EdnReader } from './edn.ts';
 import type { HistoryEvent } from './event.ts';
 import { HistoryFormatError } from './event.ts';
 import { eventOf, NotAnEventError } from './foreign-event.ts';
+import { MAX_LINE_CHARACTERS, tooLong } from './lines.ts';
 import type { HistorySource } from './source.ts';
 
 /** Yields events in batches. @throws HistoryFormatError with the line */
@@ -28,7 +29,7 @@ class Parser {
   readonly #name: string;
   readonly #keywords = new Map<string, string>();
   /** Text after the last newline. */
-  #pieces: string[] = [];
+  #rest = '';
   #text = '';
   /** Lines before the first of `text`. */
   #lines = 0;
@@ -48,11 +49,13 @@ class Parser {
   add(arrived: string, isEnd: boolean): HistoryEvent[] {
     const lineEnd = isEnd ? arrived.length : arrived.lastIndexOf('\n') + 1;
     if (lineEnd === 0 && !isEnd) {
-      this.#pieces.push(arrived);
-      return [];
+      this.#rest += arrived;
+      if (this.#rest.length <= MAX_LINE_CHARACTERS) return [];
+      const line = this.#lines + this.#text.split('\n').length;
+      throw new HistoryFormatError(this.#name, line, this.#rest.slice(0, SHOWN), tooLong('the line'));
     }
-    this.#text += this.#pieces.join('') + arrived.slice(0, lineEnd);
-    this.#pieces = [arrived.slice(lineEnd)];
+    this.#text += this.#rest + arrived.slice(0, lineEnd);
+    this.#rest = arrived.slice(lineEnd);
     return isEnd || this.#text.length >= this.#wanted ? this.#parse(isEnd) : [];
   }
 
@@ -72,8 +75,9 @@ class Parser {
       if (!(error instanceof EdnError)) throw error;
       if (isEnd || !error.isCutOff) throw this.#locate(error);
     }
-    this.#wanted = done === 0 ? 2 * this.#text.length : 0;
+    this.#wanted = done === 0 ? Math.min(2 * this.#text.length, MAX_LINE_CHARACTERS + 1) : 0;
     this.#drop(done);
+    if (this.#text.length > MAX_LINE_CHARACTERS) throw this.#locate(new EdnError(tooLong('an operation'), 0));
     return events;
   }
 

@@ -58,6 +58,19 @@ describe('EDN', () => {
     ['#"a.*\\"b\\d"', { '#pattern': 'a.*\\"b\\d' }],
     ['#object[java.lang.Object 0x4f2b "a [b]"]', { '#object': ['java.lang.Object', '0x4f2b', 'a [b]'] }],
     ['[#<TimeoutException a->b> 1]', [{ '#object': ['TimeoutException a->b'] }, 1]],
+    // As Clojure 1.11 prints them, with prn or pprint.
+    ["[#'user/x #'clojure.core/+']", ["#'user/x", "#'clojure.core/+'"]],
+    [
+      '#error {\n :cause "boom"\n :trace\n [[java.lang.Thread <init> nil -1]]}',
+      { '#error': { ':cause': 'boom', ':trace': [['java.lang.Thread', '<init>', null, -1]] } },
+    ],
+    ['#object["[B" 0x6f3 "[B@6f3"]', { '#object': ['[B', '0x6f3', '[B@6f3'] }],
+    ['#atom[{:a 1} 0x4b2]', { '#atom': [{ ':a': 1 }, '0x4b2'] }],
+    ['{:a [B, :b [[Ljava.lang.String;, :c [[1] B]}', { ':a': '[B', ':b': '[[Ljava.lang.String;', ':c': [[1], 'B'] }],
+    ['[:a@b.c ::x :http://n1/a?b=c @a \\,]', [':a@b.c', '::x', ':http://n1/a?b=c', '@a', ',']],
+    ['^{:line 1} [1]', [1]],
+    ['#:op {:f 1}', { ':op/f': 1 }],
+    ['[1;x\r2]', [1, 2]],
     ['; a comment\n1 ; another', 1],
     ['[1 #_2 3 #_ #_ 4 5]', [1, 3]],
     ['#_{:a [}]} 1'.replace('[}]', '[]'), 1],
@@ -82,12 +95,10 @@ describe('EDN', () => {
     ['1x', "'1x' is not a number"],
     ['1/0', 'is not a number'],
     [':', "':' is not a keyword"],
-    ['::a', "'::a' is not a keyword"],
     ['#_', 'a value is missing'],
     ['#5', "'#5' is not a tag"],
     ['##Huge', "'##Huge' is not a number"],
     ['#tag', 'a value is missing'],
-    ['a@b', "'a@b' is not EDN"],
   ])('refuses %s', (text, message) => {
     expect(() => parseEdn(text)).toThrow(EdnError);
     expect(() => parseEdn(text)).toThrow(message);

@@ -1,8 +1,8 @@
 // A reader for EDN (extensible data notation, github.com/edn-format/edn), the notation of Jepsen's
 // histories. It also reads Clojure's additions in Jepsen's files: ratios, ##Inf, #:ns{} maps,
-// #"patterns" and #object[...].
+// #"patterns", #'vars, #object[...] and the names that Clojure prints but would not read.
 
-import { nameOf, wholeNumberOf } from './value.ts';
+import { MAX_DEPTH, nameOf, wholeNumberOf } from './value.ts';
 
 /** Text that is not EDN. `offset` is the position of the offending character. */
 export class EdnError extends Error {
@@ -14,15 +14,14 @@ export class EdnError extends Error {
   readonly isCutOff: boolean;
 
   constructor(reason: string, offset: number, isCutOff = false) {
-    super(`${reason} at character ${offset}`);
-    this.reason = reason;
+    // A reason may quote a token of any length.
+    const short = reason.length > 300 ? `${reason.slice(0, 100)}...${reason.slice(-100)}` : reason;
+    super(`${short} at character ${offset}`);
+    this.reason = short;
     this.offset = offset;
     this.isCutOff = isCutOff;
   }
 }
-
-/** Nesting limit, above that of any real history. A hostile file must not overflow the stack. */
-const MAX_DEPTH = 256;
 
 const CHARACTERS: Record<string, string> = {
   newline: '\n',
@@ -42,7 +41,11 @@ const VECTOR_TAG = /(^|[./])(mapentry|tuple)$/i;
 const SET_TAG = /(^|[./])(ordered)?set$/i;
 /** The tag of a record, with which a whole history may begin. */
 const RECORD = /#[\w./-]+\s*(?=[[(])/y;
-const SYMBOL = /^[\p{L}\p{N}.*+!\-_?$%&=<>|:#'/]+$/u;
+/** The identity of an object, as in #object[...] and #atom[...]. */
+const HASH = /^0x[\da-f]+$/;
+/** Java's names for classes of arrays, such as [B and [Ljava.lang.String; */
+const ARRAY_CLASS = /\[{1,9}(L[\w.$]+;|[BCDFIJSZ](?=[,}]))/y;
+const LINE_END = /[\r\n]/g;
 
 // A table instead of a regular expression, because this runs for every character of a file.
 const SPACE = 1;
@@ -125,7 +128,7 @@ export class EdnReader {
       case 0x28: // (
         return this.#elements(')');
       case 0x5b: // [
-        return this.#elements(']');
+        return this.#arrayClass() ?? this.#elements(']');
       case 0x7b: // {
         return this.#map('');
       case 0x22: // "
@@ -134,6 +137,8 @@ export class EdnReader {
         return this.#character();
       case 0x23: // #
         return this.#dispatch(begin);
+      case 0x5e: // ^
+        return this.#withoutMetadata();
       case 0x29:
       case 0x5d:
       case 0x7d:
@@ -143,12 +148,30 @@ export class EdnReader {
     }
   }
 
+  /** Moves past the name of an array's class, whose bracket never closes. */
+  #arrayClass(): string | undefined {
+    const following = this.#text.charCodeAt(this.#at + 1);
+    // A shortcut: only capitals and the bracket lie in this range.
+    if (following < 0x42 || following > 0x5b) return undefined;
+    ARRAY_CLASS.lastIndex = this.#at;
+    const name = ARRAY_CLASS.exec(this.#text)?.[0];
+    this.#at += name?.length ?? 0;
+    return name;
+  }
+
+  /** With *print-meta*, a value follows its metadata: ^{:line 1} [1 2]. */
+  #withoutMetadata(): unknown {
+    this.#at++;
+    this.read();
+    return this.read();
+  }
+
   #skip(): void {
     for (; this.#at < this.#text.length; this.#at++) {
       const code = this.#text.charCodeAt(this.#at);
       if (code === 0x3b) {
-        const end = this.#text.indexOf('\n', this.#at);
-        this.#at = end < 0 ? this.#text.length - 1 : end;
+        LINE_END.lastIndex = this.#at;
+        this.#at = LINE_END.exec(this.#text)?.index ?? this.#text.length - 1;
       } else if (code === 0x23 && this.#text.charCodeAt(this.#at + 1) === 0x5f) {
         this.#at += 2;
         this.read();
@@ -209,28 +232,21 @@ export class EdnReader {
     this.#at++;
     if (following === '"') return { '#pattern': this.#string(true) };
     if (following === '<') return this.#unreadable(begin);
+    if (following === "'") return `#${this.#token()}`;
+    if (following === '=') {
+      this.#at++;
+      return { '#=': this.read() };
+    }
     if (following === '#') {
       this.#at++;
       return this.#symbolicNumber(begin);
     }
     const name = this.#token();
-    if (name.startsWith(':') && this.#text[this.#at] === '{') return this.#map(name.slice(1));
+    if (name.startsWith(':') && this.next() !== undefined && this.#text[this.#at] === '{') return this.#map(name.slice(1));
     if (!/^\p{L}/u.test(name)) throw new EdnError(`'#${name}' is not a tag`, begin, this.#isAtEnd);
-    if (name === 'object') return this.#object();
     const value = this.read();
     if (Array.isArray(value) && VECTOR_TAG.test(name)) return value;
     return { [Array.isArray(value) && SET_TAG.test(name) ? '#set' : `#${name}`]: value };
-  }
-
-  /** #object[class 0xhash "text"] represents a value with no notation. Its hash is not EDN. */
-  #object(): unknown {
-    const begin = this.#at;
-    const isList = this.next() !== undefined && this.#text[this.#at] === '[';
-    if (!isList) throw new EdnError('#object needs [...]', begin, this.#isAtEnd);
-    this.#at++;
-    const parts: unknown[] = [];
-    while (!this.leave(']')) parts.push(this.#text.startsWith('0x', this.#at) ? this.#token() : this.read());
-    return { '#object': parts };
   }
 
   /** #<class text> is how old versions of Clojure print it. It ends where a value can end. */
@@ -298,7 +314,8 @@ export class EdnReader {
     const begin = this.#at;
     this.#at++;
     const first = this.#text.codePointAt(this.#at);
-    if (first === undefined || isSpace(first)) throw new EdnError('a character is missing', begin, first === undefined);
+    if (first === undefined || first === 0x20 || first === 0x0a)
+      throw new EdnError('a character is missing', begin, first === undefined);
     const single = String.fromCodePoint(first);
     this.#at += single.length;
     // The first character may be a delimiter, as in \( or \;.
@@ -324,9 +341,7 @@ export class EdnReader {
     if (token === 'true') return true;
     if (token === 'false') return false;
     if (token.startsWith(':')) return this.#keyword(token, begin);
-    if (/^[+-]?\d/.test(token)) return numberOf(token, begin);
-    if (!SYMBOL.test(token)) throw new EdnError(`'${token}' is not EDN`, begin);
-    return token;
+    return /^[+-]?\d/.test(token) && !HASH.test(token) ? numberOf(token, begin) : token;
   }
 
   /** Most atoms are short whole numbers. Moves past one; -1 when something else is here. */
@@ -346,10 +361,7 @@ export class EdnReader {
   }
 
   #keyword(token: string, begin: number): string {
-    const name = token.slice(1);
-    if (name === '' || name.startsWith(':') || !SYMBOL.test(name)) {
-      throw new EdnError(`'${token}' is not a keyword`, begin, this.#isAtEnd);
-    }
+    if (token === ':') throw new EdnError("':' is not a keyword", begin, this.#isAtEnd);
     this.#keywords.set(token, token);
     return token;
   }

@@ -104,17 +104,29 @@ export class HistoryFormatError extends Error {
   }
 }
 
+/** Also finds a header that is quoted, or printed in another notation. */
+const HEADER = /windtunnel\\?["']?\s*[:=]\s*\\?["']hist/;
+
+export function mentionsHeader(line: string): boolean {
+  return HEADER.test(line);
+}
+
+/** Under a header, values mean something else. So a header is never skipped. */
+export const MISPLACED_HEADER =
+  "Windtunnel's header must have a line of its own, before all operations; if these are two histories, check each by itself";
+
 const TYPES: ReadonlySet<unknown> = new Set<EventType>(['invoke', 'ok', 'fail', 'info']);
 
 /** Why the value is not an event, or undefined if it is. `index` and `timeNs` are optional. */
 export function whyNotAnEvent(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return 'an event is a JSON object';
+  if ('windtunnel' in value && !('type' in value)) return MISPLACED_HEADER;
   const event = value as Partial<Record<keyof HistoryEvent, unknown>>;
   if (event.index !== undefined && !(Number.isSafeInteger(event.index) && (event.index as number) >= 0)) {
     return 'index must be an integer >= 0';
   }
-  if (!isProcess(event.process)) return `process must be an integer or a name, not ${JSON.stringify(event.process)}`;
-  if (!TYPES.has(event.type)) return `type must be 'invoke', 'ok', 'fail' or 'info', not ${JSON.stringify(event.type)}`;
+  if (!isProcess(event.process)) return `process must be an integer or a name, not ${shortly(event.process)}`;
+  if (!TYPES.has(event.type)) return `type must be 'invoke', 'ok', 'fail' or 'info', not ${shortly(event.type)}`;
   if (typeof event.f !== 'string' || event.f === '') return 'f must be the name of a function';
   if (event.key !== undefined && !isKey(event.key)) return 'key must be text or a whole number';
   if (event.value === undefined) return 'value is missing (null is a value)';
@@ -122,6 +134,10 @@ export function whyNotAnEvent(value: unknown): string | undefined {
   if (event.node !== undefined && typeof event.node !== 'string') return 'node must be text';
   if (event.error !== undefined && typeof event.error !== 'string') return 'error must be text';
   return undefined;
+}
+
+function shortly(value: unknown): string {
+  return value === undefined ? 'undefined' : JSON.stringify(value).slice(0, 100);
 }
 
 function isProcess(process: unknown): boolean {

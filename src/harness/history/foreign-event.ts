@@ -2,6 +2,7 @@
 // Jepsen's.
 
 import type { EventType, HistoryEvent } from './event.ts';
+import { MISPLACED_HEADER } from './event.ts';
 import { largeNumberIn, nameOf } from './value.ts';
 
 /** Process of an event that names none, which is valid only in a history without any invocation. */
@@ -25,6 +26,7 @@ export function eventOf(form: unknown): HistoryEvent {
     return made(map[':index'], map[':process'], map[':type'], map[':f'], map[':value'], map[':time'], map[':key'], map[':error']);
   }
   if (!('type' in map)) {
+    if (map['windtunnel'] === 'history') throw new NotAnEventError(MISPLACED_HEADER);
     const names = Object.keys(map);
     // Jepsen since 0.3 prints records: #jepsen.history.Op{...}.
     if (names.length === 1 && names[0]?.startsWith('#') === true) return eventOf(map[names[0]]);
@@ -91,7 +93,7 @@ function typeOf(value: unknown): EventType {
   const type = TYPES.get(value) ?? TYPES.get(String(value).toLowerCase());
   if (type !== undefined) return type;
   if (value === undefined) throw new NotAnEventError('an operation needs :type, which is :invoke, :ok, :fail or :info');
-  throw new NotAnEventError(`:type must be :invoke, :ok, :fail or :info, not ${JSON.stringify(value)}`);
+  throw new NotAnEventError(`:type must be :invoke, :ok, :fail or :info, not ${JSON.stringify(value).slice(0, 100)}`);
 }
 
 /** Names without their colon. Histories repeat a few of them a million times. */

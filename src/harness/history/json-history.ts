@@ -4,9 +4,9 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import type { HistoryEvent } from './event.ts';
 import { HistoryFormatError } from './event.ts';
 import { eventOf, NotAnEventError } from './foreign-event.ts';
-import { parseJson } from './json.ts';
+import { NestingError, parseJson } from './json.ts';
 import type { Line } from './lines.ts';
-import { readLineBatches } from './lines.ts';
+import { MAX_LINE_CHARACTERS, readLineBatches, tooLong } from './lines.ts';
 import type { HistorySource } from './source.ts';
 
 /** @throws HistoryFormatError with the line */
@@ -23,12 +23,23 @@ export async function* readJsonLines(source: HistorySource, last: boolean): Asyn
 
 const TOKEN = /"[^"\\]*(?:\\[^][^"\\]*)*"|[{}]/g;
 
+/** Objects that are not one per line are read as one text. V8 allows 512 million characters. */
+const MOST_TEXT_BYTES = Math.min(500_000_000, 4 * MAX_LINE_CHARACTERS);
+const BATCH_EVENTS = 1_000;
+
 /** Reads an array, or objects that are not one per line. @throws HistoryFormatError */
 export async function* readJsonObjects(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
   const chunks: Buffer[] = [];
-  for await (const chunk of source.chunks(last)) chunks.push(chunk);
-  const text = Buffer.concat(chunks).toString('utf8');
-  const events: HistoryEvent[] = [];
+  let bytes = 0;
+  for await (const chunk of source.chunks(last)) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes <= MOST_TEXT_BYTES) continue;
+    const reason = `${tooLong('the JSON', MOST_TEXT_BYTES)}; write one operation a line`;
+    throw new HistoryFormatError(source.name, 1, String(chunks[0]), reason);
+  }
+  const text = Buffer.concat(chunks.splice(0)).toString('utf8');
+  let events: HistoryEvent[] = [];
   let number = 1;
   let end = 0;
   /** Checks the text between two objects, and counts its lines. */
@@ -38,11 +49,17 @@ export async function* readJsonObjects(source: HistorySource, last: boolean): As
     number += linesIn(between);
   };
   for (const [begin, behind] of objectsIn(text)) {
-    pass(begin, events.length === 0 ? /^[\s[]*$/ : /^[\s,]*$/);
+    pass(begin, end === 0 ? /^[\s[]*$/ : /^[\s,]*$/);
     const line = { text: text.slice(begin, behind), number, terminated: text[behind - 1] === '}' };
+    if (line.text.length > MAX_LINE_CHARACTERS)
+      throw new HistoryFormatError(source.name, number, line.text, tooLong('an operation'));
     events.push(eventAt(source.name, line, parse(source.name, line)));
     number += linesIn(line.text);
     end = behind;
+    if (events.length < BATCH_EVENTS) continue;
+    source.budget.check();
+    yield events;
+    events = [];
   }
   pass(text.length, text.trimStart().startsWith('[') ? /^[\s,]*\]\s*$/ : /^[\s,]*$/);
   yield events;
@@ -69,6 +86,7 @@ function parse(name: string, line: Line): unknown {
   try {
     return parseJson(line.text);
   } catch (error) {
+    if (error instanceof NestingError) throw new HistoryFormatError(name, line.number, line.text, error.message);
     const reason = line.terminated ? `not JSON (${errorMessage(error)})` : 'the last line is cut off';
     throw new HistoryFormatError(name, line.number, line.text, reason);
   }

@@ -1,29 +1,41 @@
 // JSON whose whole numbers keep all their digits.
 
-import { wholeNumberOf } from './value.ts';
+import { MAX_DEPTH, wholeNumberOf } from './value.ts';
 
 const WHOLE = /^-?\d+$/;
 /** Times may lose their last digits, because they are only for display. */
 const TIMES: ReadonlySet<string> = new Set(['timeNs', 'time']);
 
-/** Like JSON.parse, but whole numbers beyond a double become text, as value.ts describes. */
+export class NestingError extends Error {
+  override readonly name = 'NestingError';
+}
+
+/**
+ * Like JSON.parse, but whole numbers beyond a double become text, as value.ts describes.
+ * @throws SyntaxError, NestingError
+ */
 export function parseJson(text: string): unknown {
   const parsed: unknown = JSON.parse(text);
-  if (isExact(parsed)) return parsed;
+  if (isExact(parsed, 1)) return parsed;
   const revive = (key: string, value: unknown, { source = '' }: { readonly source?: string }) =>
     typeof value === 'number' && WHOLE.test(source) && !TIMES.has(key) ? wholeNumberOf(source) : value;
   return JSON.parse(text, revive as (key: string, value: unknown) => unknown);
 }
 
-/** Whether no number can have lost digits. */
-function isExact(value: unknown): boolean {
+/** Whether no number can have lost digits. Visits every part. @throws NestingError */
+function isExact(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return value <= Number.MAX_SAFE_INTEGER && value >= Number.MIN_SAFE_INTEGER;
   if (typeof value !== 'object' || value === null) return true;
-  if (Array.isArray(value)) return value.every(isExact);
+  if (depth > MAX_DEPTH) throw new NestingError(`nested deeper than ${MAX_DEPTH}`);
+  let areAll = true;
+  if (Array.isArray(value)) {
+    for (const part of value) if (!isExact(part, depth + 1)) areAll = false;
+    return areAll;
+  }
   for (const key in value) {
     const part = (value as Record<string, unknown>)[key];
     // A shortcut, because most parts of an event are texts and small numbers.
-    if (typeof part !== 'string' && !isExact(part) && !TIMES.has(key)) return false;
+    if (typeof part !== 'string' && !isExact(part, depth + 1) && !TIMES.has(key)) areAll = false;
   }
-  return true;
+  return areAll;
 }

@@ -1,6 +1,7 @@
 // Reads a text file line by line, without holding it in memory.
 
 import { StringDecoder } from 'node:string_decoder';
+import { MOST_HEAP_BYTES } from './budget.ts';
 import { HistoryFormatError } from './event.ts';
 import type { HistorySource } from './source.ts';
 import { sourceOf } from './source.ts';
@@ -13,8 +14,16 @@ export interface Line {
   readonly terminated: boolean;
 }
 
-/** The final read of a large set is one line. The limit is for files that are not text. */
-const MAX_LINE_CHARACTERS = 128 * 1024 * 1024;
+/**
+ * The final read of a large set is one line. Parsed, a text can take 30 times its size, so a small
+ * heap allows less.
+ */
+export const MAX_LINE_CHARACTERS = Math.floor(Math.min(128 * 1024 * 1024, MOST_HEAP_BYTES / 14));
+
+/** @param what such as 'the line' */
+export function tooLong(what: string, most = MAX_LINE_CHARACTERS): string {
+  return `${what} is longer than ${most.toLocaleString('en-US')} characters`;
+}
 
 /**
  * Yields one batch per chunk. @throws HistoryFormatError for a line that is too long
@@ -30,7 +39,8 @@ export async function* readLineBatches(source: string | HistorySource, last = fa
     const parts = decoder.write(chunk).split('\n');
     parts[0] = rest + parts[0];
     rest = parts.pop() as string;
-    if (rest.length > MAX_LINE_CHARACTERS) throw new HistoryFormatError(name, number + 1, rest.slice(0, 300), 'line too long');
+    if (rest.length > MAX_LINE_CHARACTERS)
+      throw new HistoryFormatError(name, number + 1, rest.slice(0, 300), tooLong('the line'));
     const batch = parts.map((text) => ({
       text: text.endsWith('\r') ? text.slice(0, -1) : text,
       number: ++number,
@@ -40,21 +50,4 @@ export async function* readLineBatches(source: string | HistorySource, last = fa
   }
   rest += decoder.end();
   if (rest !== '') yield [{ text: rest, number: number + 1, terminated: false }];
-}
-
-/** The first line that is not blank, without indentation, and the others that were read with it. */
-export interface Beginning {
-  readonly first: Line;
-  readonly others: readonly Line[];
-}
-
-/** Undefined if all lines are blank. */
-export async function beginningOf(source: HistorySource): Promise<Beginning | undefined> {
-  for await (const batch of readLineBatches(source)) {
-    const at = batch.findIndex(({ text }) => text.trim() !== '');
-    const line = batch[at];
-    if (line === undefined) continue;
-    return { first: { ...line, text: line.text.trimStart() }, others: batch.slice(at + 1) };
-  }
-  return undefined;
 }

@@ -2,55 +2,95 @@
 //   ... jepsen.util: 0  :invoke  :write  4
 // or as maps in EDN or JSON.
 
+import { stripVTControlCharacters } from 'node:util';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EdnError, EdnReader } from './edn.ts';
 import type { EventType, HistoryEvent } from './event.ts';
-import { HistoryFormatError, MISMATCH } from './event.ts';
+import { HistoryFormatError, mentionsHeader, MISMATCH, MISPLACED_HEADER } from './event.ts';
 import { eventOf, NO_INDEX, NotAnEventError } from './foreign-event.ts';
 import { parseJson } from './json.ts';
 import { readLineBatches } from './lines.ts';
+import type { SkippedLines } from './skipped-lines.ts';
 import type { HistorySource } from './source.ts';
 
 /** Jepsen's etcd test of 2014, whose logs Porcupine keeps. */
 const ETCD = /^INFO\s+jepsen\.util\s+-\s+/;
-const WORDS = /(?:^|\s)(\d+|:(?!type\b)[\w-]+)\s+:(invoke|ok|fail|info)\s+:([^\s"]+)(?:\s+(.*))?$/;
-/** A map with a type, which may be a record. */
-const MAP = /(?:#[\w.]+)?\{(?=.*(?::type\s+:|"type"\s*:))/;
+const WORDS = /(?:^|\s)(\d+|:(?!type\b)[\w-]+)\s+:(invoke|ok|fail|info)\s+:([^\s"]+)(?:\s+(.*))?$/s;
+const TYPE_FIELD = /:type\s+:|"type"\s*:/;
+/** The beginning of a map, which may be a record. */
+const MAP = /(?:#[\w.]{1,200})?\{/;
 
-export function isLogLine(line: string): boolean {
-  return WORDS.test(line) || MAP.test(line);
+/** Traces of an operation in words, and in a map of any notation. */
+const PART_OF_WORDS = /(?<!type\s{1,9}):(invoke|ok|fail|info)\s+:[a-z]/;
+const PART_OF_MAP = /[:/"'{]type\\?["']?[\s:]{1,9}\\?["']?:?(invoke|ok|fail|info)\b/i;
+/** Words that end before their function. */
+const CUT_WORDS = /(^|\s)\d+\s+:(i|in|inv|invo|invok|invoke|o|ok|f|fa|fai|fail|inf|info)?(\s+:)?$/;
+/** The words of another operation, before any text or map in which they could be quoted. */
+const JOINED = /^[^"{]*\d\s+:(invoke|ok|fail|info)\s+:[a-z]/;
+const OPEN_MAP = /\{\s*[":][^{}]*$/;
+
+export function mentionsOperation(line: string): boolean {
+  return PART_OF_MAP.test(line) || PART_OF_WORDS.test(line) || WORDS.test(line);
 }
 
-/** Ignores other lines. @throws HistoryFormatError for an operation that is cut off */
-export async function* readLog(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
+/**
+ * Skips the lines that are not operations, and reports them to `skipped`.
+ * @throws HistoryFormatError for a line that may be a damaged operation. Without it, a wrong answer
+ * would count as one that never came.
+ */
+export async function* readLog(
+  source: HistorySource,
+  last: boolean,
+  skipped: SkippedLines,
+): AsyncGenerator<readonly HistoryEvent[]> {
+  // A log of words has maps too: Jepsen prints its analysis, in which operations span lines.
+  let hasWords = false;
   for await (const batch of readLineBatches(source, last)) {
     const events: HistoryEvent[] = [];
-    for (const { text, number } of batch) {
+    for (const line of batch) {
       try {
-        const event = eventIn(text.trimEnd());
+        const text = stripVTControlCharacters(line.text).trim();
+        if (text === '') continue;
+        if (mentionsHeader(text)) throw new NotAnEventError(MISPLACED_HEADER);
+        if (text.includes('\0')) throw new NotAnEventError('zero bytes: a part of the log is lost, or in another encoding');
+        const words = WORDS.exec(text);
+        hasWords ||= words !== null;
+        const event = words === null ? eventOfMap(text) : eventOfWords(words, ETCD.test(text), line.terminated);
         if (event !== undefined) events.push(event);
+        else if (mayBeOperation(text, hasWords)) throw new NotAnEventError(DAMAGED);
+        else skipped.add(line);
       } catch (error) {
-        if (error instanceof HistoryFormatError) throw error;
-        throw new HistoryFormatError(source.name, number, text, errorMessage(error));
+        throw new HistoryFormatError(source.name, line.number, line.text, errorMessage(error));
       }
     }
     yield events;
   }
 }
 
-function eventIn(line: string): HistoryEvent | undefined {
-  const words = WORDS.exec(line);
-  if (words !== null) return eventOfWords(words, ETCD.test(line));
-  if (ETCD.test(line)) throw new NotAnEventError('not an operation');
-  const map = MAP.exec(line);
-  if (map === null) return undefined;
-  const text = line.slice(map.index);
-  const isJson = /^\{\s*"/.test(text);
-  return eventOf(isJson ? parseJson(text.slice(0, text.lastIndexOf('}') + 1)) : new EdnReader(text).read());
+const DAMAGED = 'not an operation, but a part of one; in a log, each needs one whole line';
+const SEVERAL = 'several operations; in a log, each needs a line of its own';
+
+function mayBeOperation(line: string, hasWords: boolean): boolean {
+  if (ETCD.test(line) || PART_OF_WORDS.test(line) || CUT_WORDS.test(line)) return true;
+  return !hasWords && (PART_OF_MAP.test(line) || OPEN_MAP.test(line));
 }
 
-function eventOfWords(words: RegExpExecArray, isEtcd: boolean): HistoryEvent {
+function eventOfMap(line: string): HistoryEvent | undefined {
+  const map = MAP.exec(line);
+  const text = map === null ? '' : line.slice(map.index);
+  if (!TYPE_FIELD.test(text)) return undefined;
+  const isJson = /^\{\s*"/.test(text);
+  const reader = new EdnReader(text);
+  const value = isJson ? parseJson(text.slice(0, text.lastIndexOf('}') + 1)) : reader.read();
+  const rest = text.slice(isJson ? text.lastIndexOf('}') + 1 : reader.position);
+  if (mayBeOperation(rest, false)) throw new NotAnEventError(SEVERAL);
+  return eventOf(value);
+}
+
+function eventOfWords(words: RegExpExecArray, isEtcd: boolean, isTerminated: boolean): HistoryEvent {
   const [, who, type, f, rest] = words as unknown as [string, string, EventType, string, string | undefined];
+  if (rest === undefined && !isTerminated) throw new NotAnEventError('the last line is cut off');
+  if (JOINED.test(rest ?? '')) throw new NotAnEventError(SEVERAL);
   const [value, error] = valuesIn(rest ?? '', type);
   return {
     index: NO_INDEX,

@@ -1,17 +1,19 @@
 // Opens a history in any known format. Detects the format and the model from the content.
 
+import type { Beginning } from './beginning.ts';
+import { beginningOf } from './beginning.ts';
 import { Clients } from './clients.ts';
 import { readEdnHistory } from './edn-history.ts';
 import type { HistoryEvent, HistoryModel } from './event.ts';
-import { HistoryFormatError } from './event.ts';
+import { HistoryFormatError, mentionsHeader, MISPLACED_HEADER } from './event.ts';
 import { readJsonLines, readJsonObjects } from './json-history.ts';
-import type { Beginning } from './lines.ts';
-import { beginningOf } from './lines.ts';
-import { isLogLine, readLog } from './log-history.ts';
+import type { Line } from './lines.ts';
+import { readLog } from './log-history.ts';
 import { arrange, hasOwnOrder, isAfter, isClient, number } from './order.ts';
 import { readHistoryBatches, readHistoryHeader } from './reader.ts';
 import type { Workload } from './recognise.ts';
 import { recognise, UnknownWorkloadError } from './recognise.ts';
+import { SkippedLines } from './skipped-lines.ts';
 import type { HistorySource } from './source.ts';
 import { sourceOf } from './source.ts';
 import { MisfitError, translate } from './translate.ts';
@@ -30,6 +32,8 @@ export interface OpenedHistory {
   /** Whether a read of nil means "result unknown" rather than "no value". */
   readonly nilReadIsUnknown: boolean;
   readonly batches: AsyncIterable<readonly HistoryEvent[]> | Iterable<readonly HistoryEvent[]>;
+  /** Lines that are no part of the history. Complete once all batches are read. */
+  readonly skipped: SkippedLines;
 }
 
 export interface OpenOptions {
@@ -37,39 +41,46 @@ export interface OpenOptions {
   readonly model?: HistoryModel;
   /** Reads everything before it decides what the history is, as needed after a MisfitError. */
   readonly whole?: boolean;
-  readonly signal?: AbortSignal;
 }
 
 /** Number of events after which the workload is first guessed. */
 const FIRST_LOOK_EVENTS = 5_000;
 
 /**
- * Opens the history at `path` ('-': standard input), and streams it if its beginning shows what it
- * is. A file without content is an empty history.
- * @throws HistoryFormatError for an unknown format, operations that fit no model, and damage;
- * Node's error when the file cannot be read; the signal's reason. While iterating, also
- * MisfitError, after which the history can be opened as a `whole`.
+ * Opens a history, and streams it if its beginning shows what it is. A file without content is an
+ * empty history.
+ * @param from a path ('-': standard input), or a source
+ * @throws HistoryFormatError for an unknown format, operations that fit no model, and damage; what
+ * the source throws. While iterating, also MisfitError, after which the same source can be opened
+ * as a `whole`.
  */
-export async function openHistory(path: string, options: OpenOptions = {}): Promise<OpenedHistory> {
-  const source = sourceOf(path);
+export async function openHistory(from: string | HistorySource, options: OpenOptions = {}): Promise<OpenedHistory> {
+  const source = typeof from === 'string' ? sourceOf(from) : from;
   const beginning = await beginningOf(source);
-  if (beginning === undefined) {
-    return { format: 'empty', model: options.model ?? 'register', initial: [null], nilReadIsUnknown: false, batches: [] };
+  const {
+    firstLines: [first],
+    start,
+  } = beginning;
+  if (first === undefined) {
+    const model = options.model ?? 'register';
+    return { format: 'empty', model, initial: [null], nilReadIsUnknown: false, batches: [], skipped: new SkippedLines() };
   }
-  if (/^\{.*"windtunnel"\s*:\s*"history"/.test(beginning.first.text)) return openOwn(source, options);
-  const [format, read] = formatOf(source, beginning);
+  if (start !== undefined && mentionsHeader(start.text)) return openOwn(source, start, beginning.before, options);
+  const [format, read] = formatOf(source, first, beginning);
   return openForeign(source, format, read, options);
 }
 
-async function openOwn(source: HistorySource, { model }: OpenOptions): Promise<OpenedHistory> {
-  const header = await readHistoryHeader(source);
+async function openOwn(source: HistorySource, line: Line, skipped: SkippedLines, { model }: OpenOptions): Promise<OpenedHistory> {
+  if (!line.text.startsWith('{')) throw new HistoryFormatError(source.name, line.number, line.text, MISPLACED_HEADER);
+  const header = await readHistoryHeader(source, line.number);
   return {
     format: 'windtunnel',
     model: model ?? header.model,
     ...(header.seed === undefined ? {} : { seed: header.seed }),
     initial: [header.initial ?? null],
     nilReadIsUnknown: false,
-    batches: withNamedKeys(readHistoryBatches(source)),
+    batches: withNamedKeys(readHistoryBatches(source, line.number)),
+    skipped,
   };
 }
 
@@ -80,10 +91,7 @@ async function* withNamedKeys(batches: AsyncIterable<readonly HistoryEvent[]>): 
   }
 }
 
-type Read = (source: HistorySource, last: boolean) => AsyncGenerator<readonly HistoryEvent[]>;
-
-/** Number of lines in which to look for an operation if the first line has none. */
-const SEARCHED_LINES = 1_000;
+type Read = (source: HistorySource, last: boolean, skipped: SkippedLines) => AsyncGenerator<readonly HistoryEvent[]>;
 
 /** A colon before a keyword would be EDN: {"type" :ok}. */
 const JSON_OBJECT = /^\[?\s*\{\s*"[^"]*"\s*:\s*(["\d[{-]|true|false|null)/;
@@ -96,15 +104,18 @@ function isJson(text: string): boolean {
   }
 }
 
-function formatOf(source: HistorySource, { first, others }: Beginning): [HistoryFormat, Read] {
-  const { text, number } = first;
+function formatOf(
+  source: HistorySource,
+  { text, number }: Line,
+  { firstLines, start, isEtcdLog }: Beginning,
+): [HistoryFormat, Read] {
   // The first operation of an array, or the first field of an operation, may be on a later line.
-  const begin = [text, ...others.slice(0, 3).map((line) => line.text)].join('\n');
+  const begin = firstLines.map((line) => line.text).join('\n');
   if (JSON_OBJECT.test(begin)) return ['json', isJson(text) ? readJsonLines : readJsonObjects];
   // Some logs begin with the time in brackets.
   if (/^[[({#;]/.test(text) && !/^\[\d+[-:]\d/.test(text)) return ['edn', readEdnHistory];
-  if (/^(INFO|WARN|ERROR|DEBUG)\s+jepsen\.\w+\s+-\s/.test(text)) return ['etcd-log', readLog];
-  if ([first, ...others.slice(0, SEARCHED_LINES)].some((line) => isLogLine(line.text))) return ['log', readLog];
+  if (isEtcdLog) return ['etcd-log', readLog];
+  if (start !== undefined) return ['log', readLog];
   const known = "Windtunnel's and other JSON lines, JSON arrays, Jepsen's EDN and its logs; docs/histories.md describes them";
   throw new HistoryFormatError(source.name, number, text, `not a history; supported formats are ${known}`);
 }
@@ -115,15 +126,15 @@ async function openForeign(
   read: Read,
   options: OpenOptions,
 ): Promise<OpenedHistory> {
-  const { model, whole = false, signal } = options;
+  const { model, whole = false } = options;
+  const skipped = new SkippedLines();
   const opened = (workload: Workload, batches: OpenedHistory['batches']): OpenedHistory => {
-    return { format, model: workload.model, batches, ...meaningOf(format, workload.model, seen) };
+    return { format, model: workload.model, batches, skipped, ...meaningOf(format, workload.model, seen) };
   };
-  const reading = completed(read(source, whole));
+  const reading = completed(read(source, whole, skipped));
   const seen: HistoryEvent[] = [];
   let look = whole ? Number.POSITIVE_INFINITY : FIRST_LOOK_EVENTS;
   for (let next = await reading.next(); next.done !== true; next = await reading.next()) {
-    signal?.throwIfAborted();
     for (const event of next.value) seen.push(event);
     if (seen.length < look) continue;
     look *= 4;
@@ -132,12 +143,12 @@ async function openForeign(
     if (workload !== undefined) return opened(workload, streamed(workload, seen, reading));
   }
   try {
-    const events = arrange(seen);
+    const events = arrange(seen, source.budget);
     const workload = recognise(events, model);
     return opened(workload, [events.map((event) => translate(event, workload))]);
   } catch (error) {
     if (!(error instanceof UnknownWorkloadError || error instanceof MisfitError)) throw error;
-    const example = seen.find((event) => isClient(event) && event.value !== null);
+    const example = error instanceof MisfitError ? error.event : seen.find((event) => isClient(event) && event.value !== null);
     throw new HistoryFormatError(source.name, 1, JSON.stringify(example?.value ?? null), error.message);
   }
 }

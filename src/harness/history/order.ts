@@ -1,5 +1,6 @@
 // Orders a foreign history's events: by index, else by time, else by line.
 
+import type { Budget } from './budget.ts';
 import { giveClients } from './clients.ts';
 import type { HistoryEvent } from './event.ts';
 import { NO_FUNCTION } from './foreign-event.ts';
@@ -31,17 +32,24 @@ export function hasOwnOrder(events: readonly HistoryEvent[]): boolean {
   );
 }
 
-/** Orders the events, and adds missing invocations. @throws MisfitError if something is missing */
-export function arrange(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
-  const indexes = new Set(events.map(({ index }) => index));
-  const isNumbered = indexes.size === events.length && !indexes.has(Number.NaN);
-  const ordered = isNumbered ? events.toSorted((a, b) => a.index - b.index) : (byTime(events) ?? events);
+/**
+ * Orders the events, and adds missing invocations.
+ * @throws MisfitError if something is missing, or for two histories; what the budget throws
+ */
+export function arrange(all: readonly HistoryEvent[], budget: Budget): readonly HistoryEvent[] {
+  const own = all.filter(isClient);
+  // Checkers ignore other events, so these must not decide the order either.
+  const candidates = own.length < all.length ? [all, own] : [all];
+  const numbered = candidates.find((events) => events.length > 0 && hasIndexes(events));
+  const isNumbered = numbered !== undefined;
+  if (!isNumbered) refuseSecondHistory(own);
+  const ordered = numbered?.toSorted((a, b) => a.index - b.index) ?? byTime(candidates.find(hasTimes), budget) ?? all;
   if (!isNumbered) number(ordered, 0);
   const clients = ordered.filter(isClient);
   const onlyResults = clients.length > 0 && clients.every(({ type }) => type !== 'invoke');
   if (onlyResults && clients.every(({ f, value }) => f !== NO_FUNCTION || isSteps(value))) return concurrently(clients);
   const lost = clients.every(({ process }) => Number.isNaN(process))
-    ? giveClients(clients)
+    ? giveClients(clients, budget)
     : clients.find(({ process }) => Number.isNaN(process));
   if (lost !== undefined) throw new MisfitError(lost, 'an operation needs :process');
   const nameless = clients.find(({ f, value }) => f === NO_FUNCTION && !isSteps(value));
@@ -49,29 +57,58 @@ export function arrange(events: readonly HistoryEvent[]): readonly HistoryEvent[
   return ordered;
 }
 
-/** Orders the joined logs of several clients. Undefined if times are missing or go back. */
-function byTime(events: readonly HistoryEvent[]): readonly HistoryEvent[] | undefined {
+function hasIndexes(events: readonly HistoryEvent[]): boolean {
+  const indexes = new Set(events.map(({ index }) => index));
+  return indexes.size === events.length && !indexes.has(Number.NaN);
+}
+
+/** In one file, the writes of one history would explain the wrong reads of the next. */
+function refuseSecondHistory(events: readonly HistoryEvent[]): void {
+  const invoked = new Map<number | string, number>();
+  for (const event of events) {
+    const { process, index, type } = event;
+    if (type !== 'invoke' || Number.isNaN(index) || Number.isNaN(process)) continue;
+    if (index < (invoked.get(process) ?? -1))
+      throw new MisfitError(
+        event,
+        `the index of process ${process} begins again; if these are two histories, check each by itself`,
+      );
+    invoked.set(process, index);
+  }
+}
+
+/** Whether all events have times, which never go back within a process. */
+function hasTimes(events: readonly HistoryEvent[]): boolean {
   const latest = new Map<number | string, number>();
   for (const { process, timeNs } of events) {
-    if (!(timeNs >= (latest.get(process) ?? Number.NEGATIVE_INFINITY))) return undefined;
+    if (!(timeNs >= (latest.get(process) ?? Number.NEGATIVE_INFINITY))) return false;
     latest.set(process, timeNs);
   }
+  return events.length > 0;
+}
+
+/** Orders the joined logs of several clients. Undefined if they are in order, or lack times. */
+function byTime(events: readonly HistoryEvent[] | undefined, budget: Budget): readonly HistoryEvent[] | undefined {
+  if (events === undefined) return undefined;
   const sorted = events.toSorted((a, b) => a.timeNs - b.timeNs);
   const isMerged = events.some((event, at) => event !== sorted[at]);
-  return isMerged ? [...Map.groupBy(sorted, ({ timeNs }) => timeNs).values()].flatMap(atOnce) : events;
+  return isMerged
+    ? [...Map.groupBy(sorted, ({ timeNs }) => timeNs).values()].flatMap((instant) => atOnce(instant, budget))
+    : undefined;
 }
 
 /** At one instant, invocations precede completions, unless the log of one process disagrees. */
-function atOnce(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
+function atOnce(events: readonly HistoryEvent[], budget: Budget): readonly HistoryEvent[] {
   if (events.length === 1) return events;
   const ordered: HistoryEvent[] = [];
   let left = events;
   while (left.length > 0) {
+    budget.checkTime();
     const firsts = new Map<number | string, HistoryEvent>();
     for (const event of left) if (!firsts.has(event.process)) firsts.set(event.process, event);
     const invocations = [...firsts.values()].filter(({ type }) => type === 'invoke');
     const next = new Set(invocations.length > 0 ? invocations : firsts.values());
-    ordered.push(...next);
+    for (const event of next) ordered.push(event);
     left = left.filter((event) => !next.has(event));
   }
   return ordered;

@@ -4,13 +4,19 @@ import type { HistoryEvent, HistoryHeader } from './event.ts';
 import { HISTORY_MODELS, HistoryFormatError, whyNotAnEvent } from './event.ts';
 import type { Line } from './lines.ts';
 import { readLineBatches } from './lines.ts';
-import { parseJson } from './json.ts';
+import { NestingError, parseJson } from './json.ts';
 import type { HistorySource } from './source.ts';
 
-/** @throws HistoryFormatError when the file does not begin with a header */
-export async function readHistoryHeader(source: string | HistorySource): Promise<HistoryHeader> {
+/**
+ * @param headerLine number of the header's line. Earlier lines are skipped
+ * @throws HistoryFormatError when that line is not a header
+ */
+export async function readHistoryHeader(source: string | HistorySource, headerLine = 1): Promise<HistoryHeader> {
   const path = typeof source === 'string' ? source : source.name;
-  for await (const batch of readLineBatches(source)) return headerOf(path, batch[0] as Line);
+  for await (const batch of readLineBatches(source)) {
+    const line = batch.find(({ number }) => number === headerLine);
+    if (line !== undefined) return headerOf(path, line);
+  }
   throw new HistoryFormatError(path, 1, '', 'the file is empty; a history begins with a header');
 }
 
@@ -19,8 +25,14 @@ export async function* readHistory(path: string): AsyncGenerator<HistoryEvent> {
   for await (const batch of readHistoryBatches(path)) yield* batch;
 }
 
-/** Yields events in batches, because a generator step costs as much as reading a line. */
-export async function* readHistoryBatches(source: string | HistorySource): AsyncGenerator<readonly HistoryEvent[]> {
+/**
+ * Yields events in batches, because a generator step costs as much as reading a line.
+ * @param headerLine see readHistoryHeader
+ */
+export async function* readHistoryBatches(
+  source: string | HistorySource,
+  headerLine = 1,
+): AsyncGenerator<readonly HistoryEvent[]> {
   const path = typeof source === 'string' ? source : source.name;
   let begun = false;
   let expected = 0;
@@ -28,6 +40,7 @@ export async function* readHistoryBatches(source: string | HistorySource): Async
     const events: HistoryEvent[] = [];
     let damage: unknown;
     for (const line of batch) {
+      if (line.number < headerLine) continue;
       try {
         if (!begun) headerOf(path, line);
         else if (line.text.trim() !== '') events.push(eventOf(path, line, expected++));
@@ -57,7 +70,8 @@ function eventOf(path: string, line: Line, expected: number): HistoryEvent {
 
 function headerOf(path: string, line: Line): HistoryHeader {
   const refuse = (reason: string) => new HistoryFormatError(path, line.number, line.text, reason);
-  const value = parse(path, line);
+  // After a banner, a file's byte-order mark is in the middle. It counts as indentation.
+  const value = parse(path, { ...line, text: line.text.trimStart() });
   if (typeof value !== 'object' || value === null) throw refuse('a history begins with a header object');
   const header = value as Partial<Record<'windtunnel' | 'version' | 'model' | 'seed' | 'initial', unknown>>;
   if (header.windtunnel !== 'history') throw refuse('a history begins with { "windtunnel": "history", ... }');
@@ -74,8 +88,8 @@ function headerOf(path: string, line: Line): HistoryHeader {
 function parse(path: string, line: Line): unknown {
   try {
     return parseJson(line.text);
-  } catch {
-    const reason = line.terminated ? 'not JSON' : 'the last line is cut off';
-    throw new HistoryFormatError(path, line.number, line.text, reason);
+  } catch (error) {
+    const damage = line.terminated ? 'not JSON' : 'the last line is cut off';
+    throw new HistoryFormatError(path, line.number, line.text, error instanceof NestingError ? error.message : damage);
   }
 }

@@ -1,52 +1,101 @@
 // Reads a history's bytes from a file, a pipe or standard input, whatever their encoding.
 
-import { createReadStream, statSync } from 'node:fs';
-import { pipeline, Readable } from 'node:stream';
+import { constants, createReadStream, openSync, statSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { addAbortSignal, pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { encodingOf } from '../../runtime/saved-text.ts';
+import { Budget } from './budget.ts';
 
 export const STANDARD_INPUT = '-';
 
 const CHUNK_BYTES = 128 * 1024;
 
+/** Beyond this size, compressed bytes may grow by MOST_GROWTH. Histories grow by 10 to 50. */
+const FREE_BYTES = 32 * 1024 * 1024;
+const MOST_GROWTH = 200;
+
+/** Compressed bytes that are not read. */
+class CompressionError extends Error {
+  override readonly name = 'CompressionError';
+  readonly code = 'history_compression';
+}
+
 export interface HistorySource {
   /** Path or 'standard input', for messages. */
   readonly name: string;
+  readonly budget: Budget;
   /**
    * All bytes, decompressed, as UTF-8 without a byte-order mark. Can be called again until a call
    * is the `last`: a pipe gives its bytes only once, so they are kept until then.
-   * @throws Node's error when the source cannot be read; zlib's when compressed bytes are damaged
+   * @throws Node's error when the source cannot be read; zlib's or CompressionError for compressed
+   * bytes; what the budget throws
    */
   chunks(last?: boolean): AsyncIterable<Buffer>;
+  /** Lets go of a pipe that has not ended. */
+  close(): void;
 }
 
-export function sourceOf(path: string): HistorySource {
+/** @param budget default: without a time limit */
+export function sourceOf(path: string, budget = new Budget()): HistorySource {
   const name = path === STANDARD_INPUT ? 'standard input' : path;
-  const open = () => (path === STANDARD_INPUT ? process.stdin : createReadStream(path, { highWaterMark: CHUNK_BYTES }));
-  const isFile = path !== STANDARD_INPUT && (statSync(path, { throwIfNoEntry: false })?.isFile() ?? true);
-  if (isFile) return { name, chunks: () => plain(open()) };
-  const pipe = new Pipe(open);
-  return { name, chunks: (last = false) => plain(pipe.chunks(last)) };
+  const kind = path === STANDARD_INPUT ? undefined : statSync(path, { throwIfNoEntry: false });
+  const open = (): Readable => {
+    if (path === STANDARD_INPUT) return process.stdin;
+    if (kind?.isFIFO() !== true) return createReadStream(path, { highWaterMark: CHUNK_BYTES });
+    // Reading a silent pipe as a file would block a thread, and the process could not exit.
+    return new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), readable: true, writable: false });
+  };
+  if (path !== STANDARD_INPUT && (kind?.isFile() ?? true))
+    return { name, budget, chunks: () => within(budget, plain(open())), close() {} };
+  const pipe = new Pipe(() => addAbortSignal(budget.signal, open()));
+  return { name, budget, chunks: (last = false) => within(budget, plain(pipe.chunks(last))), close: () => pipe.close() };
+}
+
+async function* within(budget: Budget, chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  try {
+    for await (const chunk of chunks) {
+      budget.check();
+      yield chunk;
+    }
+  } catch (error) {
+    // A stream that was aborted has an error of its own.
+    budget.signal.throwIfAborted();
+    throw error;
+  }
 }
 
 /** Keeps bytes that arrive only once, so that they can be read again. */
 class Pipe {
-  readonly #open: () => AsyncIterable<Buffer>;
+  readonly #open: () => Readable;
+  #stream: Readable | undefined;
+  #readers = 0;
   #arriving: AsyncIterator<Buffer> | undefined;
-  #kept: Buffer[] = [];
+  /** Promises, because a reader that was left may still wait for a chunk that the next one needs. */
+  readonly #kept = new Map<number, Promise<IteratorResult<Buffer>>>();
 
-  constructor(open: () => AsyncIterable<Buffer>) {
+  constructor(open: () => Readable) {
     this.#open = open;
   }
 
-  async *chunks(last: boolean): AsyncGenerator<Buffer> {
-    const kept = this.#kept;
-    if (last) this.#kept = [];
-    for (const chunk of kept) yield chunk;
-    this.#arriving ??= this.#open()[Symbol.asyncIterator]();
-    for (;;) {
-      const next = await this.#arriving.next();
+  chunks(last: boolean): AsyncIterable<Buffer> {
+    const reader = ++this.#readers;
+    return this.#read(() => reader === this.#readers, last);
+  }
+
+  close(): void {
+    this.#stream?.destroy();
+  }
+
+  async *#read(isLatest: () => boolean, last: boolean): AsyncGenerator<Buffer> {
+    this.#stream ??= this.#open();
+    this.#arriving ??= this.#stream[Symbol.asyncIterator]();
+    for (let at = 0; isLatest(); at++) {
+      const coming = this.#kept.get(at) ?? this.#arriving.next();
+      if (last) this.#kept.delete(at);
+      else this.#kept.set(at, coming);
+      const next = await coming;
       if (next.done === true) return;
-      if (!last) this.#kept.push(next.value);
       yield next.value;
     }
   }
@@ -56,16 +105,12 @@ class Pipe {
 async function* plain(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const [magic, arrived] = await begin(bytes, 2);
   const isCompressed = magic[0] === 0x1f && magic[1] === 0x8b;
-  // An error of either stream ends the iteration.
-  const text = isCompressed
-    ? (pipeline(Readable.from(arrived), createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined) as AsyncIterable<Buffer>)
-    : arrived;
-  const [mark, all] = await begin(text, 3);
-  const encoding =
-    mark[0] === 0xff && mark[1] === 0xfe ? 'utf-16le' : mark[0] === 0xfe && mark[1] === 0xff ? 'utf-16be' : undefined;
-  if (encoding !== undefined) {
+  const [mark, all] = await begin(isCompressed ? decompressed(arrived) : arrived, 3);
+  const encoding = encodingOf(mark);
+  if (encoding !== 'utf-8') {
     const decoder = new TextDecoder(encoding);
     for await (const chunk of all) yield Buffer.from(decoder.decode(chunk, { stream: true }));
+    yield Buffer.from(decoder.decode());
     return;
   }
   let skip = mark[0] === 0xef && mark[1] === 0xbb && mark[2] === 0xbf ? 3 : 0;
@@ -73,6 +118,26 @@ async function* plain(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     yield skip === 0 ? chunk : chunk.subarray(skip);
     skip = 0;
   }
+}
+
+async function* decompressed(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
+  let [arrived, size] = [0, 0];
+  const compressed = Readable.from(bytes).map((chunk: Buffer) => {
+    arrived += chunk.length;
+    return chunk;
+  });
+  // An error of either stream ends the iteration.
+  for await (const chunk of pipeline(compressed, gunzip, () => undefined) as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > FREE_BYTES && size > gunzip.bytesWritten * MOST_GROWTH)
+      throw new CompressionError(
+        `it grows to more than ${MOST_GROWTH} times its size when decompressed; if it is a history, decompress it first`,
+      );
+    yield chunk;
+  }
+  // zlib stops in silence at a zero byte after its data. A crash can leave such a hole.
+  if (arrived > gunzip.bytesWritten) throw new CompressionError('other bytes follow the compressed ones');
 }
 
 /** The first chunk, of at least `length` bytes if available, and the whole stream including it. */

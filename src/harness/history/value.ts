@@ -2,6 +2,9 @@
 // [elements] }, a tagged value { '#tag': value }, and a keyword the text ':name'. A whole number
 // that a double cannot hold is its digits and an 'N', as text.
 
+/** Nesting limit, above that of any real history. A deeper value could overflow the stack. */
+export const MAX_DEPTH = 256;
+
 export interface SetValue {
   readonly '#set': readonly unknown[];
 }
@@ -43,8 +46,8 @@ export function largeNumberIn(text: string): bigint | undefined {
   return /^-?\d+N$/.test(text) ? BigInt(text.slice(0, -1)) : undefined;
 }
 
-/** A number if a double holds it exactly, else text. @param digits with an optional sign */
+/** A number if a double holds it exactly, else text. @param digits signed, without leading 0 */
 export function wholeNumberOf(digits: string): number | string {
   const value = Number(digits);
-  return Number.isSafeInteger(value) ? value : `${BigInt(digits.replace('+', ''))}N`;
+  return Number.isSafeInteger(value) ? value : `${digits.replace('+', '')}N`;
 }

@@ -1,0 +1,98 @@
+// Limits the time and the memory that reading one history may take.
+
+import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+import { type Cancel, type Clock, LONGEST_TIMER_MS, systemClock } from '../../runtime/clock.ts';
+import { formatDuration } from '../../runtime/duration.ts';
+import { garbageCollector } from '../../runtime/garbage-collector.ts';
+
+/** A history was given up for lack of time or memory. It may be right or wrong. */
+export class BudgetError extends Error {
+  override readonly name = 'BudgetError';
+}
+
+const MIB = 1024 * 1024;
+
+/** Largest part of V8's heap limit that is for young objects, and so holds nothing for long. */
+const YOUNG_BYTES = 192 * MIB;
+const { heap_size_limit: heapLimit } = getHeapStatistics();
+
+/** Heap that the operations may fill. The other half is for the checker. */
+export const MOST_HEAP_BYTES = Math.max(heapLimit - YOUNG_BYTES, heapLimit / 3) / 2;
+/** The same for the whole process, in the machine or its container. */
+const MOST_RESIDENT_BYTES = Math.min(process.constrainedMemory() || Infinity, totalmem()) / 2;
+/** Garbage allowed above the limit, so that a nearly full heap is not collected at every chunk. */
+const SLACK = 1.2;
+
+/** Heap that a checker needs for each operation that it looks at. An estimate. */
+const BYTES_PER_OPERATION = 500;
+const MORE_HEAP = 'NODE_OPTIONS=--max-old-space-size=MIB allows more';
+
+/** Call it before a checker takes up operations. @throws BudgetError if the heap would overflow */
+export function requireHeapFor(operations: number): void {
+  const fits = () => getHeapStatistics().used_heap_size + operations * BYTES_PER_OPERATION < 2 * MOST_HEAP_BYTES;
+  if (fits()) return;
+  garbageCollector(true)();
+  if (fits()) return;
+  throw new BudgetError(
+    `the history is too large: the heap has no room to check ${operations.toLocaleString('en-US')} operations; ${MORE_HEAP}`,
+  );
+}
+
+export interface BudgetOptions {
+  /** Milliseconds from now. Default: no limit. */
+  readonly timeLimitMs?: number | undefined;
+  /** Default: half of the heap. */
+  readonly mostHeapBytes?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly clock?: Clock;
+}
+
+export class Budget {
+  /** Aborts when the time is over, or with the given signal. */
+  readonly signal: AbortSignal;
+  readonly #timeout = new AbortController();
+  readonly #clock: Clock;
+  readonly #timeLimitMs: number;
+  readonly #deadlineMs: number;
+  readonly #mostHeapBytes: number;
+  /** Ends the timer. */
+  readonly close: Cancel;
+
+  constructor({ timeLimitMs = Infinity, mostHeapBytes = MOST_HEAP_BYTES, signal, clock = systemClock }: BudgetOptions = {}) {
+    this.signal = signal === undefined ? this.#timeout.signal : AbortSignal.any([signal, this.#timeout.signal]);
+    this.#clock = clock;
+    this.#timeLimitMs = timeLimitMs;
+    this.#deadlineMs = clock.now() + timeLimitMs;
+    this.#mostHeapBytes = mostHeapBytes;
+    this.close = timeLimitMs > LONGEST_TIMER_MS ? () => {} : clock.schedule(timeLimitMs, () => this.#expire());
+  }
+
+  /** For loops in which no timer can fire. @throws BudgetError; the given signal's reason */
+  checkTime(): void {
+    if (this.#clock.now() >= this.#deadlineMs) this.#expire();
+    this.signal.throwIfAborted();
+  }
+
+  /** Checks time and memory. @throws BudgetError; the given signal's reason */
+  check(): void {
+    this.checkTime();
+    if (this.#shortage(SLACK) === undefined) return;
+    garbageCollector(true)();
+    const shortage = this.#shortage(1);
+    if (shortage !== undefined) throw new BudgetError(`the history is too large: ${shortage}`);
+  }
+
+  #shortage(slack: number): string | undefined {
+    const size = (bytes: number) => `${Math.round(bytes / MIB).toLocaleString('en-US')} MiB`;
+    if (getHeapStatistics().used_heap_size > this.#mostHeapBytes * slack)
+      return `it fills more than ${size(this.#mostHeapBytes)} of the heap; ${MORE_HEAP}`;
+    if (process.memoryUsage.rss() > MOST_RESIDENT_BYTES * slack)
+      return `it fills more than ${size(MOST_RESIDENT_BYTES)}, which is half of the memory`;
+    return undefined;
+  }
+
+  #expire(): void {
+    this.#timeout.abort(new BudgetError(`the time limit of ${formatDuration(this.#timeLimitMs)} ended while reading`));
+  }
+}
