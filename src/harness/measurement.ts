@@ -16,6 +16,7 @@ import { faultFigures } from './load/fault-figures.ts';
 import { defaultLimits } from './load/instrument.ts';
 import { LoadTimes } from './load/load-times.ts';
 import { NetworkRecorder } from './load/network-recorder.ts';
+import { judgedBy } from './load/operation-figures.ts';
 import { Recorder, type RecorderSnapshot } from './load/recorder.ts';
 import type { RequestLog } from './load/request-log.ts';
 import { silenceProblems } from './load/silences.ts';
@@ -128,6 +129,7 @@ class Measurement {
       scenario.recoveryMs,
       listeners.filter((listener) => listener !== undefined),
       this.#times,
+      judgedBy(scenario.thresholds),
     );
     this.#live = new LiveThresholds(scenario.thresholds, this.#recorder);
     this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
@@ -193,6 +195,7 @@ class Measurement {
           nodes: this.#parts.cluster.nodes.map(({ id }) => id),
           startedWallMs: this.#startedWallMs,
           recorder: this.#recorder,
+          network: this.#network,
           tracker: this.#tracker,
           times: this.#times,
           watch: this.#parts.watch,

@@ -7,7 +7,7 @@ import type { FaultRecord } from './faults/schedule.ts';
 import type { ClusterWatch } from './systems/cluster-watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from './load/fault-figures.ts';
 import { headlineOf } from './load/headline.ts';
-import { loadResults, onlyInWarmup } from './load/load-results.ts';
+import { loadResults, loadsByPhase } from './load/load-results.ts';
 import type { LoadTimes, RunningTime } from './load/load-times.ts';
 import type { PlannedOperation } from './load/operation.ts';
 import type { NetworkRecorder } from './load/network-recorder.ts';
@@ -30,7 +30,7 @@ import type {
 import { withoutSecrets } from './result/secrets.ts';
 import { saturationProblems } from './generate/saturation.ts';
 import { type ResponseMedians, steadinessOf } from './generate/steadiness.ts';
-import { type DefaultThreshold, defaultThresholds } from './scenario/default-thresholds.ts';
+import { type DefaultThreshold, defaultThresholds, NO_SUCCESS } from './scenario/default-thresholds.ts';
 import type { PhaseTracker } from './scenario/phases.ts';
 import { explainedBy } from './traces/collection.ts';
 import { isChecked, type ValidScenario } from './scenario/valid-scenario.ts';
@@ -84,10 +84,9 @@ export interface ResultParts extends Measured {
 }
 
 export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioResult {
-  const { recorder, tracker, times, durationMs, saturation, checks } = parts;
+  const { recorder, tracker, durationMs, saturation, checks } = parts;
   const phases = tracker.windows(durationMs);
   const lost = operationsLost(checks);
-  const network = parts.network.results();
   const metrics = memberMetrics(parts.memberSeries, scenario.thresholds);
   const { own, thresholds } = judgeThresholds(scenario, parts, phases);
   const invalid = [...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
@@ -108,12 +107,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     phases,
     ...(parts.warmUp && { warmUp: parts.warmUp }),
     steadiness: steadinessOf(scenario.loads, phases, parts.medians),
-    totals: recorder.totals(times.within(phases)),
-    headline: headlineOf(recorder, times, phases),
-    loads: loadResults(scenario, recorder, times, phases),
-    ...(network.length > 0 && { network }),
-    statistics: recorder.statistics(),
-    ...(recorder.steps().length > 0 && { steps: recorder.stepStatistics() }),
+    ...countedOf(scenario, parts, phases),
     timeline: recorder.timeline(),
     faults: parts.faults.map((fault) => windowOf(fault, parts)),
     ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
@@ -141,6 +135,23 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   };
 }
 
+/** The counts and histograms, which a running scenario has too. */
+function countedOf(
+  scenario: ValidScenario,
+  { recorder, times, network: ofNetwork }: Pick<Measured, 'recorder' | 'times' | 'network'>,
+  phases: ScenarioResult['phases'],
+): Pick<ScenarioResult, 'totals' | 'headline' | 'loads' | 'network' | 'statistics' | 'steps'> {
+  const network = ofNetwork.results();
+  return {
+    totals: recorder.totals(times.within(phases)),
+    headline: headlineOf(recorder, times, phases),
+    loads: loadResults(scenario, recorder, times, phases),
+    ...(network.length > 0 && { network }),
+    statistics: recorder.statistics(),
+    ...(recorder.steps().length > 0 && { steps: recorder.stepStatistics() }),
+  };
+}
+
 /** `own` has the results of the scenario's thresholds. `thresholds` adds those of the defaults. */
 function judgeThresholds(scenario: ValidScenario, parts: ResultParts, phases: ScenarioResult['phases']) {
   const { recorder, times, saturation, checks, failure } = parts;
@@ -152,7 +163,7 @@ function judgeThresholds(scenario: ValidScenario, parts: ResultParts, phases: Sc
   };
   const own = evaluateThresholds(scenario.thresholds, recorder, times.during(phases), findings, parts.live.aborted);
   const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;
-  const defaults = defaultThresholds(scenario, onlyInWarmup(recorder));
+  const defaults = defaultThresholds(scenario, loadsByPhase(recorder));
   const all = [...own, ...defaultResults(defaults, own, recorder, times.during(phases), isWhole)];
   // An interrupted run never reached some thresholds. They have not failed.
   const thresholds = parts.interrupted ? all.filter(({ observed }) => observed !== undefined) : all;
@@ -199,11 +210,12 @@ function defaultResults(
     isDefault: true,
   }));
   const loud = results.filter((_, at) => defaults[at]?.isQuiet === false);
-  const isKnown = [...own, ...loud].some((result) => !result.passed && isAboutFailures(result));
+  const isKnown = [...own, ...loud].some((result) => !result.passed && result.undecided !== true && isAboutFailures(result));
   const quiet = results.filter(
     ({ passed, observed }, at) => defaults[at]?.isQuiet === true && !passed && (observed !== undefined || isWhole),
   );
-  return isKnown ? loud : [...loud, ...quiet];
+  const crossed = quiet.filter(({ threshold }) => threshold !== NO_SUCCESS);
+  return isKnown ? loud : [...loud, ...(crossed.length > 0 ? crossed : quiet)];
 }
 
 /** Judges speed. Thresholds on failures do not count: few failures do not prove speed. */
@@ -274,6 +286,7 @@ export interface KnownSoFar {
   /** Milliseconds since the start of the scenario. */
   readonly elapsedMs: number;
   readonly recorder: Recorder;
+  readonly network: NetworkRecorder;
   readonly tracker: PhaseTracker;
   readonly times: LoadTimes;
   readonly watch: ClusterWatch;
@@ -281,7 +294,7 @@ export interface KnownSoFar {
 
 /** Returns the entry of a scenario that is still running. Nothing in it is checked yet. */
 export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): ScenarioResult {
-  const { recorder, tracker, times, watch, startedWallMs, elapsedMs, nodes } = known;
+  const { recorder, tracker, watch, startedWallMs, elapsedMs, nodes } = known;
   const seconds = recorder.timeline();
   const phases = tracker.windows(elapsedMs);
   return {
@@ -290,8 +303,7 @@ export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): S
     nodes: [...nodes],
     durationMs: elapsedMs,
     phases,
-    totals: recorder.totals(times.within(phases)),
-    headline: headlineOf(recorder, times, phases),
+    ...countedOf(scenario, known, phases),
     // Some generators have not reported the last seconds yet. These would look like a collapse.
     timeline: seconds.slice(0, seconds.length - recorder.unfinishedSeconds),
     faults: recorder.faults.all().map(({ kind, target, startMs, endMs = elapsedMs }) => ({

@@ -54,6 +54,15 @@ const ETCD_TEXTS: readonly (readonly [text: string, meaning: Meaning])[] = [
   ['mvcc: required revision', meaning('revision-not-available', 'definite', false)],
 ];
 
+/** Codes of errors, besides the names of gRPC's statuses. */
+export const ETCD_CODES: readonly string[] = [
+  ...ETCD_TEXTS.map(([, { code }]) => code),
+  'connect-failed',
+  'deadline-exceeded',
+  'conflict',
+  'expired',
+];
+
 /** Statuses that etcd uses only for refused requests. */
 const REFUSALS: ReadonlySet<status> = new Set([
   status.INVALID_ARGUMENT,

@@ -125,12 +125,12 @@ test('the first write after an instant is found, although generators report in t
     expect(recorder.writes.firstSentAfter(ms)).toBe(writes.find(({ sentMs }) => sentMs >= ms)?.atMs);
 });
 
-test('the use of the network is that of the operations after the warm-up', () => {
+test('the use of the network is that of all operations, and its times leave out the warm-up', () => {
   const own = where({ load: 'b' }).filter(({ phase }) => phase !== 'warmup');
   const times = (part: 'firstByteMs' | 'connectMs') =>
     own.flatMap(({ outcome, exchange }) => (outcome === 'ok' ? (exchange[part] ?? []) : []));
   expect(network.results().find(({ load }) => load === 'b')).toMatchObject({
-    bytesSent: sum(own.map(({ exchange }) => exchange.bytesSent)),
+    bytesSent: sum(where({ load: 'b' }).map(({ exchange }) => exchange.bytesSent)),
     firstByte: { p99: percentileMs(times('firstByteMs'), 99) },
     connect: { p50: percentileMs(times('connectMs'), 50) },
   });

@@ -154,3 +154,34 @@ test('what the trace of an operation is made of arrives as it was, each request 
   end(4, order);
   expect(arrive()).toEqual([[4, { line: order }]]);
 });
+
+test('with ever new names, codes and messages, listeners get them all, and nothing else grows', () => {
+  const heard: string[] = [];
+  const listener = {
+    ended: ({ operation, ownOperation = operation, code, message }: Ended) => heard.push(`${ownOperation} ${code} ${message}`),
+    dropped() {},
+  };
+  const recorder = new Recorder(() => 'baseline', 0, [listener]);
+  const [writer, reader] = [new EventBatchWriter(), new EventBatchReader(recorder)];
+  const sent: string[] = [];
+  let remembered = 0;
+  for (let at = 0; at < 3_000; at++) {
+    const [name, code, message] = at % 2 === 0 ? [`op${at}`, `E${at}`, `no ${at}`] : ['buy', 'E1', `no ${at}`];
+    const operation = { load: 'a', kind: 'function', operation: name, iteration: 0 } as const;
+    writer.record({ scheduledMs: 1, sentMs: 1, atMs: 2, type: 'fail', process: 0, operation, value: undefined, code, message });
+    sent.push(`${name} ${code} ${message}`);
+    if (at % 100 !== 99) continue;
+    const batch = structuredClone(writer.take());
+    remembered += batch.labels.length;
+    reader.read(batch);
+  }
+  expect(heard).toEqual(sent);
+  expect(remembered).toBe(1_000);
+  expect(recorder.measured()).toHaveLength(101);
+  expect(recorder.errors()).toHaveLength(51);
+  expect(recorder.errors().slice(0, 2)).toMatchObject([
+    { code: 'E1', count: 1_500 },
+    { code: '(other)', count: 1_451 },
+  ]);
+  expect(recorder.failures().filter(({ message }) => message !== undefined)).toHaveLength(100);
+});

@@ -7,6 +7,7 @@ import type { RequestLine } from '../../telemetry/request-span.ts';
 import type { LoadRecorder } from '../load/generator.ts';
 import { type EndEvent, type Exchange, type LoadEvent, type PlannedOperation, type Step } from '../load/operation.ts';
 import { countedAs, type Ended } from '../load/ended.ts';
+import { MOST_MESSAGES } from '../load/failure-counts.ts';
 import type { Recorder } from '../load/recorder.ts';
 
 /** Fields shared by operations that ended the same way. */
@@ -19,6 +20,8 @@ export interface EventBatch {
   /** New entries. Events refer to them by their index among all entries of the generator. */
   readonly loads: readonly string[];
   readonly labels: readonly Label[];
+  /** Labels that are not remembered. Events of this batch refer to them by -1, -2 and so on. */
+  readonly once?: readonly Label[];
   /** Request lines of requests with a trace. Events refer to them by their index in this batch. */
   readonly lines: readonly RequestLine[];
 }
@@ -43,10 +46,10 @@ const ABSENT = -1;
 const FIRST_CAPACITY = 4_096;
 
 /**
- * Number of messages kept for otherwise equal labels. Messages may contain an id or a time, so that
- * each is new. The rest is counted without a message.
+ * Number of labels that both threads remember. Messages, codes and names may contain an id, so that
+ * each is new. Successes have more room, so that a flood of errors does not slow them down.
  */
-const MOST_MESSAGES = 5;
+const MOST_LABELS = { ok: 2_000, fail: 1_000, info: 1_000 } as const;
 
 interface Ending {
   /** Index of the label without a message. */
@@ -62,6 +65,7 @@ export class EventBatchWriter implements LoadRecorder {
   readonly #labels = new Map<string, Map<string, Map<string, Ending>[]>>();
   #newLoads: string[] = [];
   #newLabels: Label[] = [];
+  #once: Label[] = [];
   #labelCount = 0;
   #lines: RequestLine[] = [];
 
@@ -136,10 +140,11 @@ export class EventBatchWriter implements LoadRecorder {
   /** The buffer may be transferred. */
   take(): EventBatch {
     const values = this.#values.slice(0, this.#size);
-    const batch = { values, loads: this.#newLoads, labels: this.#newLabels, lines: this.#lines };
+    const batch = { values, loads: this.#newLoads, labels: this.#newLabels, once: this.#once, lines: this.#lines };
     this.#size = 0;
     this.#newLoads = [];
     this.#newLabels = [];
+    this.#once = [];
     this.#lines = [];
     return batch;
   }
@@ -165,29 +170,31 @@ export class EventBatchWriter implements LoadRecorder {
     const { code, message, stack } = event;
     const { load, operation } = event.operation;
     const { isRead, outcome } = countedAs(event);
+    const words = code === undefined ? outcome : `${outcome} ${code}`;
+    const ending = this.#labels.get(load)?.get(operation)?.[isRead ? 1 : 0]?.get(words);
+    const same = message === undefined ? ending?.at : ending?.messages.get(message);
+    if (same !== undefined) return same;
+    const label = { load, operation, isRead, outcome, code, message, stack: message && stack };
+    const isFull = this.#labelCount >= MOST_LABELS[outcome] || (message !== undefined && ending?.messages.size === MOST_MESSAGES);
+    return isFull ? -this.#once.push(label) : this.#remember(label, ending ?? this.#addEnding(label, words));
+  }
+
+  #addEnding({ load, operation, isRead }: Label, words: string): Ending {
     let ofLoad = this.#labels.get(load);
     if (ofLoad === undefined) this.#labels.set(load, (ofLoad = new Map<string, Map<string, Ending>[]>()));
     let ofOperation = ofLoad.get(operation);
     if (ofOperation === undefined) ofLoad.set(operation, (ofOperation = [new Map(), new Map()]));
-    const ofKind = known(ofOperation[isRead ? 1 : 0], 'there is one for reads and one for all others');
-    const words = code === undefined ? outcome : `${outcome} ${code}`;
-    let ending = ofKind.get(words);
-    if (ending === undefined) ofKind.set(words, (ending = { at: undefined, messages: new Map() }));
-    if (message === undefined && ending.at !== undefined) return ending.at;
-    const label = (text?: string) =>
-      this.#addLabel({ load, operation, isRead, outcome, code, message: text, stack: text && stack });
-    if (message === undefined) return (ending.at ??= label());
-    const same = ending.messages.get(message);
-    if (same !== undefined) return same;
-    if (ending.messages.size >= MOST_MESSAGES) return (ending.at ??= label());
-    const at = label(message);
-    ending.messages.set(message, at);
-    return at;
+    const ending: Ending = { at: undefined, messages: new Map() };
+    known(ofOperation[isRead ? 1 : 0], 'there is one for reads and one for all others').set(words, ending);
+    return ending;
   }
 
-  #addLabel(label: Label): number {
+  #remember(label: Label, ending: Ending): number {
+    const at = this.#labelCount++;
     this.#newLabels.push(label);
-    return this.#labelCount++;
+    if (label.message === undefined) ending.at = at;
+    else ending.messages.set(label.message, at);
+    return at;
   }
 }
 
@@ -203,7 +210,7 @@ export class EventBatchReader {
     this.#receiver = receiver;
   }
 
-  read({ values, loads, labels, lines }: EventBatch): void {
+  read({ values, loads, labels, once = [], lines }: EventBatch): void {
     this.#loads.push(...loads);
     for (const label of labels) {
       const [load, operation, outcome] = [interned(label.load), interned(label.operation), interned(label.outcome)];
@@ -212,12 +219,12 @@ export class EventBatchReader {
     for (let at = 0; at < values.length;) {
       const next = at + known(LENGTHS[values[at] as number], 'the kind of an event is known');
       assert(next <= values.length, 'a batch holds whole events');
-      this.#readEvent(values, at, lines);
+      this.#readEvent(values, at, once, lines);
       at = next;
     }
   }
 
-  #readEvent(values: Float64Array, at: number, lines: readonly RequestLine[]): void {
+  #readEvent(values: Float64Array, at: number, once: readonly Label[], lines: readonly RequestLine[]): void {
     const receiver = this.#receiver;
     const kind = values[at];
     const first = values[at + 1] as number;
@@ -225,7 +232,7 @@ export class EventBatchReader {
     const second = values[at + 2] as number;
     if (kind === STARTED) return receiver.started(first, second);
     if (kind === DROPPED) return receiver.dropped(known(this.#loads[first], 'a load of the batch is known'), second);
-    const label = known(this.#labels[first], 'a label of the batch is known');
+    const label = known(first < 0 ? once[-first - 1] : this.#labels[first], 'a label of the batch is known');
     const third = values[at + 3] as number;
     if (kind === STEP) return receiver.stepEnded({ ...label, scheduledMs: second, sentMs: second, atMs: third });
     // Spreading the label would take longer than counting the operation.

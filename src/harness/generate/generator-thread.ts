@@ -1,8 +1,13 @@
 import { Worker } from 'node:worker_threads';
+import { systemClock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { exitWithoutThreads } from '../../runtime/exit-at-once.ts';
 import type { GeneratorWire } from './generator.ts';
 import type { FromGenerator, GeneratorData } from './protocol.ts';
+
+/** A thread that is blocked in a system call cannot be ended. After this time it is left behind. */
+const EXIT_WITHIN_MS = 2_000;
 
 export function generatorThread(data: GeneratorData): GeneratorWire {
   const worker = new Worker(entryPoint(new URL('./generator-worker.ts', import.meta.url), import.meta.url), {
@@ -23,7 +28,13 @@ export function generatorThread(data: GeneratorData): GeneratorWire {
     tell: (message) => worker.postMessage(message, []),
     async terminate() {
       void worker.terminate();
+      const cancel = systemClock.schedule(EXIT_WITHIN_MS, () => {
+        worker.unref();
+        exitWithoutThreads();
+        exited.resolve();
+      });
       await exited.promise;
+      cancel();
     },
   };
 }

@@ -48,3 +48,8 @@ test('what has its time in the schedule keeps it: faults, and a cluster that was
   const faults: Scenario['faults'] = [{ kind: 'crash', target: 'api', at: '5s', duration: '1s' }];
   expect(warmUp(FALLING, { system, faults })).toEqual({ endMs: 2_000, report: undefined });
 });
+
+test('it does not grow over a short load that starts late', () => {
+  const loads = { a: arrivals(10, '30s'), b: arrivals(10, '2s', { startTime: '3s' }) };
+  expect(warmUp(FALLING, { loads }).endMs).toBe(4_000);
+});

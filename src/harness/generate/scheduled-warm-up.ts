@@ -4,6 +4,7 @@
 import type { Second, WarmUp } from '../result/schema.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { isCounted, latestWarmupEndMs } from '../scenario/warm-up-length.ts';
 import { factsOf } from '../systems/kinds/registry.ts';
 import { isFalling } from './settling.ts';
 
@@ -22,7 +23,7 @@ export class ScheduledWarmUp {
   /** @param tracker whose phase `warmup` is extended if necessary */
   constructor(scenario: ValidScenario, tracker: Pick<PhaseTracker, 'warmupMs' | 'extendWarmUp'>) {
     this.#tracker = tracker;
-    this.#limitMs = isFlexible(scenario) ? Math.min(scenario.warmupLimitMs, scenario.totalDurationMs * LARGEST_SHARE) : 0;
+    this.#limitMs = isFlexible(scenario) ? limitOf(scenario) : 0;
   }
 
   /** Call it after each second. @param nowMs since the start of the scenario */
@@ -45,6 +46,12 @@ export class ScheduledWarmUp {
     if (this.#medians.length < 2 * LOOK) return undefined;
     return { durationMs: this.#tracker.warmupMs, settled: this.#settled, firstP50Ms, lastP50Ms };
   }
+}
+
+/** A load that ends within the scenario's own warm-up, such as one that fills a cache, is no limit. */
+function limitOf({ loads, warmupMs, warmupLimitMs, totalDurationMs }: ValidScenario): number {
+  const measured = Object.values(loads).filter((load) => isCounted(load) || load.startTimeMs + load.durationMs > warmupMs);
+  return Math.min(warmupLimitMs, totalDurationMs * LARGEST_SHARE, latestWarmupEndMs(measured));
 }
 
 /** Faults and steps of a ramp have scheduled times, and need a `baseline` of fixed length. */

@@ -7,6 +7,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
 import { cryptoIds } from '../../telemetry/trace-ids.ts';
+import { countedAs } from '../load/ended.ts';
 import { runLoads } from '../load/generator.ts';
 import { OperationIds } from '../load/operation-ids.ts';
 import type { Share } from '../executors/share.ts';
@@ -52,13 +53,17 @@ export interface WarmUpOptions {
   readonly signal: AbortSignal;
 }
 
-/** Ignores failures, which the real load will show. @throws errors of `connect` */
+/**
+ * Failures are reported, but no threshold judges them: these operations are not the scenario's, and
+ * may ask more than it does. @throws errors of `connect`
+ */
 export async function warmUp({ scenario, addresses, share, random, connect, tracer, signal }: WarmUpOptions): Promise<WarmUp> {
   const before = { ...scenario, loads: loadsFor(scenario.warmupLimitMs) };
   const namespace = `${addresses.namespace ?? ''}${WARM_UP_NAMESPACE}`;
   const target = await connect({ ...addresses, namespace, scenario: before, clock: systemClock, random, tracer });
   const settled = new AbortController();
   const medians: number[] = [];
+  const counts = { ended: 0, failed: 0 };
   const windows = new WindowedMedian(0, WINDOW_MS, (median) => {
     medians.push(median);
     if (!isFalling(medians, LOOK)) settled.abort();
@@ -70,6 +75,9 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
       random,
       recorder: {
         record(event) {
+          if (event.type === 'invoke') return;
+          counts.ended++;
+          if (countedAs(event).outcome !== 'ok') counts.failed++;
           if (event.type === 'ok') windows.add(event.atMs, event.atMs - event.sentMs);
         },
         scheduled() {},
@@ -85,6 +93,7 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
     return {
       durationMs,
       settled: settled.signal.aborted,
+      ...counts,
       ...(firstP50Ms !== undefined && lastP50Ms !== undefined && { firstP50Ms, lastP50Ms }),
     };
   } finally {
@@ -94,6 +103,7 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
 
 /** Combines the reports of several generators. The slowest one counts. */
 export function joinWarmUps(reports: readonly WarmUp[]): WarmUp | undefined {
-  const [first, ...others] = reports.toSorted((a, b) => b.durationMs - a.durationMs);
-  return first && { ...first, settled: [first, ...others].every(({ settled }) => settled) };
+  const [first] = reports.toSorted((a, b) => b.durationMs - a.durationMs);
+  const sum = (count: 'ended' | 'failed') => reports.reduce((total, report) => total + (report[count] ?? 0), 0);
+  return first && { ...first, settled: reports.every(({ settled }) => settled), ended: sum('ended'), failed: sum('failed') };
 }

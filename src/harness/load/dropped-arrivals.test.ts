@@ -57,7 +57,9 @@ test('names what was dropped after the warm-up, unless a threshold judges it', a
   expect(await problemsOf(load, slow)).toEqual([
     expect.stringMatching(/^15 of 30 arrivals of the load a were never sent, because all 5 virtual users were waiting/),
   ]);
-  expect(await problemsOf(load, slow, { warmup: '2s' })).toEqual([expect.stringMatching(/^5 of 10 arrivals/)]);
+  expect(await problemsOf(load, slow, { warmup: '2s' })).toEqual([expect.stringMatching(/^15 of 30 arrivals/)]);
+  const ofWarmup = { 'dropped_iterations{phase:warmup}': ['count<100'] };
+  expect(await problemsOf(load, slow, { warmup: '2s', thresholds: ofWarmup })).toHaveLength(1);
   expect(await problemsOf(load, slow, { warmup: '2950ms' })).toEqual([]);
   for (const metric of ['dropped_iterations', 'dropped_iterations{load:a}'])
     expect(await problemsOf(load, slow, { thresholds: { [metric]: ['rate<10'] } })).toEqual([]);
@@ -81,5 +83,6 @@ test('names shared iterations for which there was no time, unless a threshold ju
   expect(await problemsAfter(100)).toEqual([]);
   expect(await problemsAfter(1_000)).toEqual([expect.stringMatching(/^6 of 10 iterations of the load a were made/)]);
   expect(await problemsAfter(1_000, { thresholds: { operations: ['count>=5'] } })).toEqual([]);
+  expect(await problemsAfter(1_000, { thresholds: { 'operations{outcome:fail}': ['count==0'] } })).toHaveLength(1);
   expect(await problemsAfter(1_000, { thresholds: { operations: ['rate>=1'] } })).toHaveLength(1);
 });

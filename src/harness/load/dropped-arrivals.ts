@@ -4,6 +4,7 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { executorOf } from '../executors/registry.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
+import type { Phase } from '../result/schema.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { ArrivalCounts } from './arrival-counts.ts';
 import type { Measured } from './ended.ts';
@@ -16,17 +17,19 @@ export interface ArrivalRecord {
   droppedByPhase(): readonly Dropped[];
 }
 
-/** Why the run is invalid: dropped arrivals after the warm-up that no threshold judges. */
+/**
+ * Why the run is invalid: dropped arrivals that no threshold judges. Those of the warm-up alone are
+ * no reason, because they falsify no time that is used.
+ */
 export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord): string[] {
   return Object.entries(scenario.loads).flatMap(([name, load]) => {
     const { users, ratePerSecond } = executorOf(load).demand(load);
-    if (ratePerSecond === undefined || isJudged(scenario, name)) return [];
-    const of = record.droppedByPhase().filter((each) => each.load === name && each.phase !== 'warmup');
+    const of = record.droppedByPhase().filter((each) => each.load === name);
+    if (ratePerSecond === undefined || of.every(({ phase }) => phase === 'warmup' || isJudged(scenario, name, phase))) return [];
     const dropped = of.reduce((sum, { count }) => sum + count, 0);
-    if (dropped === 0) return [];
     const sent = record
       .measured()
-      .filter((each) => each.load === name && each.phase !== 'warmup')
+      .filter((each) => each.load === name)
       .reduce((sum, { count }) => sum + count, 0);
     // A function has no timeout.
     const { timeoutMs: ownMs } = load.workload as { readonly timeoutMs?: number | undefined };
@@ -48,8 +51,11 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
     const wanted = executor.mustComplete === true ? executor.iterations?.(load) : undefined;
     if (wanted === undefined) return [];
     const isCounted = scenario.thresholds.some(
-      ({ selector, expression }) =>
-        selector.name === 'operations' && expression.aggregation.kind === 'count' && (selector.tags.load ?? name) === name,
+      ({ selector: { name: metric, tags }, expression: { aggregation } }) =>
+        metric === 'operations' &&
+        aggregation.kind === 'count' &&
+        (tags.load ?? name) === name &&
+        (tags.outcome ?? 'ok') === 'ok',
     );
     const made = record.measured().reduce((sum, cell) => sum + (cell.load === name ? cell.count : 0), 0);
     if (isCounted || made >= wanted) return [];
@@ -59,11 +65,17 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
   });
 }
 
-/** A saturation judges each of its steps. */
-function isJudged({ thresholds, saturation }: ValidScenario, load: string): boolean {
+/**
+ * A saturation judges each of its steps. A threshold on one phase also allows drops around faults,
+ * unless that phase is the warm-up.
+ */
+function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase: Phase): boolean {
+  const covers = (judged: Phase = phase) => judged === phase || (judged !== 'warmup' && phase !== 'baseline');
   return (
     saturation?.load === load ||
-    thresholds.some(({ selector: { name, tags } }) => name === 'dropped_iterations' && (tags.load ?? load) === load)
+    thresholds.some(
+      ({ selector: { name, tags } }) => name === 'dropped_iterations' && (tags.load ?? load) === load && covers(tags.phase),
+    )
   );
 }
 

@@ -8,6 +8,8 @@ import { type EndEvent, type Exchange, isRead, isRefusal } from './operation.ts'
 export interface Ended {
   readonly load: string;
   readonly operation: string;
+  /** Its real name, if a limit on names made `operation` another one. */
+  readonly ownOperation?: string;
   readonly isRead: boolean;
   readonly outcome: Outcome;
   /** Error code of `fail` and `info`. With `ok`, the condition that did not hold: see isRefusal. */

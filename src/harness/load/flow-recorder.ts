@@ -1,9 +1,11 @@
 // Records the named steps of user flows. They are parts of operations, so no total includes them.
 
 import { LatencyHistogram } from '../result/histogram.ts';
-import type { Phase } from '../result/schema.ts';
+import type { Failure, Phase } from '../result/schema.ts';
 import type { Step } from './operation.ts';
 import type { Ended, Measured } from './ended.ts';
+import { FailureCounts } from './failure-counts.ts';
+import { type Judged, MOST_OPERATIONS, NameLimit } from './name-limit.ts';
 
 /** @param step with `startMs` from the start of the scenario */
 export function endedStep(load: string, { name, startMs, durationMs, outcome, code, message }: Step): Ended {
@@ -14,14 +16,21 @@ export function endedStep(load: string, { name, startMs, durationMs, outcome, co
 export class FlowRecorder {
   readonly #phaseAt: (ms: number) => Phase;
   readonly #cells = new Map<string, { -readonly [K in keyof Measured]: Measured[K] }>();
+  readonly #names: NameLimit;
+  readonly #failures: FailureCounts;
 
-  constructor(phaseAt: (ms: number) => Phase) {
+  constructor(phaseAt: (ms: number) => Phase, judged: Judged) {
     this.#phaseAt = phaseAt;
+    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
+    this.#failures = new FailureCounts(judged.code);
   }
 
-  /** `operation` is the step's name. */
-  ended({ load, operation, outcome, scheduledMs, atMs }: Ended): void {
+  /** The operation of `step` is the step's name. */
+  ended(step: Ended): void {
+    const { load, outcome, scheduledMs, atMs } = step;
+    const operation = this.#names.of(load, step.operation);
     const phase = this.#phaseAt(scheduledMs);
+    if (outcome !== 'ok') this.#failures.add({ ...step, operation }, phase);
     // Names of loads contain no blanks.
     const key = `${load} ${outcome} ${phase} ${operation}`;
     let cell = this.#cells.get(key);
@@ -33,6 +42,10 @@ export class FlowRecorder {
     cell.completed++;
     cell.responseTime.record((atMs - scheduledMs) * 1_000);
     cell.serviceTime.record((atMs - scheduledMs) * 1_000);
+  }
+
+  failures(): readonly Failure[] {
+    return this.#failures.all;
   }
 
   /** Step measurements in order of appearance. Live: do not change. */

@@ -30,12 +30,12 @@ function headline(loads: readonly string[], seconds: number, endOf: (dueMs: numb
   return headlineOf(recorder, times, PHASES);
 }
 
-test('each phase but the warm-up has its rate, its failures and its percentiles', () => {
+test('each phase has its rate, its failures and its percentiles; the baseline counts the warm-up too', () => {
   const [before, during, ...more] = headline(['a'], 4, (dueMs) =>
     dueMs < 3_000 ? ['ok', 5] : dueMs < 3_500 ? ['info', 400] : ['ok', 80],
   );
   expect(more).toEqual([]);
-  expect(before).toMatchObject({ phase: 'baseline', ended: 200, failed: 0, okPerSecond: 100, p50: near(5), p95: near(5) });
+  expect(before).toMatchObject({ phase: 'baseline', ended: 300, failed: 0, okPerSecond: 100, p50: near(5), p95: near(5) });
   // 200 operations are too few for a p99.
   expect(before).not.toHaveProperty('p99');
   // The last seven were answered after the load.
@@ -45,9 +45,9 @@ test('each phase but the warm-up has its rate, its failures and its percentiles'
 test('several loads have entries of their own below that of all', () => {
   const all = headline(['a', 'b'], 4, () => ['ok', 5]);
   expect(all.map(({ phase, load = 'all', ended, okPerSecond }) => [phase, load, ended, okPerSecond])).toEqual([
-    ['baseline', 'all', 400, 200],
-    ['baseline', 'a', 200, 100],
-    ['baseline', 'b', 200, 100],
+    ['baseline', 'all', 600, 200],
+    ['baseline', 'a', 300, 100],
+    ['baseline', 'b', 300, 100],
     ['fault', 'all', 200, 200],
     ['fault', 'a', 100, 100],
     ['fault', 'b', 100, 100],
@@ -56,4 +56,9 @@ test('several loads have entries of their own below that of all', () => {
 
 test('the warm-up stands for a run that had nothing else', () => {
   expect(headline(['a'], 1, () => ['ok', 5])).toMatchObject([{ phase: 'warmup', ended: 100, okPerSecond: 100 }]);
+});
+
+test('failures of the warm-up count, and its times do not', () => {
+  const rows = headline(['a'], 3, (dueMs) => (dueMs < 600 ? ['fail', 1] : ['ok', dueMs < 1_000 ? 900 : 5]));
+  expect(rows).toMatchObject([{ phase: 'baseline', ended: 300, failed: 60, max: near(5) }]);
 });

@@ -9,8 +9,9 @@ import type { LoadTimes } from './load-times.ts';
 import type { Dropped, Recorder } from './recorder.ts';
 
 /**
- * One row per phase, in order, each followed by a row per load if there are several. The warm-up is
- * left out, unless there is nothing else. @param phases the phases so far
+ * One row per phase, in order, each followed by a row per load if there are several. The operations
+ * and failures of the warm-up count in the baseline, but not its times. Without a baseline, it has
+ * its own row. @param phases the phases so far
  */
 export function headlineOf(
   recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>,
@@ -21,14 +22,15 @@ export function headlineOf(
   const dropped = recorder.droppedByPhase();
   const due = new Set([...ended, ...dropped].map(({ phase }) => phase));
   const inOrder = [...new Set(phases.map(({ phase }) => phase))].filter((phase) => due.has(phase));
-  const shown = inOrder.length > 1 ? inOrder.filter((phase) => phase !== 'warmup') : inOrder;
+  const shown = due.has('baseline') ? inOrder.filter((phase) => phase !== 'warmup') : inOrder;
   const loads = [...new Set([...ended, ...dropped].map(({ load }) => load))];
   return shown.flatMap((phase) =>
     [undefined, ...(loads.length > 1 ? loads : [])].map((load) => {
-      const isOf = (cell: { readonly load: string; readonly phase: Phase }) =>
-        cell.phase === phase && (load === undefined || cell.load === load);
-      const runningMs = times.during(phases)({ phase, ...(load !== undefined && { load }) });
-      return entryOf({ phase, ...(load !== undefined && { load }) }, ended.filter(isOf), dropped.filter(isOf), runningMs);
+      const within = <T extends Dropped>(cells: readonly T[], wanted: Phase) =>
+        cells.filter((cell) => cell.phase === wanted && (load === undefined || cell.load === load));
+      const name = { phase, ...(load !== undefined && { load }) };
+      const untimed = phase === 'baseline' ? within(ended, 'warmup') : [];
+      return entryOf(name, within(ended, phase), untimed, within(dropped, phase), times.during(phases)(name));
     }),
   );
 }
@@ -36,6 +38,7 @@ export function headlineOf(
 function entryOf(
   name: Pick<Headline, 'phase' | 'load'>,
   ended: readonly Measured[],
+  untimed: readonly Measured[],
   dropped: readonly Dropped[],
   runningMs: number,
 ): Headline {
@@ -46,8 +49,8 @@ function entryOf(
   for (const { responseTime } of ok) times.merge(responseTime);
   return {
     ...name,
-    ended: sum(ended),
-    failed: sum(ended) - sum(ok),
+    ended: sum(ended) + sum(untimed),
+    failed: sum([...ended, ...untimed].filter(({ outcome }) => outcome !== 'ok')),
     dropped: sum(dropped),
     okPerSecond: runningMs > 0 ? (completed * 1_000) / runningMs : 0,
     ...percentilesMs(times, 'p50', 'p95', 'p99'),

@@ -94,7 +94,7 @@ test('a load whose iterations were over before the warm-up was is counted by its
     });
   expect(loadResults(scenario, recorder, times, PHASES)).toMatchObject([
     { load: 'fill', ended: 2, ok: 2, runningMs: 500, okPerSecond: 4 },
-    { load: 'a', ended: 1, ok: 1 },
+    { load: 'a', ended: 2, ok: 2 },
     { load: 'silent', ended: 0, ok: 0 },
   ]);
 });

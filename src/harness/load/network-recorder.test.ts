@@ -7,7 +7,7 @@ function ended(scheduledMs: number, more: Partial<Ended>): Ended {
   return { ...request, scheduledMs, sentMs: scheduledMs, atMs: scheduledMs + 5, ...more };
 }
 
-test('bytes, connections and repetitions are those of all requests, times those of the answered ones; without the warm-up', () => {
+test('bytes, connections and repetitions are those of all requests, times those of successes after the warm-up', () => {
   const recorder = new NetworkRecorder((ms) => (ms < 1_000 ? 'warmup' : 'baseline'));
   const exchange = { waitMs: 1, firstByteMs: 3, bodyMs: 1, bytesSent: 100, bytesReceived: 200, resent: 0 };
   recorder.ended(ended(500, { exchange: { ...exchange, connectMs: 9 } }));
@@ -19,10 +19,10 @@ test('bytes, connections and repetitions are those of all requests, times those 
   expect(recorder.results()).toEqual([
     {
       load: 'a',
-      connections: 1,
+      connections: 2,
       resent: 1,
-      bytesSent: 3_100,
-      bytesReceived: 6_200,
+      bytesSent: 3_200,
+      bytesReceived: 6_400,
       wait: { p50: is(1), max: is(1) },
       connect: { max: is(2) },
       tls: { max: is(4) },

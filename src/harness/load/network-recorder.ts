@@ -15,7 +15,7 @@ interface LoadNetwork {
   bytesReceived: number;
 }
 
-/** Leaves out the warm-up. */
+/** Its times leave out the warm-up. */
 export class NetworkRecorder implements Listener {
   readonly #phaseAt: (ms: number) => Phase;
   readonly #loads = new Map<string, LoadNetwork>();
@@ -25,7 +25,7 @@ export class NetworkRecorder implements Listener {
   }
 
   ended({ load, outcome, exchange, scheduledMs }: Ended): void {
-    if (exchange === undefined || this.#phaseAt(scheduledMs) === 'warmup') return;
+    if (exchange === undefined) return;
     let network = this.#loads.get(load);
     if (network === undefined) {
       const times = Object.fromEntries(PARTS.map((part) => [part, new LatencyHistogram()])) as LoadNetwork['times'];
@@ -36,7 +36,7 @@ export class NetworkRecorder implements Listener {
     network.bytesSent += exchange.bytesSent ?? 0;
     network.bytesReceived += exchange.bytesReceived ?? 0;
     // Only successes are timed: a failure is not a fast answer.
-    if (outcome !== 'ok') return;
+    if (outcome !== 'ok' || this.#phaseAt(scheduledMs) === 'warmup') return;
     const { times } = network;
     if (exchange.waitMs !== undefined) times.wait.record(exchange.waitMs * 1_000);
     if (exchange.connectMs !== undefined) times.connect.record(exchange.connectMs * 1_000);

@@ -81,7 +81,7 @@ export type Answer = AnswerDetails &
     | {
         readonly outcome: 'fail' | 'info';
         readonly code: string;
-        /** Error message. One sample per code is kept. */
+        /** Error message. A long one is cut, and results keep a few for each code. */
         readonly message?: string;
         /** Where it was thrown, one frame per line. Only the first of similar errors has it. */
         readonly stack?: string;

@@ -1,7 +1,6 @@
 // Records what was scheduled, and how every operation ended. Its memory does not depend on the
 // rate, nor on the duration, apart from a few numbers per second.
 
-import { assert } from '../../runtime/assert.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import { latencyOf } from '../result/latency.ts';
 import { PHASES } from '../result/schema.ts';
@@ -9,10 +8,12 @@ import type { Failure, Outcome, Phase, ScenarioResult, Second, Statistic } from 
 import { ArrivalCounts } from './arrival-counts.ts';
 import { Availability } from './availability.ts';
 import { countedAs, type Ended, type Measured } from './ended.ts';
+import { FailureCounts } from './failure-counts.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { endedStep, FlowRecorder } from './flow-recorder.ts';
 import { phaseOfOperation } from '../scenario/phases.ts';
 import type { LoadTimes } from './load-times.ts';
+import { MOST_OPERATIONS, NameLimit, NOTHING_JUDGED } from './name-limit.ts';
 import type { LoadEvent } from './operation.ts';
 import { P99Recovery } from './p99-recovery.ts';
 import { Silences } from './silences.ts';
@@ -54,8 +55,6 @@ type Cell = { -readonly [K in keyof Measured]: Measured[K] };
 interface Group {
   /** In the order of PHASES. */
   readonly cells: (Cell | undefined)[];
-  /** By error code. */
-  readonly failures: Map<string, Failure[]>;
   /** The shortest response time. */
   shortestMs: number;
 }
@@ -66,7 +65,8 @@ export class Recorder {
   /** By load and operation, in the order of OUTCOMES. */
   readonly #groups = new Map<string, Map<string, readonly Group[]>>();
   readonly #dropped: { load: string; phase: Phase; count: number }[] = [];
-  readonly #failures: Failure[] = [];
+  readonly #failures: FailureCounts;
+  readonly #names: NameLimit;
   readonly #times: LoadTimes | undefined;
   readonly #flow: FlowRecorder;
   readonly #outcomes: Record<Outcome, number> = { ok: 0, fail: 0, info: 0 };
@@ -88,12 +88,20 @@ export class Recorder {
   readonly #listeners: readonly Listener[];
 
   /** @param times when the loads ran; by default always */
-  constructor(phaseAt: (ms: number) => Phase, recoveryMs = 0, listeners: readonly Listener[] = [], times?: LoadTimes) {
+  constructor(
+    phaseAt: (ms: number) => Phase,
+    recoveryMs = 0,
+    listeners: readonly Listener[] = [],
+    times?: LoadTimes,
+    judged = NOTHING_JUDGED,
+  ) {
+    this.#failures = new FailureCounts(judged.code);
+    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
     this.#phaseAt = phaseAt;
     this.#times = times;
     this.#listeners = listeners;
     this.#timeline = new Timeline(phaseAt);
-    this.#flow = new FlowRecorder(phaseAt);
+    this.#flow = new FlowRecorder(phaseAt, judged);
     this.recovery = new P99Recovery(phaseAt);
     this.faults = new FaultSpans(recoveryMs);
   }
@@ -140,11 +148,13 @@ export class Recorder {
     this.#timeline.started(sentMs, lagMs);
   }
 
-  ended(event: Ended): void {
+  ended(given: Ended): void {
+    const known = this.#groups.get(given.load)?.get(given.operation);
+    const event = known === undefined ? this.#withLimitedName(given) : given;
     const { load, isRead, outcome, code, scheduledMs, sentMs, atMs } = event;
     const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
     for (const listener of this.#listeners) listener.ended(event, phase);
-    const group = this.#groupOf(event);
+    const group = (known ?? this.#groupsOf(event))[OUTCOMES.indexOf(outcome)] as Group;
     const cell = cellOf(group, event, phase);
     this.#complete(group, event);
     this.arrivals.due(load, scheduledMs);
@@ -159,10 +169,10 @@ export class Recorder {
     if (outcome === 'ok') {
       if (!isRead) this.writes.record(sentMs, atMs);
       if (code !== undefined) this.#conditionNotMet++;
-    } else this.#fail(group, event, phase);
+    } else this.#failures.add(event, phase);
     const isError = outcome !== 'ok';
     this.faults.count(scheduledMs, isError);
-    if (phase !== 'warmup') this.silences.ended(load, sentMs, atMs, isError);
+    this.silences.ended(load, sentMs, atMs, isError);
     if (isError) return;
     this.availability.succeeded(atMs);
     this.recovery.answered(scheduledMs, atMs);
@@ -182,29 +192,20 @@ export class Recorder {
     cellOf(group, event, this.#phaseAt(doneMs)).completed++;
   }
 
-  #groupOf({ load, operation, outcome }: Ended): Group {
+  #withLimitedName(event: Ended): Ended {
+    const operation = this.#names.of(event.load, event.operation);
+    return operation === event.operation ? event : { ...event, operation, ownOperation: event.operation };
+  }
+
+  #groupsOf({ load, operation }: Ended): readonly Group[] {
     let operations = this.#groups.get(load);
     if (operations === undefined) this.#groups.set(load, (operations = new Map<string, readonly Group[]>()));
     let groups = operations.get(operation);
     if (groups === undefined) {
-      groups = OUTCOMES.map(() => ({ cells: [], failures: new Map(), shortestMs: Number.POSITIVE_INFINITY }));
+      groups = OUTCOMES.map(() => ({ cells: [], shortestMs: Number.POSITIVE_INFINITY }));
       operations.set(operation, groups);
     }
-    return groups[OUTCOMES.indexOf(outcome)] as Group;
-  }
-
-  #fail({ failures }: Group, { load, operation, outcome, code = 'unknown', message, stack }: Ended, phase: Phase): void {
-    let ofCode = failures.get(code);
-    if (ofCode === undefined) failures.set(code, (ofCode = []));
-    let same = ofCode.find((failure) => failure.phase === phase && failure.message === message);
-    if (same === undefined) {
-      assert(outcome !== 'ok', 'a success is no failure');
-      const words = { ...(message !== undefined && { message }), ...(stack !== undefined && { stack }) };
-      same = { load, operation, code, outcome, phase, count: 0, ...words };
-      ofCode.push(same);
-      this.#failures.push(same);
-    }
-    same.count++;
+    return groups;
   }
 
   /** Closes and returns the next second of the timeline. */
@@ -227,6 +228,10 @@ export class Recorder {
   /** Steps of user flows. `operation` is the step's name, and both times are the same. */
   steps(): readonly Measured[] {
     return this.#flow.measured();
+  }
+
+  stepFailures(): readonly Failure[] {
+    return this.#flow.failures();
   }
 
   droppedByPhase(): readonly Dropped[] {
@@ -264,13 +269,13 @@ export class Recorder {
 
   /** Failed operations, the most frequent first. */
   failures(): Failure[] {
-    return this.#failures.toSorted(byFrequency);
+    return this.#failures.all.toSorted(byFrequency);
   }
 
   /** Count for each error code, the most frequent first. */
   errors(): Errors {
     const sums = new Map<string, Errors[number]>();
-    for (const { code, outcome, count } of this.#failures) {
+    for (const { code, outcome, count } of this.#failures.all) {
       const key = `${outcome} ${code}`;
       const sum = sums.get(key);
       if (sum === undefined) sums.set(key, { code, outcome, count });

@@ -86,3 +86,21 @@ test.runIf(existsSync('/dev/full'))('a full disk ends the file and not the run',
   log.flush();
   expect(() => log.close()).toThrow(`${full} is incomplete: ENOSPC`);
 });
+
+test.each([
+  ['=6*7', "'=6*7"],
+  ['+1', "'+1"],
+  ['-2+3', "'-2+3"],
+  ['@SUM(A1)', "'@SUM(A1)"],
+  [' =1', "' =1"],
+  ['\t1', `"'\t1"`],
+  ['\r1', `"'\r1"`],
+  ['a;=1', '"a;=1"'],
+  ['1-2=a', '1-2=a'],
+])('%j stays text in a spreadsheet, and numbers stay numbers', (text, cell) => {
+  const event = { ...refused, ...times, scheduledMs: -1, ownOperation: text, code: text, message: text };
+  expect(logged('formula.csv', event)).toContain(
+    `shop,${cell},2026-12-17T09:59:59.999Z,-1,1000.123,1020.5,fail,${cell},${cell},,`,
+  );
+  expect(logged('formula.jsonl', event)).toContain(`"message":${JSON.stringify(text)}`);
+});

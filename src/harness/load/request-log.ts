@@ -1,9 +1,10 @@
 // Writes every request of a run into one file, for analyses beyond percentiles. All generators'
 // events arrive here, so there is one file, in the order of arrival.
 
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { extname } from 'node:path';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
 
@@ -48,12 +49,23 @@ const COLUMNS = [
 /** Buffer size in characters. */
 const MOST_WAITING = 64 * 1_024;
 
+/** Bytes that the file gives back when the disk is full, so that the result of the run has room. */
+const RESERVE_BYTES = 16 << 20;
+
+/** A length at which the file ends with a whole line. */
+interface Mark {
+  readonly bytes: number;
+  readonly requests: number;
+}
+
 export class RequestLog {
   readonly path: string;
   readonly #file: number;
   readonly #format: (entry: Entry) => string;
   #waiting = '';
   #count = 0;
+  /** The oldest is the last one that is RESERVE_BYTES before the end, or the start. */
+  readonly #marks: Mark[] = [{ bytes: 0, requests: 0 }];
   #problem: RequestLogError | undefined;
 
   /** Replaces the file. @throws RequestLogError for a bad extension, or if it cannot be opened */
@@ -80,18 +92,18 @@ export class RequestLog {
   listener(scenario: string, startedWallMs: () => number): Listener {
     const timeOf = (ms: number) => new Date(startedWallMs() + ms).toISOString();
     return {
-      ended: ({ load, operation, outcome, code, message, scheduledMs, sentMs, atMs, exchange }) =>
+      ended: ({ load, operation, ownOperation, outcome, code, message, scheduledMs, sentMs, atMs, exchange }) =>
         this.#add({
           scenario,
           load,
-          operation,
+          operation: ownOperation ?? operation,
           time: timeOf(scheduledMs),
           scheduledMs,
           sentMs,
           answeredMs: atMs,
           outcome,
-          code,
-          message,
+          code: code && hideSecrets(code),
+          message: message && hideSecrets(message),
           bytesSent: exchange?.bytesSent,
           bytesReceived: exchange?.bytesReceived,
         }),
@@ -107,20 +119,46 @@ export class RequestLog {
     try {
       const bytes = Buffer.from(text);
       for (let written = 0; written < bytes.length;) written += writeSync(this.#file, bytes, written);
+      this.#mark(bytes.length);
     } catch (error) {
-      this.#problem = new RequestLogError(`${this.path} is incomplete: ${errorMessage(error)}`, { cause: error });
+      this.#giveUp(error);
     }
   }
 
   /** @throws RequestLogError when the file is incomplete */
   close(): void {
     this.flush();
-    closeSync(this.#file);
+    try {
+      closeSync(this.#file);
+    } catch (error) {
+      this.#problem ??= new RequestLogError(`${this.path} may be incomplete: ${errorMessage(error)}`, { cause: error });
+    }
     if (this.#problem !== undefined) throw this.#problem;
+  }
+
+  #mark(addedBytes: number): void {
+    const marks = this.#marks;
+    const bytes = (marks.at(-1) as Mark).bytes + addedBytes;
+    marks.push({ bytes, requests: this.#count });
+    while ((marks[1] as Mark).bytes <= bytes - RESERVE_BYTES) marks.shift();
+  }
+
+  /** Ends the file with a whole line. If it has filled the disk, it gives some room back. */
+  #giveUp(error: unknown): void {
+    const { code } = error as NodeJS.ErrnoException;
+    const { bytes, requests } = this.#marks.at(code === 'ENOSPC' || code === 'EDQUOT' ? 0 : -1) as Mark;
+    let kept = `it was cut after ${requests} requests`;
+    try {
+      ftruncateSync(this.#file, bytes);
+    } catch {
+      kept = 'its last line may be cut';
+    }
+    this.#problem = new RequestLogError(`${this.path} is incomplete: ${errorMessage(error)}; ${kept}`, { cause: error });
   }
 
   #add(entry: Entry): void {
     this.#count++;
+    if (this.#problem !== undefined) return;
     this.#waiting += this.#format(entry);
     if (this.#waiting.length >= MOST_WAITING) this.flush();
   }
@@ -130,11 +168,18 @@ function csvLine(entry: Entry): string {
   return `${COLUMNS.map((column) => cell(entry[column])).join(',')}\n`;
 }
 
-/** Quoted only if necessary (RFC 4180). */
+/** Beginnings that make a spreadsheet compute a cell. It may skip blanks before them. */
+const FORMULA = /^(\s*[=+\-@]|[\t\r\n])/;
+
+/**
+ * Quoted only if necessary (RFC 4180), or if a spreadsheet might split it at a semicolon or tab. An
+ * apostrophe keeps a formula text.
+ */
 function cell(value: string | number | undefined): string {
   if (value === undefined) return '';
   if (typeof value === 'number') return rounded(value).toString();
-  return /[",\r\n]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
+  const text = FORMULA.test(value) ? `'${value}` : value;
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 function jsonLine(entry: Entry): string {

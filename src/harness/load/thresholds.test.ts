@@ -4,6 +4,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { FaultMetric, Threshold } from '../scenario/thresholds.ts';
 import type { FaultFigures } from './fault-figures.ts';
 import type { PlannedOperation } from './operation.ts';
+import { judgedBy } from './operation-figures.ts';
 import { Recorder } from './recorder.ts';
 import { closedLoop, scenarioOf } from './testing/fake-server.ts';
 import type { RunningTime } from './load-times.ts';
@@ -23,7 +24,9 @@ const FOUR_PHASES = { warmup: 1_000, baseline: 1_000, fault: 1_000, recovery: 1_
 const DURATIONS = lasting(FOUR_PHASES);
 
 function parsed(thresholds: NonNullable<Scenario['thresholds']>, more: Partial<Scenario> = {}): readonly Threshold[] {
-  return scenarioOf({ a: closedLoop(1, '10s'), b: closedLoop(1, '10s') }, { ...more, thresholds }).thresholds;
+  const faults = [{ kind: 'crash', target: 'leader', at: '2s', duration: '1s' }] as const;
+  return scenarioOf({ a: closedLoop(1, '10s'), b: closedLoop(1, '10s') }, { warmup: '1s', faults, ...more, thresholds })
+    .thresholds;
 }
 
 function observed(metric: string, threshold: string, recorder: Recorder, runningTime = DURATIONS) {
@@ -74,15 +77,15 @@ describe('thresholds', () => {
     ['response_time{phase:baseline,operation:write}', 'p(98)<500', 10],
     ['response_time{load:b}', 'med<500', 40],
     ['response_time{outcome:info}', 'med<500', 100],
-    ['operations', 'count>100', 2_000],
+    ['operations', 'count>100', 3_000],
     ['operations', 'rate>100', 2_000 / 3],
     ['operations{phase:recovery,outcome:ok}', 'rate>100', 920],
-    ['operations_failed', 'rate<0.1', 30 / 2_000],
+    ['operations_failed', 'rate<0.1', 30 / 3_000],
     ['operations_failed', 'count<100', 30],
     ['operations_failed{operation:cas}', 'rate==0', 0],
     ['operations_failed{phase:fault}', 'rate<1', 30 / 80],
-    ['dropped_iterations', 'count<100', 60],
-    ['dropped_iterations', 'rate<100', 20],
+    ['dropped_iterations', 'count<100', 61],
+    ['dropped_iterations', 'rate<100', 61 / 4],
     ['dropped_iterations{phase:fault,load:b}', 'rate<100', 60],
     ['dropped_iterations{phase:baseline}', 'count==0', 0],
     ['dropped_iterations{phase:warmup}', 'count!=0', 1],
@@ -93,12 +96,12 @@ describe('thresholds', () => {
   });
 
   test.each([
-    ['count<2000', false],
-    ['count<=2000', true],
-    ['count>2000', false],
-    ['count>=2000', true],
-    ['count==2000', true],
-    ['count!=2000', false],
+    ['count<3000', false],
+    ['count<=3000', true],
+    ['count>3000', false],
+    ['count>=3000', true],
+    ['count==3000', true],
+    ['count!=3000', false],
   ])('%s: %s', (threshold, passed) => expect(observed('operations', threshold, recorder)?.passed).toBe(passed));
 
   test.each([
@@ -211,16 +214,19 @@ describe('thresholds on errors', () => {
   add(recorder, 100, 10, { times: 9, type: 'info' });
 
   test.each<[string, string, number]>([
-    ['errors', 'count<10', 9],
-    ['errors', 'rate<0.1', 0.09],
+    ['errors', 'count<20', 18],
+    ['errors', 'rate<0.2', 18 / 109],
     ['errors{phase:fault}', 'rate<=0.9', 0.9],
     ['errors{phase:warmup}', 'count==9', 9],
     ['errors{outcome:fail}', 'count==3', 3],
     ['errors{operation:write,phase:fault}', 'rate==1', 1],
     ['errors{operation:cas}', 'count==0', 0],
-    ['errors{code:x,outcome:info}', 'rate<0.07', 0.06],
+    ['errors{code:x,outcome:info}', 'rate<0.2', 15 / 109],
     ['errors{code:y}', 'count==0', 0],
-    ['errors{load:a}', 'count<10', 9],
+    ['errors{load:a}', 'count<20', 18],
+    ['operations_failed', 'count<20', 18],
+    ['operations{outcome:info}', 'count<20', 15],
+    ['operations{outcome:info}', 'rate<20', 15 / 4],
   ])('%s %s observes %d', (metric, threshold, value) =>
     expect(observed(metric, threshold, recorder)).toMatchObject({ observed: value, passed: true }),
   );
@@ -348,4 +354,73 @@ test('a metric of members may be undecided, with or without a value', () => {
   });
   expect(judged({ undecided: true, note: 'a gap' })).toMatchObject({ passed: false, undecided: true });
   expect(judged({ observed: 1, note: 'restarted' })).toMatchObject({ passed: true, note: 'restarted' });
+});
+
+describe('the warm-up', () => {
+  test('ends a run with its failures, but not with its times', () => {
+    const recorder = new Recorder(phaseAt);
+    add(recorder, 100, 500, { times: 8 });
+    add(recorder, 100, 500, { times: 2, type: 'fail' });
+    const thresholds = parsed({
+      response_time: [{ threshold: 'max<100', abortOnFail: true }],
+      operations_failed: [{ threshold: 'rate<0.1', abortOnFail: true }],
+    });
+    const crossed = new LiveThresholds(thresholds, recorder).crossed(1_000, lasting({ warmup: 1_000 }));
+    expect(crossed.map(({ metric }) => metric)).toEqual(['operations_failed']);
+  });
+
+  test('gives its times and rates only to operations that never came later', () => {
+    const recorder = new Recorder(phaseAt);
+    add(recorder, 100, 20, { times: 50 });
+    const note = 'measured in the warm-up, which had all of them';
+    expect(observed('response_time', 'max<100', recorder)).toMatchObject({ passed: true, note });
+    expect(observed('response_time', 'max<10', recorder)).toMatchObject({ passed: false, note });
+    expect(observed('operations', 'rate>1', recorder, lasting({ warmup: 500 }))).toMatchObject({ observed: 100, note });
+    expect(observed('operations', 'rate>1', recorder)).toMatchObject({ observed: 0, passed: false });
+    add(recorder, 1_500, 20, { type: 'fail' });
+    expect(observed('response_time', 'max<100', recorder)).toMatchObject({ passed: false });
+  });
+});
+
+describe('tags that would never match', () => {
+  const failed = { load: 'a', isRead: false, outcome: 'fail', scheduledMs: 1_000, sentMs: 1_000, atMs: 1_001 } as const;
+
+  test.each(['operations{operation:cas}', 'operations{operation:cas,outcome:fail}', 'errors{operation:cas}'])(
+    '%s fails if no such operation occurred',
+    (metric) => {
+      const recorder = new Recorder(phaseAt);
+      add(recorder, 1_000, 1);
+      const note = "no operation or step was called 'cas'; there were write";
+      expect(observed(metric, 'count==0', recorder)).toMatchObject({ passed: false, note });
+    },
+  );
+
+  test('errors of a step are counted by their code', () => {
+    const recorder = new Recorder(phaseAt);
+    add(recorder, 1_000, 1);
+    recorder.stepEnded({ ...failed, operation: 'read', code: 'HTTP_500' });
+    expect(observed('errors{operation:read,code:500}', 'count==0', recorder)).toMatchObject({ observed: 1, passed: false });
+    expect(observed('errors{operation:read,code:503}', 'count==0', recorder)).toMatchObject({ observed: 0, passed: true });
+  });
+
+  test.each([
+    ['ECONNREFUSED', 'TypeError', 'fetch failed: connect ECONNREFUSED 127.0.0.1:1', true],
+    ['500', 'ERR_BAD_RESPONSE', 'Request failed with status code 500', true],
+    ['14', 'Error', '14 UNAVAILABLE: No connection established', true],
+    ['500', 'HTTP_503', 'try again in 500 ms', false],
+    ['500', 'Error', 'order 5000 is missing', false],
+  ])('code:%s, with only a %s that says "%s": undecided is %s', (tag, code, message, isUndecided) => {
+    const recorder = new Recorder(phaseAt);
+    recorder.ended({ ...failed, operation: 'read', code, message });
+    const result = observed(`errors{code:${tag}}`, 'count==0', recorder);
+    expect([result?.passed, result?.undecided === true]).toEqual([!isUndecided, isUndecided]);
+  });
+
+  test('what a threshold names is counted beyond the limits on codes and names', () => {
+    const thresholds = parsed({ 'errors{code:5xx}': ['count==0'], 'operations{operation:read}': ['count==0'] });
+    const recorder = new Recorder(phaseAt, 0, [], undefined, judgedBy(thresholds));
+    for (let at = 0; at < 300; at++) recorder.ended({ ...failed, operation: `op${at}`, code: `E${at}` });
+    recorder.ended({ ...failed, operation: 'read', code: 'HTTP_502' });
+    expect(evaluateThresholds(thresholds, recorder, DURATIONS)).toMatchObject([{ observed: 1 }, { observed: 1 }]);
+  });
 });

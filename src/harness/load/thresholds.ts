@@ -1,7 +1,7 @@
 // Judges measurements by a scenario's thresholds, at the end and during the run.
 
 import { LatencyHistogram } from '../result/histogram.ts';
-import type { Failure, ThresholdResult } from '../result/schema.ts';
+import type { ThresholdResult } from '../result/schema.ts';
 import {
   type Aggregation,
   type FaultMetric,
@@ -12,17 +12,20 @@ import {
 } from '../scenario/thresholds.ts';
 import type { FaultFigures } from './fault-figures.ts';
 import type { RunningTime } from './load-times.ts';
-import type { Measured } from './ended.ts';
-import type { Dropped } from './recorder.ts';
+import {
+  cellsFor,
+  droppedFigure,
+  droppedFor,
+  failuresFigure,
+  isOnlyInWarmup,
+  type Measurements,
+  missingOperation,
+  type Observation,
+  operationsFigure,
+  withoutWarmup,
+} from './operation-figures.ts';
 
-/** Implemented by Recorder. */
-export interface Measurements {
-  measured(): readonly Measured[];
-  /** Steps of user flows, which a threshold can name as an operation. */
-  steps?(): readonly Measured[];
-  droppedByPhase(): readonly Dropped[];
-  failures(): readonly Failure[];
-}
+export type { Observation };
 
 export interface Findings {
   readonly faults: readonly FaultFigures[];
@@ -33,12 +36,6 @@ export interface Findings {
   /** For a load that rises to saturation. Absent before its end, and without any step. */
   readonly knee?: Knee | undefined;
 }
-
-/**
- * What is known about a threshold's value. With `undecided`, the threshold has neither passed nor
- * failed, and `note` says why. Otherwise it is judged by `observed`, and fails without it.
- */
-export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided'>;
 
 /** A figure of the members' metrics; undefined if no member has it. */
 export type MemberFigures = (
@@ -55,9 +52,9 @@ export interface Knee {
 }
 
 /**
- * Evaluates the thresholds in order. Unless they say otherwise, the warm-up is left out, and times
- * are those of successes. Without any measurement, a threshold fails and `observed` is absent. With
- * too few operations, it may be undecided.
+ * Evaluates the thresholds in order. Times are those of successes, unless they say otherwise.
+ * Without any measurement, a threshold fails and `observed` is absent. With too little evidence, it
+ * is undecided.
  * @param aborted thresholds that ended the run, from LiveThresholds
  */
 export function evaluateThresholds(
@@ -68,7 +65,7 @@ export function evaluateThresholds(
   aborted: ReadonlySet<Threshold> = new Set(),
 ): ThresholdResult[] {
   return thresholds.map((threshold) => {
-    const observation = observe(threshold, measurements, runningTime, findings);
+    const observation = observeAtEnd(threshold, measurements, runningTime, findings);
     return {
       metric: threshold.metric,
       threshold: threshold.threshold,
@@ -121,6 +118,32 @@ function judge(observation: Observation | undefined, expression: ThresholdExpres
   return holds(observation.observed, expression);
 }
 
+/** Whether a threshold is about speed, so that the warm-up is left out. */
+function isTimed({ selector: { name, tags }, expression }: Threshold): boolean {
+  if (name === 'operations') return expression.aggregation.kind === 'rate' && (tags.outcome ?? 'ok') === 'ok';
+  return name === 'response_time' || name === 'service_time';
+}
+
+/** Operations that all lie in the warm-up are judged there, because no later ones can come. */
+function observeAtEnd(
+  threshold: Threshold,
+  measurements: Measurements,
+  runningTime: RunningTime,
+  findings: Findings,
+): Observation | undefined {
+  const { name, tags } = threshold.selector;
+  if (!isTimed(threshold) || !isOnlyInWarmup(measurements, tags)) return observe(threshold, measurements, runningTime, findings);
+  // If the load went on, the rate after the warm-up is a true 0.
+  if (name === 'operations' && runningTime(tags) > 0) return observe(threshold, measurements, runningTime, findings);
+  const ofWarmup = { ...threshold, selector: { name, tags: { ...tags, phase: 'warmup' } } } as const;
+  const observation = observe(ofWarmup, measurements, runningTime, findings);
+  return observation && { ...observation, note: notes(observation.note, 'measured in the warm-up, which had all of them') };
+}
+
+function notes(first: string | undefined, second: string): string {
+  return first === undefined ? second : `${first}; ${second}`;
+}
+
 /** Undefined if nothing was measured. */
 function observe(
   threshold: Threshold,
@@ -128,23 +151,9 @@ function observe(
   runningTime: RunningTime,
   findings: Findings,
 ): Observation | undefined {
-  const { selector, expression } = threshold;
-  const { tags } = selector;
-  if (selector.name !== 'response_time' && selector.name !== 'service_time') {
-    const figure = figureOf(threshold, measurements, runningTime, findings);
-    return typeof figure === 'number' ? { observed: figure } : figure;
-  }
-  const time = selector.name === 'response_time' ? 'responseTime' : 'serviceTime';
-  const outcome = tags.outcome ?? 'ok';
-  const answered = cellsFor(measurements, tags).filter((cell) => cell.outcome === outcome);
-  const dropped = measurements.droppedByPhase().filter((cell) => matches(cell, ofLoadAndPhase(tags)));
-  return withDrops(
-    trend(
-      answered.map((cell) => cell[time]),
-      expression,
-    ),
-    sumOf(dropped),
-  );
+  const figure =
+    missingOperation(measurements, threshold.selector.tags) ?? figureOf(threshold, measurements, runningTime, findings);
+  return typeof figure === 'number' ? { observed: figure } : figure;
 }
 
 function figureOf(
@@ -154,34 +163,22 @@ function figureOf(
   findings: Findings,
 ): Observation | number | undefined {
   const { selector, expression } = threshold;
-  const { tags } = selector;
+  const tags = isTimed(threshold) ? withoutWarmup(selector.tags) : selector.tags;
   if (isFaultMetric(selector.name)) return ofFaults(selector.name, tags, findings.faults, expression.aggregation);
-  const ended = cellsFor(measurements, tags);
   switch (selector.name) {
-    case 'operations': {
-      const completed = ended.reduce((sum, cell) => sum + cell.completed, 0);
-      return counted({ count: sumOf(ended), completed }, expression.aggregation, runningTime(tags));
+    case 'response_time':
+    case 'service_time': {
+      const time = selector.name === 'response_time' ? 'responseTime' : 'serviceTime';
+      const times = cellsFor(measurements, { outcome: 'ok', ...tags }).map((cell) => cell[time]);
+      return withDrops(trend(times, expression), droppedFor(measurements, tags));
     }
-    case 'operations_failed': {
-      const all = sumOf(ended);
-      const failed = sumOf(ended.filter((cell) => cell.outcome !== 'ok'));
-      if (all === 0) return undefined;
-      return expression.aggregation.kind === 'count' ? failed : failed / all;
-    }
-    case 'dropped_iterations': {
-      const dropped = measurements.droppedByPhase().filter((cell) => matches(cell, tags));
-      const count = sumOf(dropped);
-      return counted({ count, completed: count }, expression.aggregation, runningTime(tags));
-    }
-    case 'errors': {
-      const { outcome: _, ...ofAnyOutcome } = tags;
-      const all = sumOf(measurements.measured().filter((cell) => matches(cell, ofAnyOutcome)));
-      const errors = sumOf(
-        measurements.failures().filter((error) => matches(error, tags) && (tags.code === undefined || error.code === tags.code)),
-      );
-      if (all === 0) return undefined;
-      return expression.aggregation.kind === 'count' ? errors : errors / all;
-    }
+    case 'operations':
+      return operationsFigure(measurements, tags, expression.aggregation, runningTime);
+    case 'operations_failed':
+    case 'errors':
+      return failuresFigure(measurements, tags, expression.aggregation);
+    case 'dropped_iterations':
+      return droppedFigure(measurements, tags, expression.aggregation, runningTime);
     case 'metric':
       return findings.members?.(tags, expression.aggregation, expression);
     case 'operations_lost':
@@ -231,40 +228,6 @@ function largestSoFar(metric: FaultMetric, tags: ThresholdTags, faults: readonly
 
 function concerns({ span }: FaultFigures, { fault }: ThresholdTags): boolean {
   return fault === undefined || span.kind === fault;
-}
-
-/** A step counts as an operation only if the threshold names it. Otherwise it is part of one. */
-function cellsFor(measurements: Measurements, tags: ThresholdTags): readonly Measured[] {
-  const steps = tags.operation === undefined ? [] : (measurements.steps?.() ?? []);
-  return [...measurements.measured(), ...steps].filter((cell) => matches(cell, tags));
-}
-
-function matches(cell: Dropped & Partial<Pick<Measured, 'operation' | 'outcome'>>, tags: ThresholdTags): boolean {
-  return (
-    (tags.phase === undefined ? cell.phase !== 'warmup' : cell.phase === tags.phase) &&
-    (tags.load === undefined || cell.load === tags.load) &&
-    (tags.operation === undefined || cell.operation === tags.operation) &&
-    (tags.outcome === undefined || cell.outcome === tags.outcome)
-  );
-}
-
-/** Drops an operation's other tags, which arrivals that were never sent do not have. */
-function ofLoadAndPhase({ load, phase }: ThresholdTags): ThresholdTags {
-  return { ...(load !== undefined && { load }), ...(phase !== undefined && { phase }) };
-}
-
-function sumOf(cells: readonly { readonly count: number }[]): number {
-  return cells.reduce((sum, cell) => sum + cell.count, 0);
-}
-
-/** A count or a rate. Undefined if no load ran, because then nothing was measured. */
-function counted(
-  { count, completed }: { readonly count: number; readonly completed: number },
-  aggregation: Aggregation,
-  runningMs: number,
-): number | undefined {
-  if (runningMs <= 0) return undefined;
-  return aggregation.kind === 'count' ? count : (completed * 1_000) / runningMs;
 }
 
 function trend(histograms: readonly LatencyHistogram[], expression: ThresholdExpression): Observation | undefined {
@@ -327,8 +290,7 @@ function percentileOrBound(
 function withDrops(observation: Observation | undefined, dropped: number): Observation | undefined {
   if (observation === undefined || dropped === 0) return observation;
   const { bound, note, ...rest } = observation;
-  const notes = [...(note === undefined ? [] : [note]), `${dropped} arrivals were never sent`].join('; ');
-  return { ...rest, ...(bound !== 'at most' && { bound: 'at least' }), note: notes };
+  return { ...rest, ...(bound !== 'at most' && { bound: 'at least' }), note: notes(note, `${dropped} arrivals were never sent`) };
 }
 
 export function holds(observed: number, { operator, limit }: ThresholdExpression): boolean {

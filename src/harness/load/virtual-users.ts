@@ -6,7 +6,8 @@ import { withContext } from '../../telemetry/current-context.ts';
 import type { User, Users } from '../executors/executor.ts';
 import { isRefusal } from './operation.ts';
 import type { OperationIds } from './operation-ids.ts';
-import type { Answer, Caller, Invoke, LoadEvent, PlannedOperation, Send, Target } from './operation.ts';
+import type { Answer, Caller, Invoke, LoadEvent, PlannedOperation, Send, Step, Target } from './operation.ts';
+import { cut, cutIfAny } from './text-limits.ts';
 import type { OperationPlan } from './workload.ts';
 
 export interface UserContext {
@@ -136,7 +137,7 @@ export class VirtualUsers implements Users {
     const operation = known(user.operation, 'an operation that ended has begun');
     const { process, scheduledMs, trace } = user;
     const { exchange, pausedMs = 0 } = answer;
-    const code = answer.outcome === 'ok' ? undefined : answer.code;
+    const code = answer.outcome === 'ok' ? undefined : cutIfAny(answer.code, 'code');
     const outcome = isRefusal(answer.outcome, code) ? 'ok' : answer.outcome;
     const atMs = Math.max(user.sentMs, this.#context.elapsedMs());
     user.operation = undefined;
@@ -156,12 +157,12 @@ export class VirtualUsers implements Users {
       sentMs: Math.min(atMs, user.sentMs + pausedMs + (exchange?.waitMs ?? 0)),
       value: answer.outcome === 'ok' ? answer.value : undefined,
       code,
-      message: answer.outcome === 'ok' ? undefined : answer.message,
-      stack: answer.outcome === 'ok' ? undefined : answer.stack,
+      message: answer.outcome === 'ok' ? undefined : cutIfAny(answer.message, 'message'),
+      stack: answer.outcome === 'ok' ? undefined : cutIfAny(answer.stack, 'stack'),
       pausedMs,
       trace,
       exchange,
-      steps: answer.steps?.map((step) => ({ ...step, startMs: user.sentMs + step.startMs })),
+      steps: answer.steps?.map((step) => recordedStep(step, user.sentMs)),
     });
     // The last operation may still happen, concurrently with whatever a process does next.
     if (answer.outcome === 'info') user.process = this.#context.nextProcess();
@@ -203,6 +204,14 @@ export class VirtualUser implements User, Caller {
   /** Nobody knows what happened to the operation, and a bug must not stop the run that shows it. */
   readonly onRejection = (error: unknown): void =>
     this.answered({ outcome: 'info', code: codeOf(error), message: errorMessage(error) });
+}
+
+function recordedStep(step: Step, sentMs: number): Step {
+  const { name, startMs, code, message } = step;
+  const recorded = { ...step, name: cut(name, 'name'), startMs: sentMs + startMs };
+  if (code !== undefined) recorded.code = cut(code, 'code');
+  if (message !== undefined) recorded.message = cut(message, 'message');
+  return recorded;
 }
 
 function codeOf(error: unknown): string {

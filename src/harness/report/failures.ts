@@ -115,11 +115,14 @@ function grouped(failures: readonly Failure[]): FailureRow[] {
 
 function rowOf({ load, code, outcome }: Failure, same: readonly Failure[]) {
   const messages = sums(same, ({ message }) => message);
-  messages.delete(undefined);
+  // Results keep only a few messages of each code.
+  const isCut = messages.delete(undefined);
   const [first, ...others] = [...messages].sort(([, a], [, b]) => b - a).map(([message]) => message);
   const stack = same.find(({ message, stack: of }) => message === first && of !== undefined)?.stack;
   const more =
-    others.length === 0 ? '' : ` (and ${formatCount(others.length)} other ${others.length === 1 ? 'message' : 'messages'})`;
+    others.length === 0
+      ? ''
+      : ` (and ${isCut ? 'at least ' : ''}${formatCount(others.length)} other ${others.length === 1 ? 'message' : 'messages'})`;
   return {
     load,
     code,

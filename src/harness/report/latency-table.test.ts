@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { LatencyHistogram } from '../result/histogram.ts';
 import { latencyOf } from '../result/latency.ts';
-import type { Outcome, Phase, Statistic } from '../result/schema.ts';
-import { groupsOf, numbers } from './latency-table.ts';
+import type { Outcome, Phase, ScenarioResult, Statistic } from '../result/schema.ts';
+import { groupsOf, latencyTable, numbers } from './latency-table.ts';
+import { styleOf } from './text.ts';
 
 function step(operation: string, outcome: Outcome, count: number, phase: Phase = 'baseline'): Statistic {
   const histogram = new LatencyHistogram();
@@ -27,4 +28,21 @@ test('only the phases in which arrivals were dropped have lower bounds, and what
   // Older results do not name the phase.
   expect(boundsOf([load])).toEqual(['baseline', 'fault', 'buy', 'look']);
   expect(boundsOf([{ ...load, dropped: 0 }])).toEqual([]);
+});
+
+test('an operation that always fails has a row, also in the warm-up and with a long name', () => {
+  const long = 'shop.orders.v1.Orders/CancelOrder';
+  const statistics = [
+    step('look', 'ok', 9),
+    step('login', 'ok', 1, 'warmup'),
+    step('pay', 'fail', 3, 'warmup'),
+    step(long, 'info', 7),
+  ];
+  const labels = groupsOf({ statistics }).flatMap(({ group, label }) => (group === 'operation' ? [label] : []));
+  expect(labels).toEqual(['look', 'login (warmup)', 'pay (3 failed)', `${long} (7 failed)`]);
+  for (const width of [72, 80, 120, 140]) {
+    const lines = latencyTable({ statistics } as ScenarioResult, styleOf(false), width);
+    expect(lines.join('\n')).toContain('(7 failed)');
+    expect(lines.filter((line) => line.length > width)).toEqual([]);
+  }
 });

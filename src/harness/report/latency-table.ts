@@ -1,4 +1,4 @@
-// Latencies of successful operations, by phase, load and operation.
+// Latencies of successful operations, by phase, load and operation, with the numbers of failures.
 
 import { LatencyHistogram } from '../result/histogram.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../result/schema.ts';
@@ -12,12 +12,13 @@ export const COLUMNS = [
   ['p99.9', 99.9],
 ] as const;
 
-/** Minimum width to show response and service time side by side. */
-const WIDE = 118;
+/** Columns that the table needs besides its labels, with both times side by side and with one. */
+const BESIDE_LABELS = { both: 110, one: 62 } as const;
+const SHORTEST_LABEL = 'baseline'.length;
 
 const INDENT = 2;
 
-const NOTE = 'only successes have times; the warmup counts in its own row only';
+const NOTE = 'only successes have times; those of the warmup count only in rows that say so';
 const LOWER_BOUND = 'at least (≥), because arrivals were dropped that would have waited';
 
 export function noteOf(groups: readonly Group[]): string {
@@ -31,6 +32,10 @@ export interface Group {
   readonly group: string;
   readonly label: string;
   readonly statistics: readonly Statistic[];
+  /** The end of the label, such as '(3 failed)', if it has more than a name. */
+  readonly remark?: string;
+  /** Operations that failed, in any phase. Absent if the row does not count them. */
+  readonly failed?: number;
   /** Whether arrivals were dropped. They would have made the times longer. */
   readonly isLowerBound: boolean;
 }
@@ -40,7 +45,8 @@ export function latencyTable(scenario: ScenarioResult, style: Style, width: numb
   const groups = groupsOf(scenario);
   if (groups.length === 0) return [];
   const note = wrap(noteOf(groups), width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
-  if (width >= WIDE) return [...sideBySide(groups, style, width), ...note];
+  const longestLabel = Math.max(SHORTEST_LABEL, ...groups.map(({ label }) => label.length));
+  if (width >= BESIDE_LABELS.both + longestLabel) return [...sideBySide(groups, style, width), ...note];
   return [
     ...titled('response time', labelled('responseTime', groups, style, width), style),
     '',
@@ -52,15 +58,11 @@ export function latencyTable(scenario: ScenarioResult, style: Style, width: numb
 /** Groups successful operations, in the order of the table. */
 export function groupsOf({
   statistics: all,
-  steps: allSteps = [],
+  steps = [],
   loads: results = [],
 }: Pick<ScenarioResult, 'statistics' | 'steps' | 'loads'>): Group[] {
   const ok = all.filter(({ outcome }) => outcome === 'ok');
-  const measured = ok.filter(({ phase }) => phase !== 'warmup');
-  const loads = [...new Set(measured.map(({ load }) => load))];
-  const operations = [...new Set(measured.map(({ operation }) => operation))];
-  const steps = allSteps.filter(({ phase }) => phase !== 'warmup');
-  const stepNames = [...new Set(steps.map(({ operation }) => operation))];
+  const loads = [...new Set(all.map(({ load }) => load))];
   /** Drops count only in their own phase, if the result names it. */
   const lacksDropped = ({ load, phase }: Statistic) =>
     phase !== 'warmup' &&
@@ -69,32 +71,40 @@ export function groupsOf({
     ...PHASES.map((phase) => ({ group: 'phase', label: phase, statistics: ok.filter((each) => each.phase === phase) })),
     // A single load needs no rows of its own.
     ...(loads.length > 1 ? loads : []).flatMap((load) => [
-      { group: 'load', label: load, statistics: measured.filter((each) => each.load === load) },
+      named(
+        'load',
+        load,
+        all.filter((each) => each.load === load),
+      ),
       {
         group: 'load',
         label: `${load} (fault)`,
         statistics: ok.filter((each) => each.load === load && each.phase === 'fault'),
       },
     ]),
-    ...operations.map((operation) => ({
-      group: 'operation',
-      label: operation,
-      statistics: measured.filter((each) => each.operation === operation),
-    })),
-    ...stepNames.map((name) => {
-      const own = steps.filter(({ operation }) => operation === name);
-      const failed = countOf(own.filter(({ outcome }) => outcome !== 'ok'));
-      // A flow may catch the error of a step, which no other table would show.
-      const label = failed === 0 ? name : `${name} (${formatCount(failed)} failed)`;
-      return { group: 'step', label, statistics: own.filter(({ outcome }) => outcome === 'ok') };
-    }),
+    ...[...Map.groupBy(all, ({ operation }) => operation)].map(([name, own]) => named('operation', name, own)),
+    // A flow may catch the error of a step, which no other table would show.
+    ...[...Map.groupBy(steps, ({ operation }) => operation)].map(([name, own]) => named('step', name, own)),
   ];
   return groups
-    .filter(({ group, statistics }) => group === 'step' || countOf(statistics) > 0)
+    .filter(({ statistics, failed = 0 }) => countOf(statistics) + failed > 0)
     .map((group) => ({
       ...group,
       isLowerBound: group.statistics.some(lacksDropped),
     }));
+}
+
+/** All failures count, so what always fails has a row. Times of the warm-up are a last resort. */
+function named(group: string, name: string, own: readonly Statistic[]): Omit<Group, 'isLowerBound'> {
+  const ok = own.filter(({ outcome }) => outcome === 'ok');
+  const failed = countOf(own) - countOf(ok);
+  const later = ok.filter(({ phase }) => phase !== 'warmup');
+  const isWarmup = later.length === 0 && ok.length > 0;
+  const remarks = [...(isWarmup ? ['warmup'] : []), ...(failed === 0 ? [] : [`${formatCount(failed)} failed`])];
+  const statistics = isWarmup ? ok : later;
+  if (remarks.length === 0) return { group, label: name, statistics };
+  const remark = `(${remarks.join(', ')})`;
+  return { group, label: `${name} ${remark}`, remark, statistics, failed };
 }
 
 function sideBySide(groups: readonly Group[], style: Style, width: number): string[] {
@@ -113,13 +123,19 @@ function sideBySide(groups: readonly Group[], style: Style, width: number): stri
 
 /** Returns a table with one of the two times. */
 function labelled(time: Time, groups: readonly Group[], style: Style, width: number): string[] {
-  const rows = groups.map((group, at): (Cell | string)[] => [
-    // Only the first group of each kind shows the kind.
-    { text: group.group === groups[at - 1]?.group ? '' : group.group, paint: style.faint },
-    group.label,
-    formatCount(countOf(group.statistics)),
-    ...numbers(group, time),
-  ]);
+  const rows = groups.flatMap((group, at): (Cell | string)[][] => {
+    const { label, remark = '' } = group;
+    // A long label would be cut, and lose its remark.
+    const isSplit = remark !== '' && label.length > width - BESIDE_LABELS.one;
+    const row = [
+      // Only the first group of each kind shows the kind.
+      { text: group.group === groups[at - 1]?.group ? '' : group.group, paint: style.faint },
+      isSplit ? label.slice(0, -remark.length - 1) : label,
+      formatCount(countOf(group.statistics)),
+      ...numbers(group, time),
+    ];
+    return isSplit ? [row, ['', remark]] : [row];
+  });
   const head = ['', '', { text: 'count', paint: style.faint }, ...heads(style)];
   return table([head, ...rows], { align: 'llrrrrrr', indent: INDENT, width, elastic: 1 });
 }

@@ -34,7 +34,6 @@ function factsOf(load: NetworkResult, all: readonly NetworkResult[]): string[] {
   return [
     label(`${formatBytes(bytesSent)} sent`, load, all),
     `${formatBytes(bytesReceived)} received`,
-    // After a warm-up there are often none.
     ...(connections === 0 ? [] : [`${formatCount(connections)} ${connections === 1 ? 'connection' : 'connections'} made`]),
     ...(resent === 0
       ? []

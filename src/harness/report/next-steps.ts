@@ -1,6 +1,7 @@
 // Suggests what to run next.
 
 import type { Run, ScenarioResult } from '../result/schema.ts';
+import { hasHiddenValues } from '../result/secrets.ts';
 import { EXIT } from './exit.ts';
 
 export interface NextStep {
@@ -10,6 +11,13 @@ export interface NextStep {
 
 /** Returns at most three commands. */
 export function nextSteps(run: Run): NextStep[] {
+  return stepsAfter(run).map(({ command, why }) => ({
+    command,
+    why: hasHiddenValues([command]) ? `${why}, with your values in place of ***` : why,
+  }));
+}
+
+function stepsAfter(run: Run): NextStep[] {
   const steps: NextStep[] = [];
   const find = (is: (scenario: ScenarioResult) => boolean) => run.scenarios.find(is);
   const again = (scenario: ScenarioResult, why: string) => {
@@ -31,7 +39,8 @@ export function nextSteps(run: Run): NextStep[] {
   const slow = find(({ verdicts }) => verdicts.fast === 'failed');
   if (slow !== undefined) again(slow, 'the same load again');
   const benchmark = run.microbenchmarks.find(({ status }) => status === 'failed');
-  if (benchmark !== undefined) steps.push({ command: `npx --no-install windtunnel micro ${benchmark.id}`, why: 'only the one that failed' });
+  if (benchmark !== undefined)
+    steps.push({ command: `npx --no-install windtunnel micro ${benchmark.id}`, why: 'only the one that failed' });
   return steps.length > 0 ? steps.slice(0, 3) : afterSuccess(run);
 }
 

@@ -56,7 +56,8 @@ function failureWords(scenario: ScenarioResult): string | undefined {
   const all = headline.filter(({ load }) => load === undefined);
   const [worst] = all.toSorted((a, b) => b.failed - a.failed);
   if (worst === undefined || worst.failed === 0 || loadsWithoutSuccess(scenario).length > 0) return undefined;
-  const inPhase = ({ phases }: FailureRow) => phases.get(worst.phase) ?? 0;
+  const inPhase = ({ phases }: FailureRow) =>
+    (phases.get(worst.phase) ?? 0) + (worst.phase === 'baseline' ? (phases.get('warmup') ?? 0) : 0);
   const [most] = failureRows(scenario).toSorted((a, b) => inPhase(b) - inPhase(a));
   const why = most === undefined ? '' : `, most often with ${most.code}${most.sample === undefined ? '' : `: ${most.sample}`}`;
   const share = formatShare(worst.failed / worst.ended);

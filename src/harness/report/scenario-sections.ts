@@ -28,6 +28,7 @@ import { timelineChart } from './timeline-chart.ts';
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
   const sections = [
     alarms(scenario, style, width),
+    notes(scenario, style, width),
     thresholdTable(scenario, style, width),
     checks(scenario, style, width, folder),
     totals(scenario, style, width),
@@ -92,6 +93,10 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
     for (const sentence of unsteady) lines.push(...hang('    - ', sentence, width));
   }
   return lines;
+}
+
+function notes({ notes: all = [] }: ScenarioResult, style: Style, width: number): string[] {
+  return all.length === 0 ? [] : [`  ${style.strong('notes')}`, ...all.flatMap((note) => hang('    - ', note, width))];
 }
 
 /** Maximum number of lines of an explanation to show. A file has the rest. */
@@ -173,13 +178,25 @@ export function conditionWords({ conditionNotMet = 0 }: ScenarioResult['totals']
   return `${formatCount(conditionNotMet)} of the ok ones changed nothing: their condition did not hold, as when a compare-and-set finds another value`;
 }
 
-function faults({ faults: all, skippedFaults = [], roles }: ScenarioResult, style: Style, width: number): string[] {
+function faults({ faults: all, skippedFaults = [], roles, status }: ScenarioResult, style: Style, width: number): string[] {
   if (all.length + skippedFaults.length === 0) return [];
   return [
     `  ${style.strong('faults')}`,
-    ...all.flatMap((fault) => faultLines(fault, roles, style, width)),
+    ...all.flatMap((fault) =>
+      status === 'interrupted' && isUnjudged(fault) ? unjudgedLines(fault, style, width) : faultLines(fault, roles, style, width),
+    ),
     ...skippedFaults.flatMap((fault) => skippedLines(fault, style, width)),
   ];
+}
+
+/** Whether the result was saved while the scenario ran, before anybody looked for an effect. */
+function isUnjudged({ proof, windowEndMs }: FaultWindow): boolean {
+  return !proof.proven && proof.observations.length === 0 && windowEndMs === undefined;
+}
+
+function unjudgedLines({ kind, target, startMs, endMs }: FaultWindow, style: Style, width: number): string[] {
+  const words = `${kind} of ${target}, ${formatDuration(startMs)} to ${formatDuration(endMs)}: not judged, because the run did not end`;
+  return hang('    ? ', words, width).map(style.doubtful);
 }
 
 function skippedLines({ kind, target, atMs, reason }: SkippedFault, style: Style, width: number): string[] {
@@ -269,8 +286,13 @@ function orNever(ms: number | undefined): string {
   return ms === undefined ? 'not seen' : formatDuration(ms);
 }
 
+/** Most error codes to show for each load. */
+const MOST_ERROR_ROWS = 20;
+
 function errors(scenario: ScenarioResult, style: Style, width: number): string[] {
-  const all = failureRows(scenario);
+  const ofLoads = [...Map.groupBy(failureRows(scenario), ({ load }) => load).values()];
+  const all = ofLoads.flatMap((own) => own.slice(0, MOST_ERROR_ROWS));
+  const rest = ofLoads.flatMap((own) => own.slice(MOST_ERROR_ROWS));
   if (all.length === 0) return [];
   const phases = phasesOfFailures(all);
   const rows = all.map(({ load, code, outcome, count, phases: counts }, at): (Cell | string)[] => [
@@ -283,7 +305,13 @@ function errors(scenario: ScenarioResult, style: Style, width: number): string[]
   const heads = ['', '', '', 'all', ...phases].map((text) => ({ text, paint: style.faint }));
   const [head = '', ...lines] = table([heads, ...rows], { align: `lllr${'r'.repeat(phases.length)}`, width, elastic: 1 });
   const samples = all.map(({ sample }) => (sample === undefined ? [] : hang('        ', sample, width).map(style.faint)));
-  return [`  ${style.strong('errors')}`, head, ...lines.flatMap((line, at) => [line, ...(samples[at] ?? [])])];
+  const others = formatCount(rest.reduce((sum, { count }) => sum + count, 0));
+  return [
+    `  ${style.strong('errors')}`,
+    head,
+    ...lines.flatMap((line, at) => [line, ...(samples[at] ?? [])]),
+    ...(rest.length === 0 ? [] : hang('    ', `and ${others} errors with rarer codes, which run.json and the page list`, width)),
+  ];
 }
 
 /** Whether an operation with this outcome was applied. */

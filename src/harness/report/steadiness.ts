@@ -2,12 +2,15 @@
 
 import { formatDuration } from '../../runtime/duration.ts';
 import type { ScenarioResult } from '../result/schema.ts';
+import { formatCount } from './numbers.ts';
 
 /** Such as 'warmed up in 7.5s'. Undefined without a warm-up, or if its length was fixed. */
 export function warmUpWords({ warmUp }: Pick<ScenarioResult, 'warmUp'>): string | undefined {
   if (warmUp === undefined) return undefined;
   const time = formatDuration(warmUp.durationMs);
-  return warmUp.settled ? `warmed up in ${time}` : `still warming up after ${time}`;
+  const { settled, ended = 0, failed = 0 } = warmUp;
+  const failures = failed === 0 ? '' : ` (${formatCount(failed)} of its ${formatCount(ended)} operations failed)`;
+  return `${settled ? `warmed up in ${time}` : `still warming up after ${time}`}${failures}`;
 }
 
 /** Returns a sentence for each load whose response times changed during the baseline. */

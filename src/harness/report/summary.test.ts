@@ -193,7 +193,9 @@ describe('the summary', () => {
         .toLocaleString('en');
     const text = summaryOf({ ...run, scenarios: run.scenarios.map((each) => ({ ...each, statistics })) }, 120);
     expect(summaryOf(run, 120)).not.toMatch(/^ +load /m);
-    expect(text).toMatch(new RegExp(`^ +writers +${counted('writers', 'baseline', 'fault', 'recovery', 'after')} `, 'm'));
+    expect(text).toMatch(
+      new RegExp(`^ +writers \\(\\d+ failed\\) +${counted('writers', 'baseline', 'fault', 'recovery', 'after')} `, 'm'),
+    );
     expect(text).toMatch(new RegExp(`^ +writers \\(fault\\) +${counted('writers', 'fault')} `, 'm'));
     expect(text).toContain('only successes have times');
   });
@@ -212,7 +214,10 @@ describe('what to run next', () => {
   test('follows from how the run went', () => {
     const good = sampleRun();
     good.microbenchmarks = [];
-    expect(commands(good)).toEqual(['npm run bench -- --profile full', 'npx --no-install windtunnel run leader-crash --seed 4712']);
+    expect(commands(good)).toEqual([
+      'npm run bench -- --profile full',
+      'npx --no-install windtunnel run leader-crash --seed 4712',
+    ]);
     expect(commands(sampleRun())).toEqual(['npx --no-install windtunnel micro pool/acquire-release']);
     expect(commands({ ...good, status: 'interrupted' })).toEqual(['npx --no-install windtunnel bench --profile quick']);
     expect(commands(troubledRun())[0]).toBe('npx --no-install windtunnel run leader-crash --seed 4712');

@@ -46,7 +46,7 @@ export function renderSummary(original: Run, options: SummaryOptions): string {
     .join('\n\n')}\n`;
 }
 
-function heading({ id, profile, status, environment: on }: Run, style: Style, width: number): string[] {
+function heading({ id, profile, status, unfinished, environment: on }: Run, style: Style, width: number): string[] {
   const facts = [
     on.cpuModel,
     `${on.cores} ${on.cores === 1 ? 'core' : 'cores'}`,
@@ -62,7 +62,10 @@ function heading({ id, profile, status, environment: on }: Run, style: Style, wi
   return [
     style.strong(fit(title, width)),
     ...wrapFacts(facts, ' ·', width).map(style.faint),
-    ...(status === 'interrupted'
+    ...(unfinished === true
+      ? [`${style.alarm(' UNFINISHED ')} ${style.bad('the run was killed, or still goes on; this is all it saved')}`]
+      : []),
+    ...(status === 'interrupted' && unfinished !== true
       ? [`${style.alarm(' INTERRUPTED ')} ${style.bad('this is what had been measured until then')}`]
       : []),
   ];

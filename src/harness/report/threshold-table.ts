@@ -46,8 +46,11 @@ export function observedText({ metric, threshold, observed, bound }: ThresholdRe
 }
 
 /** Explains a threshold's value, or how to change a default. Undefined if no note is needed. */
-export function thresholdNote({ threshold, note, isDefault, passed }: ThresholdResult): string | undefined {
-  if (isDefault === true && threshold === NO_SUCCESS) return 'a load without any success fails the run, whatever else holds';
+export function thresholdNote({ metric, threshold, note, isDefault, passed }: ThresholdResult): string | undefined {
+  if (isDefault === true && threshold === NO_SUCCESS)
+    return 'a load without any success after its warm-up fails the run, whatever else holds';
+  if (isDefault === true && !passed && metric.includes('phase:warmup'))
+    return 'a default: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';
   if (isDefault === true && !passed) return 'a default: set operations_failed in the thresholds of the scenario to allow more';
   return note;
 }

@@ -73,7 +73,7 @@ function fastWords(scenario: ScenarioResult): string {
   const words = {
     passed: number === 1 ? 'its threshold held' : `all ${number} thresholds held`,
     failed: number === 1 ? 'its threshold did not hold' : `${missed} of ${number} thresholds did not hold`,
-    unknown: `too few operations to decide ${open} of ${number} thresholds; a longer run has more`,
+    unknown: `too little evidence to decide ${open} of ${number} thresholds; their notes say what is missing`,
     unchecked: number === 0 ? unjudgedWords(scenario) : 'no threshold is about times or rates',
     invalid: 'its numbers must not be used, for the reasons given under INVALID',
   };

@@ -17,17 +17,23 @@ function defaults(
   thresholds: Scenario['thresholds'],
   loads: Scenario['loads'] = { a: load(), b: load() },
   more = {},
-  onlyInWarmup: readonly string[] = [],
+  inWarmup: readonly string[] = [],
 ): string[] {
   const scenario = validateScenario({ name: 'x', description: 'x', system: external(), loads, thresholds, ...more }, 'x');
-  return defaultThresholds(scenario, new Set(onlyInWarmup)).map(
+  return defaultThresholds(scenario, { inWarmup: new Set(inWarmup), later: new Set(['a', 'b']) }).map(
     ({ metric, threshold, isQuiet }) => `${isQuiet ? '?' : ''}${metric.replace('operations_failed', '')}${threshold}`,
   );
 }
 
 test('a scenario that says nothing of failures may have one in a hundred, in all and in each load', () => {
-  expect(defaults({ response_time: ['p(95)<500'] })).toEqual(['rate<0.01', '?{load:a}rate<0.01', '?{load:b}rate<0.01']);
-  expect(defaults(undefined, { a: load() })).toEqual(['rate<0.01']);
+  expect(defaults({ response_time: ['p(95)<500'] })).toEqual([
+    'rate<0.01',
+    '?{load:a}rate<0.01',
+    '?{load:a}rate<1',
+    '?{load:b}rate<0.01',
+    '?{load:b}rate<1',
+  ]);
+  expect(defaults(undefined, { a: load() })).toEqual(['rate<0.01', '?{load:a}rate<1']);
 });
 
 test.each([
@@ -40,9 +46,13 @@ test.each([
 });
 
 test('what a threshold does not judge has the default: other loads, other operations, other codes', () => {
-  expect(defaults({ 'operations_failed{load:a}': ['rate<0.5'] })).toEqual(['?{load:a}rate<1', '{load:b}rate<0.01']);
-  expect(defaults({ 'errors{outcome:info}': ['count==0'] })).toHaveLength(3);
-  expect(defaults({ 'errors{code:teapot}': ['count==0'] })).toHaveLength(3);
+  expect(defaults({ 'operations_failed{load:a}': ['rate<0.5'] })).toEqual([
+    '?{load:a}rate<1',
+    '{load:b}rate<0.01',
+    '?{load:b}rate<1',
+  ]);
+  expect(defaults({ 'errors{outcome:info}': ['count==0'] })).toEqual(defaults(undefined));
+  expect(defaults({ 'errors{code:teapot}': ['count==0'] })).toEqual(defaults(undefined));
 });
 
 test('who judges what follows a fault has the baseline judged too', () => {
@@ -54,9 +64,15 @@ test('who judges what follows a fault has the baseline judged too', () => {
   ]);
 });
 
-test('a load that only warms up is judged by its warm-up', () => {
-  expect(defaults(undefined, { a: load(), fill: load({ duration: '2s' }) }, {}, ['fill'])).toEqual([
-    '{load:a}rate<0.01',
-    '?{load:fill,phase:warmup}rate<1',
-  ]);
+test('a load that only warms up may fail no more than any other', () => {
+  expect(defaults(undefined, { a: load(), fill: load({ duration: '2s' }) }, {}, ['fill'])).toContain('?{load:fill}rate<0.01');
+});
+
+test('a warm-up that no threshold judges may fail as often as the baseline', () => {
+  const ofWarmup = (thresholds: Scenario['thresholds']) =>
+    defaults(thresholds, { a: load() }, {}, ['a']).filter((each) => each.includes('warmup'));
+  expect(ofWarmup({ 'operations_failed{phase:baseline}': ['rate<0.3'] })).toEqual(['?{load:a,phase:warmup}rate<0.3']);
+  expect(ofWarmup({ 'operations_failed{phase:baseline}': ['count==0'] })).toEqual(['?{load:a,phase:warmup}rate<0.01']);
+  expect(ofWarmup({ 'operations_failed{phase:warmup}': ['rate<=1'] })).toEqual([]);
+  expect(ofWarmup({ operations_failed: ['rate<0.3'] })).toEqual([]);
 });

@@ -37,15 +37,17 @@ const TAG_VALUES = {
 } as const;
 type Tag = keyof typeof TAG_VALUES;
 
-/** All tags must match. Without `phase`, all phases but the warm-up count. */
+/** All tags must match. Without `phase`, times and rates per second leave out the warm-up. */
 export interface ThresholdTags {
   readonly phase?: PhaseName;
+  /** Leaves out the warm-up from counts too. Only default thresholds have it. */
+  readonly afterWarmup?: true;
   readonly operation?: string;
   readonly outcome?: (typeof TAG_VALUES.outcome)[number];
   readonly load?: string;
   /** Kind of fault. */
   readonly fault?: string;
-  /** Error code. */
+  /** Error code, in any spelling that `codesMeantBy` understands. */
   readonly code?: string;
   /** Name of a metric that members of the system report. */
   readonly name?: string;
@@ -134,6 +136,8 @@ export function parseMetric(text: string): MetricSelector {
   const tags = match[2] === undefined ? {} : parseTags(match[2], text, name);
   if (name === 'metric' && tags.name === undefined)
     throw new ThresholdError(`'${text}' must say which metric is meant: write for example 'metric{name:pg_pool_waiting}'`);
+  if (name === 'errors' && tags.outcome === 'ok')
+    throw new ThresholdError(`'${text}' can never match: the outcome of an error is fail or info`);
   return { name, tags };
 }
 
@@ -150,6 +154,10 @@ function parseTags(body: string, metric: string, name: MetricName): ThresholdTag
       labels[tag] = value;
       continue;
     }
+    if (!isOneOf(tag, allowed) && (tag === 'status' || tag === 'code'))
+      throw new ThresholdError(
+        `'${metric}' cannot be filtered by '${tag}'; 'errors{code:${value}}' counts errors by their status`,
+      );
     if (!isOneOf(tag, allowed))
       throw new ThresholdError(
         `'${metric}' cannot be filtered by '${tag}'${didYouMean(tag, allowed) || `; it has ${list(allowed) || 'no tags'}`}`,

@@ -11,10 +11,12 @@ import { executorOf, executors } from '../executors/registry.ts';
 import { fault } from '../faults/fault-options.ts';
 import { nemesis, validNemesis } from './nemesis-options.ts';
 import { modernised } from './old-options.ts';
+import { phaseProblems } from './threshold-phases.ts';
 import { liveProblem, parseExpression, parseMetric, ThresholdError } from './thresholds.ts';
 import type { Threshold } from './thresholds.ts';
 import { folderOf } from './valid-scenario.ts';
 import type { ScenarioData, ValidLoad, ValidSaturation, ValidScenario, ValidWorkload } from './valid-scenario.ts';
+import { latestWarmupEndMs, middleMs } from './warm-up-length.ts';
 import { workloadKind, workloadKinds } from './workloads/registry.ts';
 
 export const MAX_GENERATORS = 16;
@@ -115,7 +117,7 @@ export function validateScenario(value: unknown, origin: string, module?: string
     ...same
   } = parsed.data;
   const validLoads = Object.fromEntries(Object.entries(loads).map(([name, input]) => [name, validLoad(input)]));
-  const totalMs = totalDurationMs(validLoads);
+  const warmupMs = warmup ?? Math.min(DEFAULT_WARMUP_MS, latestWarmupEndMs(Object.values(validLoads)));
   return checked(
     {
       ...same,
@@ -123,14 +125,15 @@ export function validateScenario(value: unknown, origin: string, module?: string
       module,
       generators: same.generators ?? defaultGenerators(Object.values(validLoads), availableParallelism()),
       operationTimeoutMs: operationTimeout,
-      warmupMs: warmup ?? atMostHalf(DEFAULT_WARMUP_MS, totalMs),
+      warmupMs,
+      ...(warmup === undefined && warmupMs === 0 && { skipsWarmupPhase: true }),
       warmupLimitMs: warmupLimit,
       recoveryMs: recovery,
       loads: validLoads,
       faults,
       ...(drawn && { nemesis: validNemesis(drawn) }),
       ...(saturation && { saturation: validSaturation(saturation, validLoads) }),
-      totalDurationMs: totalMs,
+      totalDurationMs: totalDurationMs(validLoads),
     },
     origin,
   );
@@ -175,10 +178,12 @@ export function withOverrides(scenario: ValidScenario, overrides: ScenarioOverri
     ]),
   );
   const totalMs = totalDurationMs(loads);
-  const ownWarmupMs = durationMs === undefined ? scenario.warmupMs : atMostHalf(scenario.warmupMs, totalMs);
+  // A warm-up that was chosen for another duration must leave half of each load to be measured.
+  const ownWarmupMs = Math.min(scenario.warmupMs, ...(durationMs === undefined ? [] : Object.values(loads).map(middleMs)));
+  const { skipsWarmupPhase: _, ...withGivenWarmup } = scenario;
   return checked(
     {
-      ...scenario,
+      ...(overrides.warmupMs === undefined ? scenario : withGivenWarmup),
       system,
       generators,
       warmupMs: overrides.warmupMs ?? ownWarmupMs,
@@ -218,13 +223,8 @@ function withSystem(
   return nodes !== undefined && !facts.isLaunched ? refused(facts.name) : { system, wrong: [] };
 }
 
-/** Shortens a warm-up that was chosen for another duration, so that half of the run is measured. */
-function atMostHalf(warmupMs: number, totalMs: number): number {
-  return Math.min(warmupMs, totalMs / 2);
-}
-
 function checked(data: ScenarioData, origin: string): ValidScenario {
-  const problems = consistencyProblems(data);
+  const problems = [...consistencyProblems(data), ...phaseProblems(data)];
   if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: ${problem}`));
   return data as ValidScenario;
 }

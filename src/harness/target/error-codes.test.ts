@@ -23,3 +23,16 @@ test("a user's client may have any code", () => {
   const own = arrivals(10, '5s', { workload: { kind: 'registers', client } });
   expect(codeProblems(scenarioOf({ own }, { thresholds: { 'errors{code:HTTP_503}': ['count==0'] } }))).toEqual([]);
 });
+
+test.each([
+  ...['500', '4xx', 'http_503', 'econnrefused', 'DeadlineExceeded', 'CERT_HAS_EXPIRED'].map((code) => [code, 0] as const),
+  ...['200', '2xx', '5OO', 'timeout', 'UNAVAILABLE', 'no-leader'].map((code) => [code, 1] as const),
+])('code:%s of an HTTP load has %i problems', (code, problems) =>
+  expect(problemsOf(`errors{load:own,code:${code}}`)).toHaveLength(problems),
+);
+
+test('an expected status is no error', () => {
+  const own = arrivals(10, '5s', { workload: { kind: 'http', url: '/query', expectStatus: [404] } });
+  const thresholds = { 'errors{code:404}': ['count==0'], 'errors{code:200}': ['count==0'] };
+  expect(codeProblems(scenarioOf({ own }, { thresholds }))).toEqual([expect.stringContaining("the code '404'")]);
+});

@@ -1,29 +1,77 @@
-// Finds misspelled error codes in a scenario's thresholds.
+// Finds error codes in a scenario's thresholds that no operation can have.
 
+import { constants } from 'node:os';
 import { ERRORS } from '../../system/rpc/errors.ts';
+import { ETCD_CODES } from '../etcd/etcd-errors.ts';
+import { LONGEST } from '../load/text-limits.ts';
 import { CUT_OFF } from '../load/virtual-users.ts';
+import { CHECK_FAILED } from '../result/evidence.ts';
 import { factsOf } from '../systems/kinds/registry.ts';
+import { codesMeantBy, GRPC_STATUSES } from '../scenario/code-tag.ts';
 import { didYouMean } from '../scenario/did-you-mean.ts';
-import { hasFunctions, type ScenarioData, type ValidWorkload } from '../scenario/valid-scenario.ts';
+import { hasFunctions, type ScenarioData, type ValidHttp, type ValidWorkload } from '../scenario/valid-scenario.ts';
+import { ANSWER_TOO_LARGE } from './answer-limits.ts';
+import { CANCELLED, DEADLINE_EXCEEDED, INVALID_RESPONSE } from './http-answer.ts';
 
-const CODES: readonly string[] = [...Object.keys(ERRORS), CUT_OFF];
+/** The codes that the errors of a load can have. */
+interface Codes {
+  /** As messages list them. */
+  readonly listed: readonly string[];
+  /** Too many to list. */
+  readonly unlisted?: readonly string[];
+  /** Matches codes of libraries, which have no complete list. */
+  readonly pattern?: RegExp;
+}
+
+const OF_REQUESTS = [CHECK_FAILED, 'REQUEST_FAILED', CUT_OFF];
+const OF_HTTP = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
+/** Codes of Node, its resolver, undici and OpenSSL's certificate checks, and names of errors. */
+const OF_LIBRARIES =
+  /^(ERR_|UND_ERR_|EAI_|UNABLE_TO_|INVALID_(CA|PURPOSE)$|ENOTFOUND$|HOSTNAME_MISMATCH$|PATH_LENGTH_EXCEEDED$)|(^|_)(CERT|CRL)(_|$)|Error$/;
 
 /**
  * Reports thresholds with a code that none of their operations can have, as these would always
- * hold. Functions, HTTP and gRPC services and other systems have their own codes, so any code is
- * allowed there.
+ * hold. A user's functions and clients have their own codes, so any code is allowed there.
  */
 export function codeProblems({ name, thresholds, loads, system }: ScenarioData): string[] {
-  if (factsOf(system).speaks === 'etcd') return [];
   return thresholds.flatMap(({ metric, selector: { tags } }) => {
     const { code } = tags;
+    if (code === undefined) return [];
+    if (code.length > LONGEST.code)
+      return [`${name}: thresholds['${metric}'] names a code of more than ${LONGEST.code} characters`];
+    const isMeant = codesMeantBy(code);
     const ofLoads = Object.entries(loads).filter(([load]) => tags.load === undefined || load === tags.load);
-    if (code === undefined || CODES.includes(code) || ofLoads.some(([, { workload }]) => hasOwnCodes(workload))) return [];
-    const suggestion = didYouMean(code, CODES) || `; there are ${CODES.join(', ')}`;
+    const all = ofLoads.map(([, { workload }]) => codesOf(workload, factsOf(system).speaks === 'etcd'));
+    const has = ({ listed, unlisted = [], pattern }: Codes) =>
+      [...listed, ...unlisted].some(isMeant) || [code, code.toUpperCase()].some((spelled) => pattern?.test(spelled) === true);
+    if (all.some((codes) => codes === undefined || has(codes))) return [];
+    const listed = [...new Set(all.flatMap((codes) => codes?.listed ?? []))];
+    const isHttp = ofLoads.some(([, { workload }]) => workload.kind === 'http');
+    const statuses = isHttp
+      ? ', those of the operating system and TLS, and statuses that are not expected, such as 503 or 5xx'
+      : '';
+    const suggestion = didYouMean(code, listed) || `; there are ${listed.join(', ')}${statuses}`;
     return [`${name}: thresholds['${metric}'] names the code '${code}', which no error has${suggestion}`];
   });
 }
 
-function hasOwnCodes(workload: ValidWorkload): boolean {
-  return hasFunctions(workload) || workload.kind === 'http' || workload.kind === 'grpc';
+/** Undefined if any code is possible. */
+function codesOf(workload: ValidWorkload, isEtcd: boolean): Codes | undefined {
+  if (workload.kind === 'grpc') return { listed: [...GRPC_STATUSES.slice(1), ...OF_REQUESTS] };
+  if (workload.kind === 'http')
+    return {
+      listed: [...OF_HTTP, ...OF_REQUESTS],
+      unlisted: [...errorStatuses(workload), ...Object.keys(constants.errno)],
+      pattern: OF_LIBRARIES,
+    };
+  if (hasFunctions(workload)) return undefined;
+  if (isEtcd) return { listed: [...ETCD_CODES, CUT_OFF], unlisted: GRPC_STATUSES.slice(1) };
+  return { listed: [...Object.keys(ERRORS), CUT_OFF] };
+}
+
+/** Statuses that do not count as a success. A request that a function makes may expect others. */
+function errorStatuses({ expectStatus, isMade }: ValidHttp): string[] {
+  const isExpected = (status: number) => expectStatus?.includes(status) ?? (status >= 200 && status <= 299);
+  const all = Array.from({ length: 900 }, (_, at) => 100 + at);
+  return all.filter((status) => isMade === true || !isExpected(status)).map((status) => `HTTP_${status}`);
 }

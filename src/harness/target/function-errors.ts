@@ -3,6 +3,7 @@
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
+import { cut } from '../load/text-limits.ts';
 
 export interface Failure {
   readonly outcome: 'fail' | 'info';
@@ -14,17 +15,20 @@ type Described = Error & { readonly code?: unknown; readonly maybeApplied?: unkn
 
 /** Counts the operation as possibly applied, unless the error denies it. */
 export function failureOf(thrown: unknown): Failure {
-  if (!(thrown instanceof Error))
-    return { outcome: 'info', code: 'Error', message: typeof thrown === 'string' ? thrown : inspect(thrown) };
+  if (!(thrown instanceof Error)) return { outcome: 'info', code: 'Error', message: cut(textOf(thrown), 'message') };
   const { code, maybeApplied, name, message, cause } = thrown as Described;
   // The message of fetch is always 'fetch failed'. The reason is in the cause.
   const reason =
     cause instanceof Error ? [cause.message || (cause as Described).code].filter((text) => typeof text === 'string') : [];
   return {
     outcome: maybeApplied === false ? 'fail' : 'info',
-    code: typeof code === 'string' ? code : name,
-    message: [message, ...reason].join(': '),
+    code: cut(typeof code === 'string' ? code : textOf(name), 'code'),
+    message: cut([textOf(message), ...reason].join(': '), 'message'),
   };
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : inspect(value);
 }
 
 /** Whether an error says that nothing was applied. */
@@ -49,13 +53,6 @@ export function wasNotSent(thrown: unknown): boolean {
   return NOT_SENT.has(code) || wasNotSent(cause);
 }
 
-/** Throws for a response with a status outside 200 to 299, because `fetch` does not. */
-export function refuseErrorStatus(result: unknown): void {
-  if (!(result instanceof Response) || result.ok) return;
-  const { status, statusText } = result;
-  throw Object.assign(new Error(`the response has the status ${status} ${statusText}`.trim()), { code: `HTTP_${status}` });
-}
-
 /** Maximum stack traces kept. Further errors are similar, or have a unique message each time. */
 const MOST_STACKS = 100;
 const MOST_FRAMES = 8;
@@ -78,13 +75,15 @@ const INTERNAL = [
   'node:',
   '/node_modules/@opentelemetry/',
   '/telemetry/user-spans.',
-  ...['function.ts', 'function.js', 'flow-times.'].map((file) => join(import.meta.dirname, file)),
+  ...['function.ts', 'function.js', 'flow-times.', 'fetched-answer.'].map((file) => join(import.meta.dirname, file)),
 ];
 
 function stackOf({ stack = '' }: Error): string | undefined {
   const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
   const own = frames.filter((frame) => !INTERNAL.some((internal) => frame.includes(internal)));
-  const shown = own.slice(0, MOST_FRAMES).map((frame) => frame.trim().replace(/(file:\/\/)?\/[^\s)]+?(?=:\d+:\d+)/, shortPlace));
+  const shown = own
+    .slice(0, MOST_FRAMES)
+    .map((frame) => cut(frame.trim(), 'message').replace(/(file:\/\/)?\/[^\s)]+?(?=:\d+:\d+)/, shortPlace));
   return shown.length === 0 ? undefined : shown.join('\n');
 }
 

@@ -1,0 +1,23 @@
+// Limits the length of text that a system under test or a user's function makes up.
+
+import { inspect } from 'node:util';
+
+/** In characters. */
+export const LONGEST = { message: 1_000, stack: 4_000, code: 100, name: 200 } as const;
+
+const NOTE = /… \(\d+ more characters\)$/;
+const LONGEST_NOTE = 40;
+
+/** Returns the beginning of a long text, with a note on the rest. A text is cut only once. */
+export function cut(text: string, kind: keyof typeof LONGEST): string {
+  const longest = LONGEST[kind];
+  if (text.length <= longest || (text.length <= longest + LONGEST_NOTE && NOTE.test(text))) return text;
+  // A slice would keep the whole text in memory. The copy also replaces half a surrogate pair.
+  return `${Buffer.from(text.slice(0, longest)).toString()}… (${text.length - longest} more characters)`;
+}
+
+/** Like `cut`, for fields that a client in plain JavaScript may leave out or fill with anything. */
+export function cutIfAny(text: unknown, kind: keyof typeof LONGEST): string | undefined {
+  if (text === undefined) return undefined;
+  return cut(typeof text === 'string' ? text : inspect(text), kind);
+}

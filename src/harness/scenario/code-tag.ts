@@ -1,0 +1,47 @@
+// Decides which error codes the tag `code` of a threshold means. People write a status as their own
+// tools show it: 500, 5xx, 14, Unavailable, DeadlineExceeded.
+
+/** Names of gRPC's statuses, by their number. */
+export const GRPC_STATUSES: readonly string[] = [
+  'OK',
+  'CANCELLED',
+  'UNKNOWN',
+  'INVALID_ARGUMENT',
+  'DEADLINE_EXCEEDED',
+  'NOT_FOUND',
+  'ALREADY_EXISTS',
+  'PERMISSION_DENIED',
+  'RESOURCE_EXHAUSTED',
+  'FAILED_PRECONDITION',
+  'ABORTED',
+  'OUT_OF_RANGE',
+  'UNIMPLEMENTED',
+  'INTERNAL',
+  'UNAVAILABLE',
+  'DATA_LOSS',
+  'UNAUTHENTICATED',
+];
+
+/** Returns a test for the codes that `tag` means. Case, '-', '_' and blanks do not matter. */
+export function codesMeantBy(tag: string): (code: string) => boolean {
+  const wanted = spelling(tag);
+  const statusClass = /^http(\d)xx$/.exec(wanted)?.[1];
+  if (statusClass === undefined) return (code) => spelling(code) === wanted;
+  return (code) => /^http(\d)\d\d$/.exec(spelling(code))?.[1] === statusClass;
+}
+
+function spelling(code: string): string {
+  const name = /^\d\d?$/.test(code) ? (GRPC_STATUSES[Number(code)] ?? code) : code;
+  // Go and grpcurl spell 'Canceled'.
+  const letters = name
+    .toLowerCase()
+    .replaceAll(/[-_\s]/g, '')
+    .replace(/^canceled$/, 'cancelled');
+  return /^\d(\d\d|xx)$/.test(letters) ? `http${letters}` : letters;
+}
+
+/** Whether a message names what `tag` means, as in 'Request failed with status code 500'. */
+export function mentions(message: string, tag: string): boolean {
+  const isMeant = codesMeantBy(tag);
+  return message.split(/[^\w-]+/).some((word) => word !== '' && isMeant(word));
+}

@@ -1,0 +1,20 @@
+// Keeps the warm-up from swallowing a load, whose times would then not be measured.
+
+import { executorOf } from '../executors/registry.ts';
+import type { ValidLoad } from './valid-scenario.ts';
+
+/**
+ * Returns the latest end of a warm-up that leaves half of every load to be measured, in
+ * milliseconds. A load with a number of iterations may end at any time, so all of it is measured.
+ */
+export function latestWarmupEndMs(loads: readonly ValidLoad[]): number {
+  return Math.min(...loads.map((load) => (isCounted(load) ? load.startTimeMs : middleMs(load))));
+}
+
+export function isCounted(load: ValidLoad): boolean {
+  return executorOf(load).iterations?.(load) !== undefined;
+}
+
+export function middleMs({ startTimeMs, durationMs }: ValidLoad): number {
+  return startTimeMs + durationMs / 2;
+}
