@@ -1,6 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { DistributedMetrics } from '../../telemetry/metrics.ts';
-import { ExpositionError, ExpositionReader, formatFamilies, mergeFamilies, parseExposition, withLabel } from './exposition.ts';
+import {
+  ExpositionError,
+  ExpositionReader,
+  formatFamilies,
+  LONGEST_SAMPLE,
+  MOST_SAMPLES,
+  mergeFamilies,
+  parseExposition,
+  withLabel,
+} from './exposition.ts';
 
 /** As etcd and others write it: another order, blanks, timestamps, escapes, no declarations. */
 const FOREIGN = `# HELP etcd_server_proposals_total Proposals, "all" of them\\nreally.
@@ -85,8 +94,38 @@ describe('reading', () => {
     'name_only',
     'name {x="1"',
     'name ten',
+    'name 0x10',
+    'name{a} 1',
+    '{a="b"} 1',
+    'name1',
     'name{a="1} 2',
   ])('something else is refused: %s', (text) => expect(() => parseExposition(`ok 1\n${text}\n`)).toThrow(ExpositionError));
+
+  test.each([
+    ['  a\t{ b = "c" ,\td="e", }\t1\t1796000000000 ', 'a', 'b="c",d="e"', '1'],
+    ['a-1', 'a', '', '-1'],
+    ['a{b="c"}1', 'a', 'b="c"', '1'],
+    ['a  -.5E-3 -1', 'a', '', '-.5E-3'],
+    ['a{} +infinity', 'a', '', '+infinity'],
+    ['a{b="\\d # {x} \u2028"} 1. 1.5e9', 'a', 'b="\\d # {x} \u2028"', '1.'],
+    ['{"a.b", "c.d"="e", "f"="g"} 1', 'a.b', '"c.d"="e",f="g"', '1'],
+    ['{c="d","a \\"b\\""} 1', 'a "b"', 'c="d"', '1'],
+  ])('%j is a sample, and is written so that it reads the same', (line, name, labels, value) => {
+    const families = parseExposition(line);
+    expect(families[0]?.samples).toEqual([{ name, labels, value, exemplar: undefined }]);
+    expect(parseExposition(formatFamilies(families, true))).toEqual(families);
+  });
+
+  test('declarations may have tabs, capitals and quotes', () => {
+    const text = '#TYPE\t"a.b_total"  COUNTER\n#  HELP "a.b_total"\tAs.\n{"a.b_total"} 1\n';
+    expect(parseExposition(text)).toMatchObject([{ name: 'a.b', type: 'counter', help: 'As.' }]);
+  });
+
+  test('an exposition has limits', () => {
+    expect(() => parseExposition('a 1\n'.repeat(MOST_SAMPLES + 1))).toThrow('more than 50000 series');
+    expect(() => parseExposition(`a{b="${'c'.repeat(LONGEST_SAMPLE)}"} 1`)).toThrow('a line of more than 8192 characters');
+    expect(parseExposition(`# HELP a ${'b'.repeat(100_000)}\na 1`)[0]?.help).toHaveLength(1_025);
+  });
 
   test('both formats of our own metrics are the same families, and come out as they went in', async () => {
     const metrics = new DistributedMetrics({ labels: { node: 'n1' } });

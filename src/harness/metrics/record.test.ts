@@ -173,3 +173,29 @@ test('a record that was cut off is read up to there; anything else is refused wi
   writeFileSync(path, '');
   await expect(readMetricsRecord(path)).rejects.toThrow(MetricsRecordError);
 });
+
+test('a file that cannot be written ends the record, and throws nothing', async () => {
+  const recorder = new MetricsRecorder(join(folder, 'no-such-folder', 'metrics.jsonl'));
+  recorder.scraped(recorder.addTarget({ job: 'j', instance: 'i' }), 1_000, undefined);
+  await recorder.close();
+  expect(recorder.problem).toContain('ENOENT');
+});
+
+test('the record ends at its limit, with whole lines', async () => {
+  const recorder = new MetricsRecorder(path, { bytes: 1_024 });
+  const target = recorder.addTarget({ job: 'j', instance: 'i' });
+  for (let at = 1; at <= 1_000; at++) recorder.scraped(target, at, { families: parseExposition(`a ${at}\n`), tookMs: 1 });
+  await recorder.close();
+  expect(recorder.problem).toContain('has reached its limit');
+  expect(readFileSync(path, 'utf8')).toMatch(/^[^]{950,1023}\n$/);
+});
+
+test('a target with too many series fails its scrapes, and the others go on', async () => {
+  const recorder = new MetricsRecorder(path, { series: 2 });
+  const [many, few] = ['many', 'few'].map((instance) => recorder.addTarget({ job: 'j', instance })) as [number, number];
+  for (const at of [1, 2, 3]) recorder.scraped(many, at, { families: parseExposition(`a{user="${at}"} 1\n`), tookMs: 1 });
+  recorder.scraped(few, 3, { families: parseExposition('b 1\n'), tookMs: 1 });
+  await recorder.close();
+  const problems = (await readMetricsRecord(path)).scrapes.map(({ problem }) => problem);
+  expect(problems).toEqual([undefined, undefined, expect.stringContaining('more than 2 different series'), undefined]);
+});

@@ -23,7 +23,7 @@ const PLAIN_LABEL = `${BARE_NAME}=${QUOTED}`;
 const IS_BARE = new RegExp(`^${BARE_NAME}$`);
 /** The form that nearly every library writes. Its labels need no rewriting. */
 const PLAIN_SERIES = new RegExp(String.raw`(${BARE_NAME})(?:\{(${PLAIN_LABEL}(?:,${PLAIN_LABEL})*)\}|(?= [^ \t{]))`, 'sy');
-const OPENING = new RegExp(String.raw`(${BARE_NAME})?(?:[ \t]*(\{)[ \t]*|[ \t])`, 'y');
+const OPENING = new RegExp(String.raw`(${BARE_NAME})?(?:[ \t]*(\{)[ \t]*|(?=[ \t+.-]))`, 'y');
 /** A label, or the metric's name in quotes. */
 const ITEM = new RegExp(String.raw`(${NAME})[ \t]*(?:=[ \t]*(${QUOTED})[ \t]*)?(?:,[ \t]*)?`, 'sy');
 /** Value, timestamp and exemplar. */
