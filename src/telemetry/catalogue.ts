@@ -9,7 +9,8 @@ const REQUEST_SECONDS = tenPerDecade(0.000_5, 10);
 const DISK_SECONDS = tenPerDecade(0.000_05, 1);
 const BATCH_SIZES = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024] as const;
 
-const METHOD = atMost(8);
+/** Our nodes have few methods. Programs that use these metrics for their own services have more. */
+const METHOD = atMost(32);
 const OUTCOME = oneOf('ok', 'fail', 'info');
 const NAME = atMost(32);
 

@@ -42,8 +42,8 @@ describe('catalogue', () => {
     );
     const perSeries = definition.type === 'histogram' ? definition.buckets.length + 3 : 1;
     expect(perLabel.reduce((product, count) => product * count, perSeries)).toBeLessThan(
-      // There are many long-lived nodes, but only one harness.
-      name in HARNESS_METRICS ? 20_000 : 2_000,
+      // There are many long-lived nodes, but only one harness. Nodes use few of the methods.
+      name in HARNESS_METRICS ? 20_000 : 'method' in definition.labels ? 8_000 : 2_000,
     );
   });
 
