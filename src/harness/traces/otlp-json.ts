@@ -6,10 +6,18 @@ import { type OutgoingSpan, readableSpan, resourceOf } from '../../telemetry/rea
 import { OtlpError } from './otlp-error.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
+const LARGE_INTEGER = /"intValue"\s*:\s*-?\d{16}/;
+
+/** Keeps the digits of an integer attribute, such as an id, that a number would round. */
+function withExactIntegers(key: string, value: unknown, context?: { readonly source?: string }): unknown {
+  return key === 'intValue' && typeof value === 'number' ? (context?.source ?? value) : value;
+}
+
 /** Parses a JSON request or a line of a file. @throws OtlpError */
 export function decodeJson(text: string): unknown {
   try {
-    return JSON.parse(text);
+    // `trim` removes a byte order mark. A reviver is slow, so it is used only where it is needed.
+    return JSON.parse(text.trim(), LARGE_INTEGER.test(text) ? withExactIntegers : undefined);
   } catch (error) {
     throw new OtlpError(`not JSON: ${errorMessage(error)}`, { cause: error });
   }

@@ -1,5 +1,6 @@
 // Converts OTLP's objects to spans, and names the place of anything invalid. The encodings differ
-// slightly: ids are bytes or hexadecimal text, and 64-bit numbers are text or numbers.
+// slightly: ids are bytes or hexadecimal text, and 64-bit numbers are text or numbers. In
+// JSON, null is the same as an absent field.
 
 import type { AttributeValue, Span, SpanContext, SpanEvent } from '../../telemetry/span.ts';
 import { OtlpError } from './otlp-error.ts';
@@ -7,7 +8,9 @@ import type { ReceivedSpan } from './received-span.ts';
 
 /** Meaning of OTLP's numbers 0 to 5. */
 const KINDS: readonly Span['kind'][] = ['internal', 'internal', 'server', 'client', 'producer', 'consumer'];
-const STATUS_ERROR = 2;
+/** OTLP forbids the names of enums, but plain protobuf libraries write them. */
+const KIND_NAME = /^SPAN_KIND_/;
+const STATUS_ERRORS: ReadonlySet<unknown> = new Set([2, '2', 'STATUS_CODE_ERROR']);
 /** A flag of W3C Trace Context level 2. */
 const RANDOM = 2;
 
@@ -15,6 +18,10 @@ const RANDOM = 2;
 const MOST_CHARACTERS = 1_024;
 /** Limit for nested lists. Deeper ones are shown as '…'. */
 const MOST_DEPTH = 4;
+/** Limit for attributes, events and links. OpenTelemetry's SDKs have the same. */
+const MOST_ITEMS = 128;
+/** Attribute that says what was left out. */
+const CUT = 'windtunnel.cut';
 
 /**
  * Reads an ExportTraceServiceRequest, or TracesData, which has the same shape.
@@ -41,18 +48,21 @@ type Fields = Readonly<Record<string, unknown>>;
 function spanOf(fields: Fields, at: string): Span {
   const startMs = timeOf(fields['startTimeUnixNano'], `${at}.startTimeUnixNano`);
   const parent = fields['parentSpanId'];
-  const links = itemsOf(fields, 'links', `${at}.`).map(([link, place]) => contextOf(link, place));
-  const events = itemsOf(fields, 'events', `${at}.`).map(([event, place]) => eventOf(event, place));
+  // A link may lack its ids if it has attributes, which we do not keep.
+  const links = itemsOf(fields, 'links', `${at}.`, MOST_ITEMS)
+    .filter(([link]) => !isEmptyId(link['traceId']) && !isEmptyId(link['spanId']))
+    .map(([link, place]) => contextOf(link, place));
+  const events = itemsOf(fields, 'events', `${at}.`, MOST_ITEMS).map(([event, place]) => eventOf(event, place, startMs));
   const error = errorOf(fields, at);
   return {
     ...contextOf(fields, at),
     name: textOf(fields['name'] ?? '', `${at}.name`),
     kind: kindOf(fields['kind'] ?? 0, `${at}.kind`),
-    random: (flagsOf(fields['flags'], `${at}.flags`) & RANDOM) !== 0,
+    random: (smallIntegerOf(fields['flags'] ?? 0, `${at}.flags`) & RANDOM) !== 0,
     ...(!isEmptyId(parent) && { parentSpanId: idOf(parent, 8, `${at}.parentSpanId`) }),
     startMs,
     // Clocks can be set back during a span.
-    endMs: Math.max(startMs, timeOf(fields['endTimeUnixNano'], `${at}.endTimeUnixNano`)),
+    endMs: Math.max(startMs, timeOf(fields['endTimeUnixNano'] ?? 0, `${at}.endTimeUnixNano`)),
     attributes: attributesOf(fields, at),
     ...(links.length > 0 && { links }),
     ...(events.length > 0 && { events }),
@@ -64,34 +74,37 @@ function contextOf(fields: Fields, at: string): SpanContext {
   return { traceId: idOf(fields['traceId'], 16, `${at}.traceId`), spanId: idOf(fields['spanId'], 8, `${at}.spanId`) };
 }
 
-function eventOf(fields: Fields, at: string): SpanEvent {
+function eventOf(fields: Fields, at: string, startMs: number): SpanEvent {
   return {
     name: textOf(fields['name'] ?? '', `${at}.name`),
-    timeMs: timeOf(fields['timeUnixNano'], `${at}.timeUnixNano`),
+    timeMs: timeOf(fields['timeUnixNano'] ?? 0, `${at}.timeUnixNano`) || startMs,
     attributes: attributesOf(fields, at),
   };
 }
 
 function errorOf(fields: Fields, at: string): string | undefined {
   const status = objectOf(fields['status'] ?? {}, `${at}.status`);
-  if (status['code'] !== STATUS_ERROR) return undefined;
+  if (!STATUS_ERRORS.has(status['code'])) return undefined;
   return textOf(status['message'] ?? '', `${at}.status.message`) || 'error';
 }
 
+/** A later version of OTLP may have more kinds. */
 function kindOf(value: unknown, at: string): Span['kind'] {
-  const kind = typeof value === 'number' ? KINDS[value] : undefined;
-  if (kind === undefined) throw new OtlpError(`${at} must be a number from 0 to ${KINDS.length - 1}, not ${shown(value)}`);
-  return kind;
+  if (typeof value === 'string' && KIND_NAME.test(value))
+    return KINDS.find((kind) => kind === value.replace(KIND_NAME, '').toLowerCase()) ?? 'internal';
+  return KINDS[smallIntegerOf(value, at)] ?? 'internal';
 }
 
-function flagsOf(value: unknown = 0, at: string): number {
-  if (typeof value !== 'number') throw new OtlpError(`${at} must be a number, not ${shown(value)}`);
-  return value;
+function smallIntegerOf(value: unknown, at: string): number {
+  const number = typeof value === 'string' && /^\d{1,10}$/.test(value) ? Number(value) : value;
+  if (typeof number !== 'number') throw new OtlpError(`${at} must be a number, not ${shown(value)}`);
+  return number;
 }
 
-/** Protobuf omits an absent id. JSON often has an empty string instead. */
+/** Protobuf omits an absent id. Some senders write an empty one or zeros instead. */
 function isEmptyId(value: unknown): boolean {
-  return value === undefined || value === null || value === '' || (Buffer.isBuffer(value) && value.length === 0);
+  if (Buffer.isBuffer(value)) return value.every((byte) => byte === 0);
+  return value === undefined || value === null || (typeof value === 'string' && /^0*$/.test(value));
 }
 
 function idOf(value: unknown, bytes: 8 | 16, at: string): string {
@@ -101,9 +114,13 @@ function idOf(value: unknown, bytes: 8 | 16, at: string): string {
   throw new OtlpError(`${at} must be ${bytes} bytes (${bytes * 2} hexadecimal digits) and not all zero, not ${shown(id)}`);
 }
 
-/** Converts nanoseconds since the epoch to milliseconds. They have too many digits for a number. */
+/**
+ * Converts nanoseconds since the epoch to milliseconds. A JSON number has lost at most 128 ns, as
+ * the result does anyway.
+ */
 function timeOf(value: unknown, at: string): number {
-  const text = typeof value === 'number' && Number.isSafeInteger(value / 1_024) ? BigInt(value).toString() : value;
+  const number = typeof value === 'string' && /^\d+(\.\d+)?e\+?\d+$/i.test(value) ? Number(value) : value;
+  const text = typeof number === 'number' && Number.isInteger(number) ? BigInt(number).toString() : number;
   if (typeof text !== 'string' || !/^\d{1,20}$/.test(text))
     throw new OtlpError(`${at} must be nanoseconds since 1970 as digits, not ${shown(value)}`);
   return Number(text.slice(0, -6)) + Number(text.slice(-6)) / 1e6;
@@ -115,10 +132,15 @@ function textOf(value: unknown, at: string): string {
 }
 
 function attributesOf(fields: Fields, at: string): Record<string, AttributeValue> {
-  const entries = itemsOf(fields, 'attributes', `${at}.`).map(([attribute, place]): [string, AttributeValue] => [
+  const entries = itemsOf(fields, 'attributes', `${at}.`, MOST_ITEMS).map(([attribute, place]): [string, AttributeValue] => [
     textOf(attribute['key'] ?? '', `${place}.key`),
     valueOf(objectOf(attribute['value'] ?? {}, `${place}.value`), `${place}.value`),
   ]);
+  const cuts = ['attributes', 'events', 'links'].filter(
+    (name) => Array.isArray(fields[name]) && fields[name].length > MOST_ITEMS,
+  );
+  // The note is within the limit, so that it survives when the stored span is read again.
+  if (cuts.length > 0) entries.splice(MOST_ITEMS - 1, 1, [CUT, `more than ${MOST_ITEMS} ${cuts.join(', ')}`]);
   return Object.fromEntries(entries);
 }
 
@@ -130,25 +152,35 @@ function valueOf(any: Fields, at: string): AttributeValue {
 /** Accepts lists and maps too, which are shown as JSON. */
 function plainOf(any: Fields, at: string, depth: number): AttributeValue | object {
   const { stringValue, boolValue, intValue, doubleValue, arrayValue, kvlistValue, bytesValue } = any;
-  if (stringValue !== undefined) return textOf(stringValue, `${at}.stringValue`);
-  if (boolValue !== undefined) return boolValue === true;
-  if (intValue !== undefined) return numberOf(intValue, `${at}.intValue`);
-  if (doubleValue !== undefined) return numberOf(doubleValue, `${at}.doubleValue`);
-  if (bytesValue !== undefined)
+  if (isGiven(stringValue)) return textOf(stringValue, `${at}.stringValue`);
+  if (isGiven(boolValue)) return boolValue === true;
+  if (isGiven(intValue)) return integerOf(intValue, `${at}.intValue`);
+  if (isGiven(doubleValue)) return numberOf(doubleValue, `${at}.doubleValue`);
+  if (isGiven(bytesValue))
     return cut(Buffer.isBuffer(bytesValue) ? bytesValue.toString('base64') : textOf(bytesValue, `${at}.bytesValue`));
   if (depth === 0) return '…';
-  if (arrayValue !== undefined)
-    return itemsOf(objectOf(arrayValue, `${at}.arrayValue`), 'values', `${at}.`).map(([item, place]) =>
+  if (isGiven(arrayValue))
+    return itemsOf(objectOf(arrayValue, `${at}.arrayValue`), 'values', `${at}.`, MOST_CHARACTERS / 2).map(([item, place]) =>
       plainOf(item, place, depth - 1),
     );
-  if (kvlistValue === undefined) return '';
-  const entries = itemsOf(objectOf(kvlistValue, `${at}.kvlistValue`), 'values', `${at}.`);
+  if (!isGiven(kvlistValue)) return '';
+  const entries = itemsOf(objectOf(kvlistValue, `${at}.kvlistValue`), 'values', `${at}.`, MOST_CHARACTERS / 2);
   return Object.fromEntries(
     entries.map(([entry, place]) => [
       textOf(entry['key'] ?? '', `${place}.key`),
       plainOf(objectOf(entry['value'] ?? {}, place), place, depth - 1),
     ]),
   );
+}
+
+function isGiven(value: unknown): boolean {
+  return value !== undefined && value !== null;
+}
+
+/** Returns the digits of an integer that a number would round. */
+function integerOf(value: unknown, at: string): AttributeValue {
+  const isLarge = typeof value === 'string' && /^-?\d{16,20}$/.test(value) && !Number.isSafeInteger(Number(value));
+  return isLarge ? value : numberOf(value, at);
 }
 
 /** Returns NaN and infinities as text, because JSON has no numbers for them. */
@@ -167,15 +199,16 @@ function objectOf(value: unknown, at: string): Fields {
   return value as Fields;
 }
 
-/** The objects of a list, each with its path for error messages. */
-function itemsOf(fields: Fields, name: string, before: string): [Fields, string][] {
+/** The first `most` objects of a list, each with its path for error messages. */
+function itemsOf(fields: Fields, name: string, before: string, most = Infinity): [Fields, string][] {
   const list = fields[name] ?? [];
   if (!Array.isArray(list)) throw new OtlpError(`${before}${name} must be a list, not ${shown(list)}`);
-  return list.map((item: unknown, at) => [objectOf(item, `${before}${name}[${at}]`), `${before}${name}[${at}]`]);
+  return list.slice(0, most).map((item: unknown, at) => [objectOf(item, `${before}${name}[${at}]`), `${before}${name}[${at}]`]);
 }
 
 function cut(text: string): string {
-  return text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS - 1)}…`;
+  // A copy, because a slice keeps the whole text in memory.
+  return text.length <= MOST_CHARACTERS ? text : Buffer.from(`${text.slice(0, MOST_CHARACTERS - 1)}…`).toString();
 }
 
 function shown(value: unknown): string {

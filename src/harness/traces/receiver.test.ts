@@ -153,6 +153,49 @@ test('a sender is told what there was no room for', async () => {
   expect((await post(bytes, { 'content-type': PROTOBUF_TYPE })).answer).toMatchObject({ partialSuccess: { rejectedSpans: '1' } });
 });
 
+describe("all that protobuf's JSON allows is read", () => {
+  test.each(['1796000000123456789', '"1796000000123456789"', '1.796000000123456789e18', '"1.796000000123456789e18"'])(
+    'a time as %s',
+    async (time) => {
+      await post(frame({ startTimeUnixNano: 'TIME', endTimeUnixNano: 'TIME' }).replaceAll('"TIME"', time));
+      expect(received.map(({ startMs }) => Math.round(startMs * 1_000))).toEqual([1_796_000_000_123_457]);
+    },
+  );
+
+  test.each([
+    ['9007199254740993', '9007199254740993'],
+    ['"-9007199254740993"', '-9007199254740993'],
+    ['9007199254740991', 9_007_199_254_740_991],
+    ['"7"', 7],
+  ])('the integer %s keeps its digits', async (written, kept) => {
+    await post(frame({ attributes: [{ key: 'id', value: { intValue: 'ID' } }] }).replace('"ID"', written));
+    expect(received[0]?.attributes).toEqual({ id: kept });
+  });
+
+  test('null, unknown fields, and enums that are named or unknown', async () => {
+    const attributes = [{ key: 'a', value: { stringValue: null, boolValue: null, intValue: 5 } }];
+    const links = [{ traceId: '', spanId: '' }];
+    await post(frame({ flags: null, parentSpanId: '0'.repeat(16), status: null, kind: 9, later: {}, attributes, links }));
+    await post(frame({ flags: '2', kind: 'SPAN_KIND_SERVER', status: { code: 'STATUS_CODE_ERROR' }, events: [{ name: 'e' }] }));
+    expect(received).toMatchObject([
+      { kind: 'internal', attributes: { a: 5 } },
+      { kind: 'server', random: true, error: 'error', events: [{ name: 'e', timeMs: received[1]?.startMs }] },
+    ]);
+    expect(received[0]).not.toHaveProperty('parentSpanId');
+  });
+});
+
+test('too many attributes and events are cut, with a note that survives storing', async () => {
+  const many = Array.from({ length: 1_280 }, (_, at) => ({ key: `k${at}`, name: 'e' }));
+  await post(frame({ attributes: many, events: many }));
+  await post(encodeJson(received));
+  expect(received).toHaveLength(2);
+  for (const { attributes, events } of received) {
+    expect([Object.keys(attributes).length, events?.length]).toEqual([128, 128]);
+    expect(attributes['windtunnel.cut']).toBe('more than 128 attributes, events');
+  }
+});
+
 describe('a frame that is wrong is refused with what is wrong', () => {
   test.each<[string, string, RegExp]>([
     ['no JSON', '{"resourceSpans": [', /^not JSON: /],
@@ -173,7 +216,7 @@ describe('a frame that is wrong is refused with what is wrong', () => {
       /startTimeUnixNano must be nanoseconds since 1970 as digits, not absent$/,
     ],
     ['a negative time', frame({ endTimeUnixNano: '-5' }), /endTimeUnixNano must be nanoseconds/],
-    ['a kind that is none', frame({ kind: 9 }), /kind must be a number from 0 to 5, not 9$/],
+    ['a kind that is none', frame({ kind: 'big' }), /kind must be a number, not "big"$/],
     ['a name that is none', frame({ name: { a: 1 } }), /name must be text/],
     [
       'an attribute that is none',
@@ -185,7 +228,7 @@ describe('a frame that is wrong is refused with what is wrong', () => {
       frame({ attributes: [{ key: 'a', value: { intValue: 'many' } }] }),
       /intValue must be a number, not "many"$/,
     ],
-    ['links that are none', frame({ links: [{ traceId: 'x' }] }), /links\[0\]\.traceId must be 16 bytes/],
+    ['links that are none', frame({ links: [{ traceId: 'x', spanId: 'y' }] }), /links\[0\]\.traceId must be 16 bytes/],
   ])('%s', async (_, body, wanted) => {
     const { status, answer } = await post(body);
     expect({ status, code: answer['code'] }).toEqual({ status: 400, code: 3 });

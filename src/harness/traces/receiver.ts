@@ -155,17 +155,26 @@ function send(response: ServerResponse, { status, format, body, isLast = false }
 class BodyReader {
   readonly #limits: ReceiverLimits;
   #pendingBytes = 0;
+  /** One request is unpacked at a time, because many small ones may each be large inside. */
+  #unpacking: Promise<unknown> = Promise.resolve();
 
   constructor(limits: ReceiverLimits) {
     this.#limits = limits;
   }
 
   async read(request: IncomingMessage): Promise<Buffer> {
-    const encoding = request.headers['content-encoding'] ?? 'identity';
+    const encoding = request.headers['content-encoding']?.toLowerCase() ?? 'identity';
     if (encoding !== 'identity' && encoding !== 'gzip')
       throw new Refusal(415, `the content encoding is gzip or none, not '${encoding}'`);
     const packed = await this.#receive(request);
-    return encoding === 'gzip' ? this.#unpack(packed) : packed;
+    if (encoding !== 'gzip') return packed;
+    this.#pendingBytes += packed.length;
+    const unpacked = this.#unpacking.then(() => this.#unpack(packed)).finally(() => (this.#pendingBytes -= packed.length));
+    this.#unpacking = unpacked.then(
+      () => {},
+      () => {},
+    );
+    return unpacked;
   }
 
   /** Uses events, because leaving `for await` would destroy the connection before we can refuse. */

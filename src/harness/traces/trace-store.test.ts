@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { spanOf, traceIdOf } from '../../telemetry/testing/spans.ts';
+import { type ReceivedSpan, receivedSpans } from './received-span.ts';
 import { TraceStore } from './trace-store.ts';
 import { addWrite, TraceBuilder } from './testing/trace-builder.ts';
 
@@ -70,4 +72,11 @@ describe('the store of traces', () => {
     expect(there).toEqual(writes.map((_, at) => at >= writes.length - kept));
     expect(store.counts.unwanted).toBe(writes.slice(0, -kept).reduce((sum, { own }) => sum + own.length, 0));
   });
+});
+
+test('a large resource counts against the memory of the spans that came with it', () => {
+  const store = new TraceStore({ waitingBytes: 100_000 });
+  const [span] = receivedSpans([spanOf({})], {}) as [ReceivedSpan];
+  for (let at = 1; at <= 100; at++) store.add([{ ...span, traceId: traceIdOf(at), resource: { a: 'x'.repeat(10_000) } }]);
+  expect(store.size).toBe(4);
 });

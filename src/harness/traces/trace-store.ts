@@ -88,6 +88,8 @@ export class TraceStore {
   /** Returns how many spans were dropped for lack of room. */
   add(spans: readonly ReceivedSpan[]): number {
     const before = this.#dropped;
+    for (const [resource, own] of Map.groupBy(spans, (span) => span.resource))
+      if (!resourceShares.has(resource)) resourceShares.set(resource, Math.ceil(sizeOfAttributes(resource) / own.length));
     for (const span of spans) {
       this.#received++;
       const trace = this.#kept.get(span.traceId);
@@ -140,13 +142,19 @@ export class TraceStore {
   }
 }
 
+/** Bytes of a resource for each span that came with it. */
+const resourceShares = new WeakMap<ReceivedSpan['resource'], number>();
+
 /** Approximate memory of a span in bytes. */
-function sizeOf({ name, attributes, links = [], events = [], error = '' }: ReceivedSpan): number {
-  let bytes = 400 + 2 * (name.length + error.length) + 200 * links.length;
-  for (const own of [attributes, ...events.map((event) => event.attributes)]) {
-    bytes += 100;
-    for (const [key, value] of Object.entries(own))
-      bytes += 32 + 2 * (key.length + (typeof value === 'string' ? value.length : 4));
-  }
+function sizeOf({ name, attributes, resource, links = [], events = [], error = '' }: ReceivedSpan): number {
+  let bytes = 400 + 2 * (name.length + error.length) + 200 * links.length + (resourceShares.get(resource) ?? 0);
+  for (const event of events) bytes += 2 * event.name.length + sizeOfAttributes(event.attributes);
+  return bytes + sizeOfAttributes(attributes);
+}
+
+function sizeOfAttributes(attributes: ReceivedSpan['attributes']): number {
+  let bytes = 100;
+  for (const [key, value] of Object.entries(attributes))
+    bytes += 32 + 2 * (key.length + (typeof value === 'string' ? value.length : 4));
   return bytes;
 }
