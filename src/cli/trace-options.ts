@@ -1,6 +1,7 @@
 // Flags for traces.
 
 import type { TraceOptions } from '../harness/run-traces.ts';
+import { OtelVariables, otlpSettingsOf, sampledShareOf, type Warn, warnOnStandardError } from '../telemetry/otel-variables.ts';
 import { HARNESS_SERVICE, resourceFrom } from '../telemetry/resource.ts';
 import { parseTraceDestination, traceDestinationOf } from '../telemetry/trace-destination.ts';
 import { grouped, type Invocation, text, UsageError } from './command.ts';
@@ -19,7 +20,7 @@ export const TRACE_OPTIONS = grouped('Observation', {
     type: 'string',
     placeholder: 'SHARE',
     description: 'share of the requests to sample for --traces, above 0 and at most 1',
-    defaultText: String(DEFAULT_SAMPLE),
+    defaultText: `OTEL_TRACES_SAMPLER, or ${DEFAULT_SAMPLE}`,
   },
   'trace-page': {
     type: 'string',
@@ -29,15 +30,22 @@ export const TRACE_OPTIONS = grouped('Observation', {
   },
 });
 
-/** Undefined: nothing is traced. @throws UsageError, TraceDestinationError, ResourceError */
-export function tracesOf(invocation: Invocation, environment: NodeJS.ProcessEnv): TraceOptions | undefined {
+/** Undefined: nothing is traced. Flags override variables. @throws UsageError, TraceDestinationError */
+export function tracesOf(
+  invocation: Invocation,
+  environment: NodeJS.ProcessEnv,
+  warn: Warn = warnOnStandardError,
+): TraceOptions | undefined {
   const word = text(invocation, 'traces');
   const destination =
-    word === 'off' ? word : word === undefined ? traceDestinationOf(environment) : parseTraceDestination(word, environment);
+    word === 'off'
+      ? word
+      : word === undefined
+        ? traceDestinationOf(environment, warn)
+        : parseTraceDestination(word, environment, warn);
   const isSent = destination !== undefined && destination !== 'off';
   const sample = text(invocation, 'sample');
-  const share = sample === undefined ? DEFAULT_SAMPLE : Number(sample);
-  if (!(share > 0 && share <= 1) || sample?.trim() === '')
+  if (sample !== undefined && !(Number(sample) > 0 && Number(sample) <= 1))
     throw new UsageError(`--sample takes a number above 0 and at most 1, not '${sample}'`);
   if (sample !== undefined && !isSent)
     throw new UsageError('--sample goes with --traces: it says which share of the requests is sent there');
@@ -47,5 +55,12 @@ export function tracesOf(invocation: Invocation, environment: NodeJS.ProcessEnv)
   if (page !== undefined && !/^https?:\/\/.*\{traceId\}/.test(page))
     throw new UsageError(`--trace-page takes a URL with {traceId} in it, not '${page}'`);
   if (destination === 'off') return undefined;
-  return { destination, sample: isSent ? share : 0, resource: resourceFrom(environment, HARNESS_SERVICE), page };
+  const resource = resourceFrom(environment, HARNESS_SERVICE, {}, warn);
+  const unsent = { destination: undefined, sample: 0, resource, page };
+  if (!isSent) return unsent;
+  const variables = new OtelVariables(environment, warn);
+  // Every exporting thread reads these again. Here they are read for their warnings.
+  if (destination.kind === 'otlp') otlpSettingsOf(variables);
+  const share = sample === undefined ? (sampledShareOf(variables) ?? DEFAULT_SAMPLE) : Number(sample);
+  return share === 0 && word === undefined ? unsent : { destination, sample: share, resource, page };
 }

@@ -3,11 +3,13 @@
 import { basename } from 'node:path';
 import { type Cancel, type Clock, every } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
+import { hideSecrets } from '../runtime/secrets.ts';
 import { outgoingSpan, type Resource, type ResourceAttributes, resourceOf } from '../telemetry/readable-span.ts';
 import { generatorResource } from '../telemetry/resource.ts';
 import type { Span } from '../telemetry/span.ts';
 import { SpanExport } from '../telemetry/span-export.ts';
-import { createExporter, formatTraceDestination, type TraceDestination } from '../telemetry/trace-destination.ts';
+import { spanWithoutSecrets } from '../telemetry/span-secrets.ts';
+import { createExporter, shownDestination, type TraceDestination } from '../telemetry/trace-destination.ts';
 import type { TraceCounts } from '../telemetry/tracing.ts';
 import { droppedDatagrams, SPANS_IN_DATAGRAM } from '../telemetry/udp-drops.ts';
 import type { OperationTrace } from './generate/generators.ts';
@@ -167,7 +169,7 @@ export class RunTraces {
     const resource = (this.#resources[trace.generator] ??= resourceOf(
       generatorResource(this.#options.resource, trace.generator),
     ));
-    this.#export.addOutgoing(this.#spansOf(offered).map((span) => outgoingSpan(span, resource)));
+    this.#export.addOutgoing(this.#spansOf(offered).map((span) => outgoingSpan(spanWithoutSecrets(span), resource)));
   }
 
   /** Chooses and collects the traces to keep. Processes that hold spans must still run. */
@@ -243,6 +245,7 @@ export function withLosses(
   const lost = counts.reduce((sum, { dropped }) => sum + dropped, 0);
   if (lost === 0) return traces;
   const why = counts.find(({ dropped }) => dropped > 0)?.problem ?? 'nobody knows why';
-  const where = destination && `; traces go to ${formatTraceDestination(destination)}`;
-  return { ...traces, spansLost: traces.spansLost + lost, lostBecause: `${why}${where ?? ''}` };
+  const where = destination && `; traces go to ${shownDestination(destination)}`;
+  const before = traces.lostBecause === undefined ? '' : `${traces.lostBecause}; `;
+  return { ...traces, spansLost: traces.spansLost + lost, lostBecause: `${before}${hideSecrets(why)}${where ?? ''}` };
 }

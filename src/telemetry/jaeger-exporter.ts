@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import { type ExporterConfig, JaegerExporter } from '@opentelemetry/exporter-jaeger';
 import { sleep, systemClock } from '../runtime/clock.ts';
+import { shownUrl } from '../runtime/hidden-values.ts';
 import { exporterOf, exportSpans, type ReadableSpan, type Resource, resourceOf, type SpanExporter } from './readable-span.ts';
 import { SPANS_IN_DATAGRAM } from './udp-drops.ts';
 import { webPageError } from './web-page.ts';
@@ -69,7 +70,7 @@ async function checkCollector(endpoint: string, timeoutMs: number): Promise<void
   if (user && password) headers.set('authorization', `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`);
   const response = await fetch(endpoint, { method: 'POST', headers, body: EMPTY_BATCH, signal: AbortSignal.timeout(timeoutMs) });
   const wrongServer = webPageError(await response.text());
-  if (!response.ok) throw new Error(`${endpoint} answered HTTP ${response.status}`);
+  if (!response.ok) throw new Error(`${shownUrl(endpoint)} answered HTTP ${response.status}`);
   if (wrongServer !== undefined) throw wrongServer;
 }
 

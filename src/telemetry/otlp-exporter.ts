@@ -1,26 +1,42 @@
 // OpenTelemetry's exporter for OTLP over HTTP, with our encoder. It keeps the retries and the
-// variables OTEL_EXPORTER_OTLP_*, for headers, compression and certificates. That exporter takes
-// every status 200 for a success, so this file reads the answers too.
+// variables OTEL_EXPORTER_OTLP_*, for headers and certificates. That exporter takes every
+// status 200 for a success, so this file reads the answers too.
 
 import { OTLPExporterBase } from '@opentelemetry/otlp-exporter-base';
 import { convertLegacyHttpOptions, createOtlpHttpExportDelegate } from '@opentelemetry/otlp-exporter-base/node-http';
-import { ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer';
+import { JsonTraceSerializer, ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer';
+import type { OtlpSettings } from './otel-variables.ts';
 import { encodeOtlp } from './otlp-encoder.ts';
-import { FAILED, type OutgoingSpan, RejectedSpansError, type SpanExporter } from './readable-span.ts';
+import { FAILED, type OutgoingSpan, readableSpan, RejectedSpansError, type SpanExporter } from './readable-span.ts';
 import { webPageError } from './web-page.ts';
 
+const LONGEST_REASON = 500;
+
+const PROTOCOLS = {
+  'http/protobuf': { type: 'application/x-protobuf', encode: encodeOtlp, answers: ProtobufTraceSerializer },
+  'http/json': {
+    type: 'application/json',
+    encode: (spans: OutgoingSpan[]) => JsonTraceSerializer.serializeRequest(spans.map(readableSpan)),
+    answers: JsonTraceSerializer,
+  },
+};
+
+type ExporterOptions = Parameters<typeof convertLegacyHttpOptions>[0];
+
 /** An export fails if the collector rejects some spans, or if the answer is a web page. */
-export function otlpOverHttp(url: string, timeoutMillis: number): SpanExporter {
+export function otlpOverHttp(url: string, settings: OtlpSettings & { readonly timeoutMs: number }): SpanExporter {
+  const { type, encode, answers } = PROTOCOLS[settings.protocol];
+  const options = { url, timeoutMillis: settings.timeoutMs, compression: settings.compression } as ExporterOptions;
   // The exporter reads an answer and calls back in one step, so exports cannot mix up their errors.
   let error: Error | undefined;
   const deserializeResponse = (answer: Uint8Array) => {
-    error = errorIn(answer);
+    error = errorIn(answer, answers);
     return {};
   };
   const exporter = new OTLPExporterBase(
     createOtlpHttpExportDelegate<OutgoingSpan[], object>(
-      convertLegacyHttpOptions({ url, timeoutMillis }, 'TRACES', 'v1/traces', { 'Content-Type': 'application/x-protobuf' }),
-      { serializeRequest: encodeOtlp, deserializeResponse },
+      convertLegacyHttpOptions(options, 'TRACES', 'v1/traces', { 'Content-Type': type }),
+      { serializeRequest: encode, deserializeResponse },
       'otlp_http_span_exporter',
       { name: 'span', countItems: (spans) => spans.length },
       undefined,
@@ -37,10 +53,12 @@ export function otlpOverHttp(url: string, timeoutMillis: number): SpanExporter {
   };
 }
 
-/** May throw if the answer is not protobuf. The exporter then trusts the status. */
-function errorIn(answer: Uint8Array): Error | undefined {
+/** May throw if the answer has another format. The exporter then trusts the status. */
+function errorIn(answer: Uint8Array, format: typeof ProtobufTraceSerializer): Error | undefined {
   const wrongServer = webPageError(new TextDecoder().decode(answer));
   if (wrongServer !== undefined) return wrongServer;
-  const { rejectedSpans = 0, errorMessage } = ProtobufTraceSerializer.deserializeResponse(answer).partialSuccess ?? {};
-  return rejectedSpans > 0 ? new RejectedSpansError(rejectedSpans, errorMessage) : undefined;
+  const { rejectedSpans = 0, errorMessage } = format.deserializeResponse(answer).partialSuccess ?? {};
+  // JSON has the count as text.
+  const count = Number(rejectedSpans as number | string);
+  return count > 0 ? new RejectedSpansError(count, errorMessage?.slice(0, LONGEST_REASON)) : undefined;
 }

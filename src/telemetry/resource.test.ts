@@ -18,6 +18,9 @@ test('the environment names the service and says more of it; the harness knows i
   });
 });
 
-test.each(['staging', 'a=b=c', 'a=%', '=b'])('attributes that cannot be read are an error: %s', (text) => {
-  expect(() => resourceFrom({ OTEL_RESOURCE_ATTRIBUTES: `x=1,${text}` }, 'windtunnel')).toThrow(`has '${text}', which is not`);
+test.each(['staging', 'a=b=c', 'a=%', '=b'])('one entry that cannot be read discards all, with a warning: %s', (text) => {
+  const warnings: string[] = [];
+  const resource = resourceFrom({ OTEL_RESOURCE_ATTRIBUTES: `x=1,${text}` }, 'windtunnel', {}, (each) => warnings.push(each));
+  expect(resource).toEqual({ 'service.name': 'windtunnel' });
+  expect(warnings).toEqual([expect.stringContaining('OTEL_RESOURCE_ATTRIBUTES is ignored: entry 2 must be key=value')]);
 });

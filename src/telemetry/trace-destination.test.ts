@@ -6,7 +6,8 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { gunzipSync } from 'node:zlib';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { SpanExport } from './span-export.ts';
 import { exportSpans, outgoingSpan, resourceOf } from './readable-span.ts';
 import type { Span } from './span.ts';
@@ -17,6 +18,7 @@ import {
   createExporter,
   formatTraceDestination,
   parseTraceDestination,
+  shownDestination,
   type TraceDestination,
   traceDestinationOf,
 } from './trace-destination.ts';
@@ -71,7 +73,38 @@ test('the environment of OpenTelemetry says where to, and never silently nowhere
     kind: 'otlp',
     url: 'http://o:1/x',
   });
-  expect(() => traceDestinationOf({ OTEL_TRACES_EXPORTER: 'zipkin' })).toThrow("OTEL_TRACES_EXPORTER='zipkin'");
+});
+
+test('an endpoint for traces without a path reaches nodes as it is', () => {
+  const destination = parseTraceDestination('otlp', { OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: 'http://o:1' });
+  expect(parseTraceDestination(formatTraceDestination(destination), {})).toEqual({ kind: 'otlp', url: 'http://o:1/' });
+});
+
+test('messages about a destination have no credentials', () => {
+  const destination = parseTraceDestination('otlp=http://me:hunter22@o/v1/traces?key=abcdef', {});
+  expect(shownDestination(destination)).toBe('otlp=http://***@o/v1/traces?key=***');
+  expect(() => parseTraceDestination('otlp=ftp://me:hunter22@o', {})).toThrow("'otlp=ftp://***@o': 'ftp://***@o' is not");
+});
+
+test("the exporter follows OTLP's variables, and those for traces override the general ones", async () => {
+  const answer = { type: 'application/json', body: '{"partialSuccess":{"rejectedSpans":"2"}}' };
+  const { origin, bodies, headers } = await openCollector(200, answer);
+  const variables = {
+    PROTOCOL: 'grpc',
+    TRACES_PROTOCOL: 'HTTP/JSON',
+    COMPRESSION: 'GZIP',
+    TRACES_COMPRESSION: '',
+    TIMEOUT: '0',
+    HEADERS: 'authorization=Basic%20YQ==, team = a',
+    TRACES_HEADERS: 'team=b%2Cc',
+  };
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(`OTEL_EXPORTER_OTLP_${name}`, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const exporter = await createExporter({ kind: 'otlp', url: `${origin}/v1/traces` });
+  await expect(exportSpans(exporter, [])).rejects.toMatchObject({ count: 2 });
+  await exporter.shutdown();
+  expect(headers).toMatchObject([{ 'content-type': 'application/json', authorization: 'Basic YQ==', team: 'b,c' }]);
+  expect(JSON.parse(gunzipSync(bodies[0] ?? '').toString())).toEqual({ resourceSpans: [] });
 });
 
 const TRACE = '0123456789abcdeffedcba9876543210';

@@ -2,11 +2,13 @@
 
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { shownUrl } from '../runtime/hidden-values.ts';
 import { withPackage } from '../runtime/optional-package.ts';
+import { OtelVariables, otlpSettingsOf, type Warn } from './otel-variables.ts';
 import { exporterOf, type SpanExporter } from './readable-span.ts';
 
 export type TraceDestination =
-  /** OTLP over HTTP, as protobuf. */
+  /** OTLP over HTTP. */
   | { readonly kind: 'otlp'; readonly url: string }
   /** Jaeger's own Thrift format. Over HTTP to a collector, or over UDP to an agent. */
   | { readonly kind: 'jaeger'; readonly url: string }
@@ -27,50 +29,68 @@ const JAEGER_PATH = '/api/traces';
 const JAEGER_AGENT_PORT = 6_832;
 const COMPACT_PORT = '6831';
 const EXPORT_TIMEOUT_MS = 5_000;
+/** Ends a URL whose path is '/' on purpose, so that no other path is put there. */
+const AS_IT_IS = '#';
 
 /**
  * Reads `KIND=WHERE` or `KIND`. WHERE defaults to OpenTelemetry's environment variables, then to
  * the collector's usual address. Throws TraceDestinationError.
  */
-export function parseTraceDestination(text: string, environment: NodeJS.ProcessEnv): TraceDestination {
+export function parseTraceDestination(text: string, environment: NodeJS.ProcessEnv, warn?: Warn): TraceDestination {
+  const variables = new OtelVariables(environment, warn);
   const at = text.indexOf('=');
   const kind = at === -1 ? text : text.slice(0, at);
   const where = at === -1 ? undefined : text.slice(at + 1);
   switch (kind) {
     case 'otlp':
-      return { kind, url: otlpUrl(text, where, environment) };
+      return { kind, url: otlpUrl(text, where, variables) };
     case 'jaeger':
-      return jaeger(text, where, environment);
+      return jaeger(text, where, variables);
     case 'file':
       if (where === undefined || where === '') throw new TraceDestinationError(`'${text}': a file needs a path: file=PATH`);
       return { kind, path: resolve(where) };
     default:
       throw new TraceDestinationError(
-        `'${text}' is not a destination for traces; the choices are otlp=URL, jaeger=URL, jaeger=udp://HOST:PORT and file=PATH`,
+        `'${shownText(text)}' is not a destination for traces; the choices are otlp=URL, jaeger=URL, jaeger=udp://HOST:PORT and file=PATH`,
       );
   }
 }
 
 /**
- * Reads OTEL_TRACES_EXPORTER: undefined if it is not set, 'off' for `none`. Throws
- * TraceDestinationError for an unknown exporter.
+ * Reads OTEL_SDK_DISABLED and OTEL_TRACES_EXPORTER: undefined if they choose nothing, 'off' for no
+ * tracing. Of several exporters, the first that we have is used. Throws TraceDestinationError for an
+ * address that is none.
  */
-export function traceDestinationOf(environment: NodeJS.ProcessEnv): TraceDestination | 'off' | undefined {
-  const wanted = environment['OTEL_TRACES_EXPORTER']?.trim();
-  if (wanted === undefined || wanted === '') return undefined;
-  if (wanted === 'none') return 'off';
-  if (wanted === 'otlp' || wanted === 'jaeger') return parseTraceDestination(wanted, environment);
-  throw new TraceDestinationError(
-    `OTEL_TRACES_EXPORTER='${wanted}': the choices are otlp, jaeger and none; for other backends, use an OpenTelemetry collector`,
-  );
+export function traceDestinationOf(environment: NodeJS.ProcessEnv, warn?: Warn): TraceDestination | 'off' | undefined {
+  const variables = new OtelVariables(environment, warn);
+  if (variables.isTrue('OTEL_SDK_DISABLED')) return 'off';
+  const listed = variables.text('OTEL_TRACES_EXPORTER')?.toLowerCase().split(',') ?? [];
+  const names = [...new Set(listed.map((name) => name.trim()))].filter((name) => name !== '');
+  const chosen = names.find((name) => name === 'otlp' || name === 'jaeger') ?? names.find((name) => name === 'none');
+  for (const name of names.filter((each) => each !== chosen))
+    variables.warn(
+      `'${name}' in OTEL_TRACES_EXPORTER is ignored: Windtunnel takes one of otlp, jaeger and none; for other backends, use an OpenTelemetry collector`,
+    );
+  if (chosen === undefined) return undefined;
+  return chosen === 'none' ? 'off' : parseTraceDestination(chosen, environment, warn);
+}
+
+/** Names a destination for people, without the credentials that its URL may have. */
+export function shownDestination(destination: TraceDestination): string {
+  return 'url' in destination ? `${destination.kind}=${shownUrl(destination.url)}` : formatTraceDestination(destination);
+}
+
+function shownText(text: string): string {
+  return text.replace(/^(\w+=)?(.*)$/s, (_, kind: string = '', where: string) => kind + shownUrl(where));
 }
 
 /** Returns text that `parseTraceDestination` in another process can read. */
 export function formatTraceDestination(destination: TraceDestination): string {
   switch (destination.kind) {
     case 'otlp':
+      return `otlp=${destination.url}${new URL(destination.url).pathname === '/' ? AS_IT_IS : ''}`;
     case 'jaeger':
-      return `${destination.kind}=${destination.url}`;
+      return `jaeger=${destination.url}`;
     case 'jaeger-udp':
       return `jaeger=udp://${destination.host}:${destination.port}`;
     case 'file':
@@ -81,21 +101,29 @@ export function formatTraceDestination(destination: TraceDestination): string {
 /**
  * Loads the exporter's library only when needed: 0.2 s and 20 MB. Rejects if the host does not
  * exist.
- * @param timeoutMs time for one export
+ * @param timeoutMs time for one export, unless OTLP's variables set another
  */
 export async function createExporter(destination: TraceDestination, timeoutMs = EXPORT_TIMEOUT_MS): Promise<SpanExporter> {
   switch (destination.kind) {
-    case 'otlp':
-      return (await import('./otlp-exporter.ts')).otlpOverHttp(destination.url, timeoutMs);
+    case 'otlp': {
+      const settings = otlpSettingsOf(new OtelVariables(process.env));
+      const { otlpOverHttp } = await import('./otlp-exporter.ts');
+      return otlpOverHttp(destination.url, { ...settings, timeoutMs: settings.timeoutMs ?? timeoutMs });
+    }
     case 'jaeger':
       return (await loadJaeger()).jaegerOverHttp(destination.url, timeoutMs);
     case 'jaeger-udp':
       return (await loadJaeger()).jaegerOverUdp(destination.host, destination.port, timeoutMs);
     case 'file': {
       const { JsonTraceSerializer } = await import('@opentelemetry/otlp-transformer');
-      return exporterOf((spans) => {
+      let hasFailed = false;
+      return exporterOf(async (spans) => {
         const line = JsonTraceSerializer.serializeRequest(spans) ?? new Uint8Array();
-        return appendAtOnce(destination.path, Buffer.concat([line, Buffer.from('\n')]));
+        // A write that failed on a full disk may have left half a line.
+        const start = Buffer.from(hasFailed ? '\n' : '');
+        hasFailed = true;
+        await appendAtOnce(destination.path, Buffer.concat([start, line, Buffer.from('\n')]));
+        hasFailed = false;
       });
     }
   }
@@ -112,17 +140,22 @@ function loadJaeger() {
   return withPackage('@opentelemetry/exporter-jaeger', "Jaeger's own format needs", () => import('./jaeger-exporter.ts'));
 }
 
-function otlpUrl(text: string, where: string | undefined, environment: NodeJS.ProcessEnv): string {
+function otlpUrl(text: string, where: string | undefined, variables: OtelVariables): string {
+  if (where !== undefined) {
+    const url = httpUrl(text, where);
+    if (url.pathname === '/' && !where.endsWith(AS_IT_IS)) url.pathname = OTLP_PATH;
+    url.hash = '';
+    return url.href;
+  }
   // By the specification, the variable for traces is a complete URL, and the general one is a base.
-  const own = where === undefined ? environment['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT'] : undefined;
-  if (own !== undefined && own !== '') return httpUrl(text, own).href;
-  const base = where ?? environment['OTEL_EXPORTER_OTLP_ENDPOINT'] ?? OTLP_URL;
-  const url = httpUrl(text, base);
-  if (url.pathname === '/' || where === undefined) url.pathname = `${url.pathname.replace(/\/$/, '')}${OTLP_PATH}`;
+  const own = variables.text('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT');
+  if (own !== undefined) return httpUrl('OTEL_EXPORTER_OTLP_TRACES_ENDPOINT', own).href;
+  const url = httpUrl('OTEL_EXPORTER_OTLP_ENDPOINT', variables.text('OTEL_EXPORTER_OTLP_ENDPOINT') ?? OTLP_URL);
+  url.pathname = `${url.pathname.replace(/\/$/, '')}${OTLP_PATH}`;
   return url.href;
 }
 
-function jaeger(text: string, where: string | undefined, environment: NodeJS.ProcessEnv): TraceDestination {
+function jaeger(text: string, where: string | undefined, variables: OtelVariables): TraceDestination {
   if (where?.startsWith('udp://')) {
     const { hostname: host, port } = urlOf(text, where);
     if (host === '')
@@ -134,10 +167,10 @@ function jaeger(text: string, where: string | undefined, environment: NodeJS.Pro
       );
     return { kind: 'jaeger-udp', host, port: port === '' ? JAEGER_AGENT_PORT : Number(port) };
   }
-  const host = environment['OTEL_EXPORTER_JAEGER_AGENT_HOST'];
-  const endpoint = where ?? environment['OTEL_EXPORTER_JAEGER_ENDPOINT'];
-  if (endpoint === undefined && host !== undefined && host !== '') {
-    const port = Number(environment['OTEL_EXPORTER_JAEGER_AGENT_PORT'] ?? JAEGER_AGENT_PORT);
+  const host = variables.text('OTEL_EXPORTER_JAEGER_AGENT_HOST');
+  const endpoint = where ?? variables.text('OTEL_EXPORTER_JAEGER_ENDPOINT');
+  if (endpoint === undefined && host !== undefined) {
+    const port = variables.port('OTEL_EXPORTER_JAEGER_AGENT_PORT') ?? JAEGER_AGENT_PORT;
     return { kind: 'jaeger-udp', host, port };
   }
   const url = httpUrl(text, endpoint ?? JAEGER_URL);
@@ -148,7 +181,7 @@ function jaeger(text: string, where: string | undefined, environment: NodeJS.Pro
 function httpUrl(text: string, where: string): URL {
   const url = urlOf(text, where);
   if (url.protocol !== 'http:' && url.protocol !== 'https:')
-    throw new TraceDestinationError(`'${text}': '${where}' is not an http:// or https:// address`);
+    throw new TraceDestinationError(`'${shownText(text)}': '${shownUrl(where)}' is not an http:// or https:// address`);
   return url;
 }
 
@@ -156,6 +189,6 @@ function urlOf(text: string, where: string): URL {
   try {
     return new URL(where);
   } catch {
-    throw new TraceDestinationError(`'${text}': '${where}' is not an address; for example otlp=${OTLP_URL}`);
+    throw new TraceDestinationError(`'${shownText(text)}': '${shownUrl(where)}' is not an address; for example otlp=${OTLP_URL}`);
   }
 }

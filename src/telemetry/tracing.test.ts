@@ -1,8 +1,10 @@
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { makeTemporaryFolder } from '../runtime/temporary-folder.ts';
 import { DistributedContext } from './context.ts';
+import { generatorResource } from './resource.ts';
+import { spanOf } from './testing/spans.ts';
 import { Drawing } from './tracer.ts';
 import { Tracing } from './tracing.ts';
 
@@ -36,4 +38,15 @@ test('work that still waits can be taken, and is exported once', async () => {
   expect([...tracing.take([traceId])].flat()).toHaveLength(100);
   await tracing.close(60_000);
   expect(tracing.counts.exported).toBe(100);
+});
+
+test("a generator's sampled spans leave without the key of a query", async () => {
+  const folder = makeTemporaryFolder('tracing');
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'spans');
+  const tracing = await Tracing.start({ resource: generatorResource({}, 0), destination: { kind: 'file', path } });
+  const span = spanOf({ attributes: { 'url.full': 'http://api/?key=k-12345678' } });
+  tracing.tracer.ended({ traceId: span.traceId, sampled: true, draw: () => [span] });
+  await tracing.close(60_000);
+  expect(readFileSync(path, 'utf8')).toContain('"http://api/?key=***"');
 });

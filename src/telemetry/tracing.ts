@@ -3,9 +3,11 @@
 
 import { type Cancel, systemClock } from '../runtime/clock.ts';
 import type { ResourceAttributes } from './readable-span.ts';
+import { isOfGenerator } from './resource.ts';
 import type { Span } from './span.ts';
 import { type ExportCounts, SpanExport } from './span-export.ts';
 import { SpanRecorder } from './span-recorder.ts';
+import { spanWithoutSecrets } from './span-secrets.ts';
 import { createExporter, type TraceDestination } from './trace-destination.ts';
 import { type TracedWork, Tracer } from './tracer.ts';
 
@@ -32,10 +34,13 @@ export class Tracing {
   readonly tracer: Tracer;
   readonly #recorder = new SpanRecorder();
   readonly #live: SpanExport | undefined;
+  /** Whether spans may hold texts of the user, such as URLs. Those of our nodes do not. */
+  readonly #mayHaveSecrets: boolean;
   #sampled: TracedWork[] = [];
   #cancelExport: Cancel | undefined;
 
-  private constructor(live: SpanExport | undefined) {
+  private constructor(live: SpanExport | undefined, mayHaveSecrets: boolean) {
+    this.#mayHaveSecrets = mayHaveSecrets;
     this.#live = live;
     this.tracer = new Tracer({
       // The machine's clock, because a node's own clock may be skewed on purpose.
@@ -52,7 +57,7 @@ export class Tracing {
   /** Loads the exporter now, not under load. */
   static async start({ resource, destination }: TracingOptions): Promise<Tracing> {
     const live = destination && new SpanExport({ exporter: await createExporter(destination), resource });
-    return new Tracing(live);
+    return new Tracing(live, isOfGenerator(resource));
   }
 
   /** Takes the spans of these traces from the last seconds. Let other work run between parts. */
@@ -86,7 +91,7 @@ export class Tracing {
     this.#cancelExport = undefined;
     for (const work of this.#sampled.splice(0)) {
       const spans = work.draw();
-      this.#live?.add(spans);
+      this.#live?.add(this.#mayHaveSecrets ? spans.map(spanWithoutSecrets) : spans);
       if (work.isRepeated !== true) this.#recorder.add(work.pack?.() === undefined ? drawn(work, spans) : work);
     }
   }

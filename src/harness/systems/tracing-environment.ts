@@ -27,6 +27,7 @@ export function nodeEnvironment(): Readonly<Record<string, string>> {
 export function tracingEnvironment(service: string, receiver: string): Readonly<Record<string, string>> {
   return {
     ...identityOf(service),
+    OTEL_TRACES_EXPORTER: 'otlp',
     OTEL_EXPORTER_OTLP_ENDPOINT: receiver.replace(/\/v1\/traces$/, ''),
     OTEL_EXPORTER_OTLP_PROTOCOL: 'http/protobuf',
     OTEL_TRACES_SAMPLER: 'always_on',
@@ -34,4 +35,20 @@ export function tracingEnvironment(service: string, receiver: string): Readonly<
     OTEL_METRICS_EXPORTER: 'none',
     OTEL_LOGS_EXPORTER: 'none',
   };
+}
+
+/**
+ * Variables that override ours, or would keep spans from our receiver. Headers are among them, because
+ * they hold the credentials of another collector.
+ */
+const MISDIRECTING =
+  /^OTEL_(SDK_DISABLED$|(EXPERIMENTAL_)?CONFIG_FILE$|PROPAGATORS$|TRACES_|BSP_|EXPORTER_(JAEGER|ZIPKIN|OTLP(?!_METRICS_|_LOGS_))_)/;
+
+/**
+ * Returns what a member inherits from the harness's environment.
+ * @param ours variables that the harness sets for the member
+ */
+export function inheritedEnvironment(inherited: NodeJS.ProcessEnv, ours: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
+  if (ours['OTEL_EXPORTER_OTLP_ENDPOINT'] === undefined) return inherited;
+  return Object.fromEntries(Object.entries(inherited).filter(([name]) => !MISDIRECTING.test(name)));
 }

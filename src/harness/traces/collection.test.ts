@@ -335,3 +335,44 @@ test('a line of a file that is no trace is named', async () => {
   await expect(readTraces(path)).rejects.toThrow(`${path}:3: resourceSpans must be a list, not 5`);
   await expect(readTraces(join(folder, 'none.jsonl'))).rejects.toThrow('ENOENT');
 });
+
+describe('one kept trace', () => {
+  function finishOne(scenario: string, changes: Partial<ReceivedSpan> = {}) {
+    const recorders = new Recorders();
+    recorders.write(1);
+    const forwarded: ReceivedSpan[] = [];
+    const traces = collection.finish({
+      statistics: statisticsOf(recorders.operations),
+      ask: () => Promise.resolve(),
+      ownSpans: () => recorders.builder.spans.map((span) => ({ ...span, ...changes })),
+      onKept: (spans) => forwarded.push(...spans),
+      folder,
+      scenario,
+      faults: [],
+      timeoutMs: 0,
+    });
+    return { traces, forwarded };
+  }
+
+  test('has no key of a query or a command line, in the file or on its way to a collector', async () => {
+    const attributes = { 'url.full': 'http://api/search?key=k-12345678' };
+    const { traces, forwarded } = finishOne('steady', {
+      attributes,
+      resource: { 'process.command_args': 'api --token=k-12345678' },
+    });
+    const stored = await readFile(join(folder, (await traces).file ?? ''), 'utf8');
+    for (const text of [stored, JSON.stringify(forwarded)]) {
+      expect(text).toContain('http://api/search?key=***');
+      expect(text).not.toContain('k-12345678');
+    }
+  });
+
+  test('counts as lost if its file cannot be written, and is still summed up and forwarded', async () => {
+    const { traces, forwarded } = finishOne('no-such-folder');
+    const result = await traces;
+    expect(result).toMatchObject({ kept: 1, spansLost: forwarded.length });
+    expect(result.lostBecause).toMatch(/^traces.jsonl could not be written: ENOENT/);
+    expect(result.file).toBeUndefined();
+    expect(explainedBy(result)).toBe('partial');
+  });
+});

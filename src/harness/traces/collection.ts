@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
 import { sleep } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import type { Random } from '../../runtime/random.ts';
+import { attributesWithoutSecrets, spanWithoutSecrets } from '../../telemetry/span-secrets.ts';
 import { unexplainedPaths } from '../result/evidence.ts';
 import type { FaultWindow, KeptTrace, ScenarioResult, ScenarioTraces, Statistic } from '../result/schema.ts';
 import { assemble, type AssembledTrace } from './assembly.ts';
@@ -60,6 +62,7 @@ export class TraceCollection {
   readonly #store: TraceStore;
   /** Candidates that `takeWanted` has not returned yet. */
   readonly #unasked = new Set<string>();
+  readonly #shownResources = new WeakMap<ReceivedSpan['resource'], ReceivedSpan['resource']>();
 
   private constructor(
     clock: Clock,
@@ -126,20 +129,23 @@ export class TraceCollection {
 
   /**
    * Chooses the traces to keep, waits for their spans, writes the file and returns the summary. The
-   * processes must still run. Rejects if the file cannot be written, or with the signal's reason.
+   * processes must still run. If the file cannot be written, its spans count as lost. Rejects with
+   * the signal's reason.
    */
   async finish(options: FinishOptions): Promise<ScenarioTraces> {
     const chosen = this.#selection.choose(percentilesOf(options.statistics));
     this.#store.want(chosen.map(({ traceId }) => traceId));
     this.#store.add(chosen.flatMap(({ offered }) => options.ownSpans?.(offered) ?? []));
     await this.#gather(chosen, options);
-    const all = chosen.map((operation) => ({ ...operation, trace: this.#assemble(operation.traceId) }));
+    const all = chosen.map((operation) => ({
+      ...operation,
+      trace: assemble(operation.traceId, this.#shownSpansOf(operation.traceId)),
+    }));
     const kept = all.filter(({ trace }) => trace.spans.length > 0);
-    if (kept.length > 0)
-      await writeTraces(
-        join(options.folder, options.scenario, TRACES_FILE),
-        kept.map(({ trace }) => trace),
-      );
+    const loss = await writeKept(
+      join(options.folder, options.scenario, TRACES_FILE),
+      kept.map(({ trace }) => trace),
+    );
     for (const { trace } of kept) options.onKept?.(trace.spans);
     const list = all.map(({ trace, ...chosen }): KeptTrace => {
       const { traceId, keptFor, load, operation, phase, outcome, startMs, responseMs, serviceMs } = chosen;
@@ -159,12 +165,13 @@ export class TraceCollection {
     });
     const { received, dropped } = this.#store.counts;
     return {
-      ...(kept.length > 0 && { file: `${options.scenario}/${TRACES_FILE}` }),
+      ...(kept.length > 0 && loss === undefined && { file: `${options.scenario}/${TRACES_FILE}` }),
       kept: list.length,
       incomplete: list.filter(({ missing }) => missing !== undefined).length,
       spansReceived: received,
       spansDropped: dropped,
       spansLost: 0,
+      ...loss,
       list,
       criticalPaths: pathShares(all),
     };
@@ -176,6 +183,14 @@ export class TraceCollection {
 
   #assemble(traceId: string): AssembledTrace {
     return assemble(traceId, this.#store.spansOf(traceId));
+  }
+
+  #shownSpansOf(traceId: string): ReceivedSpan[] {
+    return this.#store.spansOf(traceId).map((span) => {
+      const resource = this.#shownResources.get(span.resource) ?? attributesWithoutSecrets(span.resource);
+      this.#shownResources.set(span.resource, resource);
+      return { ...spanWithoutSecrets(span), resource };
+    });
   }
 
   async #gather(chosen: readonly ChosenTrace[], { ask, timeoutMs = 10_000, signal }: FinishOptions): Promise<void> {
@@ -192,6 +207,20 @@ export class TraceCollection {
       if (nowMs - quietSinceMs >= QUIET_MS || nowMs >= untilMs) return;
       await sleep(this.#clock, POLL_MS, signal);
     }
+  }
+}
+
+/** Returns the loss if the file cannot be written. */
+async function writeKept(
+  path: string,
+  traces: readonly AssembledTrace[],
+): Promise<Pick<ScenarioTraces, 'spansLost' | 'lostBecause'> | undefined> {
+  try {
+    if (traces.length > 0) await writeTraces(path, traces);
+    return undefined;
+  } catch (error) {
+    const spansLost = traces.reduce((sum, { spans }) => sum + spans.length, 0);
+    return { spansLost, lostBecause: `${TRACES_FILE} could not be written: ${errorMessage(error)}` };
   }
 }
 

@@ -18,7 +18,8 @@ const MOST_LINE = 32 * 2 ** 20;
 /** Writes the complete file, or nothing. */
 export async function writeTraces(path: string, traces: readonly AssembledTrace[]): Promise<void> {
   await writeWhole(path, async (file) => {
-    for (const { spans } of traces) if (spans.length > 0) await file.write(`${encodeJson(spans)}\n`);
+    // Unlike `write`, this fails if the disk takes only a part.
+    for (const { spans } of traces) if (spans.length > 0) await file.appendFile(`${encodeJson(spans)}\n`);
   });
 }
 

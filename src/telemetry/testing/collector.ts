@@ -1,7 +1,7 @@
 // A trace collector that keeps all requests.
 
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
 
@@ -12,6 +12,7 @@ export interface Collector {
   readonly bodies: readonly Buffer[];
   /** Content types of all requests so far. */
   readonly types: readonly (string | undefined)[];
+  readonly headers: readonly IncomingHttpHeaders[];
 }
 
 /**
@@ -25,11 +26,13 @@ export async function openCollector(
 ): Promise<Collector> {
   const bodies: Buffer[] = [];
   const types: (string | undefined)[] = [];
+  const headers: IncomingHttpHeaders[] = [];
   const server = createServer((request, response) => {
     const parts: Buffer[] = [];
     request.on('data', (part: Buffer) => parts.push(part));
     request.on('end', () => {
       bodies.push(Buffer.concat(parts));
+      headers.push(request.headers);
       types.push(request.headers['content-type']);
       response
         .writeHead(typeof status === 'number' ? status : status(bodies.length - 1), answer && { 'content-type': answer.type })
@@ -42,5 +45,5 @@ export async function openCollector(
     server.closeAllConnections();
     server.close();
   });
-  return { bodies, types, origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  return { bodies, types, headers, origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
