@@ -1,4 +1,4 @@
-// Limits the memory that the bodies of answers take while they arrive.
+// Limits the memory that the bodies of answers take while they arrive and are judged.
 
 export const ANSWER_TOO_LARGE = 'ANSWER_TOO_LARGE';
 export const DEFAULT_MAX_ANSWER_BYTES = 32 * 2 ** 20;
@@ -24,17 +24,21 @@ export class AnswerTooLarge extends Error {
 
 /** Counts the bytes of one answer. */
 export class AnswerRoom {
-  readonly mostBytes: number;
+  readonly #mostBytes: number;
   #bytes = 0;
 
   constructor(mostBytes: number) {
-    this.mostBytes = mostBytes;
+    this.#mostBytes = mostBytes;
+  }
+
+  get leftBytes(): number {
+    return this.#mostBytes - this.#bytes;
   }
 
   /** @throws AnswerTooLarge */
   take(bytes: number): void {
-    const togetherBytes = TOGETHER * Math.max(this.mostBytes, DEFAULT_MAX_ANSWER_BYTES);
-    if (this.#bytes + bytes > this.mostBytes) throw new AnswerTooLarge('the body has', this.mostBytes);
+    const togetherBytes = TOGETHER * Math.max(this.#mostBytes, DEFAULT_MAX_ANSWER_BYTES);
+    if (this.#bytes + bytes > this.#mostBytes) throw new AnswerTooLarge('the body has', this.#mostBytes);
     if (this.#bytes + bytes > SMALL_BYTES && heldBytes + bytes > togetherBytes)
       throw new AnswerTooLarge('the bodies of all answers under way have', togetherBytes);
     this.#bytes += bytes;
@@ -48,45 +52,37 @@ export class AnswerRoom {
   }
 }
 
-const NOTHING: Buffer = Buffer.alloc(0);
+/** Pieces are joined in groups of this many, because tiny ones take far more than their bytes. */
+const GROUP = 1_024;
 
-/** Collects a body in one buffer, because a list of tiny pieces takes far more than their bytes. */
 export class KeptBody {
   readonly #room: AnswerRoom;
-  #buffer = NOTHING;
-  #length = 0;
+  #pieces: Buffer[] = [];
+  /** Number of pieces at the start that are joined groups. */
+  #groups = 0;
 
   constructor(mostBytes: number) {
     this.#room = new AnswerRoom(mostBytes);
   }
 
-  get leftBytes(): number {
-    return this.#room.mostBytes - this.#length;
+  /** Adds as much of the piece as the limit allows. For limits that are small. */
+  addBeginning(piece: Buffer): void {
+    if (this.#room.leftBytes > 0) this.add(piece.subarray(0, this.#room.leftBytes));
   }
 
   /** @throws AnswerTooLarge */
   add(piece: Buffer): void {
     this.#room.take(piece.length);
-    const length = this.#length + piece.length;
-    // Most bodies are one piece, which needs no copy.
-    if (this.#length === 0) this.#buffer = piece;
-    else {
-      if (length > this.#buffer.length) {
-        const grown = Buffer.alloc(Math.min(length * 2, this.#room.mostBytes));
-        this.#buffer.copy(grown, 0, 0, this.#length);
-        this.#buffer = grown;
-      }
-      piece.copy(this.#buffer, this.#length);
-    }
-    this.#length = length;
+    if (this.#pieces.push(piece) - this.#groups === GROUP) this.#pieces.push(Buffer.concat(this.#pieces.splice(this.#groups++)));
   }
 
-  /** Returns what has arrived, and forgets it. */
-  take(): Buffer {
-    const body = this.#buffer.subarray(0, this.#length);
+  get bytes(): Buffer {
+    return Buffer.concat(this.#pieces);
+  }
+
+  /** Call it when the answer has ended, however it did. */
+  release(): void {
     this.#room.release();
-    this.#buffer = NOTHING;
-    this.#length = 0;
-    return body;
+    this.#pieces = [];
   }
 }

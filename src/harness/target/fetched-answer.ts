@@ -17,7 +17,7 @@ export interface BodyLimits {
 }
 
 /** A stream holds each piece as an object, so tiny ones count as this many bytes. */
-const LEAST_PIECE_BYTES = 32;
+const LEAST_PIECE_BYTES = 64;
 
 /** Older versions of `fetch` cancel the body of a Response when its clone is collected. */
 const clones = new WeakMap<Response, Response>();

@@ -8,7 +8,7 @@ import { brotliCompressSync, deflateRawSync, deflateSync, gunzipSync, gzipSync, 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import type { HttpWorkload } from '../scenario/workloads.ts';
-import { AnswerRoom, DEFAULT_MAX_ANSWER_BYTES } from './answer-limits.ts';
+import { AnswerRoom, DEFAULT_MAX_ANSWER_BYTES, KeptBody } from './answer-limits.ts';
 import { ClientHttp, SharedHttp } from './client-http.ts';
 import { httpServer, sendOnce } from './testing/servers.ts';
 
@@ -133,6 +133,24 @@ test('the limit also holds for the last piece, and not for the body of an error'
   expect(await send(await serve((_, response) => response.end('abc')), limited)).toMatchObject({ outcome: 'ok' });
   expect(await send(await serve((_, response) => response.end('abcd')), limited)).toMatchObject({ code: 'ANSWER_TOO_LARGE' });
   expect(await send(await answering(Buffer.alloc(50_000, 'x'), {}, 500), limited)).toMatchObject({ code: 'HTTP_500' });
+});
+
+test('a body of many pieces keeps their order', () => {
+  const pieces = Array.from({ length: 3_000 }, (_, at) => `${at},`);
+  const body = new KeptBody(100_000);
+  for (const piece of pieces) body.add(Buffer.from(piece));
+  expect(String(body.bytes)).toBe(pieces.join(''));
+  body.release();
+});
+
+test('a body counts as under way until its check has ended', async () => {
+  const url = await answering(gzipSync(Buffer.alloc(100_000)), encoded('gzip'));
+  const others = Array.from({ length: 8 }, () => new AnswerRoom(DEFAULT_MAX_ANSWER_BYTES));
+  for (const room of others) room.take(DEFAULT_MAX_ANSWER_BYTES - 20_000);
+  let meanwhile: unknown;
+  const first = await send(url, { check: async () => (meanwhile = await send(url, { check: () => true })) });
+  for (const room of others) room.release();
+  expect([first, meanwhile]).toMatchObject([{ outcome: 'ok' }, { code: 'ANSWER_TOO_LARGE' }]);
 });
 
 test('answers under way share a limit, which spares small ones; all earlier ones gave their room back', () => {

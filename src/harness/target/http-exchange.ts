@@ -8,7 +8,7 @@ import type { BusyLoop } from '../../telemetry/busy-loop.ts';
 import { type Deadlines, Timed } from '../load/deadlines.ts';
 import type { Answer, Caller, Exchange } from '../load/operation.ts';
 import type { HttpAnswer } from '../scenario/workloads.ts';
-import { AnswerTooLarge, KeptBody } from './answer-limits.ts';
+import { AnswerRoom, AnswerTooLarge, KeptBody } from './answer-limits.ts';
 import type { HttpConnection, HttpConnections, Waiting } from './http-connections.ts';
 import type { HttpCheck } from './http-check.ts';
 import { decompressed } from './http-decoding.ts';
@@ -123,7 +123,7 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
   }
 
   onResponseData(controller: Dispatcher.DispatchController, piece: Buffer): void {
-    this.#explanation?.add(piece.subarray(0, this.#explanation.leftBytes));
+    this.#explanation?.addBeginning(piece);
     try {
       this.#body?.add(piece);
     } catch (error) {
@@ -133,7 +133,7 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
 
   onResponseEnd(): void {
     this.#connection?.ended(this.#context.clock.now());
-    this.#end(answered(this.#outgoing, this.#status, this.#explanation?.take(), this.#headers));
+    this.#end(answered(this.#outgoing, this.#status, this.#explanation?.bytes, this.#headers));
   }
 
   onResponseError(_controller: Dispatcher.DispatchController | null, error: Error): void {
@@ -196,7 +196,8 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
 
   #end(answer: Answer): void {
     const exchange = this.#measured();
-    const body = this.#close();
+    const body = answer.outcome === 'ok' ? this.#body?.bytes : undefined;
+    this.#close();
     this.#deadlines.remove(this);
     if (this.#connection !== undefined) this.#connections.giveBack(this.#connection);
     const { check } = this.#context;
@@ -204,28 +205,32 @@ export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchH
     else this.#judge(check, body ?? Buffer.alloc(0), (judged) => this.#tell({ ...judged, exchange }));
   }
 
-  /** Stops keeping what arrives. Returns the body for the check. */
-  #close(): Buffer | undefined {
-    const body = this.#body?.take();
-    this.#explanation?.take();
+  #close(): void {
+    this.#body?.release();
+    this.#explanation?.release();
     this.#body = undefined;
     this.#explanation = undefined;
     this.#isOver = true;
-    return body;
   }
 
   #judge(check: HttpCheck, sent: Buffer, done: (answer: Answer) => void): void {
     const [status, headers] = [this.#status, this.#headers];
+    const { maxAnswerBytes } = this.#context;
+    // A check that waits for something holds its body meanwhile.
+    const room = new AnswerRoom(maxAnswerBytes);
     let body = sent;
     try {
-      if (status !== PARTIAL_CONTENT) body = decompressed(sent, headers, this.#context.maxAnswerBytes, 'whole');
+      if (status !== PARTIAL_CONTENT) body = decompressed(sent, headers, maxAnswerBytes, 'whole');
+      room.take(body.length);
     } catch (error) {
-      done(
-        unanswered(this.#outgoing, error instanceof AnswerTooLarge ? error.code : INVALID_RESPONSE, true, errorMessage(error)),
-      );
+      const code = error instanceof AnswerTooLarge ? error.code : INVALID_RESPONSE;
+      done(unanswered(this.#outgoing, code, true, errorMessage(error)));
       return;
     }
-    check(this.#outgoing, { status, headers, body, compressed: body === sent ? undefined : sent }, done);
+    check(this.#outgoing, { status, headers, body, compressed: body === sent ? undefined : sent }, (judged) => {
+      room.release();
+      done(judged);
+    });
   }
 
   /** Rethrows later. undici would mistake the error for a request failure and hide a bug. */
