@@ -1,4 +1,4 @@
-import { createReadStream, openAsBlob, readFileSync, rmSync, statSync } from 'node:fs';
+import { createReadStream, openAsBlob, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer as createHttp2Server, createSecureServer, type Http2Server } from 'node:http2';
 import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
@@ -440,6 +440,14 @@ describe('TLS', () => {
     expect(await sender({ url, tls: { insecure: true } })()).toMatchObject({ outcome: 'ok' });
     expect(await sender({ url })()).toMatchObject({ outcome: 'fail', message: expect.stringContaining('certificate') as string });
     expect(() => sender({ url, tls: { ca: 'missing.pem' } })).toThrow('loads.a.workload.tls.ca: ENOENT');
+  });
+
+  test.each(['utf8', 'utf16le'] as const)('with an authority that Windows saved as %s', async (encoding) => {
+    const port = await listening(createTlsServer(certificate, (_, response) => response.end('ok')));
+    const ca = join(tmpdir(), `windtunnel-ca-${process.pid}.pem`);
+    cleanups.push(() => rmSync(ca));
+    writeFileSync(ca, `\uFEFF${readFileSync(pem('ca.pem'), 'utf8').replaceAll('\n', '\r\n')}`, encoding);
+    expect(await sender({ url: `https://127.0.0.1:${port}/`, tls: { ca } })()).toMatchObject({ outcome: 'ok' });
   });
 });
 
