@@ -14,7 +14,7 @@ import { type PeerLinks, Replica, type Said } from '../../system/node/replica.ts
 import type { SnapshotFiles } from '../../system/node/snapshot-files.ts';
 import { SimulatedLogFolder } from '../../system/node/testing/simulated-log-folder.ts';
 import { Pool } from '../../system/pool/pool.ts';
-import type { RaftStatus } from '../../system/raft/core.ts';
+import type { OwnStatus } from '../../system/raft/core.ts';
 import type { Message, NodeId, Recovery } from '../../system/raft/protocol.ts';
 import { RpcError } from '../../system/rpc/errors.ts';
 import { readMessage, writeMessage } from '../../system/rpc/peer-wire.ts';
@@ -112,7 +112,7 @@ export class SimulatedMachine {
   }
 
   /** Undefined while the node starts or is down. */
-  get status(): RaftStatus | undefined {
+  get status(): OwnStatus | undefined {
     return this.#process?.replica?.host.status;
   }
 
@@ -228,7 +228,7 @@ export class SimulatedMachine {
   }
 
   /** Changes the members of the cluster, if this node leads. */
-  changeMembers(choose: (status: RaftStatus) => Members): void {
+  changeMembers(choose: (status: OwnStatus) => Members): void {
     const { status } = this;
     if (status?.role !== 'leader') return;
     this.#process?.replica?.mailbox.tell({ type: 'input', input: { type: 'change-configuration', ...choose(status) } });

@@ -7,7 +7,7 @@ import { every } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { formatConfiguration, isSameSet } from '../../system/raft/configuration.ts';
-import type { RaftStatus } from '../../system/raft/core.ts';
+import type { OwnStatus } from '../../system/raft/core.ts';
 import type { NodeId } from '../../system/raft/protocol.ts';
 import { DamagedStoreError, type Said } from '../../system/node/replica.ts';
 import type { Query, QueryAnswer } from '../../system/rpc/wire.ts';
@@ -225,14 +225,14 @@ class Simulation {
   async #gather(): Promise<void> {
     const everybody = this.#machines.map(({ id }) => id);
     const random = new Random(this.#seed);
-    const next = ({ configuration: { voters, learners = [] } }: RaftStatus): Members => {
+    const next = ({ configuration: { voters, learners = [] } }: OwnStatus): Members => {
       const outside = everybody.filter((id) => !voters.includes(id) && !learners.includes(id));
       if (outside.length > 0 || learners.length === 0) return { voters, learners: [...learners, ...outside] };
       // One at a time: a learner that has not caught up must not block the others.
       const promoted = random.pick(learners);
       return { voters: [...voters, promoted], learners: learners.filter((id) => id !== promoted) };
     };
-    const isWhole = ({ role, configuration, configurationIndex, commitIndex }: RaftStatus) =>
+    const isWhole = ({ role, configuration, configurationIndex, commitIndex }: OwnStatus) =>
       role === 'leader' &&
       isSameSet(configuration.voters, everybody) &&
       !configuration.outgoing &&
@@ -459,7 +459,7 @@ class Simulation {
   }
 }
 
-function agrees(status: RaftStatus, leader: RaftStatus): boolean {
+function agrees(status: OwnStatus, leader: OwnStatus): boolean {
   return (
     status.term === leader.term &&
     status.leader === leader.id &&

@@ -4,7 +4,7 @@
 import { AssertionError, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { InFlight } from '../../runtime/in-flight.ts';
-import type { RaftCore, RaftStatus } from '../raft/core.ts';
+import type { RaftCore, OwnStatus } from '../raft/core.ts';
 import type { Configuration, Effect, Entry, Input, Message, NodeId, Proposal, RaftEvent } from '../raft/protocol.ts';
 import { type Leader, RpcError } from '../rpc/errors.ts';
 import type { SpanRequest } from '../rpc/peer-wire.ts';
@@ -148,7 +148,7 @@ export class RaftHost {
     return this.#core.configurationAt(index);
   }
 
-  get status(): RaftStatus {
+  get status(): OwnStatus {
     return this.#core.ownStatus;
   }
 

@@ -54,7 +54,12 @@ export interface FollowerStatus {
   readonly inflight: number;
 }
 
-export interface RaftStatus {
+export interface RaftStatus extends OwnStatus {
+  /** @deprecated Use `followers` of the core, which makes no copy. */
+  readonly followers: ReadonlyMap<NodeId, FollowerStatus>;
+}
+
+export interface OwnStatus {
   readonly id: NodeId;
   readonly role: Role;
   readonly term: number;
@@ -149,10 +154,7 @@ export class RaftCore {
     return this.#settle();
   }
 
-  get status(): RaftStatus & {
-    /** @deprecated Use `followers` of the core, which makes no copy. */
-    readonly followers: ReadonlyMap<NodeId, FollowerStatus>;
-  } {
+  get status(): RaftStatus {
     const followers = new Map<NodeId, FollowerStatus>();
     for (const [id, { matchIndex, nextIndex, state, inflight }] of this.followers)
       followers.set(id, { matchIndex, nextIndex, state, inflight });
@@ -160,7 +162,7 @@ export class RaftCore {
   }
 
   /** `status` without the copy of the followers, for a host that asks at every request. */
-  get ownStatus(): RaftStatus {
+  get ownStatus(): OwnStatus {
     const state = this.#state;
     const leader = state.role.name === 'leader' ? state.role : undefined;
     const unconfirmed = leader === undefined ? 0 : leader.queuedReads.length + (leader.confirming?.reads.length ?? 0);

@@ -20,6 +20,7 @@ import { type Read, READER_ANSWER } from './reader-protocol.ts';
 export class ReadTimeoutError extends Error {
   override readonly name = 'ReadTimeoutError';
   readonly code = 'read-timeout';
+  readonly maybeApplied = false;
 }
 
 export interface QueryOptions {
