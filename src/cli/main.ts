@@ -6,6 +6,7 @@ import { didYouMean } from '../harness/scenario/did-you-mean.ts';
 import { type Command, parseInvocation, UsageError } from './command.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
+import { guardTerminal } from './terminal-guard.ts';
 import { widthOf } from './terminal.ts';
 import { version } from './version.ts';
 
@@ -36,6 +37,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 
 export async function main(argv: readonly string[]): Promise<void> {
   outliveReaders();
+  guardTerminal();
   process.exitCode = await execute(argv);
 }
 
