@@ -252,6 +252,18 @@ describe('what is not comparable says why', () => {
     expect(measurements.filter(({ verdict, kind }) => kind === 'scenario' && verdict === 'incomparable')).toEqual([]);
   });
 
+  test('faults as the first release wrote them are no other configuration', () => {
+    const [base, head] = [sample(), sample()];
+    const faults = (run: Run, ...faults: object[]) =>
+      Object.assign((run.scenarios[0] as ScenarioResult).configuration, { faults });
+    const isComparable = () => compare(base, head).measurements.every(({ reason }) => !reason?.includes('configuration'));
+    faults(base, { kind: 'latency', delayMs: 80 }, { kind: 'partition', target: 'leader' });
+    faults(head, { kind: 'latency', delay: 80 }, { kind: 'partition' });
+    expect(isComparable()).toBe(true);
+    faults(head, { kind: 'latency', delay: 81 }, { kind: 'partition' });
+    expect(isComparable()).toBe(false);
+  });
+
   test('a benchmark that failed', () => {
     const failed = compare(sample(), sample()).measurements.find(({ name }) => name === 'pool/acquire-release');
     expect(failed).toMatchObject({ verdict: 'incomparable', reason: 'failed in BASE: PoolClosedError: the pool is closed' });
