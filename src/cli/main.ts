@@ -78,10 +78,13 @@ async function load(name: string): Promise<Command> {
   );
 }
 
+export function allCommands(): Promise<Command[]> {
+  return Promise.all(Object.values(COMMANDS).map((load) => load()));
+}
+
 /** Returns the commands for users, in the order of the help text. */
 export async function publicCommands(): Promise<Command[]> {
-  const all = await Promise.all(Object.values(COMMANDS).map((load) => load()));
-  return all.filter((command) => !command.internal);
+  return (await allCommands()).filter((command) => !command.internal);
 }
 
 async function overview(): Promise<string> {
