@@ -19,7 +19,7 @@ function startRun(run: string, duration: string) {
   return { results, running: folder.start(['run', file, '--results', results]) };
 }
 
-const PAUSE = `() => process.getBuiltinModule('node:timers/promises').scheduler.wait(20)`;
+const PAUSE = `({ pause }) => pause('20ms')`;
 
 test('a killed run leaves what it had measured, marked as unfinished', async () => {
   const { results, running } = startRun(PAUSE, '10m');
