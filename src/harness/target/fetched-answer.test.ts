@@ -24,7 +24,6 @@ function begin(use: (response: Response) => FunctionWorkload['run'], status = 20
     context,
     clock,
     random: new Random(1),
-    timeoutMs: 5_000,
   });
   const abort = new AbortController();
   const answer = target.invoke({ load: 'a', kind: 'function', operation: 'function', iteration: 0 }, abort.signal);
@@ -59,10 +58,11 @@ describe.each(Object.entries({ inStep, inList, asResult, ofUndici }))('%s', (_, 
     expect(await answer).toMatchObject({ outcome: 'info', message: 'terminated' });
   });
 
-  test('fails if the body does not end in time, and closes it', async () => {
-    const { clock, state, answer } = begin(use);
-    await clock.advanceAsync(5_000);
-    expect(await answer).toMatchObject({ outcome: 'info', code: 'deadline-exceeded' });
+  test('closes a body that nobody waits for any more', async () => {
+    const { clock, state, answer, abort } = begin(use);
+    await clock.advanceAsync(60_000);
+    abort.abort();
+    expect(await answer).toMatchObject({ outcome: 'info', code: 'cancelled' });
     expect(state.isCancelled).toBe(true);
   });
 });
@@ -102,12 +102,4 @@ test('the status of an error counts more than its broken body', async () => {
   const { body, answer } = begin(inStep, 503);
   body.error(new TypeError('terminated'));
   expect(await answer).toMatchObject({ code: 'HTTP_503' });
-});
-
-test('an operation that is abandoned closes the body', async () => {
-  const { clock, state, answer, abort } = begin(inStep);
-  await clock.advanceAsync(1);
-  abort.abort();
-  expect(await answer).toMatchObject({ code: 'cancelled' });
-  expect(state.isCancelled).toBe(true);
 });

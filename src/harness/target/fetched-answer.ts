@@ -1,17 +1,12 @@
 // Finishes the Response that a step or a function returned. `fetch` resolves with the headers and
 // with any status, but a user waits for the body and minds the status.
 
-import type { Clock } from '../../runtime/clock.ts';
-import { formatDuration } from '../../runtime/duration.ts';
 import { AnswerRoom } from './answer-limits.ts';
-import { CANCELLED, DEADLINE_EXCEEDED } from './http-answer.ts';
+import { CANCELLED } from './http-answer.ts';
 
 export interface BodyLimits {
-  readonly clock: Clock;
   /** Aborting it abandons the body. */
   readonly signal: AbortSignal;
-  /** Time for the body, from its headers. Undefined for no limit. */
-  readonly timeoutMs: number | undefined;
   /** Limit for a body that the user can read afterwards. Undefined to drop the body. */
   readonly keptBytes: number | undefined;
 }
@@ -41,7 +36,7 @@ function refuseErrorStatus({ ok, status, statusText }: Response): void {
   if (!ok) throw failure(`HTTP_${status}`, `the response has the status ${status} ${statusText}`.trim());
 }
 
-async function endOfBody(response: Response, { clock, signal, timeoutMs, keptBytes }: BodyLimits): Promise<void> {
+async function endOfBody(response: Response, { signal, keptBytes }: BodyLimits): Promise<void> {
   // The user's code has taken the body, or it is not a web stream, as with node-fetch.
   if (!(response.body instanceof ReadableStream) || response.bodyUsed || response.body.locked) return;
   const read = keptBytes === undefined ? response : response.clone();
@@ -54,9 +49,6 @@ async function endOfBody(response: Response, { clock, signal, timeoutMs, keptByt
     // The connection is only closed when both copies are cancelled. Either may have failed already.
     void Promise.allSettled([reader.cancel(), read === response || response.body?.cancel()]);
   };
-  const late = (ms: number) => `the body did not end within ${formatDuration(ms)} (operationTimeout raises the limit)`;
-  const cancelTimer =
-    timeoutMs === undefined ? undefined : clock.schedule(timeoutMs, () => giveUp(failure(DEADLINE_EXCEEDED, late(timeoutMs))));
   const abandon = () => giveUp(failure(CANCELLED, 'nobody waits for the body any more'));
   signal.addEventListener('abort', abandon, { once: true });
   if (signal.aborted) abandon();
@@ -66,7 +58,6 @@ async function endOfBody(response: Response, { clock, signal, timeoutMs, keptByt
   } catch (error) {
     giveUp(error);
   }
-  cancelTimer?.();
   signal.removeEventListener('abort', abandon);
   room?.release();
   if (problem !== undefined) throw problem;

@@ -33,11 +33,10 @@ export class FlowTimes {
    * @param limits for bodies of steps; its signal also ends pauses when nobody waits for the operation any more
    * @param names the known names of steps of all such operations; grows
    */
-  constructor(limits: BodyLimits, names: Set<string>) {
-    const { clock, signal } = limits;
+  constructor(clock: Clock, limits: BodyLimits, names: Set<string>) {
     this.#limits = limits;
     this.#clock = clock;
-    this.#signal = signal;
+    this.#signal = limits.signal;
     this.#names = names;
     this.#startedMs = clock.now();
   }

@@ -17,8 +17,6 @@ export interface FunctionTargetOptions {
   readonly context: Pick<FunctionContext, 'address' | 'endpoints' | 'httpEndpoints' | 'execute'>;
   readonly clock: Clock;
   readonly random: Random;
-  /** Time for the body of a Response that a step or function returns. Default: no limit. */
-  readonly timeoutMs?: number;
 }
 
 export type FunctionOperation = Extract<PlannedOperation, { kind: 'function' }>;
@@ -41,13 +39,13 @@ export class FunctionTarget {
 
   /** Every operation has its own random numbers, so that its draws do not depend on others. */
   async invoke(operation: FunctionOperation, signal: AbortSignal): Promise<Answer> {
-    const { workloads, context, clock, random, timeoutMs } = this.#options;
+    const { workloads, context, clock, random } = this.#options;
     const { load, iteration } = operation;
     const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = known(
       workloads.get(load),
       `the load ${load} has no function`,
     ) as FunctionWorkload;
-    const flow = new FlowTimes({ clock, signal, timeoutMs, keptBytes: maxAnswerBytes }, this.#stepsOf(load));
+    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes }, this.#stepsOf(load));
     this.#flows.set(operation, flow);
     try {
       const result = await asParentOfUserSpans(() =>
@@ -63,7 +61,7 @@ export class FunctionTarget {
         }),
       );
       flow.finish();
-      await finishResponses(result, { clock, signal, timeoutMs, keptBytes: undefined });
+      await finishResponses(result, { signal, keptBytes: undefined });
       return { outcome: 'ok', ...flow.times };
     } catch (error) {
       const failure = failureOf(error);
