@@ -1,8 +1,8 @@
 // `windtunnel grpc HOST:PORT package.Service/Method`: loads a gRPC service without a scenario file.
 
-import { readFile } from 'node:fs/promises';
-import { text as readAll } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../runtime/error-message.ts';
+import { decodeSavedText, readSavedText } from '../runtime/saved-text.ts';
 import { external } from '../harness/systems/external.ts';
 import type { GrpcMessage, GrpcWorkload } from '../harness/scenario/scenario.ts';
 import { type Command, flag, type Invocation, text, UsageError } from './command.ts';
@@ -30,6 +30,7 @@ export const grpc: Command = {
     data: {
       type: 'string',
       short: 'd',
+      multiple: true,
       placeholder: 'JSON',
       description: "the request, or a list of them for a stream; '@FILE' reads a file, '@-' standard input",
       defaultText: '{}',
@@ -45,9 +46,9 @@ export const grpc: Command = {
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
   },
-  elsewhere: LOAD_OPTIONS_ELSEWHERE,
+  elsewhere: { ...LOAD_OPTIONS_ELSEWHERE, '-u': "--vus for the number of users, -H 'authorization: ...' to log in" },
   notes: `Calls start at an even pace, and times count from when they should have started. The report, the result in results/ and the exit
-codes are those of windtunnel run.
+codes are those of windtunnel run. Without --proto, the server is asked for the method by reflection before the load. It gets no other calls.
 
 Examples:
   windtunnel grpc localhost:50051 shop.Items/Get -d '{"id": 7}'
@@ -69,7 +70,7 @@ export async function grpcRequest(address: string, method: string, invocation: I
   const path = method.includes('/') ? method : method.replace(/\.(\w+)$/, '/$1');
   if (!/^[\w.]+\/\w+$/.test(path)) throw new UsageError(`grpc takes a method such as package.Service/Method, not '${method}'`);
   const proto = text(invocation, 'proto');
-  const request = await dataOf(text(invocation, 'data'));
+  const request = await dataOf((invocation.options['data'] ?? []) as readonly string[]);
   const metadata = metadataOf(invocation);
   const importPaths = (invocation.options['import-path'] ?? []) as readonly string[];
   const connections = connectionsOf(invocation);
@@ -92,11 +93,24 @@ export async function grpcRequest(address: string, method: string, invocation: I
   };
 }
 
-async function dataOf(word: string | undefined): Promise<GrpcMessage | readonly GrpcMessage[] | undefined> {
+async function dataOf([word, ...more]: readonly string[]): Promise<GrpcMessage | readonly GrpcMessage[] | undefined> {
   if (word === undefined) return undefined;
+  if (more.length > 0) throw new UsageError('--data may be given once; for a stream, write a list: [{"id": 1}, {"id": 2}]');
+  if (/^\d[\d. a-z]*$/.test(word)) {
+    const duration = /\d$/.test(word) ? `${word}s` : word;
+    throw new UsageError(
+      `-d ${word} is ambiguous: it is the request in grpcurl, and the duration in autocannon, wrk and k6. Nothing was sent. ` +
+        `For a load that lasts ${duration}, write --duration ${duration}; --data must be a JSON object such as {"id": 7}, not ${word}`,
+    );
+  }
   try {
-    const json =
-      word === '@-' ? await readAll(process.stdin) : word.startsWith('@') ? await readFile(word.slice(1), 'utf8') : word;
+    // grpcurl reads standard input for '@'.
+    const isPiped = word === '@-' || word === '@';
+    const json = isPiped
+      ? decodeSavedText(await buffer(process.stdin))
+      : word.startsWith('@')
+        ? await readSavedText(word.slice(1))
+        : word;
     const request: unknown = JSON.parse(json);
     if (typeof request === 'object' && request !== null) return request as GrpcMessage | readonly GrpcMessage[];
   } catch (error) {
@@ -109,7 +123,8 @@ function metadataOf(invocation: Invocation): Record<string, string> {
   return Object.fromEntries(
     ((invocation.options['header'] ?? []) as readonly string[]).map((line) => {
       const [, name, value = ''] = /^([^:\s]+):\s*(.*)$/s.exec(line) ?? [];
-      if (name === undefined) throw new UsageError(`--header takes 'name: value', not '${line}'`);
+      // The line may be a secret.
+      if (name === undefined) throw new UsageError("--header takes 'name: value'");
       return [name.toLowerCase(), value.trim()];
     }),
   );

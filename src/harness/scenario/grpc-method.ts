@@ -5,6 +5,8 @@ import { readProto } from './protobuf-files.ts';
 import type { Method, Services } from './protobuf-schema.ts';
 import type { ValidGrpc } from './valid-scenario.ts';
 
+const MOST_LISTED_CHARACTERS = 2_000;
+
 /** Checks method and request against the .proto file. Throws ScenarioError, which names `load`. */
 export async function checkGrpcWorkload(load: string, workload: ValidGrpc & { readonly proto: string }): Promise<void> {
   const method = findMethod(load, workload, await protoServices(load, workload), workload.proto);
@@ -38,7 +40,7 @@ export function findMethod(
   const service = services.get(serviceName);
   if (service === undefined) {
     const names = [...services.keys()];
-    const there = names.length === 0 ? 'no service' : names.join(', ');
+    const there = names.length === 0 ? 'no service' : listOf(names);
     throw new ScenarioError([
       `${path}: there is no service '${serviceName}' in ${source}; there is ${there}${didYouMean(serviceName, names)}`,
     ]);
@@ -47,8 +49,14 @@ export function findMethod(
   if (method !== undefined) return method;
   const names = [...service.keys()];
   throw new ScenarioError([
-    `${path}: ${serviceName} has no method '${methodName}'; it has ${names.join(', ')}${didYouMean(methodName, names)}`,
+    `${path}: ${serviceName} has no method '${methodName}'; it has ${listOf(names)}${didYouMean(methodName, names)}`,
   ]);
+}
+
+/** A server may name any number of services and methods. */
+function listOf(names: readonly string[]): string {
+  const list = names.join(', ');
+  return list.length <= MOST_LISTED_CHARACTERS ? list : `${list.slice(0, MOST_LISTED_CHARACTERS)}... (${names.length} in all)`;
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   type ServiceDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt';
 import protobuf from 'protobufjs';
+import { readSavedText } from '../../runtime/saved-text.ts';
 import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
 
 type Definitions = ReturnType<protobuf.NamespaceBase['toJSON']>;
@@ -46,6 +47,11 @@ async function loadProto(path: string, importPaths: readonly string[]): Promise<
   const root = new protobuf.Root();
   root.resolvePath = (_, wanted) =>
     isAbsolute(wanted) ? wanted : (folders.map((folder) => join(folder, wanted)).find(isReadable) ?? wanted);
+  root.fetch = (wanted, done) =>
+    void readSavedText(wanted).then(
+      (text) => done(null as never, text),
+      (error: Error) => done(error),
+    );
   await root.load(file, { keepCase: true });
   root.resolveAll();
   return root;

@@ -1,12 +1,6 @@
 // One gRPC call of any kind.
 
-import {
-  type ClientHttp2Stream,
-  constants,
-  type IncomingHttpHeaders,
-  type IncomingHttpStatusHeader,
-  type OutgoingHttpHeaders,
-} from 'node:http2';
+import { type ClientHttp2Stream, constants, type OutgoingHttpHeaders } from 'node:http2';
 import { status as grpcStatus } from '@grpc/grpc-js';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -14,6 +8,7 @@ import type { Exchange } from '../load/operation.ts';
 import type { GrpcChannel, Waiting } from './grpc-channel.ts';
 import type { GrpcConnection } from './grpc-connection.ts';
 import { FrameError, FrameReader } from './grpc-frames.ts';
+import { type ResponseHeaders, type Status, statusOfOtherAnswer, statusOfReset, statusOfTrailers } from './grpc-status.ts';
 
 export interface GrpcCallOptions {
   readonly channel: GrpcChannel;
@@ -28,7 +23,7 @@ export interface GrpcCallOptions {
   readonly frames: readonly Buffer[];
   /**
    * Called for every message of the server. Returning true cancels the call, which then counts as
-   * ok. Throwing means that the message cannot be read.
+   * ok. Throwing means that the message cannot be read, or with a FrameError, that it is refused.
    */
   readonly onMessage: (message: Buffer) => boolean;
   /** Limit for the whole call, including the wait for a connection. */
@@ -36,10 +31,7 @@ export interface GrpcCallOptions {
   readonly signal: AbortSignal;
 }
 
-export interface GrpcResult {
-  readonly code: grpcStatus;
-  /** Explanation by the server, or of the problem. May be ''. */
-  readonly message: string;
+export interface GrpcResult extends Status {
   /** Whether the server may have received part of the call. */
   readonly wasSent: boolean;
   readonly exchange: Exchange;
@@ -64,8 +56,9 @@ class GrpcCall implements Waiting {
   #connectionTimes: Pick<Exchange, 'connectMs' | 'tlsMs'> = {};
   #stream: ClientHttp2Stream | undefined;
   #frames = new FrameReader();
-  #headers: IncomingHttpHeaders & IncomingHttpStatusHeader = {};
-  #trailers: IncomingHttpHeaders | undefined;
+  #headers: ResponseHeaders | undefined;
+  /** The headers too, if nothing follows them. */
+  #trailers: ResponseHeaders | undefined;
   #sentMs = 0;
   #firstByteMs: number | undefined;
   #bytesSent = 0;
@@ -105,7 +98,7 @@ class GrpcCall implements Waiting {
       ...headers,
     });
     this.#stream = stream;
-    stream.on('response', (received) => (this.#headers = received));
+    stream.on('response', (received, flags) => this.#beginAnswer(received, flags));
     stream.on('trailers', (received) => (this.#trailers = received));
     stream.on('data', (chunk: Buffer) => this.#receive(chunk));
     stream.on('end', () => this.#maybeFinish());
@@ -120,7 +113,15 @@ class GrpcCall implements Waiting {
   }
 
   refuse(reason: string): void {
-    this.#end(grpcStatus.UNAVAILABLE, `no connection: ${reason}`);
+    this.#end({ code: grpcStatus.UNAVAILABLE, message: `no connection: ${reason}` });
+  }
+
+  #beginAnswer(headers: ResponseHeaders, flags: number): void {
+    this.#headers = headers;
+    if ((flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0) this.#trailers = headers;
+    // The body of an error page holds no messages, and may have no end.
+    const other = statusOfOtherAnswer(headers);
+    if (other !== undefined) this.#cancel(other.code, other.message);
   }
 
   #receive(chunk: Buffer): void {
@@ -128,7 +129,7 @@ class GrpcCall implements Waiting {
     this.#firstByteMs ??= this.#options.clock.now();
     this.#bytesReceived += chunk.length;
     try {
-      for (const message of this.#frames.read(chunk, this.#headers['grpc-encoding']?.toString() ?? 'identity'))
+      for (const message of this.#frames.read(chunk, this.#headers?.['grpc-encoding']?.toString() ?? 'identity'))
         if (this.#options.onMessage(message)) return this.#cancel(grpcStatus.OK, '');
     } catch (error) {
       const code = error instanceof FrameError && error.tooLarge ? grpcStatus.RESOURCE_EXHAUSTED : grpcStatus.INTERNAL;
@@ -136,13 +137,10 @@ class GrpcCall implements Waiting {
     }
   }
 
-  /** The status is in the trailers, or in the headers if there is nothing else. */
   #maybeFinish(): void {
-    const { 'grpc-status': status, 'grpc-message': text } = this.#trailers ?? this.#headers;
-    if (status === undefined) return;
-    const code = Number(status);
-    if (this.#frames.isWithinMessage) return this.#end(grpcStatus.INTERNAL, 'the last message is incomplete');
-    this.#end(code in grpcStatus ? code : grpcStatus.UNKNOWN, decodedMessage(text));
+    if (this.#trailers === undefined) return;
+    if (this.#frames.isWithinMessage) this.#end({ code: grpcStatus.INTERNAL, message: 'the last message is incomplete' });
+    else this.#end(statusOfTrailers(this.#trailers));
   }
 
   /** @param stream may belong to an earlier attempt */
@@ -150,12 +148,15 @@ class GrpcCall implements Waiting {
     if (this.#hasEnded || stream !== this.#stream) return;
     this.#maybeFinish();
     if (this.#hasEnded) return;
-    const { ':status': httpStatus } = this.#headers;
-    if (httpStatus !== undefined && httpStatus !== 200)
-      return this.#end(statusOfHttp(httpStatus), `the server answered with HTTP status ${httpStatus}`);
-    if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM && httpStatus === undefined) return this.#sendAgain();
-    const { code, message } = statusOfReset(stream.rstCode ?? 0, stream.aborted || this.#connection?.isGone === true);
-    this.#end(code, message);
+    const { rstCode } = stream;
+    if (rstCode === constants.NGHTTP2_REFUSED_STREAM && this.#headers === undefined) return this.#sendAgain();
+    // Node then makes up a code for each stream, such as CANCEL.
+    if (this.#connection?.isBroken === true)
+      return this.#end({ code: grpcStatus.UNAVAILABLE, message: 'the connection broke during the call' });
+    // A server cancels a call at its deadline, and may be quicker than our timer.
+    const { clock, timeoutMs } = this.#options;
+    if (rstCode === constants.NGHTTP2_CANCEL && clock.now() - this.#beganMs >= timeoutMs) return this.#expire();
+    this.#end(statusOfReset(rstCode));
   }
 
   /** The server has not processed the call (RFC 9113, section 8.7). */
@@ -163,13 +164,13 @@ class GrpcCall implements Waiting {
     this.#stream = undefined;
     this.#bytesSent = 0;
     if (this.#attempts < MOST_ATTEMPTS) this.#options.channel.enqueue(this);
-    else this.#end(grpcStatus.UNAVAILABLE, `the server refused the call ${MOST_ATTEMPTS} times`);
+    else this.#end({ code: grpcStatus.UNAVAILABLE, message: `the server refused the call ${MOST_ATTEMPTS} times` });
   }
 
   #expire(): void {
     const seconds = this.#options.timeoutMs / 1_000;
     if (this.#stream === undefined)
-      return this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `not sent within ${seconds} s: no connection had room for the call`);
+      return this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `not sent within ${seconds} s: no connection was ready for the call`);
     if (this.#firstByteMs === undefined) this.#connection?.suspect();
     this.#cancel(grpcStatus.DEADLINE_EXCEEDED, `no answer within ${seconds} s`);
   }
@@ -177,17 +178,17 @@ class GrpcCall implements Waiting {
   readonly #abort = (): void => this.#cancel(grpcStatus.CANCELLED, 'the load has ended');
 
   #cancel(code: grpcStatus, message: string): void {
-    this.#end(code, message);
+    this.#end({ code, message });
     this.#options.channel.withdraw(this);
     this.#stream?.close(constants.NGHTTP2_CANCEL);
   }
 
-  #end(code: grpcStatus, message: string): void {
+  #end(status: Status): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#cancelDeadline();
     this.#options.signal.removeEventListener('abort', this.#abort);
-    this.#resolve({ code, message, wasSent: this.#stream !== undefined, exchange: this.#exchange() });
+    this.#resolve({ ...status, wasSent: this.#stream !== undefined, exchange: this.#exchange() });
   }
 
   #exchange(): Exchange {
@@ -204,53 +205,5 @@ class GrpcCall implements Waiting {
       bytesReceived: this.#bytesReceived,
       ...(this.#attempts > 1 && { resent: this.#attempts - 1 }),
     };
-  }
-}
-
-/** grpc-message is percent-encoded. */
-function decodedMessage(text: IncomingHttpHeaders[string]): string {
-  if (text === undefined) return '';
-  try {
-    return decodeURIComponent(text.toString());
-  } catch {
-    return text.toString();
-  }
-}
-
-/** Source: gRPC's "HTTP to gRPC Status Code Mapping". */
-function statusOfHttp(status: number): grpcStatus {
-  switch (status) {
-    case 400:
-      return grpcStatus.INTERNAL;
-    case 401:
-      return grpcStatus.UNAUTHENTICATED;
-    case 403:
-      return grpcStatus.PERMISSION_DENIED;
-    case 404:
-      return grpcStatus.UNIMPLEMENTED;
-    case 429:
-    case 502:
-    case 503:
-    case 504:
-      return grpcStatus.UNAVAILABLE;
-    default:
-      return grpcStatus.UNKNOWN;
-  }
-}
-
-/** Source: "gRPC over HTTP2", section Errors. */
-function statusOfReset(code: number, isBroken: boolean): { readonly code: grpcStatus; readonly message: string } {
-  const message = `the server ended the call with the HTTP/2 error ${code} and no status`;
-  switch (code) {
-    case constants.NGHTTP2_CANCEL:
-      return { code: grpcStatus.CANCELLED, message: 'the server cancelled the call' };
-    case constants.NGHTTP2_ENHANCE_YOUR_CALM:
-      return { code: grpcStatus.RESOURCE_EXHAUSTED, message };
-    case constants.NGHTTP2_INADEQUATE_SECURITY:
-      return { code: grpcStatus.PERMISSION_DENIED, message };
-    default:
-      return isBroken
-        ? { code: grpcStatus.UNAVAILABLE, message: 'the connection broke during the call' }
-        : { code: grpcStatus.INTERNAL, message };
   }
 }

@@ -30,6 +30,7 @@ export class GrpcChannel {
   #connecting = 0;
   /** Calls that the server allowed on the latest connection. */
   #callsPerConnection = Infinity;
+  #wasReached = false;
   #isClosed = false;
 
   constructor(options: GrpcChannelOptions) {
@@ -85,6 +86,7 @@ export class GrpcChannel {
           ...this.#options,
           onReady: (connection) => {
             this.#connecting--;
+            this.#wasReached = true;
             this.#callsPerConnection = Math.max(1, connection.maxStreams);
             this.#sendWaiting();
           },
@@ -99,7 +101,9 @@ export class GrpcChannel {
     this.#connections.delete(connection);
     if (!connection.wasReady) this.#connecting--;
     if (this.#waiting.size === 0) return;
-    if (connection.wasReady && !this.#isClosed) return this.#connect();
+    // A server that was there and is silent now has stalled, so its calls wait for their deadlines.
+    const isStalled = connection.wasSilent && this.#wasReached;
+    if ((connection.wasReady || isStalled) && !this.#isClosed) return this.#connect();
     // The calls wait for the remaining connections.
     if (this.#connections.size > 0) return;
     const calls = [...this.#waiting];

@@ -15,14 +15,14 @@ export interface GrpcConnectionOptions {
   readonly onReady: (connection: GrpcConnection) => void;
   /** Called when a stream has ended, or the server has changed its limit. */
   readonly onRoom: (connection: GrpcConnection) => void;
-  /** No more calls can be sent, but those under way may end. `reason` is undefined after GOAWAY. */
+  /** No more calls can be sent, but those under way may end. `reason` is undefined if it is open. */
   readonly onGone: (connection: GrpcConnection, reason: string | undefined) => void;
 }
 
 /** Limit for servers that accept a connection but never answer. */
 const CONNECT_TIMEOUT_MS = 5_000;
-/** Time to answer a ping, after a call has timed out. */
-const PING_TIMEOUT_MS = 5_000;
+/** Time to show a sign of life, after a call has timed out. Also the least time between probes. */
+const PROBE_TIMEOUT_MS = 5_000;
 
 /** Flow-control windows for one stream and for all. Large enough not to slow the server. */
 const STREAM_WINDOW_BYTES = 1 << 20;
@@ -44,7 +44,9 @@ export class GrpcConnection {
   #readyMs: number | undefined;
   #timesTaken = false;
   #reason: string | undefined;
-  #cancelPing: Cancel | undefined;
+  #cancelProbe: Cancel | undefined;
+  #wasSilent = false;
+  #wasDrained = false;
 
   constructor(options: GrpcConnectionOptions) {
     this.#options = options;
@@ -58,6 +60,7 @@ export class GrpcConnection {
     });
     this.#session = session;
     this.#cancelTimeout = clock.schedule(CONNECT_TIMEOUT_MS, () => {
+      this.#wasSilent = true;
       this.#reason = `no HTTP/2 server answered within ${CONNECT_TIMEOUT_MS / 1_000} s`;
       this.destroy();
     });
@@ -72,8 +75,14 @@ export class GrpcConnection {
     return this.#readyMs !== undefined;
   }
 
-  get isGone(): boolean {
-    return this.#state === 'gone';
+  /** Whether it was given up because the server did not greet it in time. */
+  get wasSilent(): boolean {
+    return this.#wasSilent;
+  }
+
+  /** Whether the calls under way can no longer be answered. */
+  get isBroken(): boolean {
+    return this.#session.destroyed && !this.#wasDrained;
   }
 
   get streams(): number {
@@ -105,27 +114,38 @@ export class GrpcConnection {
     stream.once('close', () => {
       this.#streams--;
       if (this.#state === 'ready') this.#options.onRoom(this);
+      else this.#closeIfDrained();
     });
     return stream;
   }
 
-  /** Call it after a timeout. Closes the connection unless the server answers a ping. */
+  /**
+   * Call it after a timeout. Unless the server shows that it is alive, the connection gets no more
+   * calls. The probe is an empty SETTINGS frame, which every HTTP/2 server acknowledges. A ping
+   * would not do: gRPC servers close the connection after a few (gRPC proposal A8).
+   */
   suspect(): void {
-    if (this.#cancelPing !== undefined || this.#session.destroyed) return;
-    this.#cancelPing = this.#options.clock.scheduleBackground(PING_TIMEOUT_MS, () => {
-      this.#reason = `the server did not answer a ping within ${PING_TIMEOUT_MS / 1_000} s`;
-      this.destroy();
+    if (this.#cancelProbe !== undefined || this.#state !== 'ready' || this.#session.destroyed) return;
+    let isAnswered = false;
+    this.#cancelProbe = this.#options.clock.scheduleBackground(PROBE_TIMEOUT_MS, () => {
+      this.#cancelProbe = undefined;
+      if (isAnswered) return;
+      this.#leave(undefined);
+      this.#closeIfDrained();
     });
-    const answered = () => {
-      this.#cancelPing?.();
-      this.#cancelPing = undefined;
-    };
-    if (!this.#session.ping(answered)) answered();
+    this.#session.settings({}, () => (isAnswered = true));
   }
 
   destroy(): void {
     this.#session.destroy();
     this.#leave(this.#reason ?? CLOSED);
+  }
+
+  /** A server that is frozen would never close its end. */
+  #closeIfDrained(): void {
+    if (this.#streams > 0 || this.#session.destroyed) return;
+    this.#wasDrained = true;
+    this.destroy();
   }
 
   get #closed(): string {
@@ -180,8 +200,8 @@ export class GrpcConnection {
   }
 
   #leave(reason: string | undefined): void {
-    if (this.#session.destroyed) this.#cancelPing?.();
     if (this.#state === 'gone') return;
+    this.#cancelProbe?.();
     this.#state = 'gone';
     this.#cancelTimeout();
     this.#options.onGone(this, reason);

@@ -30,30 +30,37 @@ export function frameOf(message: Uint8Array): Buffer {
 
 /** Finds the messages of one stream, however the network split them. */
 export class FrameReader {
-  #rest: Buffer = Buffer.alloc(0);
+  /** Chunks of a message that is not complete. Joined only once, because there may be many. */
+  #pieces: Buffer[] = [];
+  #bytes = 0;
+  #wantedBytes = PREFIX_BYTES;
 
   get isWithinMessage(): boolean {
-    return this.#rest.length > 0;
+    return this.#bytes > 0;
   }
 
   /**
-   * Returns the messages that `chunk` completes, decompressed.
+   * Yields the messages that `chunk` completes, decompressed one at a time.
    * @param encoding the header grpc-encoding of the answer
    * @throws FrameError
    */
-  read(chunk: Buffer, encoding: string): Buffer[] {
-    let rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
-    const messages: Buffer[] = [];
-    while (rest.length >= PREFIX_BYTES) {
-      const length = rest.readUInt32BE(1);
+  *read(chunk: Buffer, encoding: string): Generator<Buffer> {
+    this.#pieces.push(chunk);
+    this.#bytes += chunk.length;
+    if (this.#bytes < this.#wantedBytes) return;
+    let rest = this.#pieces.length === 1 ? chunk : Buffer.concat(this.#pieces);
+    for (this.#wantedBytes = PREFIX_BYTES; rest.length >= PREFIX_BYTES; this.#wantedBytes = PREFIX_BYTES) {
+      const [flag, length] = [rest[0] as number, rest.readUInt32BE(1)];
       if (length > MAX_MESSAGE_BYTES) throw tooLarge(`of ${length} bytes`);
-      if (rest.length < PREFIX_BYTES + length) break;
-      const message = rest.subarray(PREFIX_BYTES, PREFIX_BYTES + length);
-      messages.push(rest[0] === 0 ? message : decompressed(message, encoding));
-      rest = rest.subarray(PREFIX_BYTES + length);
+      if (flag > 1) throw new FrameError(`the server sent a message that begins with ${flag}, not with 0 or 1`);
+      this.#wantedBytes += length;
+      if (rest.length < this.#wantedBytes) break;
+      const message = rest.subarray(PREFIX_BYTES, this.#wantedBytes);
+      rest = rest.subarray(this.#wantedBytes);
+      yield flag === 0 ? message : decompressed(message, encoding);
     }
-    this.#rest = rest;
-    return messages;
+    this.#pieces = rest.length === 0 ? [] : [rest];
+    this.#bytes = rest.length;
   }
 }
 
@@ -66,7 +73,7 @@ function decompressed(message: Buffer, encoding: string): Buffer {
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge('that is larger when decompressed');
     throw new FrameError(`the server sent a message that is not valid ${encoding}`);
   }
-  throw new FrameError(`the server sent a message compressed with '${encoding}', which was not offered`);
+  throw new FrameError(`the server sent a message compressed with '${encoding.slice(0, 100)}', which was not offered`);
 }
 
 function tooLarge(what: string): FrameError {

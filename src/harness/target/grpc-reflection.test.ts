@@ -106,3 +106,15 @@ test('a server without reflection needs the .proto file, and one that is not the
     /asking for its services failed: UNAVAILABLE no connection: connect ECONNREFUSED [^;]*; does it run, and is this its address\?$/,
   );
 });
+
+test('imports without end are not followed for ever', async () => {
+  const server = await listenGrpc(createServer(), (stream, call) => {
+    const chain = Array.from({ length: 400 }, (_, at) => 400 * call + at);
+    const descriptors = chain.map((number) =>
+      Buffer.concat([message(1, Buffer.from(`${number}.proto`)), message(3, Buffer.from(`${number + 1}.proto`))]),
+    );
+    reply(stream, message(4, message(1, ...descriptors)));
+  });
+  cleanups.push(server.close);
+  await expect(caller(server.address)).rejects.toThrow('it describes the service in more than 1000 files or 16 MiB');
+});

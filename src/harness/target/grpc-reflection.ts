@@ -24,6 +24,9 @@ class ReflectionError extends Error {
 /** Newest first. */
 const VERSIONS = ['v1', 'v1alpha'];
 const TIMEOUT_MS = 10_000;
+/** Limits for the description of one service, whose imports could go on for ever. */
+const MOST_FILES = 1_000;
+const MOST_BYTES = 16 << 20;
 
 /** The part of ServerReflectionRequest that is used. */
 type Question = { readonly fileByFilename: string } | { readonly fileContainingSymbol: string } | { readonly listServices: '' };
@@ -46,11 +49,18 @@ export async function listServices(channel: GrpcChannel, clock: Clock): Promise<
 export async function describeService(channel: GrpcChannel, clock: Clock, service: string): Promise<Services> {
   const reflection = new Reflection(channel, clock);
   const files = new Map<string, FileDescriptorProto>();
+  let bytes = 0;
   const add = async (question: Question) => {
     const { fileDescriptorResponse } = await reflection.ask(question);
     for (const each of fileDescriptorResponse?.fileDescriptorProto ?? []) {
-      const file = fromBinary(FileDescriptorProtoSchema, Buffer.from(each, 'base64'));
+      const descriptor = Buffer.from(each, 'base64');
+      const file = fromBinary(FileDescriptorProtoSchema, descriptor);
+      // Servers repeat the imports in every answer.
+      if (files.has(file.name)) continue;
       files.set(file.name, file);
+      bytes += descriptor.length;
+      if (files.size > MOST_FILES || bytes > MOST_BYTES)
+        throw new ReflectionError(`it describes the service in more than ${MOST_FILES} files or ${MOST_BYTES >> 20} MiB`);
     }
   };
   await add({ fileContainingSymbol: service });
@@ -77,6 +87,7 @@ class Reflection {
   async ask(question: Question): Promise<Answer> {
     for (const method of this.#method === undefined ? await Promise.all(VERSIONS.map(methodOf)) : [this.#method]) {
       let answer: Answer = {};
+      let answers = 0;
       const { code, message } = await callGrpc({
         channel: this.#channel,
         clock: this.#clock,
@@ -85,7 +96,8 @@ class Reflection {
         frames: [frameOf(encodeMessage(question, method.request, 'question').bytes)],
         onMessage(bytes) {
           answer = decodeMessage(bytes, method.reply) as Answer;
-          return false;
+          // One question has one answer, so a server that sends more is not waited for.
+          return ++answers > 1;
         },
         timeoutMs: TIMEOUT_MS,
         signal: new AbortController().signal,

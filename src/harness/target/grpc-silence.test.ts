@@ -1,6 +1,6 @@
 // Timers run in virtual time, but bytes over real sockets.
 
-import { createServer } from 'node:http2';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { status as grpcStatus } from '@grpc/grpc-js';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -33,7 +33,7 @@ function client(endpoint: string) {
   return { clock, call };
 }
 
-test('a connection on which neither a call nor a ping is answered is replaced', async () => {
+test('a connection on which neither a call nor a probe is answered is replaced', async () => {
   let isSilent = true;
   const sockets: Socket[] = [];
   const received = vi.fn<() => void>();
@@ -54,6 +54,50 @@ test('a connection on which neither a call nor a ping is answered is replaced', 
   clock.advance(5_000);
   expect(await call(1_000)).toMatchObject({ code: grpcStatus.OK });
   expect(server.connections()).toBe(2);
+});
+
+test('a stalled server gets no pings, and keeps its connection', async () => {
+  const [received, pinged, probed] = [vi.fn<() => void>(), vi.fn<() => void>(), vi.fn<() => void>()];
+  const http = createServer();
+  http.on('session', (session) => session.on('ping', pinged).on('remoteSettings', probed));
+  const server = await listenGrpc(http, (stream, number) => (number % 2 === 0 ? received() : reply(stream, 'x')));
+  cleanups.push(server.close);
+  const { clock, call } = client(server.address);
+  for (let round = 1; round <= 4; round++) {
+    const late = call(1_000);
+    await vi.waitFor(() => expect(received).toHaveBeenCalledTimes(round), { interval: 2 });
+    clock.advance(1_000);
+    expect(await late).toMatchObject({ code: grpcStatus.DEADLINE_EXCEEDED });
+    // The first settings are the greeting. The reply to the next call follows the probe's answer.
+    await vi.waitFor(() => expect(probed).toHaveBeenCalledTimes(round + 1), { interval: 2 });
+    expect(await call(1_000)).toMatchObject({ code: grpcStatus.OK });
+    clock.advance(5_000);
+  }
+  expect(pinged).not.toHaveBeenCalled();
+  expect(server.connections()).toBe(1);
+});
+
+test('a frozen server: calls under way may still be answered, and later ones wait for their deadlines', async () => {
+  const streams: ServerHttp2Stream[] = [];
+  const greeted = vi.fn<(socket: Socket) => void>();
+  const http = createServer();
+  const server = await listenGrpc(http, (stream) => streams.push(stream));
+  cleanups.push(server.close);
+  const { clock, call } = client(server.address);
+  const [patient, late] = [call(60_000), call(1_000)];
+  await vi.waitFor(() => expect(streams).toHaveLength(2));
+  // From now on, connections are accepted and never greeted.
+  http.removeAllListeners('connection').on('connection', greeted);
+  cleanups.push(() => greeted.mock.calls.forEach(([socket]) => socket.destroy()));
+  // No answer to the probe can arrive in between.
+  clock.advance(6_000);
+  expect(await late).toMatchObject({ code: grpcStatus.DEADLINE_EXCEEDED });
+  const waiting = call(8_000);
+  await vi.waitFor(() => expect(greeted).toHaveBeenCalledOnce());
+  clock.advance(8_000);
+  expect(await waiting).toMatchObject({ code: grpcStatus.DEADLINE_EXCEEDED, wasSent: false });
+  reply(streams[0] as ServerHttp2Stream, 'x');
+  expect(await patient).toMatchObject({ code: grpcStatus.OK });
 });
 
 test('a server that accepts a connection and says nothing is not waited for without end', async () => {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { constants, createSecureServer, createServer, type ServerHttp2Stream } from 'node:http2';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import type { GrpcWorkload } from '../scenario/workloads.ts';
@@ -8,6 +9,7 @@ import { frameOf } from './grpc-frames.ts';
 import { type GrpcCaller, grpcCaller, listenGrpc, reply, type RunningGrpcServer } from './testing/grpc-server.ts';
 
 const PROTO = join(import.meta.dirname, '../scenario/testing/calls.proto');
+const SERVER_STREAM = 'windtunnel.test.Calls/Watch';
 const PEM = join(import.meta.dirname, 'testing');
 
 const cleanups: (() => unknown)[] = [];
@@ -102,6 +104,35 @@ test('a server that says goodbye gets no more calls on that connection, and answ
 });
 
 describe('streams', () => {
+  test('replies that are kept for a check have a limit, also when they arrive compressed', async () => {
+    // A field of 1 MiB, in a frame whose first byte says that it is compressed.
+    const frame = frameOf(gzipSync(Buffer.concat([Buffer.from([0x0a, 0x80, 0x80, 0x40]), Buffer.alloc(1 << 20, 'x')]))).fill(
+      1,
+      0,
+      1,
+    );
+    const server = await listen(createServer(), (stream) => {
+      stream.respond({ ':status': 200, 'content-type': 'application/grpc', 'grpc-encoding': 'gzip' });
+      for (let count = 0; count < 1_000; count++) stream.write(frame);
+    });
+    expect(await (await caller(server.address, { method: SERVER_STREAM, check: () => true }))()).toMatchObject({
+      outcome: 'info',
+      code: 'RESOURCE_EXHAUSTED',
+      message: 'the replies for the check exceed 16 MiB; the option replies ends a call earlier',
+    });
+  });
+
+  test('a refusal after a reply does not say that nothing happened', async () => {
+    const server = await listen(createServer(), (stream) => {
+      stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
+      stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '5' })).end(frameOf(Buffer.alloc(0)));
+    });
+    expect(await (await caller(server.address, { method: SERVER_STREAM }))()).toMatchObject({
+      outcome: 'info',
+      code: 'NOT_FOUND',
+    });
+  });
+
   test('a list of messages goes out on one call', async () => {
     let received = Buffer.alloc(0);
     const server = await listen(createServer(), (stream) => {
@@ -126,7 +157,7 @@ describe('streams', () => {
   test('one without end is left after so many replies', async () => {
     let isClosed = false;
     const server = await listen(createServer(), (stream) => {
-      stream.respond({ ':status': 200 });
+      stream.respond({ ':status': 200, 'content-type': 'application/grpc' });
       const again = () => void (stream.writable && stream.write(frameOf(Buffer.alloc(0)), () => setImmediate(again)));
       again();
       stream.once('close', () => (isClosed = true));
@@ -168,6 +199,13 @@ describe('functions of the scenario', () => {
     ['returns nothing', () => {}, undefined],
     ['returns true', ({ text }: { readonly text: string }) => text === 'x', undefined],
     ['returns false', ({ text }: { readonly text: string }) => text === 'y', 'the check returned false'],
+    [
+      'finds no match',
+      (({ text }: { readonly text: string }) => /y/.exec(text)) as () => never,
+      expect.stringContaining('null') as string,
+    ],
+    ['returns 0', (() => 0) as () => never, expect.stringContaining('0') as string],
+    ['returns no text', () => '', expect.stringContaining('the check returned') as string],
     ['says what is wrong', ({ text }: { readonly text: string }) => `'${text}' is no number`, "'x' is no number"],
     ['throws', () => expect(1).toBe(2), 'expected 1 to be 2 // Object.is equality'],
     ['promises false', () => Promise.resolve(false), 'the check returned false'],

@@ -19,7 +19,7 @@ import type { ValidGrpc, ValidScenario } from '../scenario/valid-scenario.ts';
 import type { GrpcWorkload, Workload } from '../scenario/workloads.ts';
 import { callGrpc, type GrpcResult } from './grpc-call.ts';
 import { GrpcChannel } from './grpc-channel.ts';
-import { frameOf } from './grpc-frames.ts';
+import { FrameError, frameOf } from './grpc-frames.ts';
 import { describeService, listServices } from './grpc-reflection.ts';
 import { complaintOf } from './http-check.ts';
 import { type HttpServers, inTurn, serversOf } from './http-request.ts';
@@ -58,6 +58,11 @@ interface Prepared {
 
 /** Error code if the scenario's own `request` function failed. */
 const REQUEST_FAILED = 'REQUEST_FAILED';
+
+/** Limit for all replies of one call that are kept for its check. */
+const MOST_KEPT_BYTES = 16 << 20;
+/** What a reply takes in memory besides its bytes, so that empty ones count too. */
+const BYTES_PER_REPLY = 100;
 
 /** Statuses that mean that the server refused the call without side effects. */
 const REFUSALS: ReadonlySet<grpcStatus> = new Set([
@@ -184,7 +189,7 @@ async function call(
     return { outcome: 'fail', code: REQUEST_FAILED, message: errorMessage(error) };
   }
   const messages: Buffer[] = [];
-  let replies = 0;
+  let [replies, keptBytes] = [0, 0];
   const channel = nextChannel();
   const result = await callGrpc({
     channel,
@@ -195,7 +200,16 @@ async function call(
     frames,
     onMessage(message) {
       checkMessage(message);
-      if (check !== undefined) messages.push(message);
+      if (replies > 0 && !method.replyStream) throw new FrameError('the server sent several replies, but the method has one');
+      if (check !== undefined) {
+        keptBytes += message.length + BYTES_PER_REPLY;
+        if (keptBytes > MOST_KEPT_BYTES)
+          throw new FrameError(
+            `the replies for the check exceed ${MOST_KEPT_BYTES >> 20} MiB; the option replies ends a call earlier`,
+            true,
+          );
+        messages.push(message);
+      }
       return ++replies === workload.replies;
     },
     timeoutMs,
@@ -203,18 +217,19 @@ async function call(
   });
   const line = { protocol: 'grpc', method: workload.method, url: channel.endpoint } as const;
   const exchange = { ...result.exchange, ...(tracer && { line, loopMs: tracer.loop.look(tracer.now()) }) };
-  const answer = answerOf({ ...result, exchange }, replies === 0 && !method.replyStream);
+  const answer = answerOf({ ...result, exchange }, replies, method);
   if (check === undefined || answer.outcome !== 'ok') return answer;
   const problem = await problemOf(check, method, messages);
   return problem === undefined ? answer : { ...answer, outcome: 'info', code: CHECK_FAILED, message: problem };
 }
 
-function answerOf({ code, message, wasSent, exchange }: GrpcResult, lacksReply: boolean): Answer {
+function answerOf({ code, message, isStated, wasSent, exchange }: GrpcResult, replies: number, { replyStream }: Method): Answer {
   if (code === grpcStatus.OK)
-    return lacksReply
+    return replies === 0 && !replyStream
       ? { outcome: 'info', code: 'INTERNAL', message: 'the server sent the status OK and no reply', exchange }
       : { outcome: 'ok', exchange };
-  const isRefusal = !wasSent || REFUSALS.has(code);
+  // A server that has replied has begun its work.
+  const isRefusal = !wasSent || (isStated === true && replies === 0 && REFUSALS.has(code));
   return {
     outcome: isRefusal ? 'fail' : 'info',
     code: known(grpcStatus[code], 'a status'),

@@ -54,7 +54,12 @@ export function reply(stream: ServerHttp2Stream, ...messages: readonly (string |
 
 export function refuse(stream: ServerHttp2Stream, status: number, message = ''): void {
   stream.respond(
-    { ':status': 200, 'grpc-status': String(status), 'grpc-message': encodeURIComponent(message) },
+    {
+      ':status': 200,
+      'content-type': 'application/grpc',
+      'grpc-status': String(status),
+      'grpc-message': encodeURIComponent(message),
+    },
     { endStream: true },
   );
 }
@@ -64,7 +69,7 @@ export interface GrpcCaller {
   readonly close: () => void;
 }
 
-export async function grpcCaller(address: string, workload: GrpcWorkload): Promise<GrpcCaller> {
+export async function grpcCaller(address: string, workload: GrpcWorkload, timeoutMs = 5_000): Promise<GrpcCaller> {
   const scenario = validateScenario(
     {
       name: 'calls',
@@ -84,6 +89,6 @@ export async function grpcCaller(address: string, workload: GrpcWorkload): Promi
   const request = scenario.loads['a']?.workload as ValidGrpc;
   const { signal } = new AbortController();
   const call = (iteration = 0, user = 0) =>
-    target.invoke({ load: 'a', kind: 'grpc', operation: request.method, request, iteration, user }, signal, 5_000);
+    target.invoke({ load: 'a', kind: 'grpc', operation: request.method, request, iteration, user }, signal, timeoutMs);
   return { call, close: () => target.close() };
 }

@@ -1,0 +1,90 @@
+// The status of a call, from the way in which its HTTP/2 stream ended. Follows gRPC for Go, on
+// which grpcurl is built.
+
+import { constants, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
+import { status as grpcStatus } from '@grpc/grpc-js';
+
+export interface Status {
+  readonly code: grpcStatus;
+  /** Explanation by the server, or of the problem. May be ''. */
+  readonly message: string;
+  /**
+   * Whether a gRPC server stated the code. Any other code says nothing about what the server did:
+   * a proxy may answer 404 after the server died in the call, because its error page is missing.
+   */
+  readonly isStated?: boolean;
+}
+
+export type ResponseHeaders = IncomingHttpHeaders & IncomingHttpStatusHeader;
+
+/** Characters of a server's text that are kept. */
+const MOST_CHARACTERS = 4_096;
+
+/** Source: gRPC's "HTTP to gRPC Status Code Mapping". All others are UNKNOWN. */
+const OF_HTTP: ReadonlyMap<number | undefined, grpcStatus> = new Map([
+  [400, grpcStatus.INTERNAL],
+  [401, grpcStatus.UNAUTHENTICATED],
+  [403, grpcStatus.PERMISSION_DENIED],
+  [404, grpcStatus.UNIMPLEMENTED],
+  [429, grpcStatus.UNAVAILABLE],
+  [502, grpcStatus.UNAVAILABLE],
+  [503, grpcStatus.UNAVAILABLE],
+  [504, grpcStatus.UNAVAILABLE],
+]);
+
+/** Source: "gRPC over HTTP2", section Errors, except for flow control. All others are INTERNAL. */
+const OF_RESET: ReadonlyMap<number, grpcStatus> = new Map([
+  [constants.NGHTTP2_FLOW_CONTROL_ERROR, grpcStatus.RESOURCE_EXHAUSTED],
+  [constants.NGHTTP2_REFUSED_STREAM, grpcStatus.UNAVAILABLE],
+  [constants.NGHTTP2_CANCEL, grpcStatus.CANCELLED],
+  [constants.NGHTTP2_ENHANCE_YOUR_CALM, grpcStatus.RESOURCE_EXHAUSTED],
+  [constants.NGHTTP2_INADEQUATE_SECURITY, grpcStatus.PERMISSION_DENIED],
+]);
+
+/** The status of an answer that is not gRPC, such as a proxy's error page. Undefined for gRPC. */
+export function statusOfOtherAnswer(headers: ResponseHeaders): Status | undefined {
+  const { ':status': status, 'content-type': type } = headers;
+  if (status === 200 && /^application\/grpc($|[+;])/.test(type ?? '')) return undefined;
+  // The mapping is only for answers without a status. Proxies can be set up to add one.
+  const { code, message, isStated } = statusOfTrailers(headers);
+  if (isStated === true && code !== grpcStatus.OK) return { code, message };
+  const content = type === undefined ? 'no content type' : `the content type ${shortened(type)}`;
+  return {
+    code: OF_HTTP.get(status) ?? grpcStatus.UNKNOWN,
+    message: `the server answered with HTTP status ${status} and ${content}`,
+  };
+}
+
+/** @param trailers or the headers, if nothing follows them */
+export function statusOfTrailers({ 'grpc-status': status, 'grpc-message': text }: IncomingHttpHeaders): Status {
+  if (status === undefined) return { code: grpcStatus.UNKNOWN, message: 'the server ended the call without a status' };
+  if (!/^\d{1,9}$/.test(status.toString()))
+    return { code: grpcStatus.INTERNAL, message: `the server's status is not a number: '${shortened(status.toString())}'` };
+  const code = Number(status);
+  return {
+    code: code in grpcStatus ? code : grpcStatus.UNKNOWN,
+    message: shortened(decoded(text?.toString() ?? '')),
+    isStated: true,
+  };
+}
+
+/** @param code HTTP/2's error code, which is 0 for a stream that just ended */
+export function statusOfReset(code: number): Status {
+  if (code === constants.NGHTTP2_CANCEL) return { code: grpcStatus.CANCELLED, message: 'the server cancelled the call' };
+  const how = code === constants.NGHTTP2_NO_ERROR ? 'without trailers' : `with the HTTP/2 error ${code} and no status`;
+  const other = code > constants.NGHTTP2_HTTP_1_1_REQUIRED ? grpcStatus.UNKNOWN : grpcStatus.INTERNAL;
+  return { code: OF_RESET.get(code) ?? other, message: `the server ended the call ${how}` };
+}
+
+/** grpc-message is percent-encoded. */
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+function shortened(text: string): string {
+  return text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS)}… (cut)`;
+}
