@@ -23,7 +23,7 @@ import { silenceProblems } from './load/silences.ts';
 import { StepRecorder } from './load/step-recorder.ts';
 import { LiveThresholds } from './load/thresholds.ts';
 import type { MetricsSource } from './metrics/metrics-server.ts';
-import { RunMetrics } from './metrics/run-metrics.ts';
+import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from './metrics/run-metrics.ts';
 import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from './result/schema.ts';
 import { type Measured, provisionalResult } from './run-result.ts';
 import type { RunTraces } from './run-traces.ts';
@@ -35,7 +35,6 @@ import { operationNames, type ValidScenario } from './scenario/valid-scenario.ts
 import type { Cluster } from './systems/cluster.ts';
 import type { ClusterWatch } from './systems/cluster-watch.ts';
 import { factsOf } from './systems/kinds/registry.ts';
-import type { Launched } from './systems/system-kind.ts';
 import type { SpanSource } from './traces/span-sources.ts';
 
 export interface ScenarioProgress {
@@ -65,7 +64,7 @@ export interface MeasurementOptions {
 export interface MeasuredParts {
   readonly cluster: Cluster;
   /** Endpoints of the system's metrics. */
-  readonly metrics: Launched['metrics'];
+  readonly metrics: readonly MetricsEndpoint[];
   /** Folder of the scenario's files. */
   readonly folder: string;
   readonly watch: ClusterWatch;
@@ -78,9 +77,10 @@ export interface MeasuredParts {
 
 const PROGRESS_EVERY_MS = 100;
 
-/** Runs load and faults to their end. The scenario's clock starts with this call. */
+/** Runs load and faults to their end. The scenario's clock starts after a first scrape. */
 export async function measure(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts): Promise<Measured> {
-  const measurement = new Measurement(scenario, options, parts);
+  const metrics = await withFirstScrapes(parts.metrics, options.clock);
+  const measurement = new Measurement(scenario, options, { ...parts, metrics });
   return measurement.run();
 }
 
@@ -178,6 +178,7 @@ class Measurement {
       generators: () => generators.metrics,
       folder,
       endpoints: metrics,
+      cluster,
       clock: this.#options.clock,
     });
   }
@@ -290,6 +291,7 @@ class Measurement {
       startedWallMs: this.#startedWallMs,
       durationMs: load.durationMs,
       metricsPath: this.#metrics.path,
+      metricsNotes: this.#metrics.notes,
       finalReads: load.finalReads,
       aborted: this.#crossed.signal.aborted,
       warmUp: this.#parts.warmUp ?? this.#warmUp.report,

@@ -45,6 +45,8 @@ export interface Measured {
   readonly durationMs: number;
   /** Path of the file with the recorded metrics of all processes. */
   readonly metricsPath: string;
+  /** What is missing in the record of the metrics, and why. */
+  readonly metricsNotes: readonly string[];
   readonly finalReads: readonly PlannedOperation[];
   /** Whether a threshold with abortOnFail ended the run. */
   readonly aborted: boolean;
