@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
 import { MISMATCH, type NewHistoryEvent } from '../history/event.ts';
-import { HistoryWriter } from '../history/writer.ts';
+import { HistoryWriteError, HistoryWriter } from '../history/writer.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { Call } from '../scenario/workloads/action.ts';
 import { workloadKind } from '../scenario/workloads/registry.ts';
@@ -15,6 +15,7 @@ const FINAL_PROCESS = 1_000_000_000;
 export class HistorySink {
   readonly #writers: ReadonlyMap<string, HistoryWriter>;
   #finalProcess = FINAL_PROCESS;
+  #failure: HistoryWriteError | undefined;
 
   private constructor(writers: ReadonlyMap<string, HistoryWriter>) {
     this.#writers = writers;
@@ -42,7 +43,7 @@ export class HistorySink {
   readonly record = (event: LoadEvent): void => {
     const { operation } = event;
     if (operation.kind !== 'call') return;
-    this.#writers.get(operation.workload)?.append({
+    this.#append(operation.workload, {
       process: event.process,
       type: event.type,
       ...whatOf(operation),
@@ -55,10 +56,9 @@ export class HistorySink {
 
   /** Records an operation after the load, which `invoke` carries out. */
   async final(operation: Call, nowMs: () => number, invoke: () => Promise<Answer>): Promise<Answer> {
-    const writer = this.#writers.get(operation.workload);
     const record = (type: NewHistoryEvent['type'], value: unknown): void => {
       const timeNs = Math.round(nowMs() * 1e6);
-      writer?.append({ process: this.#finalProcess, type, ...whatOf(operation), value, timeNs });
+      this.#append(operation.workload, { process: this.#finalProcess, type, ...whatOf(operation), value, timeNs });
     };
     record('invoke', operation.value ?? null);
     const answer = await invoke();
@@ -68,8 +68,21 @@ export class HistorySink {
     return answer;
   }
 
+  /** @throws HistoryWriteError if a history is incomplete */
   async close(): Promise<void> {
     await Promise.all([...this.#writers.values()].map((writer) => writer.close()));
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  /** A full disk ends the histories, but not the load. */
+  #append(kind: string, event: NewHistoryEvent): void {
+    if (this.#failure !== undefined) return;
+    try {
+      this.#writers.get(kind)?.append(event);
+    } catch (error) {
+      if (!(error instanceof HistoryWriteError)) throw error;
+      this.#failure = error;
+    }
   }
 }
 
