@@ -101,7 +101,9 @@ export function targetOf(invocation: Invocation): System | undefined {
         ...(tokenFile !== undefined && { tokenFile }),
         endpoints: all(invocation, 'endpoint'),
         httpEndpoints: all(invocation, 'http-endpoint'),
-        protocol: choice(invocation, 'protocol', ['windtunnel', 'etcd'], 'windtunnel'),
+        ...(invocation.options['protocol'] !== undefined && {
+          protocol: choice(invocation, 'protocol', ['windtunnel', 'etcd'], 'windtunnel'),
+        }),
       });
     }
     default:

@@ -4,6 +4,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { formatDuration } from '../runtime/duration.ts';
+import { errorMessage } from '../runtime/error-message.ts';
 import { Random } from '../runtime/random.ts';
 import { makeTemporaryFolder } from '../runtime/temporary-folder.ts';
 import { checkHistories, checkNodes, uncheckedHistories } from './check/check-histories.ts';
@@ -14,10 +15,13 @@ import { Generators, type Histories } from './generate/generators.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
 import { readMemberSeries } from './metrics/member-metrics.ts';
 import type { CheckResult, ScenarioResult } from './result/schema.ts';
+import { rememberSecretsOf } from './result/secrets.ts';
 import { type Measured, resultOf, withFault } from './run-result.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
-import { folderOf, needsFaultControl, type ValidScenario } from './scenario/valid-scenario.ts';
-import { type Cluster, LaunchError } from './systems/cluster.ts';
+import { folderOf, isChecked, needsFaultControl, type ValidScenario } from './scenario/valid-scenario.ts';
+import { variablesReadBy } from './scenario/variables.ts';
+import { askedFor } from './systems/asked-for.ts';
+import { LaunchError } from './systems/cluster.ts';
 import { ClusterWatch } from './systems/cluster-watch.ts';
 import { launch } from './systems/launch.ts';
 import { factsOf } from './systems/kinds/registry.ts';
@@ -56,6 +60,7 @@ const CHECK_TIME_LIMIT_MS = 60_000;
  */
 export async function runScenario(scenario: ValidScenario, options: RunScenarioOptions): Promise<ScenarioResult> {
   const { clock, signal, onStep } = options;
+  rememberSecretsOf(scenario, scenario.module === undefined ? [] : variablesReadBy(scenario.module, process.env));
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using cleanup = new AsyncDisposableStack();
@@ -72,11 +77,12 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const { cluster, addresses, metrics, watch } = launched;
   const generators = await startGenerators(scenario, folder, options, agents, launched);
   cleanup.defer(() => generators.terminate());
-  const nodeSpans = traces === undefined ? [] : await nodeSpansOf(system, cluster, addresses);
+  const nodeSpans = traces === undefined || !askedFor(scenario).protocol ? [] : await nodeSpansOf(system, cluster, addresses);
   cleanup.defer(() => nodeSpans.forEach((node) => node.close()));
 
   // Without a warm-up, a cold start is measured. A running system gets no extra tables.
-  const isWarmedUp = system.hasTablesToWarmUp && scenario.warmupMs > 0 && scenario.warmupLimitMs > 0;
+  const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
+  const isWarmedUp = system.hasTablesToWarmUp && wantsWarmUp && scenario.warmupLimitMs > 0;
   if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
   const warmUp = isWarmedUp ? await generators.warmUp(signal) : undefined;
   await options.beforeLoad?.();
@@ -86,12 +92,15 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const measured = await measure(scenario, options, parts);
 
   if (traces) onStep('collecting traces');
+  const notes: string[] = [];
   // Every process that holds spans must still run here.
-  const kept = await traces?.finish({
-    statistics: measured.recorder.statistics(),
-    faults: measured.faults,
-    isAborted: signal.aborted,
-  });
+  const kept = await traces
+    ?.finish({
+      statistics: measured.recorder.statistics(),
+      faults: measured.faults,
+      isAborted: signal.aborted,
+    })
+    .catch((error: unknown) => void notes.push(`the traces could not be kept: ${errorMessage(error)}`));
   // Ctrl-C skips the final reads. They still run if a threshold ended the load.
   if (!signal.aborted && generators.failures.length === 0) {
     onStep('reading everything back');
@@ -99,12 +108,17 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     if (problem !== undefined) measured.invalid.push(problem);
   }
   onStep('completing the history');
-  const histories = await generators.close();
+  const histories = await generators.close().catch((error: unknown): EndedRun['histories'] => ({
+    files: [],
+    complete: false,
+    traces: [],
+    problem: `the histories could not be completed: ${errorMessage(error)}`,
+  }));
   if (system.isLaunched) onStep('stopping the system');
   await cluster.stop();
 
   onStep('checking the history');
-  return judge(scenario, options, { ...launched, agents, generators, traces, kept, histories, measured });
+  return judge(scenario, options, { ...launched, agents, generators, traces, kept, histories, measured, notes });
 }
 
 interface EndedRun extends StartedSystem {
@@ -112,13 +126,16 @@ interface EndedRun extends StartedSystem {
   readonly generators: Generators;
   readonly traces: RunTraces | undefined;
   readonly kept: Awaited<ReturnType<RunTraces['finish']>> | undefined;
-  readonly histories: Histories;
+  /** `problem` says why there are no files. */
+  readonly histories: Histories & { readonly problem?: string };
   readonly measured: Measured;
+  /** What was cut or could not be kept. */
+  readonly notes: string[];
 }
 
 /** Checks what a run left behind, and makes its result. */
 async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: EndedRun): Promise<ScenarioResult> {
-  const { cluster, metrics, watch, agents, generators, traces, kept, histories, measured } = run;
+  const { cluster, metrics, watch, agents, generators, traces, kept, histories, measured, notes } = run;
   const { failures } = generators;
   measured.invalid.push(...failures, ...agentProblems(agents));
   const traceCounts = [
@@ -128,12 +145,12 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   ];
   const allTraces = kept && options.traces && withLosses(kept, traceCounts, options.traces);
   const historyFiles = histories.files.map((path) => relative(options.folder, path));
-  return resultOf(scenario, {
+  const result = resultOf(scenario, {
     ...measured,
     seed: options.seed,
     nodes: cluster.nodes.map((node) => node.id),
     watch,
-    checks: await checkAnswers(scenario, options, { histories, historyFiles, cluster, measured }),
+    checks: await checkAnswers(scenario, options, { histories, historyFiles, cluster, measured, notes }),
     interrupted: options.signal.aborted,
     ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
     ...(allTraces && { traces: allTraces }),
@@ -142,6 +159,9 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
     metricsFile: relative(options.folder, measured.metricsPath),
     memberSeries: await readMemberSeries(measured.metricsPath, metrics, scenario.thresholds, measured.startedWallMs),
   });
+  const cutLogs = cluster.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
+  const all = [...new Set([...(result.notes ?? []), ...cutLogs, ...notes])];
+  return all.length === 0 ? result : { ...result, notes: all };
 }
 
 interface StartedSystem extends Pick<Launched, 'cluster' | 'addresses' | 'metrics'> {
@@ -160,6 +180,7 @@ async function startSystem(
   cleanup.defer(() => rm(dataFolder, { recursive: true, force: true }));
   const { name, system, module, faults, nemesis } = scenario;
   const { cluster, addresses, metrics } = await launch(system, {
+    askedFor: askedFor(scenario),
     clusterId: `${name}-${seed}`,
     seed,
     folder: options.systemFolder ?? folderOf(module),
@@ -197,30 +218,37 @@ async function startGenerators(
   }
 }
 
-interface Answers {
-  readonly histories: Histories;
+interface Answers extends Pick<EndedRun, 'histories' | 'cluster' | 'measured' | 'notes'> {
   /** Relative to the folder of run.json. */
   readonly historyFiles: readonly string[];
-  readonly cluster: Cluster;
-  readonly measured: Measured;
 }
 
 async function checkAnswers(
   scenario: ValidScenario,
   { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS }: RunScenarioOptions,
-  { histories: { files, complete }, historyFiles, cluster, measured }: Answers,
+  { histories: { files, complete, problem }, historyFiles, cluster, measured, notes }: Answers,
 ): Promise<CheckResult[]> {
   // If a write is missing in a history, its value looks as if nobody had written it.
   const answers = complete
-    ? await checkHistories(scenario, files, { timeLimitMs, clock })
-    : uncheckedHistories(files, 'a generator failed, so its history may lack operations');
+    ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>
+        uncheckedHistories(files, `the histories could not be checked: ${errorMessage(error)}`),
+      )
+    : uncheckedHistories(
+        problem === undefined ? files : checkedKinds(scenario),
+        problem ?? 'a generator failed, so its history may lack operations',
+      );
   // Only our own nodes report what they applied and when they became leader.
   const events = cluster.events.filter(
     (event) => event.type !== 'traces' && event.type !== 'got-snapshot' && event.type !== 'log-cut',
   );
   const nodes = factsOf(scenario.system).hasOurNodes ? checkNodes(events, clock) : [];
-  return writeViolations(
-    [...answers, ...nodes].map((check) => withFault(check, measured.faults)),
-    { folder, scenario: scenario.name, seed, historyFiles },
-  );
+  const checks = [...answers, ...nodes].map((check) => withFault(check, measured.faults));
+  return writeViolations(checks, { folder, scenario: scenario.name, seed, historyFiles }).catch((error: unknown) => {
+    notes.push(`violations are explained in the result only: ${errorMessage(error)}`);
+    return checks;
+  });
+}
+
+function checkedKinds({ loads }: ValidScenario): string[] {
+  return [...new Set(Object.values(loads).flatMap(({ workload }) => (isChecked(workload) ? [workload.kind] : [])))];
 }

@@ -3,6 +3,7 @@
 import type { Profiler } from 'node:inspector';
 import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
 import { conclude, type CutShort, isHarmless, type Judgement, LOOKS } from '../compare/gate-rule.ts';
 import { known } from '../../runtime/assert.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
@@ -12,6 +13,7 @@ import { perOperation } from '../result/comparison.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/files.ts';
 import { type Gate, GATE_VERSION, type GateRatios, type GateSubject } from '../result/gate.ts';
+import { commandWithoutSecrets } from '../result/secrets.ts';
 import { accept, acceptancesBetween, readAccepted } from './accepted.ts';
 import { pinnableCores } from './cores.ts';
 import { SIDES } from './duet.ts';
@@ -135,7 +137,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     status: signal.aborted ? 'interrupted' : 'complete',
     startedAt: new Date(startedWallMs).toISOString(),
     finishedAt: new Date(clock.wallTime()).toISOString(),
-    command: [...options.command],
+    command: commandWithoutSecrets(options.command),
     environment,
     base: sideOf(trees.base, options.base),
     head: sideOf(trees.head, options.head),
@@ -246,8 +248,10 @@ function verdictOf(
   { error, idle, disturbed }: Pick<Series, 'error' | 'idle' | 'disturbed'>,
   concluded: ReturnType<typeof conclude>,
 ): Pick<GateSubject, 'verdict' | 'reason'> {
-  if (error !== undefined) return { verdict: idle ? 'same' : 'failed', reason: error };
-  return concluded.verdict === 'undecided' && disturbed !== undefined ? { ...concluded, reason: disturbed } : concluded;
+  if (error !== undefined) return { verdict: idle ? 'same' : 'failed', reason: hideSecrets(error) };
+  return concluded.verdict === 'undecided' && disturbed !== undefined
+    ? { ...concluded, reason: hideSecrets(disturbed) }
+    : concluded;
 }
 
 /** States ratio and interval as HEAD / BASE. The judgement is of how much worse HEAD got. */

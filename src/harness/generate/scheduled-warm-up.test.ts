@@ -44,7 +44,7 @@ test('nothing that succeeds is nothing to wait for', () => {
 
 test('what has its time in the schedule keeps it: faults, and a cluster that was warmed up before', () => {
   expect(warmUp(FALLING, { system: reference() })).toEqual({ endMs: 2_000, report: undefined });
-  const system = external({ services: { api: ['127.0.0.1:1'] }, processes: { api: 4711 } });
+  const system = external({ services: { api: ['127.0.0.1:1'] }, processes: { api: 4711 }, protocol: 'windtunnel' });
   const faults: Scenario['faults'] = [{ kind: 'crash', target: 'api', at: '5s', duration: '1s' }];
   expect(warmUp(FALLING, { system, faults })).toEqual({ endMs: 2_000, report: undefined });
 });

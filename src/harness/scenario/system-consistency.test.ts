@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { ScenarioError } from './options.ts';
 import { etcd, external, reference, type System } from './scenario.ts';
 import { validateScenario, withOverrides } from './validate.ts';
@@ -120,6 +120,21 @@ describe('an external target', () => {
   });
 });
 
+test("the addresses of services do not say that they speak the protocol of Windtunnel's nodes", () => {
+  const services = { kv: ['127.0.0.1:1'] };
+  expect(problems(external({ services }))).toEqual([expect.stringContaining('workload.client is missing')]);
+  expect(problems(external({ services, protocol: 'windtunnel' }))).toEqual([]);
+  expect(problems(external({ services, protocol: 'etcd', metrics: { db: '/metrics' } }))).toEqual([
+    expect.stringContaining('metrics.db: is not among the services'),
+  ]);
+});
+
+test('processes cannot be paused outside Linux', () => {
+  using _platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+  const pause = { kind: 'pause', target: 'n1', at: '3s', duration: '1s' };
+  expect(problems(reference(), [pause])).toEqual([expect.stringContaining('faults[0] (pause) needs Linux')]);
+});
+
 describe('the command line names another system', () => {
   const own = (faults: readonly object[] = [], more?: object) => validateScenario(scenario(faults, undefined, more), 'aimed');
   const aimedAt = (system: System, faults?: readonly object[]) => withOverrides(own(faults), { system }).system;
@@ -130,7 +145,7 @@ describe('the command line names another system', () => {
     expect(withOverrides(own(), {}).system).toEqual(ours);
     expect(aimedAt(etcd())).toEqual({ kind: 'etcd', nodes: 3, links: true, binary: 'etcd' });
     expect(aimedAt(reference({ compose: 'p' }))).toEqual({ ...ours, compose: 'p' });
-    expect(aimedAt(external({ endpoints: ['a:1'] }))).toEqual({
+    expect(aimedAt(external({ endpoints: ['a:1'] }))).toMatchObject({
       kind: 'external',
       endpoints: ['a:1'],
       httpEndpoints: [],

@@ -5,6 +5,8 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { formatDuration } from '../../runtime/duration.ts';
+import { secretsOfEnvironment } from '../../runtime/hidden-values.ts';
+import { rememberSecrets } from '../../runtime/secrets.ts';
 import type { ValidComposeFile } from './compose-file.ts';
 import type { ExternalMember, ValidExternal } from './external.ts';
 import { LaunchError } from './cluster.ts';
@@ -55,6 +57,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
       project,
     );
   const model = parseComposeModel(await run(file, 'config'));
+  for (const { environment = {} } of Object.values(model.services ?? {})) rememberSecrets(secretsOfEnvironment(environment));
   await checkServices(model, system);
   const copies = new MountCopies();
   const guard = new Guard();
@@ -76,7 +79,15 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     await Promise.all(members.map((member) => isReady(member, options)));
     const services = Object.fromEntries(members.map(({ name, address }) => [name, [address]]));
     const endpoints = members.slice(-1).map(({ address }) => address);
-    const found = { kind: 'external', protocol: 'windtunnel', services, endpoints, httpEndpoints: endpoints, members } as const;
+    const found = {
+      kind: 'external',
+      protocol: 'windtunnel',
+      services,
+      endpoints,
+      httpEndpoints: endpoints,
+      members,
+      metrics: system.metrics,
+    } as const;
     const cluster = new ComposeFileSystem({ ...options, system: found }, engine, remove);
     return { cluster: await startedOrStopped(cluster, () => cluster.find()), system: found };
   } catch (error) {

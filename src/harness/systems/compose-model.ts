@@ -15,6 +15,7 @@ export interface ComposeService {
   pull_policy?: string;
   provider?: unknown;
   container_name?: string;
+  environment?: Record<string, unknown>;
   labels?: Labels;
   volumes?: ComposeMount[];
   volumes_from?: string[];

@@ -89,7 +89,8 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
       .withLabels({ ...labels })
       .withNetworkMode(network)
       .withEnvironment(Object.fromEntries(given));
-    if (service.command !== undefined) container.withCommand([...valueFor('command', command, service.command, member)]);
+    if (service.command !== undefined)
+      container.withCommand([...this.noted(valueFor('command', command, service.command, member))]);
     const { createOpts, hostConfig } = container as unknown as Inside;
     Object.assign(createOpts, {
       // withNetworkAliases would also leave the container in the default network.

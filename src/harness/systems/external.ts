@@ -2,6 +2,10 @@
 
 import { z } from 'zod';
 import { matching, oneOf, options, text } from '../scenario/options.ts';
+import { isOwnNodeHere } from './own-node-here.ts';
+
+/** A path such as '/metrics' of the servers that requests go to, or a path for each service. */
+export type MetricsPaths = string | Readonly<Record<string, string>>;
 
 export interface ExternalOptions {
   /**
@@ -25,8 +29,13 @@ export interface ExternalOptions {
   readonly endpoints?: readonly string[];
   /** host:port of HTTP servers. Default: the last service. */
   readonly httpEndpoints?: readonly string[];
-  /** Protocol of the gRPC servers. Default 'windtunnel'. */
+  /**
+   * Protocol of the gRPC servers, for workloads without a client of their own. Default:
+   * 'windtunnel' if `endpoints` is given, else none.
+   */
   readonly protocol?: 'windtunnel' | 'etcd';
+  /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
+  readonly metrics?: MetricsPaths;
   /** PEM file of the CA that signed the certificates of Windtunnel's nodes. Default: no TLS. */
   readonly ca?: string;
   /** File with the token that Windtunnel's nodes require. Default: none. */
@@ -45,12 +54,22 @@ export function external(system: ExternalOptions = {}): External {
   return { ...system, kind: 'external' };
 }
 
+/** Key of what only the launching thread needs. Results and generators skip symbols. */
+export const says: unique symbol = Symbol('says');
+
 export interface ValidExternal {
   readonly kind: 'external';
   readonly services: Readonly<Record<string, readonly string[]>>;
   readonly endpoints: readonly string[];
   readonly httpEndpoints: readonly string[];
   readonly protocol: 'windtunnel' | 'etcd';
+  /** What the scenario says besides addresses. */
+  readonly [says]?: {
+    /** 'assumed': the servers may be Windtunnel's nodes, which a workload then has to say. */
+    readonly protocol: 'named' | 'assumed' | 'unknown';
+    readonly httpEndpoints: boolean;
+  };
+  readonly metrics?: MetricsPaths | undefined;
   readonly ca?: string | undefined;
   readonly tokenFile?: string | undefined;
   /** The members of all services. */
@@ -79,6 +98,15 @@ const addresses = () => z.array(address(), 'must be a list of addresses');
 const byMember = <T extends z.ZodType>(what: T, message: string) => z.record(z.string(), what, message).default({});
 const PROCESS = "must be a process id > 1, or the path of a file that holds it, such as '/run/postgresql/15-main.pid'";
 
+const METRICS = "must be a path such as '/metrics', or one for each service, such as { api: '/metrics' }";
+const metricsPath = () => z.string(METRICS).startsWith('/', METRICS);
+export const metricsPaths = () => z.union([metricsPath(), z.record(z.string(), metricsPath())], METRICS).optional();
+
+/** Names in `metrics` that are not among `services`. */
+export function strangersIn(metrics: MetricsPaths | undefined, services: object): string[] {
+  return typeof metrics === 'object' ? Object.keys(metrics).filter((name) => !Object.hasOwn(services, name)) : [];
+}
+
 export const externalSchema = options({
   kind: z.literal('external'),
   services: byMember(
@@ -96,10 +124,11 @@ export const externalSchema = options({
   ),
   endpoints: addresses().optional(),
   httpEndpoints: addresses().optional(),
-  protocol: oneOf('windtunnel', 'etcd').default('windtunnel'),
+  protocol: oneOf('windtunnel', 'etcd').optional(),
+  metrics: metricsPaths(),
   ca: text('a path').optional(),
   tokenFile: text('a path').optional(),
-}).transform(({ processes, containers, start, endpoints, httpEndpoints, ...same }, context): ValidExternal => {
+}).transform(({ processes, containers, start, endpoints, httpEndpoints, protocol, ...same }, context): ValidExternal => {
   const members = Object.entries(same.services).flatMap(([service, all]) =>
     all.map((each, at): ExternalMember => {
       const name = all.length === 1 ? service : `${service}-${at + 1}`;
@@ -118,6 +147,19 @@ export const externalSchema = options({
     refuse(['processes', name], 'is a container too: name it once');
   for (const name of Object.keys(start).filter((each) => !Object.hasOwn(processes, each)))
     refuse(['start', name], 'applies only to a member that is named in processes');
+  for (const name of strangersIn(same.metrics, same.services)) refuse(['metrics', name], 'is not among the services');
   const last = Object.values(same.services).at(-1) ?? [];
-  return { ...same, endpoints: endpoints ?? last, httpEndpoints: httpEndpoints ?? last, members };
+  const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);
+  const said = {
+    protocol: protocol !== undefined ? 'named' : mayBeOurs() ? 'assumed' : 'unknown',
+    httpEndpoints: httpEndpoints !== undefined,
+  } as const;
+  return {
+    ...same,
+    protocol: protocol ?? 'windtunnel',
+    [says]: said,
+    endpoints: endpoints ?? last,
+    httpEndpoints: httpEndpoints ?? last,
+    members,
+  };
 });

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { rememberSecrets } from '../../runtime/secrets.ts';
 import { LogFile } from './log-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'windtunnel-log-'));
@@ -20,6 +21,12 @@ test('a log adds to its file', async () => {
   const path = join(folder, 'new/a.log');
   expect([...(await notesOf(path, ['a', 'b'])), ...(await notesOf(path, ['c']))]).toEqual([]);
   expect(readFileSync(path, 'utf8')).toBe('a\nb\nc\n');
+});
+
+test('a log hides secrets, before and after a cut', async () => {
+  rememberSecrets(['correct-horse']);
+  await notesOf(join(folder, 'secret.log'), ['a correct-horse', 'b correct-horse'], 20);
+  expect(readFileSync(join(folder, 'secret.log'), 'utf8')).toMatch(/^a \*\*\*\n.*\nb \*\*\*\n$/);
 });
 
 test('a log at its limit keeps its beginning and its end, and says so once', async () => {

@@ -1,8 +1,10 @@
 // The log of a program. It never throws and never grows without end: it is cut, with a note.
+// Secrets are hidden, because logs lie beside results that people share.
 
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
 
 export interface LogFileOptions {
   /** Receives a sentence, once, when the log is cut. Default: `sayCut`. */
@@ -55,7 +57,7 @@ export class LogFile {
       this.#queue(this.#mark);
     }
     this.#end += text;
-    if (this.#end.length > 2 * KEPT_END) this.#end = this.#end.slice(-KEPT_END);
+    if (this.#end.length > 2 * KEPT_END) this.#end = lastLinesOf(this.#end);
   }
 
   /** Adds the last lines to a log that was cut, if there is room. Never rejects. */
@@ -63,7 +65,7 @@ export class LogFile {
     await this.#writing;
     const file = this.#file;
     this.#file = undefined;
-    await file?.appendFile(this.#end.slice(-KEPT_END)).catch(() => {});
+    await file?.appendFile(hideSecrets(lastLinesOf(this.#end))).catch(() => {});
     await file?.close().catch(() => {});
   }
 
@@ -86,11 +88,11 @@ export class LogFile {
   async #flush(): Promise<void> {
     const text = this.#waiting;
     this.#waiting = '';
-    if (text !== '') await this.#file?.appendFile(text).catch((error: unknown) => this.#fail(error, text));
+    if (text !== '') await this.#file?.appendFile(hideSecrets(text)).catch((error: unknown) => this.#fail(error, text));
   }
 
   async #fail(cause: unknown, unwritten = ''): Promise<void> {
-    this.#end = `${unwritten}${this.#waiting}${this.#end}`.slice(-KEPT_END);
+    this.#end = lastLinesOf(`${unwritten}${this.#waiting}${this.#end}`);
     this.#waiting = '';
     this.#cut(`it cannot be written (${errorMessage(cause)})`);
     await this.#giveRoom().catch(() => {});
@@ -109,4 +111,9 @@ export class LogFile {
     if (this.#reason === undefined) this.#onCut(`the log ${this.#path} is cut, because ${reason}`);
     this.#reason = reason;
   }
+}
+
+/** Keeps whole lines, because half a secret would not be recognised. */
+function lastLinesOf(text: string): string {
+  return text.length <= KEPT_END ? text : text.slice(text.indexOf('\n', text.length - KEPT_END) + 1);
 }

@@ -16,6 +16,7 @@ import { type BodyEnd, ChildBody, endingOf, type ServerBody } from './server-bod
 import { indented, ServiceMember, type ServiceMemberOptions } from './service-member.ts';
 import { adviceFor } from './start-advice.ts';
 import { type SystemUser, userFor } from './system-user.ts';
+import { inheritedEnvironment } from './tracing-environment.ts';
 
 export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember, ServiceDefinition> {
   /** Base folder for relative paths. */
@@ -97,7 +98,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const variables = this.#environment();
     const program = findProgram(words[0] as string, variables['PATH'] ?? '', folder);
     if (program === undefined) throw new LaunchError(this.#noProgram(words[0] as string, folder));
-    this.log(`$ ${words.join(' ')}`);
+    this.log(`$ ${this.noted(words).join(' ')}`);
     const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, program, ...words.slice(1)] };
     const user = this.#user && { uid: this.#user.uid, gid: this.#user.gid };
     const body = new ChildBody({ ...command, environment: variables, folder, user, mark: this.#mark }, this.clock);
@@ -109,7 +110,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
   #environment(): Readonly<Record<string, string | undefined>> {
     const user = this.#user && { HOME: this.#user.home, USER: this.#user.name, LOGNAME: this.#user.name };
     return {
-      ...process.env,
+      ...inheritedEnvironment(process.env, this.#options.environment),
       PATH: widened(process.env['PATH']),
       ...user,
       PORT: String(this.#options.member.port),

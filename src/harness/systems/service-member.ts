@@ -1,6 +1,8 @@
 // One member of a service, as a program or a container.
 
 import { formatDuration } from '../../runtime/duration.ts';
+import { secretsOfEnvironment, shownUrl } from '../../runtime/hidden-values.ts';
+import { rememberSecrets } from '../../runtime/secrets.ts';
 import { type CommonDefinition, environment, type Member } from './services.ts';
 import { valueFor } from './member-values.ts';
 import { Readiness } from './readiness.ts';
@@ -52,7 +54,15 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     const { member, service, environment: common } = this.#options;
     const own = service.env === undefined ? {} : valueFor('env', environment, service.env, member);
     const texts = Object.entries(own).map(([name, value]) => [name, value === undefined ? value : String(value)] as const);
+    rememberSecrets(secretsOfEnvironment(Object.fromEntries(texts)));
     return { ...common, ...Object.fromEntries(texts) };
+  }
+
+  /** Returns `words`, after it has remembered the credentials in their URLs. */
+  protected noted(words: readonly string[]): readonly string[] {
+    for (const url of words.flatMap((word) => word.match(/[a-z][a-z\d+.-]{0,30}:\/\/\S+/gi) ?? []))
+      shownUrl(url, (secret) => rememberSecrets([secret]));
+    return words;
   }
 
   protected serves(signal: AbortSignal): Promise<void> {

@@ -21,6 +21,15 @@ export type Lacks = Readonly<Partial<Record<Capability, string>>>;
 
 export const NO_PACKET_DELAY = 'needs pods and Chaos Mesh: kubernetes({ chaosMesh: true })';
 
+/** What members lack that are processes of this machine. */
+export function lacksOfLocalProcesses(): Lacks {
+  const { platform } = process;
+  if (platform === 'linux') return {};
+  return {
+    pausing: `needs Linux, whose /proc proves that a process is stopped; this is ${platform}. Containers can be paused anywhere`,
+  };
+}
+
 /** What is known before the system runs. */
 export interface SystemFacts {
   /** Name in results and messages. */
@@ -34,6 +43,8 @@ export interface SystemFacts {
   readonly lacks: Lacks;
   /** Protocol of its gRPC servers, if workloads have a client for it. */
   readonly speaks?: 'sql' | 'etcd' | undefined;
+  /** Whether `speaks` is only a default, so that the servers may as well be others. */
+  readonly isProtocolAssumed?: boolean;
   /** Whether it runs Windtunnel's own nodes, which report what they apply and when they lead. */
   readonly hasOurNodes: boolean;
   /**
@@ -53,7 +64,17 @@ export interface SystemFacts {
   readonly httpEndpoints?: readonly string[];
 }
 
+/** What a scenario allows besides its scheduled requests. */
+export interface AskedFor {
+  /** It names or uses the protocol of Windtunnel's nodes or etcd, so their telemetry is read. */
+  readonly protocol: boolean;
+  /** A threshold needs the members' metrics. */
+  readonly metrics: boolean;
+}
+
 export interface LaunchContext {
+  /** Default: nothing. */
+  readonly askedFor?: AskedFor;
   /** Distinguishes this run's processes and containers from those of other runs. */
   readonly clusterId: string;
   /** Seed for jitter and loss on the links. */

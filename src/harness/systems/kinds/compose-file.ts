@@ -34,6 +34,6 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const load = () => import('../compose-launcher.ts');
     const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);
     const { cluster, system: found } = await launchComposeFile({ ...context, system });
-    return launchedExternal(cluster, found);
+    return launchedExternal(cluster, found, context.askedFor);
   },
 };

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { options, text } from '../../scenario/options.ts';
-import { launchedNodes, NO_PACKET_DELAY, type SystemKind } from '../system-kind.ts';
+import { lacksOfLocalProcesses, launchedNodes, NO_PACKET_DELAY, type SystemKind } from '../system-kind.ts';
 import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from './nodes.ts';
 
 export interface EtcdOptions {
@@ -42,6 +42,7 @@ export const etcdKind: SystemKind<ValidEtcd> = {
     isLaunched: true,
     lacks: {
       ...lacksLinks(system),
+      ...lacksOfLocalProcesses(),
       'data-folder':
         'is not available with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
       clock: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set',

@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster.ts';
-import { externalSchema, type ValidExternal } from '../external.ts';
-import type { Capability, Launched, SystemKind } from '../system-kind.ts';
+import { externalSchema, says, type ValidExternal } from '../external.ts';
+import { type AskedFor, type Capability, lacksOfLocalProcesses, type Launched, type SystemKind } from '../system-kind.ts';
 
 const CAPABILITIES: readonly Capability[] = [
   'data-folder',
@@ -19,7 +19,7 @@ export const externalKind: SystemKind<ValidExternal> = {
   summary:
     'a system that already runs, and is left running; faults can kill and pause members whose processes or containers you name',
   schema: externalSchema,
-  facts({ members, services, endpoints, httpEndpoints, protocol }) {
+  facts({ members, services, endpoints, httpEndpoints, protocol, [says]: said }) {
     const controlled = members.filter(({ control }) => control !== undefined);
     return {
       name: 'external',
@@ -33,12 +33,14 @@ export const externalKind: SystemKind<ValidExternal> = {
             'needs a system that is launched: one that runs already can only be killed and paused',
           ]),
         ),
+        ...(controlled.some(({ control }) => control?.kind === 'process') && lacksOfLocalProcesses()),
         ...(controlled.length === 0 && {
           'process-control':
             'needs a system that is launched, or one whose processes or containers are named: external({ services, processes })',
         }),
       },
-      speaks: endpoints.length === 0 ? undefined : protocol === 'etcd' ? 'etcd' : 'sql',
+      speaks: endpoints.length === 0 || said?.protocol === 'unknown' ? undefined : protocol === 'etcd' ? 'etcd' : 'sql',
+      isProtocolAssumed: said?.protocol !== 'named',
       hasOurNodes: false,
       hasTablesToWarmUp: false,
       needs: ['a running system'],
@@ -48,17 +50,15 @@ export const externalKind: SystemKind<ValidExternal> = {
   },
   async launch(system, context) {
     const { attachExternal } = await import('../external-system.ts');
-    return launchedExternal(await attachExternal({ ...context, system }), system);
+    return launchedExternal(await attachExternal({ ...context, system }), system, context.askedFor);
   },
 };
 
-export function launchedExternal(cluster: Cluster, system: ValidExternal): Launched {
-  const { endpoints, httpEndpoints, services, members, protocol, ca, tokenFile } = system;
-  // etcd serves its metrics on its only port. Our nodes serve theirs over HTTP only.
-  const metrics = [...(protocol === 'etcd' ? endpoints : []), ...httpEndpoints];
+export function launchedExternal(cluster: Cluster, system: ValidExternal, askedFor: AskedFor | undefined): Launched {
+  const { endpoints, httpEndpoints, services, members, ca, tokenFile } = system;
   return {
     cluster,
-    metrics: metrics.map((endpoint) => ({ instance: endpoint, endpoint })),
+    metrics: metricsOf(system, askedFor),
     addresses: {
       endpoints,
       httpEndpoints,
@@ -67,4 +67,26 @@ export function launchedExternal(cluster: Cluster, system: ValidExternal): Launc
       ...(members.length > 0 && { services }),
     },
   };
+}
+
+/** Empty unless the scenario asks, because a scrape is a request that nobody scheduled. */
+function metricsOf(system: ValidExternal, askedFor: AskedFor | undefined): Launched['metrics'] {
+  const { endpoints, httpEndpoints, members, protocol, metrics, [says]: said } = system;
+  if (typeof metrics === 'object')
+    return members.flatMap(({ name, service, address }) =>
+      Object.hasOwn(metrics, service) ? [{ job: service, instance: name, endpoint: address, path: metrics[service] }] : [],
+    );
+  if (askedFor?.protocol === true && metrics === undefined) {
+    // etcd serves its metrics on its only port. Our nodes serve theirs over HTTP only.
+    const hasHttp = said?.httpEndpoints === true || askedFor.metrics;
+    const all = new Set([...(protocol === 'etcd' ? endpoints : []), ...(hasHttp ? httpEndpoints : [])]);
+    return [...all].map((endpoint) => ({ instance: endpoint, endpoint }));
+  }
+  if (metrics === undefined && askedFor?.metrics !== true) return [];
+  return httpEndpoints.map((endpoint) => {
+    const member = members.find(({ address }) => address === endpoint);
+    // Without the option, thresholds name a member by its address.
+    const instance = metrics === undefined ? endpoint : (member?.name ?? endpoint);
+    return { job: member?.service ?? 'external', instance, endpoint, path: metrics };
+  });
 }

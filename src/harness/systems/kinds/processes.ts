@@ -1,5 +1,5 @@
 import { processesSchema, type ValidProcesses } from '../processes.ts';
-import type { SystemKind } from '../system-kind.ts';
+import { lacksOfLocalProcesses, type SystemKind } from '../system-kind.ts';
 import { commonOptions, launchedServices, serviceFacts } from './services.ts';
 
 export const processesKind: SystemKind<ValidProcesses> = {
@@ -11,7 +11,11 @@ export const processesKind: SystemKind<ValidProcesses> = {
     const facts = serviceFacts(system);
     return {
       ...facts,
-      lacks: { ...facts.lacks, containers: 'needs members in containers: containers({...}) makes them' },
+      lacks: {
+        ...facts.lacks,
+        ...lacksOfLocalProcesses(),
+        containers: 'needs members in containers: containers({...}) makes them',
+      },
       comesFrom: 'folder',
       needs: [],
     };

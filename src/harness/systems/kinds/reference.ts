@@ -4,6 +4,7 @@ import { between, byteSize, integer, oneOf, options, positive, text, trueOrFalse
 import {
   type Capability,
   type LaunchContext,
+  lacksOfLocalProcesses,
   launchedNodes,
   type Lacks,
   NO_PACKET_DELAY,
@@ -119,7 +120,7 @@ function lacksOf(system: ValidReference, place: Place): Lacks {
   if (place === 'docker') return { ...lacksLinks(system), ...noFilter, ...noDelay };
   const noContainers = `needs nodes in containers (--target docker), not ${place}`;
   const lacks: Lacks = { ...lacksLinks(system), ...noDelay, containers: noContainers, 'packet-filter': noContainers };
-  if (place === 'process') return lacks;
+  if (place === 'process') return { ...lacks, ...lacksOfLocalProcesses() };
   const orders: readonly Capability[] = ['data-folder', 'clock', 'disk'];
   return {
     ...lacks,

@@ -1,0 +1,15 @@
+// Decides what a run may ask of a system besides its scheduled requests. Only the scenario says so:
+// a probe would itself be a request that nobody scheduled.
+
+import { keepsData, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { factsOf } from './kinds/registry.ts';
+import type { AskedFor } from './system-kind.ts';
+
+export function askedFor({ system, loads, thresholds }: ValidScenario): AskedFor {
+  const { speaks, isProtocolAssumed = false } = factsOf(system);
+  const isUsed = Object.values(loads).some(({ workload }) => keepsData(workload));
+  return {
+    protocol: speaks !== undefined && (isUsed || !isProtocolAssumed),
+    metrics: thresholds.some(({ selector }) => selector.name === 'metric'),
+  };
+}

@@ -1,0 +1,41 @@
+// Recognises a Windtunnel node of this machine by its process, so that nothing has to be sent to it.
+
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+
+const LOOPBACK = /^(?:127\.0\.0\.1|localhost|\[::1\]):(\d+)$/;
+/** State of a listening socket in /proc/net/tcp. */
+const LISTENS = '0A';
+
+/** Whether `windtunnel node` listens at host:port. False if we cannot see that, as outside Linux. */
+export function isOwnNodeHere(address: string): boolean {
+  const port = LOOPBACK.exec(address)?.[1];
+  const sockets = port === undefined ? [] : socketsAt(Number(port));
+  if (sockets.length === 0) return false;
+  const held = readdirSync('/proc')
+    .filter(
+      (pid) =>
+        /^\d+$/.test(pid) && /windtunnel(\.js)?\0node\0/.test(or('', () => readFileSync(`/proc/${pid}/cmdline`, 'latin1'))),
+    )
+    .flatMap((pid) =>
+      or([], () => readdirSync(`/proc/${pid}/fd`)).map((fd) => or('', () => readlinkSync(`/proc/${pid}/fd/${fd}`))),
+    );
+  return sockets.every((socket) => held.includes(socket));
+}
+
+function socketsAt(port: number): string[] {
+  const lines = ['tcp', 'tcp6'].flatMap((table) => or('', () => readFileSync(`/proc/net/${table}`, 'latin1')).split('\n'));
+  return lines.flatMap((line) => {
+    const fields = line.trim().split(/\s+/);
+    const isThere = fields[3] === LISTENS && Number.parseInt(fields[1]?.split(':')[1] ?? '', 16) === port;
+    return isThere ? [`socket:[${fields[9]}]`] : [];
+  });
+}
+
+/** A process may end, or belong to another user. */
+function or<T>(otherwise: T, read: () => T): T {
+  try {
+    return read();
+  } catch {
+    return otherwise;
+  }
+}
