@@ -81,3 +81,9 @@ test('the cause is named: other work on the machine, or the functions that run i
   );
   expect(generatorProblems([good], withFunction, ['the generator'])).toEqual([]);
 });
+
+test('a generator that was busy for less than a second is not saturated', () => {
+  const busy = { ...good, cpu: 0.99 };
+  expect(generatorProblems([busy], scenario, ['it'])).toEqual([expect.stringContaining('it was saturated')]);
+  expect(generatorProblems([{ ...busy, moments: [moment(0, 1)] }], scenario, ['it'])).toEqual([]);
+});

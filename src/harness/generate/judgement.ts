@@ -78,7 +78,9 @@ export function generatorProblems(
     const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);
     // A percentile is the end of its bucket, up to a thousandth above its sample.
     const lag = each.lag.max * 1.001 >= wholeP99Ms ? { p99: wholeP99Ms, ...each.lag } : each.lag;
-    const problems = instrumentProblems({ ...each, lag, moments }, scenario, defaultLimits(scenario), who);
+    // A thread is busy compiling at first. That says nothing about a load of less than a second.
+    const limits = { ...defaultLimits(scenario), ...(each.moments.length === 1 && { cpu: Number.POSITIVE_INFINITY }) };
+    const problems = instrumentProblems({ ...each, lag, moments }, scenario, limits, who);
     if (problems.length === 0) return [];
     const causes: string[] = [];
     if (each.cpu < IDLE_CPU)

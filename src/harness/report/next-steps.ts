@@ -35,7 +35,13 @@ function stepsAfter(run: Run): NextStep[] {
   const undecided = find(
     ({ verdicts, status }) => status === 'complete' && (verdicts.fast === 'unknown' || verdicts.correct === 'unknown'),
   );
-  if (undecided !== undefined) again(undecided, 'with a longer duration, for more evidence');
+  if (undecided !== undefined) {
+    // Only percentiles and checks are helped by more operations.
+    const needsTime = undecided.thresholds.every(
+      (each) => each.undecided !== true || /^\s*(response|service)_time/.test(each.metric),
+    );
+    again(undecided, needsTime ? 'with a longer duration, for more evidence' : 'after fixing what the thresholds note');
+  }
   const slow = find(({ verdicts }) => verdicts.fast === 'failed');
   if (slow !== undefined) again(slow, 'the same load again');
   const benchmark = run.microbenchmarks.find(({ status }) => status === 'failed');
