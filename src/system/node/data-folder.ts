@@ -1,6 +1,6 @@
 // The folder in which a node keeps its state. Only one process may use it.
 
-import { mkdir, open, readdir, readFile, realpath, rename, writeFile } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, realpath, rename, rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -75,10 +75,12 @@ export async function openDataFolder({ path, clusterId, nodeId }: DataFolderOpti
         'not-ours',
         `${folder} is not a data folder of windtunnel: it has no ${IDENTITY}, but ${foreign.slice(0, 3).join(', ')}`,
       );
-    refuseFirstReleaseLock(folder, names);
+    const staleLocks = firstReleaseLocks(folder, names);
     const unlock = await lock(folder);
     try {
       await checkIdentity(folder, clusterId, nodeId);
+      // Another process may get the same id one day.
+      for (const name of staleLocks) await rm(join(folder, name), { force: true });
     } catch (error) {
       await unlock();
       throw error;
@@ -169,13 +171,16 @@ export async function writeDurably(folder: string, name: string, text: string): 
   await syncFolder(folder);
 }
 
-/** The first release locked a folder with a file whose name has the id and start of its process. */
-function refuseFirstReleaseLock(folder: string, names: readonly string[]): void {
-  for (const name of names) {
-    const [, pid, startTime] = /^lock-(\d+)-(\d+)$/.exec(name) ?? [];
-    if (pid !== undefined && isRunning(Number(pid), Number(startTime)))
+/**
+ * Returns the lock files of the first release, which are named after their processes. Throws
+ * DataFolderError if one of these still runs.
+ */
+function firstReleaseLocks(folder: string, names: readonly string[]): string[] {
+  const locks = names.map((name) => /^lock-(\d+)-(\d+)$/.exec(name)).filter((match) => match !== null);
+  for (const [, pid, startTime] of locks)
+    if (isRunning(Number(pid), Number(startTime)))
       throw new DataFolderError('in-use', `${folder} is used by process ${pid}: stop that one first, or choose another folder`);
-  }
+  return locks.map(([name]) => name);
 }
 
 /** Keeps locks from being garbage collected, which would release them. */

@@ -11,7 +11,7 @@ import { isUnusableFile } from '../store/connection.ts';
 import { openStore, type Store } from '../store/store.ts';
 import { type Canary, forgetfulFolder } from './canary.ts';
 import { DataFolderError } from './data-folder.ts';
-import { type LogFolder, openLogFolder } from './log-files.ts';
+import { type AroundLog, openLogFolder, wrapFolder } from './log-files.ts';
 import { LogDamagedError } from './log-replay.ts';
 import { openLog, type RaftLog } from './log.ts';
 import { openMembershipRecord, recordFilesOf } from './membership-record.ts';
@@ -49,7 +49,7 @@ export interface DataOptions {
   /** This node and its peers. */
   readonly nodes: readonly NodeId[];
   readonly founders?: readonly NodeId[] | undefined;
-  readonly aroundLog?: ((folder: LogFolder) => LogFolder) | undefined;
+  readonly aroundLog?: AroundLog | undefined;
   readonly canaries: ReadonlySet<Canary>;
   readonly clock: Clock;
   readonly metrics: NodeMetrics;
@@ -97,7 +97,10 @@ async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise
     // The own log may lead to the same wrong database again. Without it, the node fetches one.
     hiddenThrough: await contradictionOf(join(folder, STORE)),
     onFsync: metrics.onFsync,
-    around: (files) => (canaries.has('ack-before-fsync') ? forgetfulFolder(aroundLog(files), clock) : aroundLog(files)),
+    around(files) {
+      const wrapped = wrapFolder(files, aroundLog);
+      return canaries.has('ack-before-fsync') ? forgetfulFolder(wrapped, clock) : wrapped;
+    },
   }).catch((error: unknown) => {
     if (!(error instanceof LogDamagedError)) throw error;
     throw new DamagedDataError(error.message, folder, nodes.length === 1, { cause: error });

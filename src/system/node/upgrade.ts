@@ -30,8 +30,11 @@ export async function beginUpgrade(folder: string, storePath: string): Promise<b
   const logFolder = join(folder, 'log');
   const hasVersion1 = await checkSegments(logFolder);
   if (await hasRecordOfFirstRules(folder)) return true;
-  // The second release replaced a store of format 1 at its start. The first never wrote a mark.
-  const ranFirstLast = hasVersion1 && (head === undefined ? !existsSync(join(logFolder, MARK_FILE)) : head.format === 1);
+  // The first release never wrote a mark. The second replaced its store at the start. The format
+  // does not tell, because `openStore` may have upgraded it.
+  const hasMark = existsSync(join(logFolder, MARK_FILE));
+  const isOfFirst = head === undefined ? !hasMark : !head.knowsLaterRules && (head.format === 1 || !hasMark);
+  const ranFirstLast = hasVersion1 && isOfFirst;
   if (ranFirstLast) await recordFirstRules(folder);
   return ranFirstLast;
 }

@@ -11,10 +11,12 @@ import { noFacts, SqlPolicy } from './policy.ts';
 import type { SqlMode, StatementFacts } from './policy.ts';
 import type { SqlStatement } from './sql-text.ts';
 
-/** The database failed (disk full, I/O error, damaged file), not the SQL. Nothing is committed. */
+/** The database failed (disk full, I/O error, damaged file), not the SQL. */
 export class StoreFailedError extends Error {
   override readonly name = 'StoreFailedError';
   readonly code = 'store-failed';
+  /** The writer may have failed after its commit. */
+  readonly maybeApplied = true;
 }
 
 /** Whether the database file is damaged, so that it must be rebuilt. */

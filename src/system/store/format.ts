@@ -89,6 +89,8 @@ export interface StoreHead {
   /** Undefined for a database that does not say. */
   readonly format: unknown;
   readonly appliedIndex: unknown;
+  /** False if it has only met the first rules, or no command at all. */
+  readonly knowsLaterRules: boolean;
 }
 
 /**
@@ -105,9 +107,9 @@ export function headOfStore(path: string): StoreHead | undefined {
     try {
       const names = database.prepare('SELECT name FROM sqlite_master').all();
       if (names.length === 0) return undefined;
-      const hasMeta = names.some(({ name }) => name === '_windtunnel_meta');
-      const meta = hasMeta ? database.prepare('SELECT * FROM _windtunnel_meta').get() : undefined;
-      return { format: meta?.['format'], appliedIndex: meta?.['applied_index'] };
+      const has = (table: string) => names.some(({ name }) => name === table);
+      const meta = has('_windtunnel_meta') ? database.prepare('SELECT * FROM _windtunnel_meta').get() : undefined;
+      return { format: meta?.['format'], appliedIndex: meta?.['applied_index'], knowsLaterRules: has('_windtunnel_forgotten') };
     } finally {
       database.close();
     }

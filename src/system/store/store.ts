@@ -8,7 +8,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { syncFolder } from '../../runtime/sync-folder.ts';
 import type { Applied, AppliedEntry } from './applied.ts';
 import { SqlConnection, StoreFailedError } from './connection.ts';
-import { FORMAT, headOfStore, otherFormat, readApplied } from './format.ts';
+import { FORMAT, headOfStore, isKnownFormat, migrateStore, otherFormat, readApplied } from './format.ts';
 import { Lookups } from './lookups.ts';
 import type { StatementOutcome } from './outcome.ts';
 import type { SqlValue } from './bytes.ts';
@@ -96,9 +96,16 @@ export interface StoreOptions {
 /** Pages copied per step: about 4 MB, in a libuv thread. */
 const COPIED_PAGES = 1_000;
 
-/** Rejects with StoreFailedError if the file cannot be used. Then nothing is left running. */
+/**
+ * Upgrades a file of an earlier format in place. Its `applied` then has term 0, and a checksum that
+ * begins there. Rejects with StoreFailedError if the file cannot be used. Then nothing is left
+ * running.
+ */
 export async function openStore({ path, clock = systemClock, forgetsWrites = false }: StoreOptions): Promise<Store> {
   const file = resolve(path);
+  const head = headOfStore(file);
+  if (head !== undefined && !isKnownFormat(head.format)) throw otherFormat(head.format);
+  if (head !== undefined && head.format !== FORMAT) migrateStore(file, (index) => ({ index, term: 0, checksum: 0 }));
   return new FileStore(await openDatabase(file, forgetsWrites), { path: file, clock, forgetsWrites });
 }
 

@@ -10,10 +10,11 @@ import { decodeOutcomes } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
 import type { WriterAnswer, WriterRequest } from './writer-worker.ts';
 
-/** The store was closed. A waiting batch may have been applied here. The log still has it. */
+/** The store was closed before the call. */
 export class StoreClosedError extends Error {
   override readonly name = 'StoreClosedError';
   readonly code = 'store-closed';
+  readonly maybeApplied = false;
 }
 
 interface Waiting {
@@ -140,6 +141,8 @@ export class Writer {
     this.#failure ??= error;
     this.#digesting?.reject(this.#failure);
     this.#digesting = undefined;
-    for (const { reject } of this.#waiting.splice(0)) reject(this.#failure);
+    // These may have been applied, even if the store was being closed.
+    const failure = this.#failure instanceof StoreClosedError ? error : this.#failure;
+    for (const { reject } of this.#waiting.splice(0)) reject(failure);
   }
 }
