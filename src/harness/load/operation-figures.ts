@@ -63,8 +63,11 @@ export function missingOperation(measurements: Measurements, { load, operation }
   const all = [...measurements.measured(), ...(measurements.steps?.() ?? [])];
   const names = [...new Set(all.filter((cell) => (load ?? cell.load) === cell.load).map((cell) => cell.operation))];
   if (names.includes(operation)) return undefined;
-  const listed = `${names.slice(0, MOST_LISTED).join(', ')}${names.length > MOST_LISTED ? ' and others' : ''}`;
-  return { note: `no operation or step was called '${operation}'${names.length === 0 ? '' : `; there were ${listed}`}` };
+  return { note: `no operation or step was called '${operation}'${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
+}
+
+function listed(names: readonly string[]): string {
+  return `${names.slice(0, MOST_LISTED).join(', ')}${names.length > MOST_LISTED ? ' and others' : ''}`;
 }
 
 /** The metric `operations`. Undefined if no load ran, because then nothing was measured. */
@@ -107,10 +110,14 @@ export function failuresFigure(measurements: Measurements, tags: ThresholdTags, 
   return { observed: kind === 'count' ? count : count / all, ...doubt };
 }
 
-/** Libraries often put a status or a cause only into the message, where no threshold finds it. */
+/**
+ * Explains that no error had a code, which may be misspelled. Libraries often put a status or a
+ * cause only into the message, where no threshold finds it.
+ */
 function doubtAbout(tag: string, failures: readonly Failure[]): Observation | undefined {
   const hidden = failures.find(({ code, message = '' }) => /Error$|^ERR_/.test(code) && mentions(message, tag));
-  if (hidden === undefined) return undefined;
+  const codes = [...new Set(failures.map(({ code }) => code))];
+  if (hidden === undefined) return codes.length === 0 ? undefined : { note: `errors had other codes: ${listed(codes)}` };
   const note = `no error has the code '${tag}', but errors with the code '${hidden.code}' mention it: set \`code\` on what the function throws`;
   return { undecided: true, note };
 }

@@ -400,7 +400,10 @@ describe('tags that would never match', () => {
     add(recorder, 1_000, 1);
     recorder.stepEnded({ ...failed, operation: 'read', code: 'HTTP_500' });
     expect(observed('errors{operation:read,code:500}', 'count==0', recorder)).toMatchObject({ observed: 1, passed: false });
-    expect(observed('errors{operation:read,code:503}', 'count==0', recorder)).toMatchObject({ observed: 0, passed: true });
+    expect(observed('errors{operation:read,code:503}', 'count==0', recorder)).toMatchObject({
+      passed: true,
+      note: 'errors had other codes: HTTP_500',
+    });
   });
 
   test.each([

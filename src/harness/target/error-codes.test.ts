@@ -36,3 +36,13 @@ test('an expected status is no error', () => {
   const thresholds = { 'errors{code:404}': ['count==0'], 'errors{code:200}': ['count==0'] };
   expect(codeProblems(scenarioOf({ own }, { thresholds }))).toEqual([expect.stringContaining("the code '404'")]);
 });
+
+test('a code must fit the other tags and options', () => {
+  // A GET changes nothing, so its outcome is never in doubt.
+  expect(problemsOf('errors{load:own,code:500,outcome:info}').join()).toContain('no error with the outcome info has');
+  expect(problemsOf('errors{load:own,code:500,outcome:fail}')).toEqual([]);
+  expect(problemsOf('errors{load:own,code:CHECK_FAILED}')).toHaveLength(1);
+  const client = () => ({ read: () => Promise.resolve(1), write: () => Promise.resolve() });
+  const own = arrivals(10, '5s', { workload: { kind: 'registers', client } });
+  expect(codeProblems(scenarioOf({ own }, { thresholds: { 'errors{code:cas-mismatch}': ['count==0'] } }))).toHaveLength(1);
+});

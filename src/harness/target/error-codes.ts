@@ -9,9 +9,11 @@ import { CHECK_FAILED } from '../result/evidence.ts';
 import { factsOf } from '../systems/kinds/registry.ts';
 import { codesMeantBy, GRPC_STATUSES } from '../scenario/code-tag.ts';
 import { didYouMean } from '../scenario/did-you-mean.ts';
-import { hasFunctions, type ScenarioData, type ValidHttp, type ValidWorkload } from '../scenario/valid-scenario.ts';
+import type { ThresholdTags } from '../scenario/thresholds.ts';
+import { hasFunctions, isChecked, type ScenarioData, type ValidHttp, type ValidWorkload } from '../scenario/valid-scenario.ts';
+import { REFUSALS } from '../scenario/workloads/client-operation.ts';
 import { ANSWER_TOO_LARGE } from './answer-limits.ts';
-import { CANCELLED, DEADLINE_EXCEEDED, INVALID_RESPONSE } from './http-answer.ts';
+import { answered, CANCELLED, DEADLINE_EXCEEDED, INVALID_RESPONSE } from './http-answer.ts';
 
 /** The codes that the errors of a load can have. */
 interface Codes {
@@ -23,7 +25,6 @@ interface Codes {
   readonly pattern?: RegExp;
 }
 
-const OF_REQUESTS = [CHECK_FAILED, 'REQUEST_FAILED', CUT_OFF];
 const OF_HTTP = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
 /** Codes of Node, its resolver, undici and OpenSSL's certificate checks, and names of errors. */
 const OF_LIBRARIES =
@@ -41,7 +42,7 @@ export function codeProblems({ name, thresholds, loads, system }: ScenarioData):
       return [`${name}: thresholds['${metric}'] names a code of more than ${LONGEST.code} characters`];
     const isMeant = codesMeantBy(code);
     const ofLoads = Object.entries(loads).filter(([load]) => tags.load === undefined || load === tags.load);
-    const all = ofLoads.map(([, { workload }]) => codesOf(workload, factsOf(system).speaks === 'etcd'));
+    const all = ofLoads.map(([, { workload }]) => codesOf(workload, tags, factsOf(system).speaks === 'etcd'));
     const has = ({ listed, unlisted = [], pattern }: Codes) =>
       [...listed, ...unlisted].some(isMeant) || [code, code.toUpperCase()].some((spelled) => pattern?.test(spelled) === true);
     if (all.some((codes) => codes === undefined || has(codes))) return [];
@@ -51,27 +52,37 @@ export function codeProblems({ name, thresholds, loads, system }: ScenarioData):
       ? ', those of the operating system and TLS, and statuses that are not expected, such as 503 or 5xx'
       : '';
     const suggestion = didYouMean(code, listed) || `; there are ${listed.join(', ')}${statuses}`;
-    return [`${name}: thresholds['${metric}'] names the code '${code}', which no error has${suggestion}`];
+    return [
+      `${name}: thresholds['${metric}'] names the code '${code}', which no error${tags.outcome === undefined ? '' : ` with the outcome ${tags.outcome}`} has${suggestion}`,
+    ];
   });
 }
 
 /** Undefined if any code is possible. */
-function codesOf(workload: ValidWorkload, isEtcd: boolean): Codes | undefined {
-  if (workload.kind === 'grpc') return { listed: [...GRPC_STATUSES.slice(1), ...OF_REQUESTS] };
+function codesOf(workload: ValidWorkload, { code = '', outcome }: ThresholdTags, isEtcd: boolean): Codes | undefined {
+  if (workload.kind === 'grpc') return { listed: [...GRPC_STATUSES.slice(1), ...ofRequests(workload)] };
   if (workload.kind === 'http')
     return {
-      listed: [...OF_HTTP, ...OF_REQUESTS],
-      unlisted: [...errorStatuses(workload), ...Object.keys(constants.errno)],
+      listed: [...OF_HTTP, ...ofRequests(workload)],
+      unlisted: [...errorStatuses(workload, outcome), ...Object.keys(constants.errno)],
       pattern: OF_LIBRARIES,
     };
-  if (hasFunctions(workload)) return undefined;
+  // A condition that did not hold is an answer, whichever client got it.
+  if (hasFunctions(workload) && !(isChecked(workload) && REFUSALS.some(codesMeantBy(code)))) return undefined;
   if (isEtcd) return { listed: [...ETCD_CODES, CUT_OFF], unlisted: GRPC_STATUSES.slice(1) };
   return { listed: [...Object.keys(ERRORS), CUT_OFF] };
 }
 
-/** Statuses that do not count as a success. A request that a function makes may expect others. */
-function errorStatuses({ expectStatus, isMade }: ValidHttp): string[] {
-  const isExpected = (status: number) => expectStatus?.includes(status) ?? (status >= 200 && status <= 299);
+function ofRequests(workload: { readonly isChecked?: boolean | undefined }): string[] {
+  return [...(workload.isChecked === true ? [CHECK_FAILED] : []), 'REQUEST_FAILED', CUT_OFF];
+}
+
+/** Statuses that are errors with this outcome. A request that a function makes may have any. */
+function errorStatuses(workload: ValidHttp, wanted: ThresholdTags['outcome']): string[] {
+  const isError = (status: number) => {
+    const { outcome } = answered(workload, status);
+    return outcome !== 'ok' && outcome === (wanted ?? outcome);
+  };
   const all = Array.from({ length: 900 }, (_, at) => 100 + at);
-  return all.filter((status) => isMade === true || !isExpected(status)).map((status) => `HTTP_${status}`);
+  return all.filter((status) => workload.isMade === true || isError(status)).map((status) => `HTTP_${status}`);
 }
