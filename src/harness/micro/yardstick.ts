@@ -65,13 +65,20 @@ function timed(now: () => number, work: () => void): number {
 
 export class MachineSpeed {
   readonly #now: () => number;
-  readonly #folder = makeTemporaryFolder('yardstick');
-  readonly #file = openSync(join(this.#folder, 'file'), 'w');
+  readonly #folder: string | undefined;
+  /** Undefined if the temporary folder has no room. */
+  readonly #file: number | undefined;
   readonly #seen: Speed[] = [];
 
   /** @param now milliseconds, without the time that others took from this thread */
   constructor(now: () => number) {
     this.#now = now;
+    try {
+      this.#folder = makeTemporaryFolder('yardstick');
+      this.#file = openSync(join(this.#folder, 'file'), 'w');
+    } catch {
+      // The run goes on without a yardstick.
+    }
     fillChain();
     // The kernels must be compiled before they count.
     for (let time = 0; time < 10; time++) this.#measure();
@@ -86,7 +93,7 @@ export class MachineSpeed {
 
   #measure(): Speed {
     const systemCall = () => {
-      for (let call = 0; call < SYSTEM_CALLS; call++) sink.value = fstatSync(this.#file);
+      for (let call = 0; call < SYSTEM_CALLS; call++) sink.value = fstatSync(this.#file ?? process.stderr.fd);
     };
     return {
       arithmetic: timed(this.#now, arithmetic),
@@ -96,8 +103,13 @@ export class MachineSpeed {
     };
   }
 
-  /** Medians so far, with disk and network as they are now. Takes some tens of milliseconds. */
-  async summary(): Promise<Yardstick> {
+  /**
+   * Medians so far, with disk and network as they are now. Takes some tens of milliseconds.
+   * Undefined if the disk cannot be written.
+   */
+  async summary(): Promise<Yardstick | undefined> {
+    const fsync = this.#fsync();
+    if (fsync === undefined) return undefined;
     if (this.#seen.length === 0) this.now();
     const typical = (kernel: keyof Speed) => medianOf(this.#seen.map((speed) => speed[kernel]));
     return {
@@ -106,24 +118,30 @@ export class MachineSpeed {
       allocation: typical('allocation'),
       memory: typical('memory'),
       systemCall: typical('systemCall'),
-      fsync: this.#fsync(),
+      fsync,
       loopback: await roundTrips(this.#now),
     };
   }
 
-  #fsync(): number {
+  #fsync(): number | undefined {
+    const file = this.#file;
+    if (file === undefined) return undefined;
     const block = Buffer.alloc(512, 1);
-    return timed(this.#now, () => {
-      for (let sync = 0; sync < SYNCS; sync++) {
-        writeSync(this.#file, block);
-        fdatasyncSync(this.#file);
-      }
-    });
+    try {
+      return timed(this.#now, () => {
+        for (let sync = 0; sync < SYNCS; sync++) {
+          writeSync(file, block);
+          fdatasyncSync(file);
+        }
+      });
+    } catch {
+      return undefined;
+    }
   }
 
   [Symbol.dispose](): void {
-    closeSync(this.#file);
-    rmSync(this.#folder, { recursive: true, force: true });
+    if (this.#file !== undefined) closeSync(this.#file);
+    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true });
   }
 }
 
