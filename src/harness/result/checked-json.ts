@@ -41,7 +41,7 @@ function isCutOff(text: string, reason: string): boolean {
   return (
     /Unexpected end|Unterminated/.test(reason) ||
     Number(position) >= text.length ||
-    !text.endsWith(text.startsWith('[') ? ']' : '}')
+    (/^\s*[[{]/.test(text) && !text.endsWith(text.trimStart().startsWith('[') ? ']' : '}'))
   );
 }
 

@@ -133,6 +133,7 @@ describe('reading', () => {
     ['white space', 'empty', 'is empty', () => ' \n'],
     ['half a file', 'truncated', 'is cut off after', (text) => text.slice(0, text.length / 2)],
     ['a file without its last brace', 'truncated', 'is cut off after', (text) => text.trimEnd().slice(0, -1)],
+    ['a comment and a list', 'not-json', 'is not JSON', () => '// accepted\n[]'],
     ['a syntax error', 'not-json', 'complete', (text) => text.replace('"status": "complete"', '"status": complete')],
     ['a list', 'not-a-result', '"schema": "windtunnel-run"', () => '[]'],
     ['null', 'not-a-result', '"schema": "windtunnel-run"', () => ' null }'.replace(' }', '')],
