@@ -121,7 +121,6 @@ const EXPECTED: Readonly<Record<string, number>> = {
   LaunchError: EXIT.error,
   KubernetesError: EXIT.error,
   MissingPackageError: EXIT.error,
-  ResourceError: EXIT.error,
   TraceDestinationError: EXIT.error,
   TreeError: EXIT.error,
   DuetError: EXIT.error,

@@ -140,12 +140,9 @@ test.each<[unknown, string]>([
   ],
   [
     { kind: 'grpc', proto: 'x', method: 'a.B/D', metadata: { 'a-bin': '?' } },
-    "loads.a.workload.metadata['a-bin'] must be bytes in base64, not '?'",
+    "loads.a.workload.metadata['a-bin'] must be bytes in base64",
   ],
-  [
-    { kind: 'grpc', proto: 'x', method: 'a.B/D', metadata: { a: 'ü' } },
-    "loads.a.workload.metadata['a'] must be printable ASCII, not 'ü'",
-  ],
+  [{ kind: 'grpc', proto: 'x', method: 'a.B/D', metadata: { a: 'ü' } }, "loads.a.workload.metadata['a'] must be printable ASCII"],
   [
     { kind: 'grpc', method: 'a.B/D', connection: 5 },
     "loads.a.workload has no option 'connection'; did you mean 'connections'? There are kind, proto, importPaths, method, request, metadata, replies, service, check, timeout, connections, tls",

@@ -106,7 +106,7 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     const known =
       sql === undefined && etcd === undefined
         ? 'there is none for this kind'
-        : 'Windtunnel has one for its own nodes and etcd only (--endpoint host:port)';
+        : 'Windtunnel has one for its own nodes and etcd only (--endpoint host:port, or external() with a protocol)';
     return `${path}.client is missing: it must be a function that returns an object with ${needed}; ${known}`;
   };
   return { ...descriptor, shape: options } as unknown as CheckedWorkload<Kind, Shape, Client>;

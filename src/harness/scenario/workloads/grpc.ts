@@ -20,9 +20,10 @@ export const grpc: WorkloadKind<z.output<typeof schema>, ValidGrpc> = {
         return [
           `${path}.metadata['${key}'] must be a key of lower case letters, digits, '_', '.' and '-' that does not begin with 'grpc-'`,
         ];
+      // Values are not shown, because they may be secrets.
       if (key.endsWith('-bin'))
-        return /^[\w+/-]*={0,2}$/.test(value) ? [] : [`${path}.metadata['${key}'] must be bytes in base64, not '${value}'`];
-      return /^[ -~]*$/.test(value) ? [] : [`${path}.metadata['${key}'] must be printable ASCII, not '${value}'`];
+        return /^[\w+/-]*={0,2}$/.test(value) ? [] : [`${path}.metadata['${key}'] must be bytes in base64`];
+      return /^[ -~]*$/.test(value) ? [] : [`${path}.metadata['${key}'] must be printable ASCII`];
     });
     if (service === undefined && endpoints?.length === 0)
       problems.push(`${path} needs a gRPC server: external({ endpoints: ['host:port'] }), or --endpoint host:port`);

@@ -37,7 +37,9 @@ export const sql: WorkloadKind<z.output<typeof schema>, ValidSql> = {
   problems: (path, _workload, { speaks }) =>
     speaks === 'sql'
       ? []
-      : [`${path} of the kind 'sql' needs Windtunnel's own nodes (--endpoint host:port): nothing else speaks its SQL`],
+      : [
+          `${path} of the kind 'sql' needs Windtunnel's own nodes (--endpoint host:port, or external({ protocol: 'windtunnel' })): nothing else speaks its SQL`,
+        ],
   plan({ statements }, { random, freshValue }) {
     const total = statements.reduce((sum, { weight }) => sum + weight, 0);
     const pick = (): ValidSqlStatement => {
