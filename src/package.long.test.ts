@@ -1,7 +1,7 @@
 // Installs the package into an empty TypeScript project and runs it on every Node version.
 
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -30,6 +30,10 @@ let url: string;
 /** Output of npm during the installation. */
 let warnings: string;
 
+const run = promisify(execFile);
+const npm = (cwd: string, ...words: string[]) =>
+  run('npm', [...words, '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=warn'], { cwd });
+
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-package-'));
   project = join(folder, 'shop');
@@ -38,9 +42,6 @@ beforeAll(async () => {
   url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   for (const [name, text] of Object.entries(PROJECT)) put(name, text);
   put('src/service.ts', `export enum Service { Url = '${url}' }`);
-  const run = promisify(execFile);
-  const npm = (cwd: string, ...words: string[]) =>
-    run('npm', [...words, '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=warn'], { cwd });
   const nodes = [...OLDER].map(([version, name]) => `${name}@npm:node-linux-${process.arch}@${version}`);
   mkdirSync(join(folder, 'nodes'));
   writeFileSync(join(folder, 'nodes', 'package.json'), '{}');
@@ -111,6 +112,47 @@ test('a strict project has the types of every subpath, their errors and options 
   const unused = subpaths.filter((subpath) => !BLOCKS.includes(`'@windtunnel/harness${subpath.slice(1)}'`));
   expect(unused).toEqual([]);
   checkTypes('--types', 'node');
+});
+
+test('the programs and scenarios of earlier releases compile against the package', () => {
+  const releases = join(project, 'releases');
+  cpSync(join(ROOT, 'releases'), releases, { recursive: true });
+  try {
+    checkTypes('--types', 'node');
+  } finally {
+    rmSync(releases, { recursive: true });
+  }
+});
+
+test('an install from a git URL has the same files as the tarball, and runs', async () => {
+  // A commit of the working tree, so that uncommitted changes count.
+  const repository = join(folder, 'repository.git');
+  execFileSync('git', ['init', '--quiet', '--bare', repository]);
+  const ofRoot = (...words: string[]) =>
+    execFileSync('git', ['--git-dir', repository, '--work-tree', ROOT, ...words], { cwd: ROOT });
+  ofRoot('add', '--all', '.', ':!results/*/*');
+  ofRoot('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'all');
+  const other = join(folder, 'other');
+  mkdirSync(other);
+  writeFileSync(join(other, 'package.json'), '{}');
+  await npm(other, 'install', '--save-dev', `git+file://${repository}`);
+  const filesIn = (project: string) => readdirSync(join(project, INSTALLED), { recursive: true, encoding: 'utf8' }).sort();
+  expect(filesIn(other)).toEqual(filesIn(project));
+  expect(filesIn(other)).toContain('CHANGELOG.md');
+  expect((await run('npx', ['--no-install', 'windtunnel', 'run', '--list'], { cwd: other })).stdout).toContain('leader-crash');
+}, 900_000);
+
+test('an install in a checkout builds nothing', async () => {
+  const checkout = join(folder, 'checkout');
+  cpSync(join(ROOT, 'tools'), join(checkout, 'tools'), { recursive: true });
+  const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { scripts: object };
+  writeFileSync(
+    join(checkout, 'package.json'),
+    JSON.stringify({ name: 'a', version: '1.0.0', type: 'module', scripts: { ...scripts, build: 'mkdir dist' } }),
+  );
+  await npm(checkout, 'install');
+  await npm(folder, 'ci', '--prefix', checkout);
+  expect(existsSync(join(checkout, 'dist'))).toBe(false);
 });
 
 test.each(VERSIONS)('the building blocks work on Node %s', (version) => {
