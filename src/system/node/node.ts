@@ -16,7 +16,7 @@ import type { Canary } from './canary.ts';
 import { openDataFolder } from './data-folder.ts';
 import { declareLostDisk } from './deprecated.ts';
 import { startHttpServer } from './http-server.ts';
-import type { LogFolder } from './log-files.ts';
+import type { AroundLog } from './log-files.ts';
 import { type NodeData, openNodeData } from './node-data.ts';
 import { NodeMetrics } from './node-metrics.ts';
 import type { NodeEvent } from '../rpc/node-event.ts';
@@ -75,7 +75,7 @@ export interface NodeOptions {
   readonly lostDisk?: boolean;
   readonly canaries?: ReadonlySet<Canary>;
   /** Injects faults between the log and its files. */
-  readonly aroundLog?: ((folder: LogFolder) => LogFolder) | undefined;
+  readonly aroundLog?: AroundLog | undefined;
   /** Measures requests whose callers send a trace. */
   readonly tracer?: Tracer | undefined;
   /** Counts of the sampled spans that `tracer` exported or dropped. */
