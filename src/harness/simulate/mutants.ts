@@ -557,10 +557,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'forgets-sessions-at-restart',
     about: 'a restarted node does not know which writes it has applied',
     file: 'system/store/sessions',
-    change: [
-      'CREATE TABLE IF NOT EXISTS _windtunnel_forgotten (client INTEGER PRIMARY KEY)`);\n    this.#load();',
-      'CREATE TABLE IF NOT EXISTS _windtunnel_forgotten (client INTEGER PRIMARY KEY)`);',
-    ],
+    change: [') WITHOUT ROWID`);\n    this.#load();', ') WITHOUT ROWID`);'],
   },
   {
     name: 'forgets-evicted-sessions',
