@@ -59,6 +59,6 @@ function errorIn(answer: Uint8Array, format: typeof ProtobufTraceSerializer): Er
   if (wrongServer !== undefined) return wrongServer;
   const { rejectedSpans = 0, errorMessage } = format.deserializeResponse(answer).partialSuccess ?? {};
   // JSON has the count as text.
-  const count = Number(rejectedSpans as number | string);
+  const count = Number(String(rejectedSpans));
   return count > 0 ? new RejectedSpansError(count, errorMessage?.slice(0, LONGEST_REASON)) : undefined;
 }
