@@ -30,7 +30,10 @@ export const TRACE_OPTIONS = grouped('Observation', {
   },
 });
 
-/** Undefined: nothing is traced. Flags override variables. @throws UsageError, TraceDestinationError */
+/**
+ * Undefined: nothing is traced. Flags override variables.
+ * @throws UsageError, TraceDestinationError
+ */
 export function tracesOf(
   invocation: Invocation,
   environment: NodeJS.ProcessEnv,

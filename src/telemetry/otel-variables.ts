@@ -63,7 +63,7 @@ export interface OtlpSettings {
   readonly timeoutMs: number | undefined;
 }
 
-/** OpenTelemetry's exporter reads headers and certificates itself, but says nothing if they are bad. */
+/** OpenTelemetry's exporter reads the headers itself, but drops bad ones without a word. */
 export function otlpSettingsOf(variables: OtelVariables): OtlpSettings {
   const either = <Value>(option: string, read: (name: string) => Value | undefined) =>
     read(`OTEL_EXPORTER_OTLP_TRACES_${option}`) ?? read(`OTEL_EXPORTER_OTLP_${option}`);

@@ -58,8 +58,8 @@ export function parseTraceDestination(text: string, environment: NodeJS.ProcessE
 
 /**
  * Reads OTEL_SDK_DISABLED and OTEL_TRACES_EXPORTER: undefined if they choose nothing, 'off' for no
- * tracing. Of several exporters, the first that we have is used. Throws TraceDestinationError for an
- * address that is none.
+ * tracing. Of several exporters, the first that we have is used. Throws TraceDestinationError for
+ * an address that is none.
  */
 export function traceDestinationOf(environment: NodeJS.ProcessEnv, warn?: Warn): TraceDestination | 'off' | undefined {
   const variables = new OtelVariables(environment, warn);

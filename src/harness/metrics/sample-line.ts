@@ -4,7 +4,7 @@
 export interface Sample {
   /** Metric name with its suffix: '..._total', '..._bucket'. Without quotes. */
   readonly name: string;
-  /** Labels in exposition format, without braces and blanks: 'method="read",outcome="ok"', or ''. */
+  /** Labels as written, without braces and blanks: 'method="read",outcome="ok"', or ''. */
   readonly labels: string;
   /** The value as written, so that nothing is lost: '0.25', '1e+06', '+Inf', 'NaN'. */
   readonly value: string;
@@ -84,7 +84,7 @@ export function numberOf(value: number | string): number {
   return /inf/i.test(value) ? (value.startsWith('-') ? -Infinity : Infinity) : Number(value);
 }
 
-/** Returns text without quotes as it is. An unknown escape keeps its backslash, as in Prometheus. */
+/** Removes quotes, if there are any. An unknown escape keeps its backslash, as in Prometheus. */
 export function unquoted(text: string): string {
   if (!text.startsWith('"')) return text;
   return text.slice(1, -1).replaceAll(/\\([\\"n])/g, (_, escaped: string) => (escaped === 'n' ? '\n' : escaped));

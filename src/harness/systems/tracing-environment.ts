@@ -38,8 +38,8 @@ export function tracingEnvironment(service: string, receiver: string): Readonly<
 }
 
 /**
- * Variables that override ours, or would keep spans from our receiver. Headers are among them, because
- * they hold the credentials of another collector.
+ * Variables that override ours, or would keep spans from our receiver. Headers are among them,
+ * because they hold the credentials of another collector.
  */
 const MISDIRECTING =
   /^OTEL_(SDK_DISABLED$|(EXPERIMENTAL_)?CONFIG_FILE$|PROPAGATORS$|TRACES_|BSP_|EXPORTER_(JAEGER|ZIPKIN|OTLP(?!_METRICS_|_LOGS_))_)/;
