@@ -44,6 +44,10 @@ test('a counter that is born after a crash is counted to the last request, and t
   expect(observed).toBeGreaterThan(0);
   expect(broken, run.out()).toMatchObject({ observed, bound: 'at least', passed: false });
   expect(broken?.undecided).toBeUndefined();
-  expect(open).toMatchObject({ observed, undecided: true, note: expect.stringContaining('a process of api had ended at') as string });
+  expect(open).toMatchObject({
+    observed,
+    undecided: true,
+    note: expect.stringContaining('a process of api had ended at') as string,
+  });
   expect(absent).toMatchObject({ observed: 0, passed: true });
 }, 120_000);
