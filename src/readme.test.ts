@@ -10,7 +10,13 @@ import { readRun } from './harness/result/files.ts';
 import { loadScenarios } from './harness/scenario/discover.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
-const FILES = ['README.md', 'CONTRIBUTING.md', 'ARCHITECTURE.md', ...globSync('{docs,examples}/**/*.md', { cwd: ROOT })]
+const FILES = [
+  'README.md',
+  'CONTRIBUTING.md',
+  'ARCHITECTURE.md',
+  'CHANGELOG.md',
+  ...globSync('{docs,examples}/**/*.md', { cwd: ROOT }),
+]
   .filter((file) => !file.includes('node_modules'))
   .sort();
 const textOf = (file: string) => readFileSync(join(ROOT, file), 'utf8');
@@ -44,7 +50,7 @@ const all = new Map((await publicCommands()).map((command) => [command.name, com
 
 describe('every command exists, with the flags it is given', () => {
   const named = FILES.flatMap((file) =>
-    [...textOf(file).matchAll(/npx (?:--no-install )?windtunnel ([a-z]+)([^`\n|]*)/g)].map(([, name = '', rest = '']) => ({
+    [...textOf(file).matchAll(/npx --no-install windtunnel ([a-z]+)([^`\n|]*)/g)].map(([, name = '', rest = '']) => ({
       file,
       name,
       rest,
@@ -63,6 +69,27 @@ describe('every command exists, with the flags it is given', () => {
   test('and is named somewhere', () => {
     expect([...new Set(named.map(({ name }) => name))].sort()).toEqual([...all.keys()].sort());
   });
+});
+
+/** No registry has the package, so these commands fail or fetch a stranger's. */
+const FETCHES = [
+  /\b(npx|npm exec|pnpx|bunx|dlx) +(?!--no-install )(-\S* +)*@?windtunnel/,
+  /\b(npm|pnpm|yarn|bun) +(install|i|add) +(-\S* +)*(windtunnel|@windtunnel\/harness)(?![\w@-])/,
+];
+
+test('no page, workflow or message gives a command that asks a registry for Windtunnel', () => {
+  const patterns = [
+    '{src,bench,scenarios,dashboards,bin,tools}/**/*.{ts,js,json,txt}',
+    '{docs,.github/workflows}/*.yml',
+    'examples/*/*.ts',
+  ];
+  const lines = [...FILES, ...globSync(patterns, { cwd: ROOT })].flatMap((file) =>
+    textOf(file)
+      .split('\n')
+      .filter((line) => FETCHES.some((pattern) => pattern.test(line)))
+      .map((line) => `${file}: ${line}`),
+  );
+  expect(lines, 'write npx --no-install windtunnel, and see docs/installing.md').toEqual([]);
 });
 
 test.each(FILES)('the links of %s lead somewhere', (file) => {
