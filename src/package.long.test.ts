@@ -118,7 +118,7 @@ test('the programs and scenarios of earlier releases compile against the package
   const releases = join(project, 'releases');
   cpSync(join(ROOT, 'releases'), releases, { recursive: true });
   try {
-    checkTypes('--types', 'node');
+    expect(() => checkTypes('--types', 'node')).not.toThrow();
   } finally {
     rmSync(releases, { recursive: true });
   }
