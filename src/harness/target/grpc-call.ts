@@ -8,7 +8,14 @@ import type { Exchange } from '../load/operation.ts';
 import type { GrpcChannel, Waiting } from './grpc-channel.ts';
 import type { GrpcConnection } from './grpc-connection.ts';
 import { FrameError, FrameReader } from './grpc-frames.ts';
-import { type ResponseHeaders, type Status, statusOfOtherAnswer, statusOfReset, statusOfTrailers } from './grpc-status.ts';
+import {
+  type ResponseHeaders,
+  type Status,
+  statusOfBreak,
+  statusOfOtherAnswer,
+  statusOfReset,
+  statusOfTrailers,
+} from './grpc-status.ts';
 
 export interface GrpcCallOptions {
   readonly channel: GrpcChannel;
@@ -59,6 +66,7 @@ class GrpcCall implements Waiting {
   #headers: ResponseHeaders | undefined;
   /** The headers too, if nothing follows them. */
   #trailers: ResponseHeaders | undefined;
+  #errorCode: string | undefined;
   #sentMs = 0;
   #firstByteMs: number | undefined;
   #bytesSent = 0;
@@ -103,7 +111,7 @@ class GrpcCall implements Waiting {
     stream.on('data', (chunk: Buffer) => this.#receive(chunk));
     stream.on('end', () => this.#maybeFinish());
     // The stream always closes after an error, and #close evaluates it.
-    stream.on('error', () => {});
+    stream.on('error', (error: NodeJS.ErrnoException) => (this.#errorCode = error.code));
     stream.on('close', () => this.#close(stream));
     for (const frame of frames) {
       stream.write(frame);
@@ -151,8 +159,7 @@ class GrpcCall implements Waiting {
     const { rstCode } = stream;
     if (rstCode === constants.NGHTTP2_REFUSED_STREAM && this.#headers === undefined) return this.#sendAgain();
     // Node then makes up a code for each stream, such as CANCEL.
-    if (this.#connection?.isBroken === true)
-      return this.#end({ code: grpcStatus.UNAVAILABLE, message: 'the connection broke during the call' });
+    if (this.#connection?.isBroken === true) return this.#end(statusOfBreak(this.#errorCode));
     // A server cancels a call at its deadline, and may be quicker than our timer.
     const { clock, timeoutMs } = this.#options;
     if (rstCode === constants.NGHTTP2_CANCEL && clock.now() - this.#beganMs >= timeoutMs) return this.#expire();

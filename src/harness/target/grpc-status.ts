@@ -76,6 +76,14 @@ export function statusOfReset(code: number): Status {
   return { code: OF_RESET.get(code) ?? other, message: `the server ended the call ${how}` };
 }
 
+/** @param errorCode Node's code of the stream's error, if it had one */
+export function statusOfBreak(errorCode: string | undefined): Status {
+  // Node's HTTP/2 ends the whole connection for a header of more than 64 KiB, and does not say why.
+  const why =
+    errorCode === 'ERR_HTTP2_ERROR' ? ': the server sent invalid HTTP/2, or a header or status message of more than 64 KiB' : '';
+  return { code: grpcStatus.UNAVAILABLE, message: `the connection broke during the call${why}` };
+}
+
 /** grpc-message is percent-encoded. */
 function decoded(text: string): string {
   try {
