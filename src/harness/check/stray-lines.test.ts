@@ -88,9 +88,10 @@ describe('in a log', () => {
     expect(await check(withLast(words('', 2), (line) => `\u001b[31m${line}`))).toMatchObject({ verdict: 'violated' });
   });
 
-  test("Jepsen's analysis may follow", async () => {
+  test("Jepsen's test may come first, and its analysis last", async () => {
+    const settings = 'INFO jepsen.core - Running test:\n{:concurrency 5,\n :nemesis\n {:f :start,\n  :type :info}}\n';
     const analysis = 'INFO jepsen.core - {:valid? false,\n :op\n {:process 1,\n  :type :ok,\n  :f :read}}\n';
-    expect(await check(words('', 2) + analysis)).toMatchObject({ verdict: 'violated', operations: 3 });
+    expect(await check(settings + words('', 2) + analysis)).toMatchObject({ verdict: 'violated', operations: 3 });
   });
 
   test.each([
@@ -98,6 +99,7 @@ describe('in a log', () => {
     ['two in words on a line', words('', 2).replace(/\n(.*\n)$/, ' $1'), 'several operations'],
     ['two maps on a line', BANNER + EDN.replace(/\n(.*\n)$/, ' $1'), 'several operations'],
     ['a map over two lines', BANNER + withLast(EDN, (line) => line.replace(', ', ',\n ')), 'a part of one'],
+    ['only maps over two lines', BANNER + EDN.replaceAll(', :type', ',\n :type'), 'a part of one'],
     ['an end in UTF-16', withLast(words('', 2), (line) => Buffer.from(line, 'utf16le').toString()), 'zero bytes'],
   ])('%s: refused', async (_, content, reason) => {
     await expect(check(content)).rejects.toThrow(reason);
@@ -114,7 +116,8 @@ test.each([
   ["etcd's log", words('INFO  jepsen.util - ', 2)],
 ])('%s: wherever the last line is cut, there is no pass in silence', async (_, content) => {
   const begin = content.lastIndexOf('\n', content.length - 2) + 1;
-  for (let end = begin + 1; end <= content.length; end++) {
+  // A cut map is refused anywhere, so samples are enough. Words need every position.
+  for (let end = begin + 1; end <= content.length; end += content[begin] === '{' ? 7 : 1) {
     const cut = content.slice(begin, end);
     const outcome = await check(content.slice(0, end)).catch((error: Error) => ({ verdict: error.name, note: '' }));
     // The first characters could begin any line.

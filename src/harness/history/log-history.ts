@@ -9,6 +9,7 @@ import type { EventType, HistoryEvent } from './event.ts';
 import { HistoryFormatError, mentionsHeader, MISMATCH, MISPLACED_HEADER } from './event.ts';
 import { eventOf, NO_INDEX, NotAnEventError } from './foreign-event.ts';
 import { parseJson } from './json.ts';
+import type { Line } from './lines.ts';
 import { readLineBatches } from './lines.ts';
 import type { SkippedLines } from './skipped-lines.ts';
 import type { HistorySource } from './source.ts';
@@ -43,8 +44,10 @@ export async function* readLog(
   last: boolean,
   skipped: SkippedLines,
 ): AsyncGenerator<readonly HistoryEvent[]> {
-  // A log of words has maps too: Jepsen prints its analysis, in which operations span lines.
-  let hasWords = false;
+  // A log of words has maps over several lines too: Jepsen prints its test and its analysis.
+  let notation: 'words' | 'maps' | undefined;
+  /** The first line with a part of a map, which is damage unless words follow. */
+  let suspect: Line | undefined;
   for await (const batch of readLineBatches(source, last)) {
     const events: HistoryEvent[] = [];
     for (const line of batch) {
@@ -54,25 +57,34 @@ export async function* readLog(
         if (mentionsHeader(text)) throw new NotAnEventError(MISPLACED_HEADER);
         if (text.includes('\0')) throw new NotAnEventError('zero bytes: a part of the log is lost, or in another encoding');
         const words = WORDS.exec(text);
-        hasWords ||= words !== null;
         const event = words === null ? eventOfMap(text) : eventOfWords(words, ETCD.test(text), line.terminated);
-        if (event !== undefined) events.push(event);
-        else if (mayBeOperation(text, hasWords)) throw new NotAnEventError(DAMAGED);
-        else skipped.add(line);
+        if (event !== undefined) {
+          notation ??= words === null ? 'maps' : 'words';
+          events.push(event);
+        } else if (mayBeWords(text) || (notation === 'maps' && mayBeMap(text))) throw new NotAnEventError(DAMAGED);
+        else {
+          if (notation === undefined && PART_OF_MAP.test(text)) suspect ??= line;
+          skipped.add(line);
+        }
       } catch (error) {
         throw new HistoryFormatError(source.name, line.number, line.text, errorMessage(error));
       }
     }
     yield events;
   }
+  if (suspect !== undefined && notation !== 'words')
+    throw new HistoryFormatError(source.name, suspect.number, suspect.text, DAMAGED);
 }
 
 const DAMAGED = 'not an operation, but a part of one; in a log, each needs one whole line';
 const SEVERAL = 'several operations; in a log, each needs a line of its own';
 
-function mayBeOperation(line: string, hasWords: boolean): boolean {
-  if (ETCD.test(line) || PART_OF_WORDS.test(line) || CUT_WORDS.test(line)) return true;
-  return !hasWords && (PART_OF_MAP.test(line) || OPEN_MAP.test(line));
+function mayBeWords(line: string): boolean {
+  return ETCD.test(line) || PART_OF_WORDS.test(line) || CUT_WORDS.test(line);
+}
+
+function mayBeMap(line: string): boolean {
+  return PART_OF_MAP.test(line) || OPEN_MAP.test(line);
 }
 
 function eventOfMap(line: string): HistoryEvent | undefined {
@@ -83,7 +95,7 @@ function eventOfMap(line: string): HistoryEvent | undefined {
   const reader = new EdnReader(text);
   const value = isJson ? parseJson(text.slice(0, text.lastIndexOf('}') + 1)) : reader.read();
   const rest = text.slice(isJson ? text.lastIndexOf('}') + 1 : reader.position);
-  if (mayBeOperation(rest, false)) throw new NotAnEventError(SEVERAL);
+  if (mayBeWords(rest) || mayBeMap(rest)) throw new NotAnEventError(SEVERAL);
   return eventOf(value);
 }
 
