@@ -146,9 +146,9 @@ class GrpcCall implements Waiting {
   }
 
   #maybeFinish(): void {
-    if (this.#trailers === undefined) return;
+    if (this.#hasEnded || this.#trailers === undefined) return;
     if (this.#frames.isWithinMessage) this.#end({ code: grpcStatus.INTERNAL, message: 'the last message is incomplete' });
-    else this.#end(statusOfTrailers(this.#trailers));
+    else this.#finish(statusOfTrailers(this.#trailers));
   }
 
   /** @param stream may belong to an earlier attempt */
@@ -160,10 +160,14 @@ class GrpcCall implements Waiting {
     if (rstCode === constants.NGHTTP2_REFUSED_STREAM && this.#headers === undefined) return this.#sendAgain();
     // Node then makes up a code for each stream, such as CANCEL.
     if (this.#connection?.isBroken === true) return this.#end(statusOfBreak(this.#errorCode));
-    // A server cancels a call at its deadline, and may be quicker than our timer.
+    this.#finish(statusOfReset(rstCode));
+  }
+
+  /** At the deadline a server gives up with any error, and may be quicker than our timer. */
+  #finish(status: Status): void {
     const { clock, timeoutMs } = this.#options;
-    if (rstCode === constants.NGHTTP2_CANCEL && clock.now() - this.#beganMs >= timeoutMs) return this.#expire();
-    this.#end(statusOfReset(rstCode));
+    if (status.code !== grpcStatus.OK && clock.now() - this.#beganMs >= timeoutMs) this.#expire();
+    else this.#end(status);
   }
 
   /** The server has not processed the call (RFC 9113, section 8.7). */

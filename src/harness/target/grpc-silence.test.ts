@@ -7,7 +7,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { callGrpc, type GrpcResult } from './grpc-call.ts';
 import { GrpcChannel } from './grpc-channel.ts';
-import { listenGrpc, reply } from './testing/grpc-server.ts';
+import { listenGrpc, refuse, reply } from './testing/grpc-server.ts';
 import { rawServer } from './testing/servers.ts';
 
 const cleanups: (() => unknown)[] = [];
@@ -19,10 +19,11 @@ function client(endpoint: string) {
   const clock = new VirtualClock();
   const channel = new GrpcChannel({ endpoint, tls: undefined, connections: undefined, clock });
   cleanups.push(() => channel.close());
-  const call = (timeoutMs: number): Promise<GrpcResult> =>
+  const call = (timeoutMs: number, beganMs = clock.now()): Promise<GrpcResult> =>
     callGrpc({
       channel,
       clock,
+      beganMs,
       path: '/a.B/C',
       headers: {},
       frames: [],
@@ -113,4 +114,12 @@ test('a server that accepts a connection and says nothing is not waited for with
     wasSent: false,
     message: 'no connection: no HTTP/2 server answered within 5 s',
   });
+});
+
+test('an error that arrives after the deadline, but before its timer fires, is a timeout', async () => {
+  const server = await listenGrpc(createServer(), (stream) => refuse(stream, grpcStatus.UNKNOWN, 'context deadline exceeded'));
+  cleanups.push(server.close);
+  const { clock, call } = client(server.address);
+  expect(await call(1_000)).toMatchObject({ code: grpcStatus.UNKNOWN });
+  expect(await call(1_000, clock.now() - 1_000)).toMatchObject({ code: grpcStatus.DEADLINE_EXCEEDED });
 });
