@@ -79,10 +79,18 @@ export function defineMeta(connection: SqlConnection, format: keyof typeof META_
     database.exec('PRAGMA writable_schema = ON');
     connection.internal("UPDATE sqlite_master SET sql = ? WHERE name = '_windtunnel_meta'").run(META_DEFINITIONS[format]);
   } finally {
-    // RESET also makes the connection read the schema again.
-    database.exec('PRAGMA writable_schema = RESET');
+    database.exec('PRAGMA writable_schema = OFF');
     database.enableDefensive(true);
   }
+  // Reading the schema again also reads the statistics, and may change plans. So only if needed.
+  const isStale =
+    connection.internal("SELECT 1 FROM temp.pragma_table_xinfo('_windtunnel_meta') WHERE name = 'checksum'").get() === undefined;
+  if (format === FORMAT && isStale) readSchemaAgain(connection);
+}
+
+/** Until then the planner keeps its statistics, even if they were dropped or undone. */
+export function readSchemaAgain({ database }: SqlConnection): void {
+  database.exec('PRAGMA writable_schema = RESET');
 }
 
 export interface StoreHead {

@@ -76,9 +76,18 @@ test('new commands name the latest rules, and unknown rules stop the machine bef
   expect(machine.appliedIndex).toBe(0);
 });
 
-describe('after the first rules', () => {
-  const COPY = 'delete from copied; insert into copied (c) select c from planned where a = 1 and b between 0 and 3';
+/** Copies 79 first with statistics, and 76 without. */
+const COPY = 'delete from copied; insert into copied (c) select c from planned where a = 1 and b between 0 and 3';
 
+test('under the first rules, a batch is planned as if its commands came one by one', () => {
+  open();
+  // The release kept deleted statistics in memory, until something made it read the schema again.
+  const others = ['delete from sqlite_stat1', 'create table seen as select sql from sqlite_master', 'select ('];
+  apply(FIRST_RULES, ...EDGE_WRITES.slice(0, 10), ...others, COPY);
+  expect(rowsOf('select c from copied')?.[0]).toEqual([79]);
+});
+
+describe('after the first rules', () => {
   test.each([false, true])('statistics end with the first new command (restart before it: %s)', (restarts) => {
     const folder = mkdtempSync(join(tmpdir(), 'windtunnel-rules-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -10,7 +10,7 @@ import { guard, isFull, MAX_RESULT_BYTES, newBudget, SqlConnection, StatementErr
 import type { ResultBudget } from './connection.ts';
 import { digestOf } from './digest.ts';
 import { refuseLargestRowId } from './first-row-ids.ts';
-import { defineMeta, FORMAT, prepareDatabase } from './format.ts';
+import { defineMeta, FORMAT, prepareDatabase, readSchemaAgain } from './format.ts';
 import type { StatementOutcome } from './outcome.ts';
 import { RowIdGuard } from './row-ids.ts';
 import { type Rules, rulesOf } from './rules.ts';
@@ -88,6 +88,11 @@ export class StateMachine {
   #rules: Rules | undefined;
   /** Indexes of the commands that ran out of ids. Set while a batch runs without touching the disk. */
   #outOfIds: Set<number> | undefined;
+  /**
+   * Whether the transaction has changed the schema under rules with statistics. A later failure in
+   * it would make SQLite read them again, so that plans would depend on the batches.
+   */
+  #mustCommit = false;
   #failure: Error | undefined;
 
   /** Opens or creates the database. Throws StoreFailedError if it cannot be used. */
@@ -118,19 +123,23 @@ export class StateMachine {
   }
 
   /**
-   * Applies consecutive entries, from `appliedIndex` + 1 on, in one transaction. Returns their
-   * outcomes. If the answers are large, only the first entries are applied, at least one: as many
-   * as there are outcomes. Invalid SQL is an outcome.
+   * Applies consecutive entries, from `appliedIndex` + 1 on, in one transaction. Under the first
+   * rules, a change of the schema ends a transaction. Returns their outcomes. If the answers are
+   * large, only the first entries are applied, at least one: as many as there are outcomes. Invalid
+   * SQL is an outcome.
    *
-   * Throws StoreFailedError if the database failed, and BytesError for an entry that is not a
-   * command of this version. Then nothing is applied, and the machine refuses all further work,
-   * because only a restart can tell what is on disk.
+   * Throws StoreFailedError if the database failed, and BytesError for an entry that is not a known
+   * command. Then the transaction is undone, and the machine refuses all further work, because only
+   * a restart can tell what is on disk.
    */
   apply(entries: readonly AppliedEntry[]): StatementOutcome[] {
     this.#demandWorking();
     if (entries.length === 0) return [];
     try {
-      return this.#applyBatch(entries);
+      const outcomes = this.#applyBatch(entries);
+      while (this.#mustCommit && outcomes.length < entries.length)
+        outcomes.push(...this.#applyBatch(entries.slice(outcomes.length)));
+      return outcomes;
     } catch (error) {
       this.#failure = error as Error;
       // SQLite itself ends the transaction on most failures of the machine.
@@ -222,8 +231,9 @@ export class StateMachine {
       // A rollback does not undo what ANALYZE has told the planner.
       entries.some(({ data }) => data.length > 0 && rulesOf(data[0]).keepsStatistics);
     guard('cannot begin a batch', () => this.#connection.internal('BEGIN IMMEDIATE').run());
+    this.#mustCommit = false;
     const outcomes: StatementOutcome[] = [];
-    for (let at = 0, bytes = 0; at < entries.length && bytes < LARGE_ANSWERS_BYTES; at++) {
+    for (let at = 0, bytes = 0; at < entries.length && bytes < LARGE_ANSWERS_BYTES && !this.#mustCommit; at++) {
       const { index, data, awaited = true } = entries[at] as AppliedEntry;
       const budget = newBudget();
       if (data.length > 0) this.#follow(rulesOf(data[0]));
@@ -284,7 +294,8 @@ export class StateMachine {
     const changesSchema = SCHEMA_CHANGES.has(statement.keyword);
     if (changesSchema) this.#rowIds.withdraw();
     const reserved = changesSchema ? this.#schemaCheck.reservedNames() : undefined;
-    const { guardsEveryRow, visibleFormat } = this.#connection.policy.rules;
+    const { guardsEveryRow, keepsStatistics, visibleFormat } = this.#connection.policy.rules;
+    this.#mustCommit ||= changesSchema && keepsStatistics;
     let showsOtherFormat = false;
     try {
       const run = this.#connection.run(statement, params, 'write', budget, (prepared) => {
@@ -322,9 +333,4 @@ function dropStatistics(connection: SqlConnection): void {
   const find = connection.internal("SELECT name FROM sqlite_master WHERE type = 'table' AND name GLOB 'sqlite_stat[0-9]'");
   for (const [name] of find.all() as unknown as [string][]) connection.database.exec(`DROP TABLE ${name}`);
   readSchemaAgain(connection);
-}
-
-/** Until then the planner keeps its statistics, even if they were dropped or undone. */
-function readSchemaAgain({ database }: SqlConnection): void {
-  database.exec('PRAGMA writable_schema = RESET');
 }

@@ -176,9 +176,9 @@ async function compareMachines(release: Release, random: Random): Promise<number
 }
 
 /** Real nodes of the release take random writes. Nodes of this code must then answer alike. */
-async function compareNodes(release: Release, random: Random): Promise<string> {
+async function compareNodes(release: Release, random: Random, seed: number): Promise<string> {
   const { checkout } = release;
-  const how = random.pick(['stopped', 'killed', 'behind', 'without store', 'three']);
+  const how = ['stopped', 'three', 'killed', 'behind', 'without store'][seed % 5];
   const [folder, count] = [newFolder(), how === 'three' ? 3 : 1];
   const writes = await repeatable(release, [plain('create table notes (text)'), ...randomWrites(random, 300)], 10_000);
   const expected = await (how === 'behind'
@@ -195,7 +195,9 @@ else if (action === 'machines' || action === 'nodes') {
     for (const release of [FIRST, SECOND]) {
       const random = new Random(seed);
       const what =
-        action === 'nodes' ? await compareNodes(release, random) : `${await compareMachines(release, random)} writes succeeded`;
+        action === 'nodes'
+          ? await compareNodes(release, random, seed)
+          : `${await compareMachines(release, random)} writes succeeded`;
       process.stdout.write(`seed ${seed}: equal to ${release.name} (${what})\n`);
     }
 } else throw new Error('arguments: record|machines|nodes CHECKOUT_OF_b721629 CHECKOUT_OF_36c25bba [SEEDS]');
