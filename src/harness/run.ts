@@ -18,9 +18,9 @@ import type { CheckResult, ScenarioResult } from './result/schema.ts';
 import { rememberSecretsOf } from './result/secrets.ts';
 import { type Measured, resultOf, withFault } from './run-result.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
+import { askedFor } from './scenario/asked-for.ts';
 import { folderOf, isChecked, needsFaultControl, type ValidScenario } from './scenario/valid-scenario.ts';
 import { variablesReadBy } from './scenario/variables.ts';
-import { askedFor } from './systems/asked-for.ts';
 import { LaunchError } from './systems/cluster.ts';
 import { ClusterWatch } from './systems/cluster-watch.ts';
 import { launch } from './systems/launch.ts';
@@ -150,7 +150,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
     seed: options.seed,
     nodes: cluster.nodes.map((node) => node.id),
     watch,
-    checks: await checkAnswers(scenario, options, { histories, historyFiles, cluster, measured, notes }),
+    checks: await checkAnswers(scenario, options, { histories, historyFiles, cluster, measured }),
     interrupted: options.signal.aborted,
     ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
     ...(allTraces && { traces: allTraces }),
@@ -160,7 +160,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
     memberSeries: await readMemberSeries(measured.metricsPath, metrics, scenario.thresholds, measured.startedWallMs),
   });
   const cutLogs = cluster.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
-  const all = [...new Set([...(result.notes ?? []), ...cutLogs, ...notes])];
+  const all = [...new Set([...(result.notes ?? []), ...measured.metricsNotes, ...cutLogs, ...notes])];
   return all.length === 0 ? result : { ...result, notes: all };
 }
 
@@ -218,7 +218,7 @@ async function startGenerators(
   }
 }
 
-interface Answers extends Pick<EndedRun, 'histories' | 'cluster' | 'measured' | 'notes'> {
+interface Answers extends Pick<EndedRun, 'histories' | 'cluster' | 'measured'> {
   /** Relative to the folder of run.json. */
   readonly historyFiles: readonly string[];
 }
@@ -226,7 +226,7 @@ interface Answers extends Pick<EndedRun, 'histories' | 'cluster' | 'measured' | 
 async function checkAnswers(
   scenario: ValidScenario,
   { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS }: RunScenarioOptions,
-  { histories: { files, complete, problem }, historyFiles, cluster, measured, notes }: Answers,
+  { histories: { files, complete, problem }, historyFiles, cluster, measured }: Answers,
 ): Promise<CheckResult[]> {
   // If a write is missing in a history, its value looks as if nobody had written it.
   const answers = complete
@@ -242,11 +242,10 @@ async function checkAnswers(
     (event) => event.type !== 'traces' && event.type !== 'got-snapshot' && event.type !== 'log-cut',
   );
   const nodes = factsOf(scenario.system).hasOurNodes ? checkNodes(events, clock) : [];
-  const checks = [...answers, ...nodes].map((check) => withFault(check, measured.faults));
-  return writeViolations(checks, { folder, scenario: scenario.name, seed, historyFiles }).catch((error: unknown) => {
-    notes.push(`violations are explained in the result only: ${errorMessage(error)}`);
-    return checks;
-  });
+  return writeViolations(
+    [...answers, ...nodes].map((check) => withFault(check, measured.faults)),
+    { folder, scenario: scenario.name, seed, historyFiles },
+  );
 }
 
 function checkedKinds({ loads }: ValidScenario): string[] {

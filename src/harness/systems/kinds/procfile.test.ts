@@ -58,3 +58,9 @@ test.each([
 test('a missing file is refused by its path', () => {
   expect(() => resolved(systemSchema.parse(procfile({ file: 'Procs' })), 'test', { folder })).toThrow(/no such file.*Procs/);
 });
+
+test('a Procfile of Windows has the same programs', () => {
+  writeFileSync(join(folder, 'Procfile'), '\uFEFFweb: a\r\nworker: b\r\n', 'utf16le');
+  const system = resolved(systemSchema.parse(procfile({})), 'test', { folder });
+  expect(factsOf(system).services).toEqual(['worker', 'web']);
+});

@@ -61,7 +61,7 @@ function linesOf(path: string): (readonly [string, string])[] {
 
 function readLines(path: string): string[] {
   try {
-    return readSavedTextSync(path).split(/\r?\n/);
+    return readSavedTextSync(path).split(/\r\n?|\n/);
   } catch (error) {
     throw new ScenarioError([`cannot read the Procfile: ${errorMessage(error)}`], { cause: error });
   }

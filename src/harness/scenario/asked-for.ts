@@ -1,9 +1,9 @@
 // Decides what a run may ask of a system besides its scheduled requests. Only the scenario says so:
 // a probe would itself be a request that nobody scheduled.
 
-import { keepsData, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { factsOf } from './kinds/registry.ts';
-import type { AskedFor } from './system-kind.ts';
+import { keepsData, type ValidScenario } from './valid-scenario.ts';
+import { factsOf } from '../systems/kinds/registry.ts';
+import type { AskedFor } from '../systems/system-kind.ts';
 
 export function askedFor({ system, loads, thresholds }: ValidScenario): AskedFor {
   const { speaks, isProtocolAssumed = false } = factsOf(system);

@@ -2,12 +2,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
-import { validateScenario } from '../scenario/validate.ts';
+import { validateScenario } from './validate.ts';
 import { askedFor } from './asked-for.ts';
-import type { Cluster } from './cluster.ts';
-import { external, type ExternalOptions, type ValidExternal } from './external.ts';
-import { launchedExternal } from './kinds/external.ts';
-import { isOwnNodeHere } from './own-node-here.ts';
+import type { Cluster } from '../systems/cluster.ts';
+import { external, type ExternalOptions, type ValidExternal } from '../systems/external.ts';
+import { launchedExternal } from '../systems/kinds/external.ts';
+import { isOwnNodeHere } from '../systems/own-node-here.ts';
 
 const services = { db: ['db:1'], api: ['api:1'] };
 const ours = { endpoints: ['n1:1'], httpEndpoints: ['n1:2'] };
