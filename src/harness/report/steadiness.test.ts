@@ -33,3 +33,8 @@ test('the summary says so before its numbers, and does not change the exit code'
   expect(text.indexOf('NOT STEADY')).toBeLessThan(text.indexOf('response time'));
   expect(summary({ steadiness: [{ ...load, isSteady: true }] })).not.toContain('NOT STEADY');
 });
+
+test('failures of a warm-up before the load are named', () => {
+  const warmUp = { durationMs: 2_000, settled: true, ended: 4_000, failed: 3 };
+  expect(warmUpWords({ warmUp })).toBe('warmed up in 2.0s (3 of its 4,000 operations failed)');
+});

@@ -236,3 +236,14 @@ describe('what to run next', () => {
     expect(text).toContain('next    make coffee  first\n');
   });
 });
+
+test('a run that was killed says so, with its notes, and its faults are not judged', () => {
+  const run = troubledRun();
+  const fault = { kind: 'crash', target: 'n1', nodes: [], startMs: 1, endMs: 2, proof: { proven: false, observations: [] } };
+  const soFar = { status: 'interrupted' as const, faults: [fault], notes: ['the log of n1 was cut'] };
+  const scenarios = run.scenarios.map((each) => ({ ...each, ...soFar }));
+  const text = summaryOf({ ...run, status: 'interrupted', unfinished: true, scenarios }, 120);
+  expect(text).toContain('UNFINISHED  the run was killed');
+  expect(text).toContain('- the log of n1 was cut');
+  expect(text).toMatch(/\? crash of n1, .*not judged/);
+});
