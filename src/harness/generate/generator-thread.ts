@@ -16,6 +16,7 @@ export function generatorThread(data: GeneratorData): GeneratorWire {
     execArgv: [],
   });
   const exited = Promise.withResolvers<void>();
+  let isEnding = false;
   return {
     listen({ message, ended }) {
       worker.on('message', (each: FromGenerator) => message(each));
@@ -27,6 +28,9 @@ export function generatorThread(data: GeneratorData): GeneratorWire {
     },
     tell: (message) => worker.postMessage(message, []),
     async terminate() {
+      // Each call of `terminate` makes the process wait for the thread again.
+      if (isEnding) return exited.promise;
+      isEnding = true;
       void worker.terminate();
       const cancel = systemClock.schedule(EXIT_WITHIN_MS, () => {
         worker.unref();
