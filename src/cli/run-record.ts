@@ -28,8 +28,10 @@ export interface Saved {
 }
 
 const SAVE_EVERY_MS = 2_000;
-/** Most of this thread's time that saving an unfinished run may take. */
+/** Share of this thread's time that saving an unfinished run should take. */
 const SAVING_SHARE = 0.01;
+/** Most of a run that a kill may lose, however long saving takes. */
+const LOSABLE_SHARE = 0.1;
 
 type Known = Pick<Run, 'id' | 'startedAt' | 'command' | 'profile' | 'environment'>;
 
@@ -120,7 +122,8 @@ export class RunRecord {
       void rm(temporary, { force: true }).catch(() => {});
     }
     const endMs = this.#clock.now();
-    this.#dueMs = endMs + Math.max(SAVE_EVERY_MS, (endMs - startMs) / SAVING_SHARE);
+    const ageMs = this.#clock.wallTime() - Date.parse(this.#known.startedAt);
+    this.#dueMs = endMs + Math.max(SAVE_EVERY_MS, Math.min((endMs - startMs) / SAVING_SHARE, ageMs * LOSABLE_SHARE));
   }
 
   /**
