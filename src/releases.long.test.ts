@@ -5,12 +5,12 @@ import { spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { compareWithList, exportedTypes } from './cli/testing/public-names.ts';
+import { ADVICE, compareWithList, exportedTypes } from './cli/testing/public-names.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
 test('the exported types, their members and their options only grow', () => {
-  expect(compareWithList('types.txt', exportedTypes())).toMatchObject({ removed: [] });
+  expect(compareWithList('types.txt', exportedTypes()), ADVICE).toEqual({ removed: [], unlisted: [] });
 });
 
 test.each(globSync('releases/*/program.ts', { cwd: ROOT }))('%s runs', (program) => {

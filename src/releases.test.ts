@@ -6,7 +6,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { allCommands } from './cli/main.ts';
-import { compareWithList, exportedValues, flagsOf, jsonFields } from './cli/testing/public-names.ts';
+import { ADVICE, compareWithList, exportedValues, flagsOf, jsonFields } from './cli/testing/public-names.ts';
 import { windtunnelHere } from './cli/testing/windtunnel.ts';
 import { loadOf } from './harness/compare/configurations.ts';
 import { readAccepted } from './harness/gate/accepted.ts';
@@ -25,15 +25,15 @@ const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'
 const manifest = readJson(join(ROOT, 'package.json')) as { version: string };
 
 test('the flags only grow', async () => {
-  expect(compareWithList('flags.txt', (await allCommands()).flatMap(flagsOf))).toMatchObject({ removed: [] });
+  expect(compareWithList('flags.txt', (await allCommands()).flatMap(flagsOf)), ADVICE).toEqual({ removed: [], unlisted: [] });
 });
 
 test('the JSON fields only grow', () => {
-  expect(compareWithList('json-fields.txt', jsonFields())).toMatchObject({ removed: [] });
+  expect(compareWithList('json-fields.txt', jsonFields()), ADVICE).toEqual({ removed: [], unlisted: [] });
 });
 
 test('the exported values only grow', async () => {
-  expect(compareWithList('values.txt', await exportedValues())).toMatchObject({ removed: [] });
+  expect(compareWithList('values.txt', await exportedValues()), ADVICE).toEqual({ removed: [], unlisted: [] });
 });
 
 test('the changelog begins with this version, which the lock file has too', () => {
