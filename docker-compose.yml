@@ -105,6 +105,7 @@ services:
       - run
       - ${WINDTUNNEL_SCENARIO:-steady}
       - --target=external
+      - --protocol=windtunnel
       - --endpoint=n1:7401
       - --endpoint=n2:7401
       - --endpoint=n3:7401
