@@ -23,7 +23,7 @@ test('a row for each load and code, that with most failures first, with its most
   ];
   const rows = failureRows({ configuration: {}, errors: [], failures });
   expect(rows.map(({ load, code, count, sample }) => [load, code, count, sample])).toEqual([
-    ['b', 'ECONNREFUSED', 22, 'often (and 1 other message); nothing listens there: does the service run?'],
+    ['b', 'ECONNREFUSED', 22, 'often (and at least 1 other message); nothing listens there: does the service run?'],
     ['a', 'HTTP_503', 9, 'Service Unavailable'],
     ['a', 'ECONNREFUSED', 3, 'one; nothing listens there: does the service run?'],
   ]);
