@@ -43,9 +43,13 @@ test('the secrets of a request are the parts that a server may repeat', () => {
     'x-odd': 'Custom 0123456789',
     accept: 'application/json',
   };
-  const secrets = secretsOfRequest('/a?q=tea&k=a%2Fb-12345678', headers, '<a><Password>hunter2</Password></a>');
-  expect(secrets).toEqual(expect.arrayContaining(['open sesame', '9f8e7d', '0123456789', 'a/b-12345678', 'hunter2']));
-  for (const harmless of ['tea', 'dark', 'ada', 'application/json']) expect(secrets).not.toContain(harmless);
+  const secrets = secretsOfRequest(
+    '/a?q=tea&pin=4711&code=1000&k=a%2Fb-12345678',
+    headers,
+    '<a><Password>hunter2</Password></a>',
+  );
+  expect(secrets).toEqual(expect.arrayContaining(['4711', 'open sesame', '9f8e7d', '0123456789', 'a/b-12345678', 'hunter2']));
+  for (const harmless of ['1000', 'tea', 'dark', 'ada', 'application/json']) expect(secrets).not.toContain(harmless);
 });
 
 test('the secrets of an environment', () => {

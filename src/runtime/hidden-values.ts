@@ -27,7 +27,9 @@ function isSecretName(name: string): boolean {
 function hide(name: string, value: string, onSecret: OnSecret): string {
   if (value === '' || value.startsWith(HIDDEN)) return value;
   if (value.length > LARGE) return `${HIDDEN} (${Math.round(value.length / 1_000)} kB)`;
-  const shortest = isSecretName(name) ? (/^\d+$/.test(value) ? 6 : 4) : 8;
+  // A short number under such a name is more often a status or an id than a PIN.
+  const isId = /^\d{1,5}$/.test(value) && /(code|key)$/i.test(name);
+  const shortest = isSecretName(name) && !isId ? 4 : 8;
   if (value.length >= shortest && !COMMON_WORD.test(value) && !/^(true|false|null)$/i.test(value)) onSecret(value);
   return HIDDEN;
 }

@@ -10,6 +10,7 @@ test.each([
   ['in JSON', JSON.stringify(SECRET).slice(1, -1)],
   ["in Python's JSON", String.raw`pl\u00fcm/4471 \"&\" lantern`],
   ["in PHP's JSON", String.raw`plüm\/4471 \"&\" lantern`],
+  ['in JSON within JSON', JSON.stringify(JSON.stringify(SECRET).slice(1, -1)).slice(1, -1)],
   ['in a URL', encodeURIComponent(SECRET)],
   ['in a form', 'pl%C3%BCm%2F4471+%22%26%22+lantern'],
   ['in HTML', 'plüm/4471 &quot;&amp;&quot; lantern'],
@@ -33,6 +34,8 @@ test.each([
   ['connect postgres://ada:pw1@db:5432/shop failed', 'connect postgres://***@db:5432/shop failed'],
   ['GET /a?page=2&access_token=abc.def HTTP/1.1', 'GET /a?page=2&access_token=*** HTTP/1.1'],
   ['{"user":"ada","password":"a\\"b"}', '{"user":"ada","password":"***"}'],
+  ['"GET /ok?page=2&sig=ZQdynsig1234 HTTP/1.1" 200', '"GET /ok?page=2&sig=*** HTTP/1.1" 200'],
+  ["{ cookie: 'sid=ZQdyncookie1' }", "{ cookie: '***' }"],
   ['refused Bearer eyJhbGciOi.x1 today', 'refused Bearer *** today'],
   ...['Basic authentication failed', 'Unexpected token: }', 'mail ada@example.com at http://a/b@c'].map((text) => [text, text]),
 ])('credentials that nobody announced: %s', (text, hidden) => {

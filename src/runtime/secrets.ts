@@ -12,8 +12,11 @@ const MOST_SECRETS = 1_000;
 /** Shorter secrets are hidden only as whole words. */
 const LONG = 8;
 
-/** Credentials that a text names as such. The first group stays. */
+/** Values that their place in a text shows to be possible credentials. The first group stays. */
 const NAMED = [
+  // Access logs and labels repeat queries that a user's function has made.
+  /([?&][\w.%[\]-]{1,60}=)[^\s&#"'<>\\]{8,}/g,
+  /(\b(?:cookie|authorization|x-api-key)["']?: ?["']?)[^\r\n"']{8,}/gi,
   /(\b[a-z][a-z\d+.-]{0,30}:\/\/)[^\s/?#@"'<>]{1,500}(?=@)/gi,
   /(\b(?:Bearer|Basic) )(?![a-z][a-z-]*(?:[\s.,:=]|$))[\w.~+/-]{8,}=*/g,
   /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private)[-_]?key)=)[^\s&;,"'<>]+/gi,
@@ -67,6 +70,8 @@ function spellingsOf(values: Iterable<string>): string[] {
     return [
       value,
       json,
+      // A body of JSON, quoted in JSON.
+      JSON.stringify(json).slice(1, -1),
       // PHP escapes slashes, and Python all that is not ASCII.
       json.replaceAll('/', '\\/'),
       json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
