@@ -99,6 +99,12 @@ describe('counters', () => {
     expect(await judged(api(ERRORS, ...values), 'errors_total,code:500', 'count==0')).toEqual({ verdict, observed });
   });
 
+  test('5xx stands for every status of its class, as in errors{code:5xx}', async () => {
+    const run = api(ERRORS, 0, 0, 1, 1, 1, 1, 1);
+    expect(await judged(run, 'errors_total,code:5xx', 'count==0')).toEqual({ verdict: 'failed', observed: 1 });
+    expect(await judged(run, 'errors_total,code:4xx', 'count==0')).toMatchObject({ verdict: 'passed', observed: 0 });
+  });
+
   test('an absent series is zero, with a note that shows a misspelt name', async () => {
     const run = api(ERRORS, 0, 0, 1, 1, 1, 1, 1);
     expect(await judged(run, 'errors_total,code:503', 'count==0')).toEqual({

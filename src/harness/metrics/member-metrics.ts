@@ -98,6 +98,7 @@ function hasLabels(series: Series, { labels: wanted = {} }: ThresholdTags): bool
     ([label, value]) =>
       own.get(label) === value ||
       own.get(label) === shownLabelValue(value) ||
+      (/^[1-5]xx$/i.test(value) && new RegExp(`^${value[0]}\\d\\d$`).test(own.get(label) ?? '')) ||
       (NUMERIC_LABELS.has(label) && Number(own.get(label)) === Number(value)),
   );
 }
