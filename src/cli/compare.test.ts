@@ -46,6 +46,12 @@ describe('exit codes', () => {
     expect(out).toContain('✓ nothing gated got worse (exit code 0)');
   });
 
+  test('1 for a run that was killed, which proves nothing', async () => {
+    const killed = await result('killed', (run) => Object.assign(run, { status: 'interrupted', unfinished: true }));
+    const { code, out, err } = await windtunnelHere('compare', base, killed);
+    expect([code, out, err]).toEqual([1, '', expect.stringContaining('is unfinished')]);
+  });
+
   test('94 when a deterministic count rose', async () => {
     const { code, out } = await windtunnelHere('compare', base, await result('more', withMessages(41)));
     expect(code).toBe(94);

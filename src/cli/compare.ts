@@ -64,7 +64,12 @@ Examples:
       throw new UsageError(`compare takes two results or more, not '${invocation.positionals.join(' ')}'`);
     const format = choice(invocation, 'format', FORMATS, 'text');
     const root = text(invocation, 'results') ?? resultsFolder();
-    const read = async (spec: string) => readRun(await findRun(spec, root, { clock: systemClock }));
+    const read = async (spec: string) => {
+      const run = await readRun(await findRun(spec, root, { clock: systemClock }));
+      if (run.unfinished === true)
+        throw new UsageError(`${run.id} is unfinished, so it cannot be compared: it was killed, or still runs`);
+      return run;
+    };
     const first = await read(base);
     const comparisons: Comparison[] = [];
     const codes = { regressionCode: EXIT.regression, violatedCode: EXIT.violated };

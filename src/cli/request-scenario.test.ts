@@ -119,6 +119,10 @@ test.each([
   await expect(grpc.run(parseInvocation(grpc, words))).rejects.toThrow(message);
 });
 
+test("a threshold on the service's metrics is refused, because nothing reads them", async () => {
+  await expect(scenarioOf('http://a/', '--threshold', 'metric{name:errors_total}:count==0')).rejects.toThrow('external(');
+});
+
 test("a threshold is the response time's unless it names a metric; without one of failures there is a default", async () => {
   const words = ['p(99)<250', 'operations_failed:rate<0.5', 'response_time{phase:baseline}: p(50)<9'];
   const flags = words.flatMap((word) => ['--threshold', word]);

@@ -249,6 +249,10 @@ function thresholdsOf(invocation: Invocation): Readonly<Record<string, readonly 
   for (const word of (invocation.options['threshold'] ?? []) as readonly string[]) {
     // Tags of a metric contain colons too: response_time{phase:baseline}:p(99)<250.
     const [, metric = 'response_time', expression = ''] = /^(?:([^:{]+(?:\{[^}]*\})?):)?(.*)$/.exec(word) ?? [];
+    if (/^\s*metric\s*\{/.test(metric))
+      throw new UsageError(
+        `--threshold '${word}' needs the service's metrics, which this command does not read: write a scenario with external({ httpEndpoints })`,
+      );
     (thresholds[metric.trim()] ??= []).push(expression.trim());
   }
   thresholds['operations_failed'] ??= FAILURES;
