@@ -81,7 +81,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
       `export default {
         name: '${scenario}', description: 'the leader crashes', warmup: '1s', warmupLimit: '1s', recovery: '2s', operationTimeout: '1s',
         loads: {
-          registers: { executor: 'constant-arrival-rate', rate: 100, duration: '12s', preAllocatedVUs: 50, maxVUs: 500, workload: { kind: 'registers', keys: 10 } },
+          registers: { executor: 'constant-arrival-rate', rate: 100, duration: '18s', preAllocatedVUs: 50, maxVUs: 500, workload: { kind: 'registers', keys: 10 } },
         },
         faults: [{ kind: 'crash', target: 'majority', at: '3s', duration: '3s' }],
       };`,

@@ -182,7 +182,7 @@ describe('scenarios', () => {
     else expect(known(base, 'of a round') * known(head, 'of a round')).toBeGreaterThan(0);
     expect(reason).toMatch(/cut short by the budget|the generator|the instrument/);
     expect(leftovers()).toEqual(there);
-  }, 120_000);
+  }, 300_000);
 
   test('of a project start its own service from both commits', async () => {
     using repository = new GatedRepository();

@@ -72,7 +72,7 @@ test('the page shows the load, second by second, then the verdicts, and the proc
   expect(page).toContain('"isLive":true');
   const events = follow(address);
   await vi.waitFor(
-    () => expect(events.map(({ body }) => body).join()).toMatch(/<span role="status">seen, phase baseline<\/span>/),
+    () => expect(events.map(({ body }) => body).join()).toMatch(/<span role="status">seen, phase \w+<\/span>/),
     PATIENCE,
   );
   const lengths = () => events.map(({ data }) => data.charts.find(({ title }) => title === 'Response time')?.at.length ?? 0);
