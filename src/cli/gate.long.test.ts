@@ -181,8 +181,9 @@ describe('scenarios', () => {
     if (first.rounds.length === 0) expect([base, head]).toEqual([undefined, undefined]);
     else expect(known(base, 'of a round') * known(head, 'of a round')).toBeGreaterThan(0);
     expect(reason).toMatch(/cut short by the budget|the generator|the instrument/);
+    expect(running.err()).not.toContain('installing the dependencies');
     expect(leftovers()).toEqual(there);
-  }, 300_000);
+  }, 120_000);
 
   test('of a project start its own service from both commits', async () => {
     using repository = new GatedRepository();

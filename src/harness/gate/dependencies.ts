@@ -114,6 +114,8 @@ async function inputsOf(folder: string, manifests: readonly string[]): Promise<u
 
 /** Scripts that install git hooks do not count: nobody commits in this tree. */
 function hasInstallScript({ manifest }: Declared): boolean {
+  const { gateSkipsInstallScripts } = (manifest['windtunnel'] ?? {}) as Manifest;
+  if (gateSkipsInstallScripts === true) return false;
   const scripts = (manifest['scripts'] ?? {}) as Readonly<Record<string, string>>;
   return INSTALL_SCRIPTS.some(
     (name) => name in scripts && !/^(husky( install)?|simple-git-hooks|lefthook install)$/.test(scripts[name] ?? ''),
