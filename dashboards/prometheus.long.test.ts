@@ -245,7 +245,8 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
       expect.stringMatching(/^Leaders: .*1, 0, 1$/),
       expect.stringMatching(/^Nodes down: .*2/),
       expect.stringMatching(/^Errors: .*, (0\.\d+|1)/),
-      expect.stringMatching(new RegExp(`^Succeeded: .*, ${result.totals.ok}$`)),
+      // The words have three digits. `isRight` compares the exact count.
+      expect.stringMatching(new RegExp(`^Succeeded: .*, ${Number(result.totals.ok.toPrecision(3))}$`)),
       expect.stringMatching(/^Failed: .*, [1-9]\d*$/),
       expect.stringMatching(/^a trace from the load to the nodes: [0-9a-f]{32}: windtunnel[-\w]*, windtunnel[-\w]*$/),
     ]);
