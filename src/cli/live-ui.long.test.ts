@@ -27,20 +27,20 @@ afterEach(async () => {
 });
 
 /** Writes a scenario with a single node. */
-function scenarioFile(duration: string): string {
+function scenarioFile(duration: string, faultAt = '2s'): string {
   const path = join(folder, 'live.ts');
   writeFileSync(
     path,
     `export default {
       name: 'seen', description: 'a short one', system: { kind: 'reference', nodes: 1 }, warmup: '500ms', warmupLimit: '1s', operationTimeout: '10s',
       loads: { elements: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 100, workload: { kind: 'set' } } },
-      faults: [{ kind: 'pause', target: 'n1', at: '2s', duration: '1s' }],
+      faults: [{ kind: 'pause', target: 'n1', at: '${faultAt}', duration: '1s' }],
     };`,
   );
   return path;
 }
 
-const begin = (duration: string) => show('run', scenarioFile(duration));
+const begin = (duration: string, faultAt?: string) => show('run', scenarioFile(duration, faultAt));
 
 async function show(...words: string[]): Promise<{ run: Running; address: string }> {
   const run = start([...words, '--ui', '--results', results]);
@@ -66,13 +66,13 @@ function follow(address: string): LiveEvent[] {
 }
 
 test('the page shows the load, second by second, then the verdicts, and the process ends', async () => {
-  const { run, address } = await begin('6s');
+  const { run, address } = await begin('12s', '6s');
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
   const page = await (await fetch(address)).text();
   expect(page).toContain('"isLive":true');
   const events = follow(address);
   await vi.waitFor(
-    () => expect(events.map(({ body }) => body).join()).toMatch(/<span role="status">seen, phase \w+<\/span>/),
+    () => expect(events.map(({ body }) => body).join()).toMatch(/<span role="status">seen, phase baseline<\/span>/),
     PATIENCE,
   );
   const lengths = () => events.map(({ data }) => data.charts.find(({ title }) => title === 'Response time')?.at.length ?? 0);
