@@ -1,7 +1,7 @@
 // What actors cost: a tell, an ask, a batch, and a start and stop.
 
 import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
-import { type ActorRef, ActorSystem, type ReplyTo } from '../src/system/actor/system.ts';
+import { type ActorRef, ActorSystem, type ReplyTo } from '../src/reference/actor/system.ts';
 
 const MESSAGES = 1_000;
 /** `done` is called when the actor has seen the last message of a call. */

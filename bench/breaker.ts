@@ -2,7 +2,7 @@
 
 import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { assert, known } from '../src/runtime/assert.ts';
-import { CircuitBreaker } from '../src/system/breaker/circuit-breaker.ts';
+import { CircuitBreaker } from '../src/reference/breaker/circuit-breaker.ts';
 
 const CONSECUTIVE = { failureThreshold: 5, resetTimeoutMs: 30_000 };
 const RATE = { failureRate: { threshold: 0.5, windowMs: 10_000, minimumCalls: 20 }, resetTimeoutMs: 30_000 };

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Counts, Suite } from '../src/harness/micro/benchmark.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';
-import { openLog, type RaftLog } from '../src/system/node/log.ts';
+import { openLog, type RaftLog } from '../src/reference/node/log.ts';
 
 const DATA = new Uint8Array(256).fill(7);
 

@@ -1,8 +1,8 @@
 // What it costs to ask several nodes at once, when the nodes themselves take no time.
 
 import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
-import { fanOut } from '../src/system/partial/fan-out.ts';
-import { quorumOf } from '../src/system/partial/partial-result.ts';
+import { fanOut } from '../src/reference/partial/fan-out.ts';
+import { quorumOf } from '../src/reference/partial/partial-result.ts';
 
 function prepare(): PreparedSuite {
   const three = ['n1', 'n2', 'n3'];

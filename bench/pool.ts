@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { Benchmark, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
-import { Pool } from '../src/system/pool/pool.ts';
-import { tcpManager } from '../src/system/pool/tcp-manager.ts';
+import { Pool } from '../src/reference/pool/pool.ts';
+import { tcpManager } from '../src/reference/pool/tcp-manager.ts';
 
 const WAITERS = 64;
 

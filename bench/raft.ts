@@ -3,8 +3,8 @@
 import type { Counts, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { assert, known } from '../src/runtime/assert.ts';
 import { Random } from '../src/runtime/random.ts';
-import { RaftCore } from '../src/system/raft/core.ts';
-import type { Effect, Input, Message, NodeId, Proposal } from '../src/system/raft/protocol.ts';
+import { RaftCore } from '../src/reference/raft/core.ts';
+import type { Effect, Input, Message, NodeId, Proposal } from '../src/reference/raft/protocol.ts';
 
 const PEERS: readonly NodeId[] = ['a', 'b', 'c'];
 /** The log is in memory, so begin a new cluster before it gets too long. */

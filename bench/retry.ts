@@ -2,10 +2,10 @@
 
 import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { Random } from '../src/runtime/random.ts';
-import { nextDelayMs } from '../src/system/retry/backoff.ts';
-import { RetryBudget } from '../src/system/retry/retry-budget.ts';
-import { RetryPolicy } from '../src/system/retry/retry-policy.ts';
-import type { Attempt } from '../src/system/retry/retry-policy.ts';
+import { nextDelayMs } from '../src/reference/retry/backoff.ts';
+import { RetryBudget } from '../src/reference/retry/retry-budget.ts';
+import { RetryPolicy } from '../src/reference/retry/retry-policy.ts';
+import type { Attempt } from '../src/reference/retry/retry-policy.ts';
 
 const BACKOFF = { baseMs: 10, capMs: 1_000, jitter: 'decorrelated' } as const;
 

@@ -6,17 +6,17 @@ import { promisify } from 'node:util';
 import { Client, credentials, Metadata, Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import type { Counts, Suite } from '../src/harness/micro/benchmark.ts';
 import { systemClock } from '../src/runtime/clock.ts';
-import { createClient } from '../src/system/rpc/client.ts';
+import { createClient } from '../src/reference/rpc/client.ts';
 import {
   queryService,
   type RequestFrame,
   type ResponseFrame,
   type WireQueryRequest,
   type WireQueryResponse,
-} from '../src/system/rpc/contract.ts';
-import { startRpcServer } from '../src/system/rpc/server.ts';
-import { openSession } from '../src/system/rpc/session.ts';
-import { readQuery, writeQuery } from '../src/system/rpc/wire.ts';
+} from '../src/reference/rpc/contract.ts';
+import { startRpcServer } from '../src/reference/rpc/server.ts';
+import { openSession } from '../src/reference/rpc/session.ts';
+import { readQuery, writeQuery } from '../src/reference/rpc/wire.ts';
 
 const CONCURRENT = 64;
 

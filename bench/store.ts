@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import type { Benchmark, Suite } from '../src/harness/micro/benchmark.ts';
 import { assert } from '../src/runtime/assert.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';
-import { decodeCommand, encodeCommand } from '../src/system/store/command.ts';
-import type { Command } from '../src/system/store/command.ts';
-import type { StatementOutcome } from '../src/system/store/outcome.ts';
-import { StateMachine } from '../src/system/store/state-machine.ts';
-import { openStore } from '../src/system/store/store.ts';
+import { decodeCommand, encodeCommand } from '../src/reference/store/command.ts';
+import type { Command } from '../src/reference/store/command.ts';
+import type { StatementOutcome } from '../src/reference/store/outcome.ts';
+import { StateMachine } from '../src/reference/store/state-machine.ts';
+import { openStore } from '../src/reference/store/store.ts';
 
 const KEYS = 1_000;
 const UPSERT = 'INSERT INTO kv (k, v) VALUES (?, ?) ON CONFLICT (k) DO UPDATE SET v = excluded.v';

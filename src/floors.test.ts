@@ -16,19 +16,19 @@ const FLOORS: Record<string, number> = {
   'src/harness/result': 1,
   'src/harness/links': 1,
   'src/harness/scenario/options.ts': 1,
-  'src/system/actor': 2,
-  'src/system/breaker': 2,
-  'src/system/pool': 2,
-  'src/system/retry': 2,
-  'src/system/partial': 2,
-  'src/system/raft': 2,
-  'src/system/store': 2,
+  'src/reference/actor': 2,
+  'src/reference/breaker': 2,
+  'src/reference/pool': 2,
+  'src/reference/retry': 2,
+  'src/reference/partial': 2,
+  'src/reference/raft': 2,
+  'src/reference/store': 2,
   'src/harness/etcd': 2,
   'src/harness/faults': 2,
   'src/harness/executors': 2,
-  'src/system/rpc': 3,
+  'src/reference/rpc': 3,
   'src/harness/kubernetes': 3,
-  'src/system/node': 4,
+  'src/reference/node': 4,
   'src/harness/systems': 4,
   'src/harness/scenario': 5,
   'src/harness/load': 6,
@@ -41,8 +41,8 @@ const FLOORS: Record<string, number> = {
   'src/harness/page': 7,
   'src/harness/target': 7,
   'src/harness/generate': 8,
-  'src/harness/simulate': 8,
-  'src/harness/maelstrom': 9,
+  'src/simulate': 8,
+  'src/maelstrom': 9,
   'src/harness/run-result.ts': 9,
   'src/harness/run-traces.ts': 9,
   'src/harness/measurement.ts': 10,
@@ -100,7 +100,7 @@ describe('floors', () => {
         const to = folderOf(target);
         if (from === undefined || to === undefined || from === to) continue;
         if ((FLOORS[to] as number) >= (FLOORS[from] as number)) wrong.push(`${file} imports ${target}`);
-        if (from.startsWith('src/system') && to.startsWith('src/harness'))
+        if (from.startsWith('src/reference') && to.startsWith('src/harness'))
           wrong.push(`${file}: the system never imports the harness`);
       }
     }

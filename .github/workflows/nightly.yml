@@ -64,4 +64,4 @@ jobs:
       - name: the simulated cluster keeps its promises
         run: npm run --silent windtunnel -- simulate --from new --seeds 5000
       - name: replicas agree on commands that nobody tried before
-        run: STORE_SEEDS=1000 npm run --silent unit -- src/system/store/determinism.test.ts
+        run: STORE_SEEDS=1000 npm run --silent unit -- src/reference/store/determinism.test.ts

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { queryService, type WireHealth } from '../system/rpc/contract.ts';
+import { queryService, type WireHealth } from '../reference/rpc/contract.ts';
 import { freePortRow } from './testing/free-port-row.ts';
 import { type Running, start, windtunnelHere } from './testing/windtunnel.ts';
 

@@ -8,7 +8,7 @@ import { EXIT } from '../harness/report/exit.ts';
 import { readRun } from '../harness/result/files.ts';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
-import { makeCertificates } from '../system/rpc/certificates.ts';
+import { makeCertificates } from '../reference/rpc/certificates.ts';
 import { type Running, start } from './testing/windtunnel.ts';
 
 const UNDER_LOAD = /\d+\/s .*failed \d+/;

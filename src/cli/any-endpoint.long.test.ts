@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readRun } from '../harness/result/files.ts';
 import { type Running, start } from './testing/windtunnel.ts';
 
-const PROTO = resolve(import.meta.dirname, '../system/rpc/query.proto');
+const PROTO = resolve(import.meta.dirname, '../reference/rpc/query.proto');
 
 let folder: string;
 const running: Running[] = [];

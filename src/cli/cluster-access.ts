@@ -4,9 +4,9 @@ import { X509Certificate } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../runtime/clock.ts';
-import { readOrMakeSecret } from '../system/node/cluster-secret.ts';
-import type { AccessFiles } from '../system/rpc/access-files.ts';
-import { makeCertificates } from '../system/rpc/certificates.ts';
+import { readOrMakeSecret } from '../reference/node/cluster-secret.ts';
+import type { AccessFiles } from '../reference/rpc/access-files.ts';
+import { makeCertificates } from '../reference/rpc/certificates.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -11,7 +11,7 @@ import { LaunchError, type Cluster } from '../harness/systems/cluster.ts';
 import { launchProcesses } from '../harness/systems/process-launcher.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
-import { createClient } from '../system/rpc/client.ts';
+import { createClient } from '../reference/rpc/client.ts';
 import { appliedIndexes, expectAlike } from './testing/applied-alike.ts';
 import { BulkCluster } from './testing/bulk-cluster.ts';
 

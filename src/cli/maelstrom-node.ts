@@ -1,8 +1,8 @@
 // `windtunnel maelstrom-node`: runs our Raft as one node of a Maelstrom test.
 
 import { createInterface } from 'node:readline';
-import { packetOf } from '../harness/maelstrom/protocol.ts';
-import { RaftNode, TICK_MS } from '../harness/maelstrom/raft-node.ts';
+import { packetOf } from '../maelstrom/protocol.ts';
+import { RaftNode, TICK_MS } from '../maelstrom/raft-node.ts';
 import { EXIT } from '../harness/report/exit.ts';
 import { every, systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';

@@ -21,7 +21,7 @@ const run = (name: string, ...words: string[]) =>
   maelstrom.run(parseInvocation(maelstrom, ['--results', join(folder, name), '--rate', '300', ...words]));
 
 test('nodes that answer from copies are found out', async () => {
-  const program = join(import.meta.dirname, '../harness/maelstrom/testing/asynchronous-copies.ts');
+  const program = join(import.meta.dirname, '../maelstrom/testing/asynchronous-copies.ts');
   const words = ['--duration', '2s', '--partition-every', '500ms', '--', process.execPath, program];
   expect(await run('copies', ...words)).toBe(95);
   expect(out).toMatch(/^3 nodes of '.*asynchronous-copies.ts', seed \d+\n/);

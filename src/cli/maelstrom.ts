@@ -3,8 +3,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { judge } from '../harness/check/judge.ts';
-import { NodeProcess } from '../harness/maelstrom/node-process.ts';
-import { testNodes, type TestOutcome } from '../harness/maelstrom/test-run.ts';
+import { NodeProcess } from '../maelstrom/node-process.ts';
+import { testNodes, type TestOutcome } from '../maelstrom/test-run.ts';
 import { EXIT } from '../harness/report/exit.ts';
 import { Guard } from '../harness/systems/guard.ts';
 import { windtunnelProgram } from '../harness/systems/windtunnel-program.ts';

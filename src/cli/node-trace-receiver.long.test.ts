@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { NodeEvent } from '../system/rpc/node-event.ts';
+import type { NodeEvent } from '../reference/rpc/node-event.ts';
 
 const PATIENCE_MS = 60_000;
 const [WANTED, OTHER] = ['ab'.repeat(16), 'cd'.repeat(16)];

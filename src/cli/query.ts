@@ -2,9 +2,9 @@
 
 import { EXIT } from '../harness/report/exit.ts';
 import { parseDuration } from '../runtime/duration.ts';
-import { createClient } from '../system/rpc/client.ts';
-import type { SqlValue } from '../system/store/bytes.ts';
-import type { ResultSet } from '../system/store/outcome.ts';
+import { createClient } from '../reference/rpc/client.ts';
+import type { SqlValue } from '../reference/store/bytes.ts';
+import type { ResultSet } from '../reference/store/outcome.ts';
 import { type Command, flag, text, UsageError } from './command.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from './running-cluster.ts';
 

@@ -2,8 +2,8 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ClientAccess } from '../system/rpc/access.ts';
-import { type AccessFiles, readAccess } from '../system/rpc/access-files.ts';
+import type { ClientAccess } from '../reference/rpc/access.ts';
+import { type AccessFiles, readAccess } from '../reference/rpc/access-files.ts';
 import { type Invocation, type OptionSpec, text, UsageError } from './command.ts';
 
 /** File in the data folder in which `cluster up` records the addresses. */

@@ -1,8 +1,8 @@
 // `windtunnel simulate`: runs many small reference clusters in virtual time, each from a seed.
 
-import { MUTANTS, type Mutant } from '../harness/simulate/mutants.ts';
-import { search, type SearchResult } from '../harness/simulate/search.ts';
-import { INVARIANTS } from '../harness/simulate/violation.ts';
+import { MUTANTS, type Mutant } from '../simulate/mutants.ts';
+import { search, type SearchResult } from '../simulate/search.ts';
+import { INVARIANTS } from '../simulate/violation.ts';
 import { EXIT } from '../harness/report/exit.ts';
 import { didYouMean } from '../harness/scenario/did-you-mean.ts';
 import { freshSeed } from '../runtime/random.ts';

@@ -10,7 +10,7 @@ import { launchProcesses } from '../harness/systems/process-launcher.ts';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
-import { type ConnectedClient, createClient } from '../system/rpc/client.ts';
+import { type ConnectedClient, createClient } from '../reference/rpc/client.ts';
 import { expectAlike } from './testing/applied-alike.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 5 };

@@ -23,7 +23,7 @@ const TIMEOUT_MS = 120_000;
  */
 const CLOCKS_MS = 25;
 
-const PROTO = join(import.meta.dirname, '../system/rpc/query.proto');
+const PROTO = join(import.meta.dirname, '../reference/rpc/query.proto');
 
 const folder = scenarioFolder('traces');
 

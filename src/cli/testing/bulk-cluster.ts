@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { sleep, systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
-import { openDataFolder } from '../../system/node/data-folder.ts';
-import { openLogFolder } from '../../system/node/log-files.ts';
-import { openLog } from '../../system/node/log.ts';
-import { openMembershipRecord, recordFilesOf } from '../../system/node/membership-record.ts';
-import { Replica, type ReplicaOptions } from '../../system/node/replica.ts';
-import { RpcError } from '../../system/rpc/errors.ts';
-import { encodeCommand } from '../../system/store/command.ts';
-import { openStore, type SqlValue } from '../../system/store/store.ts';
+import { openDataFolder } from '../../reference/node/data-folder.ts';
+import { openLogFolder } from '../../reference/node/log-files.ts';
+import { openLog } from '../../reference/node/log.ts';
+import { openMembershipRecord, recordFilesOf } from '../../reference/node/membership-record.ts';
+import { Replica, type ReplicaOptions } from '../../reference/node/replica.ts';
+import { RpcError } from '../../reference/rpc/errors.ts';
+import { encodeCommand } from '../../reference/store/command.ts';
+import { openStore, type SqlValue } from '../../reference/store/store.ts';
 
 interface Member {
   readonly replica: Replica;

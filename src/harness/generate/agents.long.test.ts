@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { abandonedFolders } from '../../runtime/temporary-folder.ts';
-import { makeCertificates } from '../../system/rpc/certificates.ts';
+import { makeCertificates } from '../../reference/rpc/certificates.ts';
 import { readHistory } from '../history/reader.ts';
 import { Recorder } from '../load/recorder.ts';
 import { scenarioOf } from '../load/testing/fake-server.ts';

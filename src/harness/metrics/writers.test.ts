@@ -12,12 +12,12 @@ import { Random } from '../../runtime/random.ts';
 import { CLIENT_METRICS, type MetricName, METRICS, NODE_METRICS, SHARED_METRICS } from '../../telemetry/catalogue.ts';
 import { GENERATOR_METRICS, HARNESS_METRICS } from '../../telemetry/harness-metrics.ts';
 import { DistributedMetrics } from '../../telemetry/metrics.ts';
-import { ActorSystem } from '../../system/actor/system.ts';
-import { NodeMetrics } from '../../system/node/node-metrics.ts';
-import { type RunningNode, startNode } from '../../system/node/node.ts';
-import { createClient } from '../../system/rpc/client.ts';
-import { RpcError } from '../../system/rpc/errors.ts';
-import { startFakeNode } from '../../system/rpc/testing/fake-node.ts';
+import { ActorSystem } from '../../reference/actor/system.ts';
+import { NodeMetrics } from '../../reference/node/node-metrics.ts';
+import { type RunningNode, startNode } from '../../reference/node/node.ts';
+import { createClient } from '../../reference/rpc/client.ts';
+import { RpcError } from '../../reference/rpc/errors.ts';
+import { startFakeNode } from '../../reference/rpc/testing/fake-node.ts';
 import { type Family, parseExposition } from './exposition.ts';
 import { HarnessMetrics } from './harness-metrics.ts';
 import { SeriesReaders } from './series-readers.ts';
@@ -116,7 +116,7 @@ async function nodeThatServes(stack: AsyncDisposableStack): Promise<RunningNode>
 
   const metrics = new NodeMetrics();
   stack.defer(() => metrics.close());
-  // Only several nodes cause these events. src/system/node tests that they do.
+  // Only several nodes cause these events. src/reference/node tests that they do.
   metrics.onReplicaDiffers();
   metrics.onStoreRebuilt();
   metrics.onSnapshot({ type: 'broken', peer: 'n2', problem: 'the connection ended' });

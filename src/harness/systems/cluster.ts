@@ -1,5 +1,5 @@
-import type { Role } from '../../system/raft/protocol.ts';
-import type { Injection, InjectionReport } from '../../system/rpc/injection.ts';
+import type { Role } from '../../reference/raft/protocol.ts';
+import type { Injection, InjectionReport } from '../../reference/rpc/injection.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
 import type { ContainerControl, LinkControl } from '../faults/system-control.ts';
 

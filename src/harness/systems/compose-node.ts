@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../runtime/error-message.ts';
-import type { Role } from '../../system/raft/protocol.ts';
+import type { Role } from '../../reference/raft/protocol.ts';
 import type { ClusterEvent } from './cluster.ts';
 import { LaunchError } from './cluster.ts';
 import { ContainerBody } from './docker-body.ts';

@@ -7,7 +7,7 @@
 // have.
 
 import { join } from 'node:path';
-import type { Injection, InjectionReport } from '../../system/rpc/injection.ts';
+import type { Injection, InjectionReport } from '../../reference/rpc/injection.ts';
 import { EtcdEndpoint } from '../etcd/etcd-api.ts';
 import { CLIENT } from '../links/rule.ts';
 import type { LinkPlan, SocksPlan } from '../links/link-table.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
-import type { Injection, InjectionReport } from '../../system/rpc/injection.ts';
+import type { Injection, InjectionReport } from '../../reference/rpc/injection.ts';
 import type { ContainerControl, LinkControl } from '../faults/system-control.ts';
 import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
 import { type Cluster, type ClusterEvent, type ClusterNode, LaunchError } from './cluster.ts';

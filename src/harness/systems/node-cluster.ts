@@ -1,6 +1,6 @@
 // A cluster of our own nodes, in processes or containers.
 
-import type { Injection, InjectionReport } from '../../system/rpc/injection.ts';
+import type { Injection, InjectionReport } from '../../reference/rpc/injection.ts';
 import { formatTraceDestination, type TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { LinkPlan } from '../links/link-table.ts';
 import { type DirectAddresses, directRoutes, linkPlans, type NodePlace, type Routes, routesThrough } from './link-plans.ts';

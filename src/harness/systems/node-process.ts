@@ -1,7 +1,7 @@
 // One of our nodes, in a process or a container.
 
-import type { Injection, InjectionReport } from '../../system/rpc/injection.ts';
-import type { NodeEvent } from '../../system/rpc/node-event.ts';
+import type { Injection, InjectionReport } from '../../reference/rpc/injection.ts';
+import type { NodeEvent } from '../../reference/rpc/node-event.ts';
 import { LaunchError } from './cluster.ts';
 import { type BodyEnd, endingOf, type ServerBody } from './server-body.ts';
 import { ServerProcess, type ServerProcessOptions } from './server-process.ts';

@@ -1,7 +1,7 @@
 // A running system of services. Subclasses decide whether members are programs or containers.
 
 import { known } from '../../runtime/assert.ts';
-import type { Injection, InjectionReport } from '../../system/rpc/injection.ts';
+import type { Injection, InjectionReport } from '../../reference/rpc/injection.ts';
 import { CLIENT } from '../links/rule.ts';
 import type { LinkPlan } from '../links/link-table.ts';
 import { command, type CommonDefinition, environment, type ForMember, type Member } from './services.ts';

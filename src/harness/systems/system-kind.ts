@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import type { Clock } from '../../runtime/clock.ts';
-import type { AccessFiles } from '../../system/rpc/access-files.ts';
+import type { AccessFiles } from '../../reference/rpc/access-files.ts';
 import type { Capability, Member } from '../faults/system-control.ts';
 import type { Descriptor } from '../scenario/options.ts';
 import type { Cluster } from './cluster.ts';

@@ -4,7 +4,7 @@ import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
-import { readAccess } from '../../system/rpc/access-files.ts';
+import { readAccess } from '../../reference/rpc/access-files.ts';
 import type { DistributedMetrics } from '../../telemetry/metrics.ts';
 import type { Target } from '../load/operation.ts';
 import { workloadsWithFunctions } from '../scenario/discover.ts';

@@ -1,7 +1,7 @@
 // Finds error codes in a scenario's thresholds that no operation can have.
 
 import { constants } from 'node:os';
-import { ERRORS } from '../../system/rpc/errors.ts';
+import { ERRORS } from '../../reference/rpc/errors.ts';
 import { ETCD_CODES } from '../etcd/etcd-errors.ts';
 import { LONGEST } from '../load/text-limits.ts';
 import { CUT_OFF } from '../load/virtual-users.ts';

@@ -6,7 +6,7 @@
 import { assert, known } from '../../runtime/assert.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
-import { backoffDelays } from '../../system/retry/backoff.ts';
+import { backoffDelays } from '../../reference/retry/backoff.ts';
 import { type Compare, EtcdEndpoint, type EtcdCallOptions, type KeyValue, type TxnResponse } from '../etcd/etcd-api.ts';
 import { EtcdError } from '../etcd/etcd-errors.ts';
 import type { Answer, PlannedOperation, Target } from '../load/operation.ts';

@@ -8,7 +8,7 @@ import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { status as grpcStatus } from '@grpc/grpc-js';
 import { afterEach, expect, test, vi } from 'vitest';
-import { startFakeNode } from '../../system/rpc/testing/fake-node.ts';
+import { startFakeNode } from '../../reference/rpc/testing/fake-node.ts';
 import type { GrpcWorkload } from '../scenario/workloads.ts';
 import { type GrpcCaller, grpcCaller, listenGrpc, refuse, reply } from './testing/grpc-server.ts';
 import { closedPort } from './testing/servers.ts';

@@ -6,7 +6,7 @@ import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { startFakeNode } from '../../system/rpc/testing/fake-node.ts';
+import { startFakeNode } from '../../reference/rpc/testing/fake-node.ts';
 import type { Answer, PlannedOperation } from '../load/operation.ts';
 import { scenarioOf } from '../load/testing/fake-server.ts';
 import type { Load } from '../scenario/loads.ts';
@@ -98,7 +98,7 @@ test("any service: Windtunnel's own contract, from its .proto file", async () =>
   const node = await startFakeNode(async () => ({ results: [{ columns: ['a'], rows: [[1]], rowsAffected: 0 }] }));
   cleanups.push(() => node.close());
   const workload = {
-    proto: 'src/system/rpc/query.proto',
+    proto: 'src/reference/rpc/query.proto',
     method: 'windtunnel.v1.QueryService/ExecuteQuery',
     request: { query: 'select ?', params: [{ integer_value: 7 }], timeout_ms: 1_000 },
   };

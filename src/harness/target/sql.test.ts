@@ -3,10 +3,10 @@
 import { afterEach, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
-import { type ErrorCode, RpcError } from '../../system/rpc/errors.ts';
-import { startFakeNode } from '../../system/rpc/testing/fake-node.ts';
-import type { Query } from '../../system/rpc/wire.ts';
-import type { ResultSet } from '../../system/store/outcome.ts';
+import { type ErrorCode, RpcError } from '../../reference/rpc/errors.ts';
+import { startFakeNode } from '../../reference/rpc/testing/fake-node.ts';
+import type { Query } from '../../reference/rpc/wire.ts';
+import type { ResultSet } from '../../reference/store/outcome.ts';
 import { arrivals, scenarioOf } from '../load/testing/fake-server.ts';
 import { connectSqlTarget } from './sql.ts';
 

@@ -1,6 +1,6 @@
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
-import { startFakeNode } from '../../system/rpc/testing/fake-node.ts';
+import { startFakeNode } from '../../reference/rpc/testing/fake-node.ts';
 import { encodeOtlp } from '../../telemetry/otlp-encoder.ts';
 import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import type { Span } from '../../telemetry/span.ts';

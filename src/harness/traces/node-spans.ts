@@ -1,9 +1,9 @@
 // One of our nodes as a source of spans, whoever started it.
 
 import { Client, type ServiceError, status } from '@grpc/grpc-js';
-import { type ClientAccess, metadataOf, secureChannel } from '../../system/rpc/access.ts';
-import { queryService, type WireSpans } from '../../system/rpc/contract.ts';
-import { readAccess } from '../../system/rpc/access-files.ts';
+import { type ClientAccess, metadataOf, secureChannel } from '../../reference/rpc/access.ts';
+import { queryService, type WireSpans } from '../../reference/rpc/contract.ts';
+import { readAccess } from '../../reference/rpc/access-files.ts';
 import type { Cluster } from '../systems/cluster.ts';
 import type { SystemAddresses, SystemFacts } from '../systems/system-kind.ts';
 import { decodeProtobuf } from './otlp-protobuf.ts';

@@ -10,7 +10,7 @@ import type { Duplex } from 'node:stream';
 import type { V1ObjectMeta } from '@kubernetes/client-node';
 import { WebSocketServer } from 'ws';
 import { systemClock } from '../../../runtime/clock.ts';
-import { makeCertificates } from '../../../system/rpc/certificates.ts';
+import { makeCertificates } from '../../../reference/rpc/certificates.ts';
 import { schemaProblems, VERSIONS } from './schemas.ts';
 
 type Metadata = Pick<V1ObjectMeta, keyof V1ObjectMeta>;

@@ -1,0 +1,84 @@
+// A program that is one node of a test. Messages are lines. Its standard error goes to a file.
+
+import type { Clock } from '../runtime/clock.ts';
+import { findProgram } from '../harness/systems/find-program.ts';
+import type { Guard } from '../harness/systems/guard.ts';
+import { LogFile } from '../harness/systems/log-file.ts';
+import { LastLines, readLines } from '../harness/systems/output-lines.ts';
+import { MARK } from '../harness/systems/process-family.ts';
+import { ChildBody, endingOf } from '../harness/systems/server-body.ts';
+import { type Packet, packetOf } from './protocol.ts';
+import { type Hear, MaelstromError, type TestedNode } from './test-run.ts';
+
+export interface NodeProcessOptions {
+  readonly id: string;
+  readonly command: readonly string[];
+  readonly logFile: string;
+  readonly clock: Clock;
+  /** Ends the program if this process is killed. */
+  readonly guard: Guard;
+  readonly hear: Hear;
+  /** Called if the program ends by itself, or prints a line that is not a message. */
+  readonly onFailure: (error: MaelstromError) => void;
+}
+
+/** Characters. */
+const LONGEST_MESSAGE = 16 << 20;
+/** Size of the messages that may wait for a node that does not read them. */
+const MOST_UNREAD = 64 << 20;
+
+export class NodeProcess implements TestedNode {
+  readonly #body: ChildBody;
+  readonly #logged: Promise<void>;
+  readonly #fail: (problem: string) => void;
+  #isStopped = false;
+
+  private constructor({ id, command, logFile, clock, hear, onFailure }: NodeProcessOptions, program: string, mark: string) {
+    this.#body = new ChildBody({ program, words: command.slice(1), environment: { ...process.env, [MARK]: mark }, mark }, clock);
+    const { stdout, stderr, ended } = this.#body;
+    const log = new LogFile(logFile, { replaces: true });
+    const lastLines = new LastLines();
+    this.#logged = readLines(stderr, (line) => {
+      log.write(line);
+      lastLines.add(line);
+    }).then(() => log.close());
+    this.#fail = (problem) => onFailure(new MaelstromError(`${id} ${problem}`.trimEnd()));
+    const onLine = (line: string, isCut: boolean): void => {
+      if (this.#isStopped) return;
+      if (isCut) return this.#fail(`printed a line of more than ${LONGEST_MESSAGE} characters: ${line.slice(0, 200)}`);
+      const packet = packetOf(line);
+      if (packet !== undefined) hear(packet);
+      else this.#fail(`printed a line that is not a message: ${line.slice(0, 200)}`);
+    };
+    void readLines(stdout, onLine, LONGEST_MESSAGE);
+    void ended.then(async (end) => {
+      await this.#logged;
+      if (!this.#isStopped) this.#fail(`ended during the test: ${endingOf(end)}\n${lastLines.text}`);
+    });
+  }
+
+  /** @throws MaelstromError if the program does not exist */
+  static async start(options: NodeProcessOptions): Promise<NodeProcess> {
+    const [name = ''] = options.command;
+    const program = findProgram(name, process.env['PATH'] ?? '', process.cwd());
+    if (program === undefined) throw new MaelstromError(`there is no program ${name}`);
+    const mark = `maelstrom-${process.pid}-${options.id}`;
+    const node = new NodeProcess(options, program, mark);
+    const { pid } = node.#body;
+    if (pid !== undefined) await options.guard.watch({ root: pid, mark }, node.#body.ended);
+    return node;
+  }
+
+  receive(packet: Packet): void {
+    const { stdin } = this.#body;
+    if (stdin.writableLength > MOST_UNREAD) this.#fail(`does not read its input: more than ${MOST_UNREAD >> 20} MiB wait for it`);
+    else stdin.write(`${JSON.stringify(packet)}\n`);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#body.kill('SIGKILL');
+    await this.#body.ended;
+    await this.#logged;
+  }
+}
