@@ -26,7 +26,7 @@ process.env['NODE_COMPILE_CACHE'] ||= join(tmpdir(), 'node-compile-cache');
 const TESTS = ['src/**/*.test.ts', 'bench/**/*.test.ts', 'scenarios/**/*.test.ts', 'dashboards/**/*.test.ts'];
 const LONG = '**/*.long.test.ts';
 /** Need registries to which no other test has added kinds of its own. */
-const ALONE = ['src/kinds.test.ts', 'src/harness/run.test.ts'];
+const ALONE = ['src/kinds.test.ts', 'src/harness/run/run.test.ts'];
 
 export default defineConfig({
   test: {

@@ -6,11 +6,11 @@ import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { type Command, type Invocation, parseInvocation } from './cli/command.ts';
-import { metricsAddressOf } from './cli/metrics-option.ts';
-import { node } from './cli/node.ts';
-import { run } from './cli/run.ts';
-import { targetOf } from './cli/target-options.ts';
-import { tracesOf } from './cli/trace-options.ts';
+import { metricsAddressOf } from './cli/options/metrics-option.ts';
+import { node } from './cli/commands/node.ts';
+import { run } from './cli/commands/run.ts';
+import { targetOf } from './cli/options/target-options.ts';
+import { tracesOf } from './cli/options/trace-options.ts';
 import { loadScenarios } from './harness/scenario/discover.ts';
 import { withOverrides } from './harness/scenario/validate.ts';
 

@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { bench } from './cli/bench.ts';
-import { query } from './cli/query.ts';
-import { run } from './cli/run.ts';
+import { bench } from './cli/commands/bench.ts';
+import { query } from './cli/commands/query.ts';
+import { run } from './cli/commands/run.ts';
 import { listScenarios, loadScenarios } from './harness/scenario/discover.ts';
 import { SPANS } from './telemetry/catalogue.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { start } from './cli/testing/windtunnel.ts';
-import { findProgram, widened } from './harness/systems/find-program.ts';
+import { findProgram, widened } from './harness/systems/members/find-program.ts';
 import { readRun } from './harness/result/files.ts';
 import type { ScenarioResult } from './harness/result/schema.ts';
 

@@ -7,15 +7,14 @@ import { describe, expect, test } from 'vitest';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
-/** Floor of each folder or file. The longest prefix counts. Imports never go upwards. */
+/** Floor of each folder. Imports never go upwards. */
 const FLOORS: Record<string, number> = {
   'src/runtime': 0,
-  'src/harness/scenario/did-you-mean.ts': 0,
   'src/telemetry': 1,
   'src/harness/history': 1,
   'src/harness/result': 1,
   'src/harness/links': 1,
-  'src/harness/scenario/options.ts': 1,
+  'src/harness/options': 1,
   'src/reference/actor': 2,
   'src/reference/breaker': 2,
   'src/reference/pool': 2,
@@ -30,28 +29,26 @@ const FLOORS: Record<string, number> = {
   'src/harness/kubernetes': 3,
   'src/reference/node': 4,
   'src/harness/systems': 4,
-  'src/harness/scenario': 5,
-  'src/harness/load': 6,
-  'src/harness/micro': 6,
-  'src/harness/check': 6,
-  'src/harness/compare': 6,
-  'src/harness/report': 6,
-  'src/harness/traces': 6,
-  'src/harness/metrics': 7,
-  'src/harness/page': 7,
-  'src/harness/target': 7,
-  'src/harness/generate': 8,
+  'src/harness/workloads': 5,
+  'src/harness/scenario': 6,
+  'src/harness/statistics': 7,
+  'src/harness/micro': 7,
+  'src/harness/check': 7,
+  'src/harness/compare': 7,
+  'src/harness/report': 7,
+  'src/harness/traces': 7,
+  'src/harness/load': 8,
+  'src/harness/metrics': 8,
+  'src/harness/page': 8,
   'src/simulate': 8,
+  'src/harness/generators': 9,
   'src/maelstrom': 9,
-  'src/harness/run-result.ts': 9,
-  'src/harness/run-traces.ts': 9,
-  'src/harness/measurement.ts': 10,
-  'src/harness/run.ts': 11,
-  'src/harness/observer-cost': 12,
-  'src/harness/gate': 12,
-  'src/cli': 13,
-  bench: 14,
-  scenarios: 14,
+  'src/harness/run': 10,
+  'src/harness/observer-cost': 11,
+  'src/harness/gate': 11,
+  'src/cli': 12,
+  bench: 13,
+  scenarios: 13,
 };
 
 /** Calls that only runtime/ may make, with their replacements. */
@@ -128,8 +125,6 @@ describe('floors', () => {
         typeof entry === 'string' ? [] : [entry.source.replace('./', '')],
       ),
       ...files.filter((file) => file.startsWith('bench/') || file.startsWith('scenarios/') || file.startsWith('dashboards/')),
-      // The CLI loads its commands by name.
-      ...files.filter((file) => /^src\/cli\/[^/]+\.ts$/.test(file) && !isTest(file)),
     ];
     const reached = new Set<string>();
     const visit = (file: string) => {

@@ -10,9 +10,9 @@ import { faultKinds } from './harness/faults/registry.ts';
 import { loadScenarios } from './harness/scenario/discover.ts';
 import { compose, containers, etcd, external, kubernetes, processes, reference } from './harness/scenario/scenario.ts';
 import { impossibleOn } from './harness/scenario/system-consistency.ts';
-import type { AnyWorkloadKind } from './harness/scenario/workloads/workload-kind.ts';
-import { workloadKinds } from './harness/scenario/workloads/registry.ts';
-import { factsOf, systemKinds, systemSchema } from './harness/systems/kinds/registry.ts';
+import type { AnyWorkloadKind } from './harness/workloads/workload-kind.ts';
+import { workloadKinds } from './harness/workloads/registry.ts';
+import { factsOf, systemKinds, systemSchema } from './harness/systems/registry.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const FAULTS = join(ROOT, 'docs/faults.md');

@@ -1,5 +1,5 @@
 # Agents and a system under test in a real cluster, made by kind on the machine of the job. Everywhere else
-# src/cli/kubernetes.long.test.ts and src/harness/systems/kubernetes-system.test.ts do the same with a
+# src/cli/kubernetes.long.test.ts and src/harness/systems/kubernetes/system.test.ts do the same with a
 # stand-in for the API server.
 name: kubernetes
 
@@ -12,7 +12,7 @@ on:
         Dockerfile,
         'src/cli/*agent*',
         'src/cli/kubernetes*',
-        'src/harness/generate/**',
+        'src/harness/generators/**',
         'src/harness/kubernetes/**',
         'src/harness/systems/*kubernetes*',
         .github/workflows/kubernetes.yml,

@@ -1,7 +1,7 @@
 // Synthetic agents in a process of their own. Prints their ports, and its utilization when asked.
 
 import { performance } from 'node:perf_hooks';
-import { startSyntheticAgent } from '../../src/harness/generate/synthetic-agent.ts';
+import { startSyntheticAgent } from './synthetic-agent.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 
 const [version = '', count = '1'] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 // `npm run bench:agents`: how many operations per second a run can take from its agents, and what
-// that costs. The agents make their operations up (src/harness/generate/synthetic-agent.ts).
+// that costs. The agents make their operations up (bench/agents/synthetic-agent.ts).
 // Everything else is as in any other run.
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { formatBytes, formatCount, formatShare } from '../../src/harness/report/numbers.ts';
 import { table } from '../../src/harness/report/text.ts';
 import { captureEnvironment } from '../../src/harness/result/environment.ts';
-import { runScenario } from '../../src/harness/run.ts';
+import { runScenario } from '../../src/harness/run/run.ts';
 import { external } from '../../src/harness/scenario/scenario.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
 import { systemClock } from '../../src/runtime/clock.ts';

@@ -1,7 +1,7 @@
 // The processor time that programs have used, as Linux counts it.
 
 import { readFileSync } from 'node:fs';
-import { membersOfFamily } from '../../src/harness/systems/process-family.ts';
+import { membersOfFamily } from '../../src/harness/systems/members/process-family.ts';
 
 /** Linux reports hundredths of a second, whatever its own clock does (sysconf(_SC_CLK_TCK)). */
 const TICK_MS = 10;

@@ -10,11 +10,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
-import type { Cluster } from '../harness/systems/cluster.ts';
-import { containers, containersSchema } from '../harness/systems/containers.ts';
-import { launchContainerSystem } from '../harness/systems/container-system.ts';
-import { dockerEngine } from '../harness/systems/docker-engine.ts';
-import { nameOfCheckout } from '../harness/systems/docker-image.ts';
+import type { Cluster } from '../harness/systems/running-system.ts';
+import { containers, containersSchema } from '../harness/systems/containers/options.ts';
+import { launchContainerSystem } from '../harness/systems/containers/system.ts';
+import { dockerEngine } from '../harness/systems/docker/docker-engine.ts';
+import { nameOfCheckout } from '../harness/systems/reference/image.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
 import { type Running, start } from './testing/windtunnel.ts';
 

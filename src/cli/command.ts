@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../runtime/error-message.ts';
-import { didYouMean } from '../harness/scenario/did-you-mean.ts';
+import { didYouMean } from '../runtime/did-you-mean.ts';
 
 export interface OptionSpec {
   readonly type: 'string' | 'boolean';

@@ -6,7 +6,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { known } from '../runtime/assert.ts';
-import { dockerEngine } from '../harness/systems/docker-engine.ts';
+import { dockerEngine } from '../harness/systems/docker/docker-engine.ts';
 import { scenarioFolder } from './testing/scenario-folder.ts';
 import { windtunnel } from './testing/windtunnel.ts';
 

@@ -7,8 +7,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { findEtcd } from '../harness/systems/etcd-process.ts';
-import { isStopped } from '../harness/systems/process-pause.ts';
+import { findEtcd } from '../harness/systems/etcd/member.ts';
+import { isStopped } from '../harness/systems/members/process-pause.ts';
 import { readRun } from '../harness/result/files.ts';
 import type { ScenarioResult } from '../harness/result/schema.ts';
 import type { Fault } from '../harness/scenario/scenario.ts';

@@ -3,9 +3,9 @@
 import { executors } from '../harness/executors/registry.ts';
 import { faultKinds } from '../harness/faults/registry.ts';
 import { hang, styleOf } from '../harness/report/text.ts';
-import { workloadKinds } from '../harness/scenario/workloads/registry.ts';
-import { systemKinds } from '../harness/systems/kinds/registry.ts';
-import type { Descriptor } from '../harness/scenario/options.ts';
+import { workloadKinds } from '../harness/workloads/registry.ts';
+import { systemKinds } from '../harness/systems/registry.ts';
+import type { Descriptor } from '../harness/options/options.ts';
 import type { ListOptions } from './scenario-list.ts';
 
 /** The text begins with an empty line and ends in a newline. */

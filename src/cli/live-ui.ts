@@ -4,7 +4,7 @@ import { systemClock } from '../runtime/clock.ts';
 import type { RunningState } from '../harness/page/live-part.ts';
 import { LiveServer } from '../harness/page/live-server.ts';
 import type { Run, ScenarioResult } from '../harness/result/schema.ts';
-import type { ScenarioProgress } from '../harness/measurement.ts';
+import type { ScenarioProgress } from '../harness/run/measurement.ts';
 import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
 
 /** Returns the run as it would be written now, including unfinished scenarios. */

@@ -2,7 +2,7 @@
 
 import '../runtime/node-22.ts';
 import { EXIT } from '../harness/report/exit.ts';
-import { didYouMean } from '../harness/scenario/did-you-mean.ts';
+import { didYouMean } from '../runtime/did-you-mean.ts';
 import { type Command, parseInvocation, UsageError } from './command.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
@@ -12,27 +12,27 @@ import { version } from './version.ts';
 
 /** In the order of the help text. Loaded when needed, to keep the harness out of node processes. */
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
-  bench: async () => (await import('./bench.ts')).bench,
-  micro: async () => (await import('./micro.ts')).micro,
-  run: async () => (await import('./run.ts')).run,
-  http: async () => (await import('./http.ts')).http,
-  grpc: async () => (await import('./grpc.ts')).grpc,
-  init: async () => (await import('./init.ts')).init,
-  cluster: async () => (await import('./cluster.ts')).cluster,
-  query: async () => (await import('./query.ts')).query,
-  check: async () => (await import('./check.ts')).check,
-  agent: async () => (await import('./agent.ts')).agent,
-  simulate: async () => (await import('./simulate.ts')).simulate,
-  maelstrom: async () => (await import('./maelstrom.ts')).maelstrom,
-  report: async () => (await import('./report.ts')).report,
-  compare: async () => (await import('./compare.ts')).compare,
-  gate: async () => (await import('./gate.ts')).gate,
-  history: async () => (await import('./history.ts')).history,
-  image: async () => (await import('./image.ts')).image,
-  doctor: async () => (await import('./doctor.ts')).doctor,
-  node: async () => (await import('./node.ts')).node,
-  links: async () => (await import('./links.ts')).links,
-  'maelstrom-node': async () => (await import('./maelstrom-node.ts')).maelstromNode,
+  bench: async () => (await import('./commands/bench.ts')).bench,
+  micro: async () => (await import('./commands/micro.ts')).micro,
+  run: async () => (await import('./commands/run.ts')).run,
+  http: async () => (await import('./commands/http.ts')).http,
+  grpc: async () => (await import('./commands/grpc.ts')).grpc,
+  init: async () => (await import('./commands/init.ts')).init,
+  cluster: async () => (await import('./commands/cluster.ts')).cluster,
+  query: async () => (await import('./commands/query.ts')).query,
+  check: async () => (await import('./commands/check.ts')).check,
+  agent: async () => (await import('./commands/agent.ts')).agent,
+  simulate: async () => (await import('./commands/simulate.ts')).simulate,
+  maelstrom: async () => (await import('./commands/maelstrom.ts')).maelstrom,
+  report: async () => (await import('./commands/report.ts')).report,
+  compare: async () => (await import('./commands/compare.ts')).compare,
+  gate: async () => (await import('./commands/gate.ts')).gate,
+  history: async () => (await import('./commands/history.ts')).history,
+  image: async () => (await import('./commands/image.ts')).image,
+  doctor: async () => (await import('./commands/doctor.ts')).doctor,
+  node: async () => (await import('./commands/node.ts')).node,
+  links: async () => (await import('./commands/links.ts')).links,
+  'maelstrom-node': async () => (await import('./commands/maelstrom-node.ts')).maelstromNode,
 };
 
 export async function main(argv: readonly string[]): Promise<void> {

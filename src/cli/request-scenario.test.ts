@@ -8,8 +8,8 @@ import { loadScenarios } from '../harness/scenario/discover.ts';
 import type { GrpcWorkload, HttpWorkload, Scenario } from '../harness/scenario/scenario.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { parseInvocation } from './command.ts';
-import { grpc, grpcRequest } from './grpc.ts';
-import { http, httpRequest } from './http.ts';
+import { grpc, grpcRequest } from './commands/grpc.ts';
+import { http, httpRequest } from './commands/http.ts';
 import { requestScenario, requestSource } from './request-scenario.ts';
 
 let folder: string;
@@ -163,7 +163,7 @@ test('bytes that are no text are sent and saved as bytes', async () => {
 });
 
 test('a gRPC call', async () => {
-  const proto = join(import.meta.dirname, '../harness/scenario/testing/calls.proto');
+  const proto = join(import.meta.dirname, '../harness/workloads/grpc/testing/calls.proto');
   const invocation = parseInvocation(grpc, ['--proto', proto, '-d', '{"id": 7}', '-H', 'X-Tenant: tea']);
   const scenario = requestScenario(await grpcRequest('localhost:50051', 'shop.Items.Get', invocation), invocation);
   expect(validateScenario(scenario, 'test')).toMatchObject({
@@ -174,7 +174,7 @@ test('a gRPC call', async () => {
 });
 
 test('a saved scenario finds its files from every folder', async () => {
-  const shared = relative(process.cwd(), join(import.meta.dirname, '../harness/scenario/testing'));
+  const shared = relative(process.cwd(), join(import.meta.dirname, '../harness/workloads/grpc/testing'));
   const words = ['--proto', join(shared, 'calls.proto'), '--import-path', shared, '--cacert', 'ca `$x`.pem'];
   const invocation = parseInvocation(grpc, words);
   const file = join(folder, 'calls.ts');

@@ -6,10 +6,10 @@ import { EXIT } from '../harness/report/exit.ts';
 import type { External, GrpcWorkload, HttpWorkload, Load, ThresholdInput } from '../harness/scenario/scenario.ts';
 import { checkMethods } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
-import { AGENT_OPTIONS, agentsOf } from './agent-options.ts';
+import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
 import { flag, grouped, type Invocation, type OptionSpec, text, UsageError, wholeNumber } from './command.ts';
 import { resultsFolder } from './folders.ts';
-import { manifestsOf } from './kubernetes-options.ts';
+import { manifestsOf } from './options/kubernetes-options.ts';
 import {
   GENERATORS_OPTION,
   generatorsOf,
@@ -18,11 +18,11 @@ import {
   SEED_OPTION,
   UI_OPTION,
   uiPortOf,
-} from './measure-options.ts';
-import { METRICS_OPTION, metricsAddressOf } from './metrics-option.ts';
+} from './options/measure-options.ts';
+import { METRICS_OPTION, metricsAddressOf } from './options/metrics-option.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from './scenario-file.ts';
 import { type PlainScenario, scenarioSource } from './scenario-source.ts';
-import { TRACE_OPTIONS, tracesOf } from './trace-options.ts';
+import { TRACE_OPTIONS, tracesOf } from './options/trace-options.ts';
 
 const DEFAULT_RATE = 100;
 const DEFAULT_DURATION = '20s';

@@ -2,9 +2,9 @@
 
 import { formatDuration } from '../runtime/duration.ts';
 import { listScenarios, loadScenarios } from '../harness/scenario/discover.ts';
-import { ScenarioError } from '../harness/scenario/options.ts';
+import { ScenarioError } from '../harness/options/options.ts';
 import { needsFaultControl, needsLinks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import { factsOf as systemFacts } from '../harness/systems/kinds/registry.ts';
+import { factsOf as systemFacts } from '../harness/systems/registry.ts';
 import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text.ts';
 
 /** Narrower terminals get a paragraph per scenario instead of a table. */

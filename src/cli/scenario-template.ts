@@ -2,10 +2,10 @@
 
 import { executors } from '../harness/executors/registry.ts';
 import { faultKinds } from '../harness/faults/registry.ts';
-import type { Descriptor } from '../harness/scenario/options.ts';
-import { workloadKinds } from '../harness/scenario/workloads/registry.ts';
+import type { Descriptor } from '../harness/options/options.ts';
+import { workloadKinds } from '../harness/workloads/registry.ts';
 import { wrap } from '../harness/report/text.ts';
-import { systemKinds } from '../harness/systems/kinds/registry.ts';
+import { systemKinds } from '../harness/systems/registry.ts';
 import { asArgument } from './scenario-file.ts';
 
 export interface TemplateOptions {

@@ -1,12 +1,12 @@
 // A program that is one node of a test. Messages are lines. Its standard error goes to a file.
 
 import type { Clock } from '../runtime/clock.ts';
-import { findProgram } from '../harness/systems/find-program.ts';
-import type { Guard } from '../harness/systems/guard.ts';
-import { LogFile } from '../harness/systems/log-file.ts';
-import { LastLines, readLines } from '../harness/systems/output-lines.ts';
-import { MARK } from '../harness/systems/process-family.ts';
-import { ChildBody, endingOf } from '../harness/systems/server-body.ts';
+import { findProgram } from '../harness/systems/members/find-program.ts';
+import type { Guard } from '../harness/systems/members/guard.ts';
+import { LogFile } from '../harness/systems/members/log-file.ts';
+import { LastLines, readLines } from '../harness/systems/members/output-lines.ts';
+import { MARK } from '../harness/systems/members/process-family.ts';
+import { ChildBody, endingOf } from '../harness/systems/members/server-body.ts';
 import { type Packet, packetOf } from './protocol.ts';
 import { type Hear, MaelstromError, type TestedNode } from './test-run.ts';
 

@@ -2,7 +2,7 @@
 
 import { expect, vi } from 'vitest';
 import { checkRaftInvariants } from '../../harness/check/raft-invariants.ts';
-import type { Cluster } from '../../harness/systems/cluster.ts';
+import type { Cluster } from '../../harness/systems/running-system.ts';
 
 const PATIENCE = { timeout: 120_000, interval: 50 };
 

@@ -1,7 +1,7 @@
 // Finds consecutive ports, for a cluster whose ports follow the first one.
 
 import { createServer } from 'node:net';
-import { freePorts } from '../../harness/systems/free-ports.ts';
+import { freePorts } from '../../harness/systems/members/free-ports.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 
 /** Returns the first of `count` consecutive loopback ports that were free a moment ago. */

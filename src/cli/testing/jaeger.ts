@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import type { JaegerSpan } from '../../harness/traces/testing/jaeger-path.ts';
-import { freePorts } from '../../harness/systems/free-ports.ts';
+import { freePorts } from '../../harness/systems/members/free-ports.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };

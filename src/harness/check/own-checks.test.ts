@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import type { Check, CheckedOperation } from '../scenario/checks.ts';
+import type { Check, CheckedOperation } from '../workloads/checks.ts';
 import { summaryOf } from './check-file.ts';
 import { runOwnCheck } from './own-checks.ts';
 

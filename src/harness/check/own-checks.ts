@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import type { Clock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { openHistory } from '../history/open.ts';
-import type { Check, CheckAnswer, CheckedOperation, CheckFunction, SequentialModel } from '../scenario/checks.ts';
+import type { Check, CheckAnswer, CheckedOperation, CheckFunction, SequentialModel } from '../workloads/checks.ts';
 import type { CheckerResult } from './checkers/checker.ts';
 import { checkLinearizability } from './linearizability.ts';
 import { describeValue } from './model.ts';

@@ -1,4 +1,4 @@
-import { duration, positive } from '../scenario/options.ts';
+import { duration, positive } from '../options/options.ts';
 import { ARRIVAL_OPTIONS, type ArrivalData, ArrivalRate, partOfUsers, perSecond, userProblems } from './arrival-rate.ts';
 import { defineExecutor } from './executor-kind.ts';
 import { constantRate, type RateProfile } from './schedule.ts';

@@ -1,7 +1,7 @@
 // Each kind of executor has a descriptor, in a file beside this one, and a line in the registry.
 
 import type { z } from 'zod';
-import type { OptionsInput } from '../scenario/options.ts';
+import type { OptionsInput } from '../options/options.ts';
 import type { Executor, ExecutorContext } from './executor.ts';
 import type { Share } from './share.ts';
 

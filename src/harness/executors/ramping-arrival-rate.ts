@@ -1,4 +1,4 @@
-import { notNegative } from '../scenario/options.ts';
+import { notNegative } from '../options/options.ts';
 import { ARRIVAL_OPTIONS, type ArrivalData, ArrivalRate, partOfUsers, perSecond, userProblems } from './arrival-rate.ts';
 import { type DataOf, defineExecutor } from './executor-kind.ts';
 import { rampingRate, type RateProfile } from './schedule.ts';

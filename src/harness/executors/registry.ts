@@ -1,7 +1,7 @@
 // A line in BUILT_IN adds a kind. Types, messages, lists and documents follow from it. All kinds
 // but autocannon are those of k6.
 
-import { Kinds } from '../scenario/options.ts';
+import { Kinds } from '../options/options.ts';
 import { autocannon } from './autocannon.ts';
 import { constantArrivalRate } from './constant-arrival-rate.ts';
 import { constantVus } from './constant-vus.ts';

@@ -3,12 +3,12 @@ import { known } from '../../runtime/assert.ts';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import type { Load } from '../scenario/loads.ts';
-import { runLoads } from '../load/generator.ts';
-import type { LoadEvent } from '../load/operation.ts';
+import { runLoads } from '../load/run-loads.ts';
+import type { LoadEvent } from '../workloads/operation.ts';
 import { stepsOfShare, userSteps } from './ramping-vus.ts';
 import { executorOf } from './registry.ts';
 import { partOf } from './share.ts';
-import { shareOfLoad } from '../load/share-of-load.ts';
+import { shareOfLoad } from '../statistics/share-of-load.ts';
 import {
   arrivals,
   type Carried,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
-import { duration, options } from '../scenario/options.ts';
+import { duration, options } from '../options/options.ts';
 
 /** Part of a ramp: a straight line from the previous target to this one. */
 export interface Stage {

@@ -1,4 +1,4 @@
-import { duration } from '../scenario/options.ts';
+import { duration } from '../options/options.ts';
 import { containersOf } from './disconnect.ts';
 import { forAll, toEach } from './each-member.ts';
 import { evidence } from './evidence.ts';

@@ -1,4 +1,4 @@
-import { share } from '../scenario/options.ts';
+import { share } from '../options/options.ts';
 import { containersOf } from './disconnect.ts';
 import { forAll, toEach } from './each-member.ts';
 import { count } from './evidence.ts';

@@ -3,7 +3,7 @@
 import type { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
 import type { Direction } from '../links/rule.ts';
-import type { OptionsInput } from '../scenario/options.ts';
+import type { OptionsInput } from '../options/options.ts';
 import type { Evidence } from './evidence.ts';
 import type { Leaders } from './leaders.ts';
 import type { Selector } from './selector.ts';

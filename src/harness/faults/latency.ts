@@ -1,6 +1,6 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Direction, directionKey } from '../links/rule.ts';
-import { duration } from '../scenario/options.ts';
+import { duration } from '../options/options.ts';
 import { demandBefore, disturb, linksOf, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

@@ -1,4 +1,4 @@
-import { duration } from '../scenario/options.ts';
+import { duration } from '../options/options.ts';
 import { disturb, linksOf, oneOfEachPair, rise, totalBefore, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

@@ -1,7 +1,7 @@
 import { majorityOf } from '../../runtime/majority.ts';
 import { assert, known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
-import { didYouMean } from '../scenario/did-you-mean.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
 import type { Member, SystemControl } from './system-control.ts';
 
 const ROLES = ['leader', 'follower', 'random', 'all', 'majority', 'minority'] as const;

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../runtime/duration.ts';
-import { duration } from '../scenario/options.ts';
+import { duration } from '../options/options.ts';
 import { disturb, linksOf, oneOfEachPair, rise, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

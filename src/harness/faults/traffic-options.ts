@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { text } from '../scenario/options.ts';
+import { text } from '../options/options.ts';
 import { selectorProblems } from './selector.ts';
 import type { Member } from './system-control.ts';
 import { LOAD } from './traffic.ts';

@@ -7,7 +7,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { sampleRun } from '../result/testing/sample-run.ts';
-import type { RunScenarioOptions } from '../run.ts';
+import type { RunScenarioOptions } from '../run/run.ts';
 import { validateScenario } from '../scenario/validate.ts';
 import { ContestError, DisturbedError, ViolationError } from './contest.ts';
 import { ScenarioContest } from './scenario-contest.ts';

@@ -11,7 +11,7 @@ import { isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../result/evi
 import type { ScenarioResult } from '../result/schema.ts';
 import { noSuccessWords } from '../report/loads-table.ts';
 import { observedText } from '../report/threshold-table.ts';
-import { runScenario } from '../run.ts';
+import { runScenario } from '../run/run.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import {
   type Contest,

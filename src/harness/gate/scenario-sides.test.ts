@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { loadScenarios } from '../scenario/discover.ts';
 import { containers, etcd, external, type System } from '../scenario/scenario.ts';
 import { validateScenario } from '../scenario/validate.ts';
-import { definition } from '../systems/services.ts';
-import type { ValidProcesses } from '../systems/processes.ts';
+import { definition } from '../systems/services/options.ts';
+import type { ValidProcesses } from '../systems/processes/options.ts';
 import { sidesOf } from './scenario-sides.ts';
 import type { Trees } from './trees.ts';
 

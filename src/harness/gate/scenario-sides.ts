@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { systemIn } from '../scenario/discover.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import { factsOf } from '../systems/kinds/registry.ts';
+import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { Side } from './duet.ts';
 import { DuetError } from './duet-process.ts';

@@ -2,7 +2,7 @@
 
 import { type ApiException, KubeConfig } from '@kubernetes/client-node';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { didYouMean } from '../scenario/did-you-mean.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
 
 /** The cluster cannot be reached, refuses a request, or cannot fulfil it. */
 export class KubernetesError extends Error {

@@ -5,9 +5,9 @@ import type { Clock } from '../../runtime/clock.ts';
 import { MISMATCH, type NewHistoryEvent } from '../history/event.ts';
 import { HistoryWriteError, HistoryWriter } from '../history/writer.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { Call } from '../scenario/workloads/action.ts';
-import { workloadKind } from '../scenario/workloads/registry.ts';
-import { type Answer, isRefusal, type LoadEvent } from './operation.ts';
+import type { Call } from '../workloads/action.ts';
+import { workloadKind } from '../workloads/registry.ts';
+import { type Answer, isRefusal, type LoadEvent } from '../workloads/operation.ts';
 
 /** First process number for operations after the load, far above the generator's numbers. */
 const FINAL_PROCESS = 1_000_000_000;

@@ -5,8 +5,8 @@ import { type EndedRequest, drawRequest } from '../../telemetry/request-span.ts'
 import type { Span, SpanEvent } from '../../telemetry/span.ts';
 import { Drawing } from '../../telemetry/tracer.ts';
 import type { Phase } from '../result/schema.ts';
-import type { Ended } from './ended.ts';
-import type { Exchange } from './operation.ts';
+import type { Ended } from '../statistics/ended.ts';
+import type { Exchange } from '../workloads/operation.ts';
 import { requestSpanIdOf, rootSpanIdOf } from './operation-ids.ts';
 
 export interface MetFault {

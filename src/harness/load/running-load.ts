@@ -9,11 +9,11 @@ import type { Engine, Executor } from '../executors/executor.ts';
 import { executorOf } from '../executors/registry.ts';
 import type { Share } from '../executors/share.ts';
 import type { ValidLoad } from '../scenario/valid-scenario.ts';
-import type { PlannedOperation, Saturate } from './operation.ts';
+import type { PlannedOperation, Saturate } from '../workloads/operation.ts';
 import { type VirtualUser, VirtualUsers } from './virtual-users.ts';
 import type { UserContext } from './virtual-users.ts';
-import { planOf } from './workload.ts';
-import type { OperationPlan, UniqueValues } from './workload.ts';
+import { planOf } from './plan.ts';
+import type { OperationPlan, UniqueValues } from './plan.ts';
 
 export interface LoadSummary {
   readonly name: string;

@@ -4,11 +4,11 @@ import { assert, known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { withContext } from '../../telemetry/current-context.ts';
 import type { User, Users } from '../executors/executor.ts';
-import { isRefusal } from './operation.ts';
+import { isRefusal } from '../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
-import type { Answer, Caller, Invoke, LoadEvent, PlannedOperation, Send, Step, Target } from './operation.ts';
-import { cut, cutIfAny } from './text-limits.ts';
-import type { OperationPlan } from './workload.ts';
+import type { Answer, Caller, Invoke, LoadEvent, PlannedOperation, Send, Step, Target } from '../workloads/operation.ts';
+import { cut, cutIfAny } from '../statistics/text-limits.ts';
+import type { OperationPlan } from './plan.ts';
 
 export interface UserContext {
   /** Milliseconds from the start of the scenario. */

@@ -2,7 +2,7 @@
 // lie in a range. The threshold is then decided if the whole range agrees, and otherwise undecided.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { holds, type Observation } from '../load/thresholds.ts';
+import { holds, type Observation } from '../statistics/threshold-verdicts.ts';
 import type { ThresholdExpression } from '../scenario/thresholds.ts';
 import { growthOf, type Step, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, valuesOf } from './member-series.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { holds, type Observation } from '../load/thresholds.ts';
+import { holds, type Observation } from '../statistics/threshold-verdicts.ts';
 import { parseExpression, parseMetric, type Threshold } from '../scenario/thresholds.ts';
 import { parseExposition } from './exposition.ts';
 import { figuresOf, memberMetrics, readMemberSeries } from './member-metrics.ts';

@@ -1,8 +1,8 @@
 // Chooses the series of members that thresholds mean, and those that the page shows.
 
-import type { MemberFigures, Observation } from '../load/thresholds.ts';
+import type { MemberFigures, Observation } from '../statistics/threshold-verdicts.ts';
 import type { MemberMetric } from '../result/schema.ts';
-import { didYouMean } from '../scenario/did-you-mean.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
 import type { PhaseInterval } from '../scenario/phases.ts';
 import type { Threshold, ThresholdTags } from '../scenario/thresholds.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';

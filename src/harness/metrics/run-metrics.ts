@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
-import type { Cluster } from '../systems/cluster.ts';
+import type { Cluster } from '../systems/running-system.ts';
 import { HarnessMetrics, type HarnessMetricsOptions } from './harness-metrics.ts';
 import { readMetrics } from './read-metrics.ts';
 import { METRICS_FILE, MetricsRecorder } from './record.ts';

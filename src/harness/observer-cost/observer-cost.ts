@@ -10,7 +10,7 @@ import { Random } from '../../runtime/random.ts';
 import { HARNESS_SERVICE } from '../../telemetry/resource.ts';
 import { estimateDifference } from '../compare/signed-rank.ts';
 import { type Observer, type ObserverCost, OBSERVERS, type RatioEstimate } from '../result/schema.ts';
-import type { TraceOptions } from '../run-traces.ts';
+import type { TraceOptions } from '../run/run-traces.ts';
 import { runRound, type VariantRun } from './round.ts';
 import { timeWithin } from './turns.ts';
 

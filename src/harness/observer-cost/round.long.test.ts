@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { isRunning } from '../../runtime/process-identity.ts';
-import { childrenOf, membersOfFamily } from '../systems/process-family.ts';
-import { isStopped } from '../systems/process-pause.ts';
+import { childrenOf, membersOfFamily } from '../systems/members/process-family.ts';
+import { isStopped } from '../systems/members/process-pause.ts';
 import { runRound } from './round.ts';
 
 const WAYS = [undefined, { sample: 0, destination: undefined, resource: { 'service.name': 'test' } }];

@@ -6,8 +6,8 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { Random } from '../../runtime/random.ts';
 import type { ScenarioResult } from '../result/schema.ts';
-import type { TraceOptions } from '../run-traces.ts';
-import { LaunchError } from '../systems/cluster.ts';
+import type { TraceOptions } from '../run/run-traces.ts';
+import { LaunchError } from '../systems/running-system.ts';
 import { type Period, takeTurns, TURN_MS } from './turns.ts';
 import type { VariantNews, VariantOrder } from './variant-process.ts';
 

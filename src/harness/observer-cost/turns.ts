@@ -4,8 +4,8 @@
 
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
-import { membersOfFamily, signal } from '../systems/process-family.ts';
-import { startResumeGuard } from '../systems/process-pause.ts';
+import { membersOfFamily, signal } from '../systems/members/process-family.ts';
+import { startResumeGuard } from '../systems/members/process-pause.ts';
 
 export const TURN_MS = 50;
 

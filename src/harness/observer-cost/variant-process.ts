@@ -7,8 +7,8 @@ import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import type { ScenarioResult } from '../result/schema.ts';
-import { runScenario } from '../run.ts';
-import type { TraceOptions } from '../run-traces.ts';
+import { runScenario } from '../run/run.ts';
+import type { TraceOptions } from '../run/run-traces.ts';
 import { validateScenario } from '../scenario/validate.ts';
 
 export interface VariantOrder {

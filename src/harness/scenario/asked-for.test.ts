@@ -4,10 +4,10 @@ import type { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { validateScenario } from './validate.ts';
 import { askedFor } from './asked-for.ts';
-import type { Cluster } from '../systems/cluster.ts';
-import { external, type ExternalOptions, type ValidExternal } from '../systems/external.ts';
-import { launchedExternal } from '../systems/kinds/external.ts';
-import { isOwnNodeHere } from '../systems/own-node-here.ts';
+import type { Cluster } from '../systems/running-system.ts';
+import { external, type ExternalOptions, type ValidExternal } from '../systems/external/options.ts';
+import { launchedExternal } from '../systems/external/external.ts';
+import { isOwnNodeHere } from '../systems/external/own-node-here.ts';
 
 const services = { db: ['db:1'], api: ['api:1'] };
 const ours = { endpoints: ['n1:1'], httpEndpoints: ['n1:2'] };

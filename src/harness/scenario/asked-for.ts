@@ -2,7 +2,7 @@
 // a probe would itself be a request that nobody scheduled.
 
 import { keepsData, type ValidScenario } from './valid-scenario.ts';
-import { factsOf } from '../systems/kinds/registry.ts';
+import { factsOf } from '../systems/registry.ts';
 import type { AskedFor } from '../systems/system-kind.ts';
 
 export function askedFor({ system, loads, thresholds }: ValidScenario): AskedFor {

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import type { ValidCheck } from './checks.ts';
-import { didYouMean } from './did-you-mean.ts';
-import { options, text } from './options.ts';
+import type { ValidCheck } from '../workloads/checks.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
+import { options, text } from '../options/options.ts';
 import type { ScenarioData } from './valid-scenario.ts';
-import { workloadKind } from './workloads/registry.ts';
+import { workloadKind } from '../workloads/registry.ts';
 
 const isFunction = (value: unknown) => typeof value === 'function';
 const model = options(

@@ -6,16 +6,16 @@ import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import { faultProblems } from '../faults/fault-options.ts';
 import { meansOne } from '../faults/selector.ts';
 import { collide, deletesData } from '../faults/together.ts';
-import { factsOf } from '../systems/kinds/registry.ts';
+import { factsOf } from '../systems/registry.ts';
 import { checkProblems } from './check-options.ts';
-import { didYouMean } from './did-you-mean.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { hoursOf } from './nemesis.ts';
 import { saturationProblems } from './saturation-consistency.ts';
 import { impossibleOn, systemProblems } from './system-consistency.ts';
 import type { ScenarioData, ValidLoad, ValidWorkload } from './valid-scenario.ts';
 import { isFaultMetric } from './thresholds.ts';
 import { operationNames } from './valid-scenario.ts';
-import { type ValidCheckedWorkload, workloadKind } from './workloads/registry.ts';
+import { type ValidCheckedWorkload, workloadKind } from '../workloads/registry.ts';
 
 /** A run keeps some data for every second and millisecond, which must stay small. */
 const MAX_DURATION_MS = 24 * 3_600_000;

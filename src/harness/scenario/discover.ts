@@ -5,16 +5,16 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { importUserModule } from '../../runtime/user-modules.ts';
 import { executors } from '../executors/registry.ts';
 import { faultKinds } from '../faults/registry.ts';
-import { reference } from '../systems/kinds/reference.ts';
-import { resolved, systemKinds, systemSchema } from '../systems/kinds/registry.ts';
+import { reference } from '../systems/reference/reference.ts';
+import { resolved, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
-import type { Check } from './checks.ts';
-import { didYouMean } from './did-you-mean.ts';
-import { problemsOf, ScenarioError } from './options.ts';
+import type { Check } from '../workloads/checks.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
+import { problemsOf, ScenarioError } from '../options/options.ts';
 import { modernised } from './old-options.ts';
 import type { Scenario } from './scenario.ts';
-import type { Workload } from './workloads.ts';
-import { workloadKinds } from './workloads/registry.ts';
+import type { Workload } from '../workloads/inputs.ts';
+import { workloadKinds } from '../workloads/registry.ts';
 import { validateScenario } from './validate.ts';
 import { hasFunctions, type ValidScenario } from './valid-scenario.ts';
 
@@ -73,7 +73,7 @@ export async function checkMethods(scenario: ValidScenario, origin: string): Pro
   for (const [name, { workload }] of Object.entries(scenario.loads)) {
     if (workload.kind !== 'grpc' || workload.proto === undefined) continue;
     // Imported only if needed, because the codec loads slowly.
-    const { checkGrpcWorkload } = await import('./grpc-method.ts');
+    const { checkGrpcWorkload } = await import('../workloads/grpc/method.ts');
     await checkGrpcWorkload(name, { ...workload, proto: workload.proto }).catch((error: unknown) => {
       if (!(error instanceof ScenarioError)) throw error;
       problems.push(...error.problems.map((problem) => `${origin}: ${problem}`));

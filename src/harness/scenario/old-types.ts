@@ -2,7 +2,7 @@
 
 import type { Fault } from '../faults/registry.ts';
 import type { Load } from './loads.ts';
-import type { Workload } from './workloads.ts';
+import type { Workload } from '../workloads/inputs.ts';
 
 type OnTarget<Kind> = Extract<Fault, { readonly kind: Kind; readonly target: string }>;
 type Partition = Extract<Fault, { readonly kind: 'partition' }>;

@@ -1,6 +1,6 @@
 import { hasExecutor } from '../executors/executor-kind.ts';
 import { rampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
-import { didYouMean } from './did-you-mean.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { rateStepsOf } from './rate-steps.ts';
 import { operationNames, type ScenarioData } from './valid-scenario.ts';
 

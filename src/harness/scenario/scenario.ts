@@ -2,9 +2,9 @@
 
 import type { Duration } from '../../runtime/duration.ts';
 import type { Fault } from '../faults/registry.ts';
-import type { Check } from './checks.ts';
+import type { Check } from '../workloads/checks.ts';
 import type { Load } from './loads.ts';
-import type { System } from '../systems/kinds/registry.ts';
+import type { System } from '../systems/registry.ts';
 import type { Nemesis } from './nemesis-options.ts';
 import type { TargetSpec } from './old-types.ts';
 
@@ -12,29 +12,36 @@ export { defineExecutor, type LoadData } from '../executors/executor-kind.ts';
 export type { Executor, ExecutorContext, User } from '../executors/executor.ts';
 export { defineFault } from '../faults/fault-kind.ts';
 // For the options of users' own kinds.
-export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from './options.ts';
+export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from '../options/options.ts';
 export type { Evidence } from '../faults/evidence.ts';
 export type { BegunFault, FaultContext, FaultDefinition } from '../faults/fault-kind.ts';
 export type { Fault, FaultTemplate } from '../faults/registry.ts';
 export type { DurationRange, Nemesis } from './nemesis-options.ts';
-export type { Check, CheckAnswer, CheckedOperation, CheckFunction, RecordedOperation, SequentialModel } from './checks.ts';
+export type {
+  Check,
+  CheckAnswer,
+  CheckedOperation,
+  CheckFunction,
+  RecordedOperation,
+  SequentialModel,
+} from '../workloads/checks.ts';
 export * from './loads.ts';
-export { processes, type Processes, type ProcessMember, type Service } from '../systems/processes.ts';
-export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers.ts';
-export { compose, type ComposeFile } from '../systems/compose-file.ts';
-export type { ForMember, Member, Readiness } from '../systems/services.ts';
-export { external, type External, type ExternalOptions } from '../systems/external.ts';
-export { kubernetes, type Kubernetes, type KubernetesOptions, type KubernetesService } from '../systems/kubernetes.ts';
-export { etcd, type EtcdOptions } from '../systems/kinds/etcd.ts';
-export { procfile } from '../systems/kinds/procfile.ts';
-export { reference, type ReferenceOptions, type ContainerOptions } from '../systems/kinds/reference.ts';
-export type { System } from '../systems/kinds/registry.ts';
+export { processes, type Processes, type ProcessMember, type Service } from '../systems/processes/options.ts';
+export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers/options.ts';
+export { compose, type ComposeFile } from '../systems/compose/options.ts';
+export type { ForMember, Member, Readiness } from '../systems/services/options.ts';
+export { external, type External, type ExternalOptions } from '../systems/external/options.ts';
+export { kubernetes, type Kubernetes, type KubernetesOptions, type KubernetesService } from '../systems/kubernetes/options.ts';
+export { etcd, type EtcdOptions } from '../systems/etcd/etcd.ts';
+export { procfile } from '../systems/processes/procfile.ts';
+export { reference, type ReferenceOptions, type ContainerOptions } from '../systems/reference/reference.ts';
+export type { System } from '../systems/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';
-export type { SqlParameter } from './valid-requests.ts';
-export type * from './workloads.ts';
-export { defineWorkload, type InputOf, numberFrom, numbersFrom } from './workloads/checked-workload.ts';
-export type * from './workloads/client.ts';
+export type { SqlParameter } from '../workloads/valid-requests.ts';
+export type * from '../workloads/inputs.ts';
+export { defineWorkload, type InputOf, numberFrom, numbersFrom } from '../workloads/checked/checked-workload.ts';
+export type * from '../workloads/checked/client.ts';
 
 /**
  * Looks for the knee of a load that rises in steps: the highest rate at which p99 of the response

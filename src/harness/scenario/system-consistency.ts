@@ -1,5 +1,5 @@
 import { faultKind } from '../faults/registry.ts';
-import { factsOf } from '../systems/kinds/registry.ts';
+import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { ScenarioData } from './valid-scenario.ts';
 

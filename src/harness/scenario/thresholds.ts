@@ -1,6 +1,6 @@
 // Thresholds in k6's grammar: `response_time{phase:recovery}` is a metric, `p(99)<500` its limit.
 
-import { didYouMean } from './did-you-mean.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { PHASE_NAMES } from './phases.ts';
 import type { PhaseName } from './phases.ts';
 

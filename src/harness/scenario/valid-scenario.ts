@@ -4,13 +4,13 @@ import { dirname } from 'node:path';
 import type { AnyLoad } from '../executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import { faultKind } from '../faults/registry.ts';
-import type { ValidCheck } from './checks.ts';
+import type { ValidCheck } from '../workloads/checks.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { Threshold } from './thresholds.ts';
-import type { ValidFunction, ValidGrpc, ValidHttp, ValidSql } from './valid-requests.ts';
-import { type ValidCheckedWorkload, workloadKind } from './workloads/registry.ts';
+import type { ValidFunction, ValidGrpc, ValidHttp, ValidSql } from '../workloads/valid-requests.ts';
+import { type ValidCheckedWorkload, workloadKind } from '../workloads/registry.ts';
 
-export type * from './valid-requests.ts';
+export type * from '../workloads/valid-requests.ts';
 
 declare const checked: unique symbol;
 

@@ -1,4 +1,4 @@
-import { factsOf, systemKind } from './kinds/registry.ts';
+import { factsOf, systemKind } from './registry.ts';
 import type { LaunchContext, Launched, SystemAddresses, SystemData } from './system-kind.ts';
 
 export interface LaunchedSystem extends Launched {

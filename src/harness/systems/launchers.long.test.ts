@@ -4,12 +4,12 @@ import { type ContainerRuntimeClient } from 'testcontainers';
 import { systemClock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
 import { EtcdEndpoint } from '../etcd/etcd-api.ts';
-import type { Cluster, ClusterNode } from './cluster.ts';
-import { dockerEngine } from './docker-engine.ts';
-import { launchContainers } from './docker-launcher.ts';
-import { launchEtcd } from './etcd-launcher.ts';
-import { findEtcd } from './etcd-process.ts';
-import { launchProcesses } from './process-launcher.ts';
+import type { Cluster, ClusterNode } from './running-system.ts';
+import { dockerEngine } from './docker/docker-engine.ts';
+import { launchContainers } from './reference/in-containers.ts';
+import { launchEtcd } from './etcd/launch.ts';
+import { findEtcd } from './etcd/member.ts';
+import { launchProcesses } from './reference/as-processes.ts';
 import { launcherContract, type LauncherUnderTest } from './testing/launcher-contract.ts';
 import { processesNaming } from './testing/processes.ts';
 

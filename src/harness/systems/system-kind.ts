@@ -4,10 +4,10 @@ import type { z } from 'zod';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AccessFiles } from '../../reference/rpc/access-files.ts';
 import type { Capability, Member } from '../faults/system-control.ts';
-import type { Descriptor } from '../scenario/options.ts';
-import type { Cluster } from './cluster.ts';
-import type { NodeTracing } from './node-cluster.ts';
-import type { TraceReceiverAddresses } from './tracing-environment.ts';
+import type { Descriptor } from '../options/options.ts';
+import type { Cluster } from './running-system.ts';
+import type { NodeTracing } from './reference/node-cluster.ts';
+import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
 
 export type { Capability, Member };
 

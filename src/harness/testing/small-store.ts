@@ -4,7 +4,7 @@
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { sleep, systemClock } from '../../runtime/clock.ts';
-import { httpServer, type TestServer } from '../target/testing/servers.ts';
+import { httpServer, type TestServer } from '../workloads/testing/servers.ts';
 
 /**
  * `lost-update`: it reads, then writes, and others write in between.

@@ -6,7 +6,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { freePorts } from '../../harness/systems/free-ports.ts';
+import { freePorts } from '../../harness/systems/members/free-ports.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { headOfStore } from '../store/format.ts';

@@ -5,10 +5,10 @@ import { Random } from '../../../runtime/random.ts';
 import type { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { Second } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
-import { runLoads } from '../generator.ts';
-import type { LoadReport, RunLoadsOptions } from '../generator.ts';
-import type { EndEvent, Invoke, LoadEvent, PlannedOperation } from '../operation.ts';
-import type { Recorder } from '../recorder.ts';
+import { runLoads } from '../run-loads.ts';
+import type { LoadReport, RunLoadsOptions } from '../run-loads.ts';
+import type { EndEvent, Invoke, LoadEvent, PlannedOperation } from '../../workloads/operation.ts';
+import type { Recorder } from '../../statistics/recorder.ts';
 import { recorderOf } from './fake-server.ts';
 
 export interface Outcome {

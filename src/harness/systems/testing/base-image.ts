@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ImageName } from 'testcontainers';
-import { dockerEngine } from '../docker-engine.ts';
+import { dockerEngine } from '../docker/docker-engine.ts';
 
 const DOCKERFILE = join(import.meta.dirname, '../../../../Dockerfile');
 

@@ -8,8 +8,8 @@ import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { beginFault } from '../../faults/begin-fault.ts';
-import type { Cluster } from '../cluster.ts';
-import type { LocalClusterOptions } from '../local-cluster.ts';
+import type { Cluster } from '../running-system.ts';
+import type { LocalClusterOptions } from '../members/launched-system.ts';
 import { surroundingsOf } from './surroundings.ts';
 
 export interface LauncherUnderTest {

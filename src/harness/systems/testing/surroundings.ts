@@ -3,8 +3,8 @@
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import type { FaultSurroundings } from '../../faults/system-control.ts';
-import { ClusterWatch } from '../cluster-watch.ts';
-import type { Cluster } from '../cluster.ts';
+import { ClusterWatch } from '../watch.ts';
+import type { Cluster } from '../running-system.ts';
 
 export function surroundingsOf(cluster: Cluster): FaultSurroundings {
   const watch = new ClusterWatch(cluster.events);

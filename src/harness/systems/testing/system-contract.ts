@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
-import type { Cluster } from '../cluster.ts';
-import type { LocalClusterOptions } from '../local-cluster.ts';
+import type { Cluster } from '../running-system.ts';
+import type { LocalClusterOptions } from '../members/launched-system.ts';
 
 export interface SystemUnderTest {
   /**

@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { freePorts } from '../../../harness/systems/free-ports.ts';
+import { freePorts } from '../../../harness/systems/members/free-ports.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import type { AppliedEntry } from '../../store/applied.ts';
 import { type Command, encodeCommand } from '../../store/command.ts';

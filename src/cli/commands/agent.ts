@@ -1,0 +1,78 @@
+// `windtunnel agent`: issues load for runs that another machine controls.
+
+import { AgentServer } from '../../harness/generators/agents/agent-server.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { parseDuration } from '../../runtime/duration.ts';
+import { readSavedText } from '../../runtime/saved-text.ts';
+import { readSecret, userSecret } from '../../reference/node/cluster-secret.ts';
+import { type Command, flag, text, UsageError } from '../command.ts';
+import { catchInterrupts } from '../interrupt.ts';
+import { version } from '../version.ts';
+
+const LISTEN = '127.0.0.1:7480';
+
+export const agent: Command = {
+  name: 'agent',
+  summary: 'Issue load for runs that another machine controls',
+  arguments: '',
+  options: {
+    listen: { type: 'string', placeholder: 'HOST:PORT', description: 'address to listen on', defaultText: LISTEN },
+    'token-file': {
+      type: 'string',
+      placeholder: 'FILE',
+      description: 'token that runs must present',
+      defaultText: "this user's local token",
+    },
+    'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate (PEM); turns TLS on' },
+    'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
+    'idle-limit': {
+      type: 'string',
+      placeholder: 'D',
+      description: "exit after this long without a run: '10m'",
+      defaultText: 'never',
+    },
+    insecure: { type: 'boolean', description: 'listen on any address without TLS; for closed networks' },
+  },
+  notes: `A run brings its scenario with it, and the agent executes its code: whoever has the token can run any program here.
+Scenarios find the packages that are installed in the agent's working directory.
+
+Examples:
+  windtunnel agent
+  windtunnel agent --listen 0.0.0.0:7480 --token-file token --tls-cert agent.pem --tls-key agent.key
+  windtunnel run ./orders.scenario.ts --agents 10.0.0.5:7480,10.0.0.6:7480 --agent-token-file token --agent-ca ca.pem`,
+  async run(invocation) {
+    const listen = text(invocation, 'listen') ?? LISTEN;
+    if (!/^.+:\d+$/.test(listen)) throw new UsageError(`--listen takes an address such as ${LISTEN}, not '${listen}'`);
+    const [cert, key] = [text(invocation, 'tls-cert'), text(invocation, 'tls-key')];
+    if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key go together');
+    const isLocal = /^(localhost|127\.[\d.]+|\[::1\]):/.test(listen);
+    if (!isLocal && cert === undefined && !flag(invocation, 'insecure'))
+      throw new UsageError(`an agent at ${listen} needs --tls-cert and --tls-key, or --insecure in a closed network`);
+    const tokenFile = text(invocation, 'token-file');
+    const token = tokenFile === undefined ? await userSecret(process.env) : await readSecret(tokenFile);
+    const read = (path: string) =>
+      readSavedText(path).catch((error: Error) => {
+        throw new UsageError(`cannot read ${path}: ${error.message}`);
+      });
+    const idleLimit = text(invocation, 'idle-limit');
+    const server = await AgentServer.start({
+      listen,
+      token,
+      tls: cert === undefined || key === undefined ? undefined : { cert: await read(cert), key: await read(key) },
+      version: version(),
+      clock: systemClock,
+      idleLimitMs: idleLimit === undefined ? undefined : parseDuration(idleLimit),
+      onRun: (line) => process.stderr.write(`${line}\n`),
+    }).catch((error: Error) => {
+      throw new UsageError(`cannot listen at ${listen}: ${error.message}`);
+    });
+    const interruption = catchInterrupts(() => {});
+    process.stderr.write(`agent on ${listen.replace(/:\d+$/, '')}:${server.port}; Ctrl-C ends it\n`);
+    const interrupted = new Promise((ended) => interruption.signal.addEventListener('abort', ended, { once: true }));
+    await Promise.race([interrupted, server.idle]);
+    await server.close();
+    interruption.dispose();
+    return EXIT.passed;
+  },
+};

@@ -1,0 +1,215 @@
+// `windtunnel check HISTORY`: checks whether a recorded history is linearizable or serializable,
+// and whether acknowledged writes survived.
+
+import { writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { parseDuration } from '../../runtime/duration.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { memoryRelief } from '../../runtime/relieve-memory.ts';
+import type { AskedOfFile } from '../../harness/check/check-file.ts';
+import type { Judgement } from '../../harness/check/judge.ts';
+import { judge } from '../../harness/check/judge.ts';
+import { judgeFiles } from '../../harness/check/judge-files.ts';
+import { helpWith } from '../../harness/check/shares.ts';
+import { CONSISTENCY_ALIASES, CONSISTENCY_MODELS } from '../../harness/check/transactions/consistency.ts';
+import { violationPage } from '../../harness/check/violation-page.ts';
+import { HISTORY_MODELS, MODELS } from '../../harness/history/event.ts';
+import { findHistories } from '../../harness/history/find.ts';
+import { parseJson } from '../../harness/history/json.ts';
+import { STANDARD_INPUT } from '../../harness/history/source.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import type { CheckedHistory } from '../../harness/result/checked-history.ts';
+import type { ConsistencyModel } from '../../harness/check/transactions/consistency.ts';
+import { choice, type Command, flag, type Invocation, text, UsageError } from '../command.ts';
+import { catchInterrupts } from '../interrupt.ts';
+
+const NAMES = Math.max(...HISTORY_MODELS.map((model) => model.length)) + 2;
+
+export const check: Command = {
+  name: 'check',
+  summary: 'Check recorded histories',
+  arguments: 'HISTORY...',
+  options: {
+    model: {
+      type: 'string',
+      short: 'm',
+      placeholder: 'MODEL',
+      description: 'what the operations worked on, see below',
+      defaultText: 'what the file says, or the shape of its values',
+    },
+    'consistency-model': {
+      type: 'string',
+      placeholder: 'NAME',
+      description: `what the history has to satisfy: ${CONSISTENCY_MODELS.join(', ')}`,
+      defaultText: 'strict-serializable',
+    },
+    initial: {
+      type: 'string',
+      placeholder: 'VALUE',
+      description: 'initial value of the object, as JSON',
+      defaultText: 'nothing; 0 where only that fits',
+    },
+    nil: {
+      type: 'string',
+      placeholder: 'absent|unknown',
+      description: 'whether a read that answered nil found no value, or says nothing',
+      defaultText: "absent in Windtunnel's format and in transactions, else unknown",
+    },
+    'time-limit': {
+      type: 'string',
+      placeholder: 'D',
+      description: 'give up, with the verdict unknown, after this long for one file',
+      defaultText: '5m',
+    },
+    json: { type: 'boolean', description: 'print JSON, one object per file' },
+    html: { type: 'string', placeholder: 'FILE', description: 'draw the violations on one page' },
+  },
+  notes: `HISTORY is a file, a folder such as Jepsen's store/, or - for standard input; each may be compressed with gzip. Supported formats are
+Windtunnel's own format (results/*/*/history-*.jsonl), Jepsen's history.edn and its logs, and operations as JSON.
+docs/histories.md describes them, and how to write one.
+
+Models, and their functions:
+${HISTORY_MODELS.map((model) => `  ${model.padEnd(NAMES)}${MODELS[model]}`).join('\n')}
+
+The schema of the JSON is results/check.schema.json.
+Exit codes: 0 all valid, 95 one is violated, 96 one could not be decided, 1 one could not be read.`,
+  async run(invocation) {
+    if (invocation.positionals.length === 0)
+      throw new UsageError('check takes at least one history file, or - for standard input');
+    const options = optionsOf(invocation);
+    const html = text(invocation, 'html');
+    // Fails before the work, which may take minutes.
+    if (html !== undefined) write(html, '');
+    const interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
+    const reports: CheckedHistory[] = [];
+    try {
+      for await (const { report, text: lines } of judgements(pathsOf(invocation.positionals), options, interruption.signal)) {
+        reports.push(report);
+        if (flag(invocation, 'json')) process.stdout.write(`${JSON.stringify(report)}\n`);
+        else (report.verdict === 'refused' ? process.stderr : process.stdout).write(lines);
+      }
+    } catch (error) {
+      if (interruption.signal.aborted) return EXIT.interrupted;
+      throw error;
+    } finally {
+      interruption.dispose();
+    }
+    if (html !== undefined) write(html, violationPage(reports));
+    return exitOf(reports);
+  },
+};
+
+function write(path: string, content: string): void {
+  try {
+    writeFileSync(path, content);
+  } catch (error) {
+    throw new UsageError(`cannot write ${path}: ${errorMessage(error)}`);
+  }
+}
+
+function optionsOf(invocation: Invocation): AskedOfFile {
+  const model = choice(invocation, 'model', ['', ...HISTORY_MODELS], '');
+  const timeLimitMs = parseDuration(text(invocation, 'time-limit') ?? '5m');
+  if (timeLimitMs <= 0) throw new UsageError('--time-limit must be above 0');
+  const initial = text(invocation, 'initial');
+  const consistency = choice(
+    invocation,
+    'consistency-model',
+    [...CONSISTENCY_MODELS, ...Object.keys(CONSISTENCY_ALIASES)],
+    'strict-serializable',
+  );
+  const nil = choice(invocation, 'nil', ['', 'absent', 'unknown'], '');
+  return {
+    ...(model !== '' && { model }),
+    consistency: CONSISTENCY_ALIASES[consistency] ?? (consistency as ConsistencyModel),
+    ...(initial !== undefined && { initial: valueOf(initial) }),
+    ...(nil !== '' && { nil }),
+    timeLimitMs,
+  };
+}
+
+/** Reads JSON. Anything else is text, so that users need not quote twice. */
+function valueOf(written: string): unknown {
+  if (written === 'nil') return null;
+  try {
+    return parseJson(written);
+  } catch {
+    return written;
+  }
+}
+
+function pathsOf(positionals: readonly string[]): string[] {
+  return positionals.flatMap((path) => {
+    const found = findHistories(path);
+    if (found.length === 0)
+      throw new UsageError(
+        `no history in ${path}: it has no history.edn, history.txt, history-*.jsonl or other EDN or JSON file`,
+      );
+    return found;
+  });
+}
+
+/** Yields verdicts in file order. Checks several files in parallel, or shows progress for one. */
+async function* judgements(paths: readonly string[], options: AskedOfFile, signal: AbortSignal): AsyncGenerator<Judgement> {
+  const isShared = paths.length > 1 && !paths.includes(STANDARD_INPUT);
+  if (isShared) {
+    yield* judgeFiles(paths, options, availableParallelism(), signal);
+    return;
+  }
+  const relieve = memoryRelief();
+  for (const path of paths) {
+    const progress = new Progress(path, systemClock);
+    const judgement = await judge(path, {
+      ...options,
+      help: helpWith(path, availableParallelism()),
+      signal,
+      onRead: (operations) => {
+        relieve();
+        progress.show(`${operations.toLocaleString('en-US')} operations read`);
+      },
+      onProgress: ({ partitionsDone, partitions, steps }) => {
+        relieve();
+        progress.show(`${partitionsDone} of ${partitions} keys, ${steps.toLocaleString('en-US')} steps`);
+      },
+    });
+    progress.clear();
+    yield judgement;
+  }
+}
+
+/** The worst verdict decides. */
+export function exitOf(reports: readonly CheckedHistory[]): number {
+  const has = (verdict: CheckedHistory['verdict']) => reports.some((report) => report.verdict === verdict);
+  if (has('violated')) return EXIT.violated;
+  if (has('unknown')) return EXIT.invalid;
+  return has('refused') ? EXIT.error : EXIT.passed;
+}
+
+/** Interval between progress lines when stderr is not a terminal. */
+const QUIET_MS = 10_000;
+
+class Progress {
+  readonly #path: string;
+  readonly #clock: Clock;
+  #shownAt: number;
+
+  constructor(path: string, clock: Clock) {
+    this.#path = path;
+    this.#clock = clock;
+    this.#shownAt = clock.now();
+  }
+
+  show(progress: string): void {
+    if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${this.#path}: ${progress}`);
+    else if (this.#clock.now() - this.#shownAt >= QUIET_MS) {
+      this.#shownAt = this.#clock.now();
+      process.stderr.write(`${this.#path}: ${progress}\n`);
+    }
+  }
+
+  clear(): void {
+    if (process.stderr.isTTY) process.stderr.write('\r\u001b[K');
+  }
+}

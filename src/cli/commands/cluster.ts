@@ -1,0 +1,206 @@
+// `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
+
+import { EXIT } from '../../harness/report/exit.ts';
+import { formatBytes } from '../../harness/report/numbers.ts';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { systemClock } from '../../runtime/clock.ts';
+import { freshSeed, Random } from '../../runtime/random.ts';
+import { launchProcesses } from '../../harness/systems/reference/as-processes.ts';
+import type { Cluster, ClusterEvent } from '../../harness/systems/running-system.ts';
+import type { AccessFiles } from '../../reference/rpc/access-files.ts';
+import type { MemberChange } from '../../reference/rpc/backend.ts';
+import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
+import { prepareTls } from '../cluster-access.ts';
+import { bringBack } from '../cluster-restart.ts';
+import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { catchInterrupts } from '../interrupt.ts';
+import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER, ENDPOINTS_FILE, type RunningCluster } from '../running-cluster.ts';
+
+const DEFAULT_PORT = 7_401;
+
+export const cluster: Command = {
+  name: 'cluster',
+  summary: 'Run a local cluster until Ctrl-C, or change its leader and members',
+  arguments: 'up | transfer [NODE] | add NODE | promote NODE | remove NODE',
+  options: {
+    nodes: { type: 'string', short: 'n', placeholder: 'N', description: 'how many nodes, 1 to 9', defaultText: '3' },
+    voters: {
+      type: 'string',
+      placeholder: 'N',
+      description: 'how many of them start as voters; the others wait to be added',
+      defaultText: 'all',
+    },
+    data: {
+      type: 'string',
+      short: 'd',
+      placeholder: 'DIR',
+      description: 'where the nodes keep their data',
+      defaultText: DEFAULT_DATA_FOLDER,
+    },
+    port: {
+      type: 'string',
+      short: 'p',
+      placeholder: 'PORT',
+      description: 'gRPC port of the first node; the other nodes and then their HTTP ports follow it',
+      defaultText: String(DEFAULT_PORT),
+    },
+    tls: { type: 'boolean', description: 'encrypt everything, and require a token from clients' },
+    ...ACCESS_OPTIONS,
+  },
+  notes: `'up' starts the cluster. The other actions change a running cluster:
+  transfer [NODE]  NODE leads from now on, or whichever node is best prepared: no write waits for an election timeout
+  add NODE         NODE gets the data, and does not vote
+  promote NODE     NODE votes from now on; waits until it has caught up
+  remove NODE      NODE leaves the cluster, even if it leads; its process keeps running and can be added again
+
+--tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them.
+
+Examples:
+  windtunnel cluster up
+  windtunnel cluster up --nodes 5 --voters 3
+  windtunnel cluster add n4 && windtunnel cluster promote n4
+  windtunnel query "create table t (k text primary key, v)"
+  curl -s localhost:7404/query --json '{"query": "select * from t"}'`,
+  run(invocation) {
+    const [verb, node, ...more] = invocation.positionals;
+    if (verb === 'up' && node === undefined) return up(invocation);
+    if (verb === 'transfer' && more.length === 0) return transfer(invocation, node);
+    if ((verb === 'add' || verb === 'promote' || verb === 'remove') && node !== undefined && more.length === 0)
+      return change(invocation, { verb, node });
+    const given = verb === undefined ? '' : `, not '${invocation.positionals.join(' ')}'`;
+    throw new UsageError(`cluster takes 'up', 'transfer [NODE]', or 'add', 'promote' or 'remove' and a NODE${given}`);
+  },
+};
+
+/** An operator command normally takes a fraction of a second. */
+const OPERATOR_TIMEOUT_MS = 10_000;
+
+async function transfer(invocation: Invocation, to: string | undefined): Promise<number> {
+  const options = { ...(await clusterOf(invocation)), timeoutMs: OPERATOR_TIMEOUT_MS, clock: systemClock };
+  const { leader, term } = await transferLeadership(options, to);
+  process.stdout.write(`${leader} leads in term ${term}\n`);
+  // Another node may have won the election meanwhile.
+  return to === undefined || to === leader ? EXIT.passed : EXIT.error;
+}
+
+async function change(invocation: Invocation, change: MemberChange): Promise<number> {
+  const options = { ...(await clusterOf(invocation)), timeoutMs: OPERATOR_TIMEOUT_MS, clock: systemClock };
+  const { voters, learners } = await changeMembers(options, change);
+  const others = learners.length === 0 ? '' : `; without a vote: ${learners.toSorted().join(', ')}`;
+  process.stdout.write(`voters: ${voters.toSorted().join(', ')}${others}\n`);
+  return EXIT.passed;
+}
+
+async function up(invocation: Invocation): Promise<number> {
+  const nodes = wholeNumber(invocation, 'nodes', 1, 9) ?? 3;
+  const voters = wholeNumber(invocation, 'voters', 1, nodes) ?? nodes;
+  const firstPort = wholeNumber(invocation, 'port', 1, 65_535 - 2 * nodes + 1) ?? DEFAULT_PORT;
+  const data = resolve(text(invocation, 'data') ?? DEFAULT_DATA_FOLDER);
+  await mkdir(data, { recursive: true });
+  const isNew = await refuseOtherSize(data, nodes);
+  const print = (line: string) => process.stdout.write(`${line}\n`);
+  const tls = flag(invocation, 'tls') ? await prepareTls(data, systemClock) : undefined;
+  const interruption = catchInterrupts(() => print('\nstopping the nodes'));
+  try {
+    const running = await launchProcesses({
+      clusterId: 'local',
+      nodes,
+      voters,
+      dataFolder: data,
+      logFolder: join(data, 'logs'),
+      firstPort,
+      clock: systemClock,
+      random: new Random(freshSeed()),
+      nodeArguments: tls?.nodeArguments,
+      tracing: { destination: undefined },
+      // Nobody can tell a new cluster from one that lost its data before all nodes have answered.
+      onFailedStart: isNew ? undefined : (_, error) => print(`${error.message}\nThe other nodes serve without it.`),
+    });
+    try {
+      await serve(running, data, tls?.access, interruption.signal, print);
+    } finally {
+      await running.stop();
+      await rm(join(data, ENDPOINTS_FILE), { force: true });
+    }
+  } finally {
+    interruption.dispose();
+  }
+  print('stopped');
+  return EXIT.passed;
+}
+
+async function serve(
+  running: Cluster,
+  data: string,
+  access: Required<AccessFiles> | undefined,
+  signal: AbortSignal,
+  print: (line: string) => void,
+): Promise<void> {
+  const found: RunningCluster = { nodes: running.nodes, pid: process.pid, access };
+  await writeFile(join(data, ENDPOINTS_FILE), JSON.stringify(found, null, 2));
+  if (!signal.aborted) await running.waitForLeader(30_000);
+  const leader = running.leader();
+  for (const node of running.nodes) {
+    const role = node.id === leader ? 'leader  ' : isRunning(running, node.id) ? 'follower' : 'down    ';
+    print(`${node.id}  ${role}  grpc ${node.endpoint}  http http${access ? 's' : ''}://${node.httpEndpoint}`);
+  }
+  for (const event of running.events) tellOfRecovery(event, print);
+  if (access) print(`clients need the authority in ${access.ca} and the token in ${access.tokenFile}`);
+  print(`data and logs in ${data}; Ctrl-C stops the cluster`);
+  const restarting = new Set<string>();
+  const unsubscribe = running.onEvent((event) => {
+    if (event.type === 'role' && event.role === 'leader') print(`${event.node} leads in term ${event.term}`);
+    tellOfRecovery(event, print);
+    if (event.type === 'exited' && !event.expected && !signal.aborted && !restarting.has(event.node)) {
+      // Users may kill a node to see it come back.
+      print(`${event.node} ended (${event.how}); starting it again`);
+      restarting.add(event.node);
+      const options = { restart: (node: string) => running.restart(node), print, clock: systemClock, signal };
+      void bringBack(event.node, options).then(() => restarting.delete(event.node));
+    }
+  });
+  await new Promise<void>((resolve) => {
+    if (signal.aborted) resolve();
+    else signal.addEventListener('abort', () => resolve(), { once: true });
+  });
+  unsubscribe();
+}
+
+function isRunning({ events }: Cluster, node: string): boolean {
+  const last = events.findLast((event) => event.node === node && (event.type === 'started' || event.type === 'exited'));
+  return last?.type === 'started';
+}
+
+function tellOfRecovery(event: ClusterEvent, print: (line: string) => void): void {
+  if (event.type === 'recovering') print(`${event.node} has lost its data; it votes again when it has fetched everything`);
+  if (event.type === 'rejoined') print(`${event.node} has all data again, and votes`);
+  if (event.type === 'got-snapshot') {
+    const { node, from, bytes, seconds } = event;
+    print(
+      `${node} was too far behind for the log: it got the database of ${from}, ${formatBytes(bytes)} in ${seconds.toFixed(1)} s`,
+    );
+  }
+}
+
+/**
+ * Refuses a node count that differs from the one in the data folder, because that would lose
+ * writes. Returns whether the cluster is new.
+ */
+async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {
+  const path = join(data, 'cluster.json');
+  const before = await readFile(path, 'utf8').catch(() => undefined);
+  if (before === undefined) {
+    // A full disk must not leave an empty file, which no later start could read.
+    await writeFile(`${path}.tmp`, JSON.stringify({ nodes }));
+    await rename(`${path}.tmp`, path);
+    return true;
+  }
+  const size = (JSON.parse(before) as { nodes: number }).nodes;
+  if (size !== nodes) {
+    throw new UsageError(
+      `${data} holds the data of a cluster of ${size} nodes, not ${nodes}; use --nodes ${size}, or another --data folder`,
+    );
+  }
+  return false;
+}

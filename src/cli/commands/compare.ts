@@ -1,0 +1,94 @@
+// `windtunnel compare BASE HEAD`: shows recorded results side by side.
+
+import { join } from 'node:path';
+import { systemClock } from '../../runtime/clock.ts';
+import { compareRuns } from '../../harness/compare/compare.ts';
+import { renderComparisonPage } from '../../harness/page/comparison-page.ts';
+import { writePageFile } from '../../harness/page/write-page.ts';
+import { renderComparisonMarkdown } from '../../harness/report/comparison-markdown.ts';
+import { renderComparison } from '../../harness/report/comparison-text.ts';
+import { renderSideBySide } from '../../harness/report/comparison-side-by-side.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import type { Comparison } from '../../harness/result/comparison.ts';
+import { readRun } from '../../harness/result/files.ts';
+import { findRun } from '../../harness/result/find.ts';
+import { choice, type Command, flag, text, UsageError } from '../command.ts';
+import { resultsFolder, shortPath } from '../folders.ts';
+import { wantsColour, widthOf } from '../terminal.ts';
+
+const COMPARISON_PAGE = 'comparison.html';
+const FORMATS = ['text', 'json', 'markdown'] as const;
+
+export const compare: Command = {
+  name: 'compare',
+  summary: 'Compare two recorded results',
+  arguments: 'BASE HEAD [HEAD...]',
+  options: {
+    format: {
+      type: 'string',
+      placeholder: 'FORMAT',
+      description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
+      defaultText: 'text',
+    },
+    all: { type: 'boolean', short: 'a', description: 'list what did not change, too' },
+    html: {
+      type: 'string',
+      placeholder: 'PATH',
+      valueIfMatches: /\.html?$/i,
+      description: 'write a page that draws the ratios',
+      defaultText: 'comparison.html beside the results',
+    },
+    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+  },
+  notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'.
+
+Times of two recordings are reported, never gated. Every run times a yardstick, a few fixed pieces of work, beside what it measures: "corrected" is
+the ratio after allowing for the speed of the machine. The verdicts:
+  slower, faster  the whole interval of the ratio lies beyond a factor of 2.5, with and without correction; the factor is 3 without a yardstick or on another processor
+  same            the corrected interval lies within a factor of 1.25
+  inconclusive    neither
+  incomparable    the loads differ, or a run failed; the report names the reason
+Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly, and so are the verdicts on correctness.
+
+The schema of the JSON is results/comparison.schema.json. Exit codes: 0, 95 when answers became wrong, 94 when a deterministic count rose.
+
+Examples:
+  windtunnel compare baseline latest
+  windtunnel compare baseline latest --all
+  windtunnel compare v1.0 v1.1 v1.2
+  windtunnel compare main HEAD --format markdown
+  windtunnel compare results/20261122T160259Z-eb14d2c /tmp/other/run.json --format json`,
+  async run(invocation) {
+    const [base, ...heads] = invocation.positionals;
+    if (base === undefined || heads.length === 0)
+      throw new UsageError(`compare takes two results or more, not '${invocation.positionals.join(' ')}'`);
+    const format = choice(invocation, 'format', FORMATS, 'text');
+    const root = text(invocation, 'results') ?? resultsFolder();
+    const read = async (spec: string) => {
+      const run = await readRun(await findRun(spec, root, { clock: systemClock }));
+      if (run.unfinished === true)
+        throw new UsageError(`${run.id} is unfinished, so it cannot be compared: it was killed, or still runs`);
+      return run;
+    };
+    const first = await read(base);
+    const comparisons: Comparison[] = [];
+    const codes = { regressionCode: EXIT.regression, violatedCode: EXIT.violated };
+    for (const head of heads) comparisons.push(compareRuns(first, await read(head), codes));
+    const [comparison] = comparisons as [Comparison, ...Comparison[]];
+    const isOne = comparisons.length === 1;
+    const code = Math.max(...comparisons.map(({ exit }) => exit.code));
+    const out = process.stdout;
+    const html = text(invocation, 'html');
+    if (html !== undefined) {
+      const page = html || join(root, COMPARISON_PAGE);
+      await writePageFile(page, renderComparisonPage(comparisons));
+      out.write(`${shortPath(page)}\n`);
+      return code;
+    }
+    const options = { colour: wantsColour(out), width: widthOf(out), all: flag(invocation, 'all') };
+    if (format === 'json') out.write(`${JSON.stringify(isOne ? comparison : comparisons, null, 2)}\n`);
+    else if (format === 'markdown') out.write(comparisons.map(renderComparisonMarkdown).join('\n'));
+    else out.write(isOne ? renderComparison(comparison, options) : renderSideBySide(comparisons, options));
+    return code;
+  },
+};

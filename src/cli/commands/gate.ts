@@ -1,0 +1,270 @@
+// `windtunnel gate --base REF`: measures two commits side by side to see whether one is slower.
+
+import { join } from 'node:path';
+import { systemClock } from '../../runtime/clock.ts';
+import { formatDuration, parseDuration } from '../../runtime/duration.ts';
+import { freshSeed } from '../../runtime/random.ts';
+import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
+import type { GateProgress } from '../../harness/gate/play-rounds.ts';
+import { writeGate } from '../../harness/gate/gate-files.ts';
+import { type Injection, INJECTION_KINDS } from '../../harness/gate/injection.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import { loadScenarios } from '../../harness/scenario/discover.ts';
+import { withOverrides } from '../../harness/scenario/validate.ts';
+import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
+import { renderGateMarkdown } from '../../harness/report/gate-markdown.ts';
+import { renderGate } from '../../harness/report/gate-text.ts';
+import { createProgress } from '../../harness/report/progress.ts';
+import { canaryEnvironment } from '../canaries.ts';
+import { choice, type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { packageFolder, resultsFolder, shortPath } from '../folders.ts';
+import { runValidation } from '../gate-validation.ts';
+import { catchInterrupts } from '../interrupt.ts';
+import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION } from '../options/measure-options.ts';
+import { wantsColour, widthOf } from '../terminal.ts';
+
+const FORMATS = ['text', 'json', 'markdown'] as const;
+
+/** Time between progress lines in a log. */
+const LOG_EVERY_MS = 10_000;
+
+export const gate: Command = {
+  name: 'gate',
+  summary: 'Measure two commits side by side, and say whether anything got slower',
+  arguments: '--base REF',
+  options: {
+    base: { type: 'string', placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
+    head: {
+      type: 'string',
+      placeholder: 'REF',
+      description: 'the commit, branch or tag to judge',
+      defaultText: 'the working tree, uncommitted changes included',
+    },
+    filter: { type: 'string', placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
+    benchmarks: {
+      ...BENCHMARKS_OPTION,
+      description: `${BENCHMARKS_OPTION.description}; 'off': none`,
+    },
+    suites: {
+      type: 'string',
+      placeholder: 'own|head',
+      description: "whose benchmarks BASE runs; 'head': those of HEAD, also where BASE has none",
+      defaultText: 'own',
+    },
+    profile: {
+      type: 'boolean',
+      description: 'profile the benchmarks that got slower, and name the functions that take more time',
+    },
+    prepare: {
+      type: 'string',
+      placeholder: 'COMMAND',
+      description: "run in both trees before anything is measured: 'npm run build'",
+      defaultText: 'none',
+    },
+    scenarios: {
+      type: 'string',
+      placeholder: 'NAMES',
+      description: "scenarios to measure on clusters of both: 'steady,leader-crash,closed-loop', paths work too",
+      defaultText: 'none',
+    },
+    window: {
+      type: 'string',
+      placeholder: 'DURATION',
+      description: 'how long the load of a scenario lasts, for each side in each round',
+      defaultText: "the scenario's",
+    },
+    budget: {
+      type: 'string',
+      placeholder: 'DURATION',
+      description: 'time limit for measuring; the gate ends earlier when everything is decided',
+      defaultText: 'as long as the measurements need, at least 10m; with --validate 10m',
+    },
+    format: {
+      type: 'string',
+      placeholder: 'FORMAT',
+      description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
+      defaultText: 'text',
+    },
+    strict: { type: 'boolean', description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
+    seed: {
+      type: 'string',
+      placeholder: 'N',
+      description: 'seed for the order of rounds and samples',
+      defaultText: 'a fresh one',
+    },
+    accepted: {
+      type: 'string',
+      placeholder: 'FILE',
+      description: 'file that lists accepted slowdowns',
+      defaultText: 'results/accepted.json of the working tree',
+    },
+    inject: {
+      type: 'string',
+      placeholder: '[KIND:]SHARE',
+      description: `make HEAD slower on purpose, to test the gate: 20%, or ${INJECTION_KINDS.join(', ')}:20%`,
+    },
+    validate: {
+      type: 'boolean',
+      description: 'measure how often the gate is right: compare HEAD with itself, and with a slowed copy',
+    },
+    gates: {
+      type: 'string',
+      placeholder: 'N',
+      description: 'with --validate: number of gates for each condition',
+      defaultText: '10',
+    },
+    from: {
+      type: 'string',
+      placeholder: 'PATH',
+      description: 'with --validate: judge recorded validations again, from a file or a whole folder',
+    },
+    results: RESULTS_OPTION,
+  },
+  notes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
+side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
+  slower     the signed-rank test says so at 0.5% over all benchmarks and looks, by more than 3%, and a fresh rerun confirms it
+  faster     the same rule, in the other direction and without a rerun
+  same       the interval lies within 5%
+  undecided  none of the above
+
+The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.
+
+A round of a scenario starts a fresh cluster for each side in turn, with the same load, seed and faults. The gate judges p50 and p99 of the response time
+outside faults (a lower percentile if there are few operations), the throughput if every load is a closed loop, and the time from each fault to the next write.
+Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
+
+results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason", "commit" }]. An entry applies while its commit is in
+HEAD and not in BASE. It covers an estimate of up to 3% above its ratio, whatever the interval.
+
+results/thresholds.json lists benchmarks that must change by more than usual: [{ "benchmark": "orders/*", "change": "10%" }].
+
+--validate records every sample under results/gate-validation/, and prints how often the gate and other rules were right. It compares the same code on a quiet
+and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks.
+
+Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
+than 20%; 1 when something cannot be measured; 105 interrupted.
+
+Examples:
+  windtunnel gate --base main
+  windtunnel gate --base HEAD~1 --head HEAD --filter raft/ --budget 2m
+  windtunnel gate --base origin/main --prepare 'npm run build' --benchmarks 'packages/*/bench'
+  windtunnel gate --base main --benchmarks off --scenarios steady,closed-loop --window 6s --budget 20m
+  windtunnel gate --base "$(git merge-base origin/main HEAD)" --format markdown
+  windtunnel gate --validate --gates 20 --budget 2h --filter raft/`,
+  async run(invocation) {
+    if (invocation.positionals.length > 0)
+      throw new UsageError(`gate takes no arguments, not '${invocation.positionals.join(' ')}'`);
+    if (flag(invocation, 'validate')) return runValidation(invocation);
+    for (const name of ['gates', 'from'])
+      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} goes with --validate`);
+    const base = text(invocation, 'base');
+    if (base === undefined || base === '') throw new UsageError('gate needs --base REF, what to compare with: --base main');
+    const format = choice(invocation, 'format', FORMATS, 'text');
+    const budget = text(invocation, 'budget');
+    const budgetMs = budget === undefined ? undefined : parseDuration(budget);
+    if (budgetMs === 0) throw new UsageError('--budget takes a time in which something can be measured, not 0');
+    const injection = injectionOf(invocation);
+    const { patterns, scenarios } = await subjectsOf(invocation);
+    const results = text(invocation, 'results') ?? resultsFolder();
+    const progress = gateProgress();
+    const interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
+    let measured: GateOutcome;
+    try {
+      measured = await runGate({
+        checkout: process.cwd(),
+        base,
+        head: text(invocation, 'head'),
+        filter: text(invocation, 'filter'),
+        patterns,
+        prepare: text(invocation, 'prepare'),
+        scenarios,
+        headEnvironment: canaryEnvironment,
+        injection,
+        budgetMs,
+        seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
+        strict: flag(invocation, 'strict'),
+        acceptedPath: text(invocation, 'accepted') ?? join(process.cwd(), 'results', 'accepted.json'),
+        thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
+        shareSuites: choice(invocation, 'suites', ['own', 'head'], 'own') === 'head',
+        profile: flag(invocation, 'profile'),
+        clock: systemClock,
+        signal: interruption.signal,
+        onProgress: progress.update,
+        command: process.argv.slice(2),
+      });
+    } catch (error) {
+      // Nothing was measured yet, so there is nothing to judge.
+      if (interruption.signal.aborted) return EXIT.interrupted;
+      throw error;
+    } finally {
+      progress.end();
+      interruption.dispose();
+    }
+    const { path, gate: written } = await writeGate(results, measured);
+    const out = process.stdout;
+    if (format === 'json') out.write(`${JSON.stringify(written, null, 2)}\n`);
+    else if (format === 'markdown') out.write(renderGateMarkdown(written));
+    else out.write(renderGate(written, { colour: wantsColour(out), width: widthOf(out), path: shortPath(path) }));
+    return written.exit.code;
+  },
+};
+
+/** The benchmarks and scenarios to measure. @throws UsageError or ScenarioError */
+async function subjectsOf(invocation: Invocation) {
+  const patterns = patternsOf(invocation);
+  const isOff = patterns?.includes('off') === true;
+  if (isOff) {
+    for (const name of ['filter', 'inject'])
+      if (text(invocation, name) !== undefined) throw new UsageError(`--${name} goes with benchmarks, which are off`);
+  }
+  const scenarios = await scenariosOf(invocation);
+  if (isOff && scenarios.length === 0) throw new UsageError('--benchmarks off needs --scenarios: nothing else is left');
+  return { patterns: isOff ? [] : patterns, scenarios };
+}
+
+/** @throws UsageError or ScenarioError */
+async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {
+  const names = text(invocation, 'scenarios');
+  const window = text(invocation, 'window');
+  if (names === undefined) {
+    if (window !== undefined) throw new UsageError('--window goes with --scenarios');
+    return [];
+  }
+  const durationMs = window === undefined ? undefined : parseDuration(window);
+  const scenarios = await loadScenarios(
+    names.split(',').map((name) => name.trim()),
+    packageFolder('scenarios'),
+  );
+  return scenarios.map((scenario) => withOverrides(scenario, { durationMs }));
+}
+
+/** Reads '20%' or 'tail:1%'. @throws UsageError */
+function injectionOf(invocation: Invocation): Injection | undefined {
+  const value = text(invocation, 'inject');
+  if (value === undefined) return undefined;
+  const [, kindText = 'work', percent = ''] = /^(?:([a-z]+):)?(\d+(?:\.\d+)?)%$/.exec(value) ?? [];
+  const kind = INJECTION_KINDS.find((known) => known === kindText);
+  const share = Number(percent) / 100;
+  if (kind === undefined || percent === '' || share <= 0 || share > 1)
+    throw new UsageError(`--inject takes a share such as 20% or ${INJECTION_KINDS.join(':20%, ')}:20%, not '${value}'`);
+  return { kind, share };
+}
+
+/** Redraws one line on a terminal. Writes a line every ten seconds in a log. */
+function gateProgress() {
+  const stream = process.stderr;
+  const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream) });
+  let shownMs = -Infinity;
+  progress.begin('gate', 0);
+  return {
+    note: (line: string) => progress.note(line),
+    end: () => progress.end(),
+    update: ({ step, elapsedMs, remainingMs }: GateProgress) => {
+      const nowMs = systemClock.now();
+      if (!stream.isTTY && nowMs - shownMs < LOG_EVERY_MS) return;
+      shownMs = nowMs;
+      const left = remainingMs === undefined ? '' : `, ${formatDuration(remainingMs)} until the next verdicts`;
+      progress.update({ elapsedMs, phase: `${step}${left}` });
+    },
+  };
+}

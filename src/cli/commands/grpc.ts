@@ -1,0 +1,131 @@
+// `windtunnel grpc HOST:PORT package.Service/Method`: loads a gRPC service without a scenario file.
+
+import { buffer } from 'node:stream/consumers';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { decodeSavedText, readSavedText } from '../../runtime/saved-text.ts';
+import { external } from '../../harness/systems/external/options.ts';
+import type { GrpcMessage, GrpcWorkload } from '../../harness/scenario/scenario.ts';
+import { type Command, flag, type Invocation, text, UsageError } from '../command.ts';
+import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
+import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, runRequests } from '../request-scenario.ts';
+import { asScenarioName } from '../scenario-file.ts';
+
+export const grpc: Command = {
+  name: 'grpc',
+  summary: 'Load a gRPC service, without a scenario file',
+  arguments: 'HOST:PORT package.Service/Method',
+  options: {
+    proto: {
+      type: 'string',
+      placeholder: 'FILE',
+      description: 'the .proto file that describes the method',
+      defaultText: 'ask the server, by reflection',
+    },
+    'import-path': {
+      type: 'string',
+      multiple: true,
+      placeholder: 'DIR',
+      description: 'where imported .proto files are; may be repeated',
+    },
+    data: {
+      type: 'string',
+      short: 'd',
+      multiple: true,
+      placeholder: 'JSON',
+      description: "the request, or a list of them for a stream; '@FILE' reads a file, '@-' standard input",
+      defaultText: '{}',
+    },
+    header: {
+      type: 'string',
+      short: 'H',
+      multiple: true,
+      placeholder: "'NAME: VALUE'",
+      description: 'metadata; may be repeated',
+    },
+    tls: { type: 'boolean', description: 'use TLS; --insecure, --cacert and --cert imply it' },
+    ...CONNECTION_OPTIONS,
+    ...LOAD_OPTIONS,
+  },
+  elsewhere: { ...LOAD_OPTIONS_ELSEWHERE, '-u': "--vus for the number of users, -H 'authorization: ...' to log in" },
+  notes: `Calls start at an even pace, and times count from when they should have started. The report, the result in results/ and the exit
+codes are those of windtunnel run. Without --proto, the server is asked for the method by reflection before the load. It gets no other calls.
+
+Examples:
+  windtunnel grpc localhost:50051 shop.Items/Get -d '{"id": 7}'
+  windtunnel grpc localhost:50051 shop.Items/Get --proto shop.proto -d @request.json --rate 500 --duration 1m
+  windtunnel grpc shop.example:443 shop.Items/Get --tls --vus 32 --write items.scenario.ts`,
+  async run(invocation) {
+    const [address, method, ...more] = invocation.positionals;
+    if (address === undefined || method === undefined)
+      throw new UsageError('grpc takes an address and a method: windtunnel grpc localhost:50051 package.Service/Method');
+    if (more.length > 0) throw new UsageError(`grpc takes one address and one method, not also '${more.join("', '")}'`);
+    return runRequests(await grpcRequest(address, method, invocation), invocation);
+  },
+};
+
+/** @throws UsageError */
+export async function grpcRequest(address: string, method: string, invocation: Invocation): Promise<Request> {
+  if (!/^[^/\s]+:\d+$/.test(address)) throw new UsageError(`grpc takes an address such as localhost:50051, not '${address}'`);
+  // grpcurl also accepts a dot before the method.
+  const path = method.includes('/') ? method : method.replace(/\.(\w+)$/, '/$1');
+  if (!/^[\w.]+\/\w+$/.test(path)) throw new UsageError(`grpc takes a method such as package.Service/Method, not '${method}'`);
+  const proto = text(invocation, 'proto');
+  const request = await dataOf((invocation.options['data'] ?? []) as readonly string[]);
+  const metadata = metadataOf(invocation);
+  const importPaths = (invocation.options['import-path'] ?? []) as readonly string[];
+  const connections = connectionsOf(invocation);
+  const tls = tlsOf(invocation) ?? (flag(invocation, 'tls') ? true : undefined);
+  const workload: GrpcWorkload = {
+    kind: 'grpc',
+    ...(proto !== undefined && { proto }),
+    ...(importPaths.length > 0 && { importPaths }),
+    method: path,
+    ...(request && { request }),
+    ...(Object.keys(metadata).length > 0 && { metadata }),
+    ...(connections !== undefined && { connections }),
+    ...(tls !== undefined && { tls }),
+  };
+  return {
+    name: asScenarioName(`grpc-${address}-${path}`).slice(0, 60).replace(/-+$/, ''),
+    title: `${path} on ${address}`,
+    system: external({ endpoints: [address] }),
+    workload,
+  };
+}
+
+async function dataOf([word, ...more]: readonly string[]): Promise<GrpcMessage | readonly GrpcMessage[] | undefined> {
+  if (word === undefined) return undefined;
+  if (more.length > 0) throw new UsageError('--data may be given once; for a stream, write a list: [{"id": 1}, {"id": 2}]');
+  if (/^\d[\d. a-z]*$/.test(word)) {
+    const duration = /\d$/.test(word) ? `${word}s` : word;
+    throw new UsageError(
+      `-d ${word} is ambiguous: it is the request in grpcurl, and the duration in autocannon, wrk and k6. Nothing was sent. ` +
+        `For a load that lasts ${duration}, write --duration ${duration}; --data must be a JSON object such as {"id": 7}, not ${word}`,
+    );
+  }
+  try {
+    // grpcurl reads standard input for '@'.
+    const isPiped = word === '@-' || word === '@';
+    const json = isPiped
+      ? decodeSavedText(await buffer(process.stdin))
+      : word.startsWith('@')
+        ? await readSavedText(word.slice(1))
+        : word;
+    const request: unknown = JSON.parse(json);
+    if (typeof request === 'object' && request !== null) return request as GrpcMessage | readonly GrpcMessage[];
+  } catch (error) {
+    throw new UsageError(`--data must be a request as JSON: ${errorMessage(error)}`);
+  }
+  throw new UsageError(`--data must be a JSON object such as {"id": 7}, not ${word}`);
+}
+
+function metadataOf(invocation: Invocation): Record<string, string> {
+  return Object.fromEntries(
+    ((invocation.options['header'] ?? []) as readonly string[]).map((line) => {
+      const [, name, value = ''] = /^([^:\s]+):\s*(.*)$/s.exec(line) ?? [];
+      // The line may be a secret.
+      if (name === undefined) throw new UsageError("--header takes 'name: value'");
+      return [name.toLowerCase(), value.trim()];
+    }),
+  );
+}

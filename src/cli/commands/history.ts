@@ -1,0 +1,93 @@
+// `windtunnel history`: shows all recorded results as series over time.
+
+import { join } from 'node:path';
+import { type Recorded, trendsOf } from '../../harness/compare/trends.ts';
+import { listGates, readGate } from '../../harness/gate/gate-files.ts';
+import { renderTrendsPage } from '../../harness/page/trends-page.ts';
+import { writePageFile } from '../../harness/page/write-page.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import { renderTrends } from '../../harness/report/trends-text.ts';
+import { ResultError } from '../../harness/result/error.ts';
+import { readRun } from '../../harness/result/files.ts';
+import { listRuns } from '../../harness/result/find.ts';
+import { choice, type Command, flag, text, UsageError } from '../command.ts';
+import { resultsFolder, shortPath } from '../folders.ts';
+import { openPage } from '../open-page.ts';
+import { wantsColour, widthOf } from '../terminal.ts';
+
+const HISTORY_PAGE = 'history.html';
+const FORMATS = ['text', 'json'] as const;
+
+export const history: Command = {
+  name: 'history',
+  summary: 'Show how results moved over time, and where they seem to have changed',
+  arguments: '',
+  options: {
+    metric: {
+      type: 'string',
+      short: 'm',
+      placeholder: 'M',
+      description: "only series whose name contains this text: 'raft/', 'p99', 'leader-crash'",
+      defaultText: 'all',
+    },
+    format: { type: 'string', placeholder: 'FORMAT', description: `one of ${FORMATS.join(', ')}`, defaultText: 'text' },
+    html: {
+      type: 'string',
+      placeholder: 'PATH',
+      valueIfMatches: /\.html?$/i,
+      description: 'write a page with a plot of each series',
+      defaultText: `${HISTORY_PAGE} beside the results`,
+    },
+    open: { type: 'boolean', description: 'write the page and show it in a browser' },
+    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+  },
+  notes: `Results are those of runs and of gates. Medians are corrected by the yardstick of the run, for how fast the machine was. Results of
+different machines, and scenarios of different configurations, are different series. Change points are found by E-divisive with a permutation
+test: at most 1 % of series that are pure noise show one. This is not a gate: the exit code is 0.
+The schema of the JSON is results/history.schema.json.
+
+Examples:
+  windtunnel history --metric raft/
+  windtunnel history --open
+  windtunnel history --metric 'steady registers' --format json`,
+  async run(invocation) {
+    if (invocation.positionals.length > 0)
+      throw new UsageError(`history takes no arguments, not '${invocation.positionals.join(' ')}'`);
+    const format = choice(invocation, 'format', FORMATS, 'text');
+    const root = text(invocation, 'results') ?? resultsFolder();
+    const { runs, refused } = await readAll(root);
+    const metric = text(invocation, 'metric');
+    const trends = trendsOf(runs, { refused, ...(metric !== undefined && { metric }) });
+    if (trends.series.length === 0 && metric !== undefined)
+      throw new UsageError(`no metric of ${runs.length} results has '${metric}' in its name`);
+    const out = process.stdout;
+    const html = text(invocation, 'html');
+    if (html !== undefined || flag(invocation, 'open')) {
+      const page = html || join(root, HISTORY_PAGE);
+      await writePageFile(page, renderTrendsPage(trends));
+      out.write(`${shortPath(page)}\n`);
+      if (flag(invocation, 'open')) await openPage(page);
+      return EXIT.passed;
+    }
+    if (format === 'json') out.write(`${JSON.stringify(trends, null, 2)}\n`);
+    else out.write(renderTrends(trends, { colour: wantsColour(out), width: widthOf(out) }));
+    return EXIT.passed;
+  },
+};
+
+/** Lists unreadable results, such as those of another schema version, without hiding the others. */
+async function readAll(root: string): Promise<{ runs: Recorded[]; refused: { path: string; reason: string }[] }> {
+  const [ofRuns, ofGates] = [await listRuns(root), await listGates(root)];
+  if (ofRuns.length + ofGates.length === 0) throw new ResultError('missing', `no results in ${root} yet`);
+  const runs: Recorded[] = [];
+  const refused: { path: string; reason: string }[] = [];
+  for (const path of [...ofRuns, ...ofGates]) {
+    try {
+      runs.push(await (ofRuns.includes(path) ? readRun(path) : readGate(path)));
+    } catch (error) {
+      if (!(error instanceof ResultError)) throw error;
+      refused.push({ path, reason: error.message });
+    }
+  }
+  return { runs, refused };
+}

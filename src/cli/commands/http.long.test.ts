@@ -1,0 +1,104 @@
+// `windtunnel http` on a small server.
+
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { createServer, type RequestListener, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { readRun } from '../../harness/result/files.ts';
+import type { ScenarioResult } from '../../harness/result/schema.ts';
+import { start } from '../testing/windtunnel.ts';
+
+const PATIENCE_MS = 120_000;
+let folder: string;
+let server: Server | undefined;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'windtunnel-http-'));
+});
+afterEach(() => {
+  server?.close();
+  server?.closeAllConnections();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function serve(listener: RequestListener): Promise<string> {
+  const listening = createServer(listener);
+  server = listening;
+  await new Promise<void>((ready) => listening.listen(0, '127.0.0.1', ready));
+  return `http://127.0.0.1:${(listening.address() as AddressInfo).port}/`;
+}
+
+async function windtunnel(
+  ...words: string[]
+): Promise<{ code: number | null; out: string; err: string; scenario: ScenarioResult }> {
+  const results = mkdtempSync(join(folder, 'results-'));
+  const running = start([...words, '--results', results, '--traces', 'off'], { cwd: folder });
+  const { code } = await running.ended;
+  const [only = 'no result'] = readdirSync(results);
+  const [scenario] = (await readRun(join(results, only))).scenarios as [ScenarioResult];
+  return { code, out: running.out(), err: running.err(), scenario };
+}
+
+test(
+  'sends what was asked for, says what it does, and saves it as a scenario that does the same',
+  async () => {
+    const seen: string[] = [];
+    const url = await serve((request, response) => {
+      request.setEncoding('utf8');
+      request.on('data', (body: string) => seen.push(`${request.method} ${request.headers['content-type']} ${body}`));
+      request.on('end', () => response.end('ok'));
+    });
+    const words = ['http', url, '-d', '{"name": "tea"}', '--rate', '20', '--duration', '3s', '--write', 'tea.scenario.ts'];
+    const first = await windtunnel(...words);
+    expect(first.err).toContain(`POST ${url}: 20 requests a second for 3s.`);
+    expect(first.err).toContain('wrote tea.scenario.ts; run it again: npx --no-install windtunnel run ./tea.scenario.ts');
+    expect(seen).toEqual(Array.from({ length: 60 }, () => 'POST application/json {"name": "tea"}'));
+
+    const again = await windtunnel('run', './tea.scenario.ts');
+    expect(seen).toHaveLength(120);
+    const { module: _, ...configuration } = again.scenario.configuration;
+    expect(first.scenario.configuration).toEqual(configuration);
+    expect(again.scenario.totals).toMatchObject({ scheduled: 60, ok: 60 });
+  },
+  PATIENCE_MS,
+);
+
+test(
+  '-n sends exactly so many requests, and all of them count',
+  async () => {
+    let count = 0;
+    const url = await serve((_, response) => {
+      count++;
+      response.end('ok');
+    });
+    const { scenario } = await windtunnel('http', url, '-n', '200', '-c', '5');
+    expect(count).toBe(200);
+    expect(scenario.totals).toMatchObject({ ok: 200, fail: 0 });
+    expect(scenario.statistics).toMatchObject([{ phase: 'baseline', count: 200 }]);
+  },
+  PATIENCE_MS,
+);
+
+test(
+  'a server that dies halfway, and one that is not there, fail the run and are named',
+  async () => {
+    const url = await serve((_, response) => {
+      response.end('ok');
+      if (++served < 150) return;
+      server?.close();
+      server?.closeAllConnections();
+    });
+    let served = 0;
+    const halfway = await windtunnel('http', url, '--rate', '50', '--duration', '4s');
+    expect(halfway).toMatchObject({ code: 99, scenario: { totals: { scheduled: 200 } } });
+    expect(halfway.out).toContain('ECONNREFUSED');
+
+    const gone = await windtunnel('http', url, '--duration', '30s');
+    expect(gone).toMatchObject({ code: 99, scenario: { status: 'aborted', totals: { ok: 0 } } });
+    expect(gone.out).toContain('ECONNREFUSED');
+    // The run must not wait 30 seconds to learn that.
+    expect(gone.scenario.durationMs).toBeLessThan(20_000);
+  },
+  PATIENCE_MS,
+);

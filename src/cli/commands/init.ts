@@ -1,0 +1,83 @@
+// `windtunnel init`: writes a scenario to start from, with comments on its options.
+
+import { EXIT } from '../../harness/report/exit.ts';
+import { type Command, flag, type Invocation, text, UsageError } from '../command.ts';
+import { grpcRequest } from './grpc.ts';
+import { httpRequest } from './http.ts';
+import { type Request, requestScenario, requestSource } from '../request-scenario.ts';
+import { asArgument, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../scenario-file.ts';
+import type { PlainScenario } from '../scenario-source.ts';
+import { referenceTemplate, serviceTemplate } from '../scenario-template.ts';
+
+export const init: Command = {
+  name: 'init',
+  summary: 'Write a commented scenario to begin with',
+  arguments: '[FILE]',
+  options: {
+    http: { type: 'string', placeholder: 'URL', description: 'load a running HTTP service' },
+    grpc: {
+      type: 'string',
+      placeholder: 'HOST:PORT',
+      description: 'load a running gRPC service; the method follows: package.Service/Method',
+    },
+    reference: { type: 'boolean', description: "load on three nodes of Windtunnel's own store, with a crash of their leader" },
+    proto: {
+      type: 'string',
+      placeholder: 'FILE',
+      description: 'with --grpc: the .proto file that describes the method',
+      defaultText: 'ask the server, by reflection',
+    },
+  },
+  notes: `FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without --http, --grpc and
+--reference the scenario starts a server and its database, and breaks them: put your own programs there.
+
+It imports ${PACKAGE} where that is installed, and else this program's own files.
+
+Examples:
+  windtunnel init orders.scenario.ts
+  windtunnel init --http http://localhost:3000/items
+  windtunnel init items.scenario.ts --grpc localhost:50051 shop.Items/Get
+  windtunnel init --reference store.scenario.ts
+  windtunnel run ./store.scenario.ts`,
+  async run(invocation) {
+    const request = await requestOf(invocation);
+    const files = invocation.positionals.filter((word) => word !== request?.method);
+    const [file = `${request?.name ?? 'my'}.scenario.ts`, ...more] = files;
+    if (more.length > 0) throw new UsageError(`init takes one file, not also '${more.join("', '")}'`);
+    if (request !== undefined && flag(invocation, 'reference'))
+      throw new UsageError('--reference goes with neither --http nor --grpc');
+    const template = flag(invocation, 'reference') ? referenceTemplate : serviceTemplate;
+    const source =
+      request === undefined
+        ? template({ name: scenarioNameOf(file, 'init'), module: moduleFor(file), file })
+        : requestSource(request.scenario(file), file);
+    await createFile(file, source);
+    process.stdout.write(`wrote ${file}\nrun it: npx --no-install windtunnel run ${asArgument(file)}\n`);
+    return EXIT.passed;
+  },
+};
+
+interface Requested {
+  readonly name: string;
+  /** The word on the command line that is the method, not a file. */
+  readonly method?: string;
+  readonly scenario: (file: string) => PlainScenario;
+}
+
+/** Reads --http or --grpc. @throws UsageError */
+async function requestOf(invocation: Invocation): Promise<Requested | undefined> {
+  const url = text(invocation, 'http');
+  const address = text(invocation, 'grpc');
+  if (url !== undefined && address !== undefined) throw new UsageError('init takes --http or --grpc, not both');
+  if (address === undefined && text(invocation, 'proto') !== undefined) throw new UsageError('--proto goes with --grpc');
+  const of = (request: Request) => ({
+    name: request.name,
+    scenario: (file: string) => requestScenario(request, { options: {}, positionals: [] }, file),
+  });
+  if (url !== undefined) return of(await httpRequest(url, invocation));
+  if (address === undefined) return undefined;
+  const method = invocation.positionals.find((word) => /^[\w.]+[/.]\w+$/.test(word) && !/\.[cm]?[jt]s$/.test(word));
+  if (method === undefined)
+    throw new UsageError(`--grpc takes a method as well: windtunnel init --grpc ${address} package.Service/Method`);
+  return { ...of(await grpcRequest(address, method, invocation)), method };
+}

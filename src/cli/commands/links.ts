@@ -1,0 +1,28 @@
+// `windtunnel links`: carries the traffic between a cluster's nodes and to its clients. A separate
+// process, so that this costs neither the nodes nor the generator any time.
+
+import { EXIT } from '../../harness/report/exit.ts';
+import { LinkTable } from '../../harness/links/link-table.ts';
+import { serveLinks } from '../../harness/links/serve-links.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { freshSeed, Random } from '../../runtime/random.ts';
+import { type Command, wholeNumber } from '../command.ts';
+
+export const links: Command = {
+  name: 'links',
+  summary: 'Carry the traffic of a cluster, and disturb it as told on standard input',
+  arguments: '',
+  internal: true,
+  options: {
+    cluster: { type: 'string', placeholder: 'ID', description: 'name of the cluster, shown in the process list' },
+    seed: { type: 'string', placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },
+  },
+  async run(invocation) {
+    const seed = wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed();
+    const table = new LinkTable(systemClock, new Random(seed));
+    // Standard input ends when the process at its other end is gone, for whatever reason.
+    await serveLinks(table, process.stdin, process.stdout);
+    await table.close();
+    return EXIT.passed;
+  },
+};

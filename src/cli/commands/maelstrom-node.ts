@@ -1,0 +1,28 @@
+// `windtunnel maelstrom-node`: runs our Raft as one node of a Maelstrom test.
+
+import { createInterface } from 'node:readline';
+import { packetOf } from '../../maelstrom/protocol.ts';
+import { RaftNode, TICK_MS } from '../../maelstrom/raft-node.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import { every, systemClock } from '../../runtime/clock.ts';
+import { freshSeed, Random } from '../../runtime/random.ts';
+import type { Command } from '../command.ts';
+
+export const maelstromNode: Command = {
+  name: 'maelstrom-node',
+  summary: "Be one node of a Maelstrom test (workload lin-kv), with Windtunnel's Raft",
+  arguments: '',
+  internal: true,
+  options: {},
+  async run() {
+    const node = new RaftNode(new Random(freshSeed()), (packet) => process.stdout.write(`${JSON.stringify(packet)}\n`));
+    const cancel = every(systemClock, TICK_MS, () => node.tick());
+    for await (const line of createInterface({ input: process.stdin })) {
+      const packet = packetOf(line);
+      if (packet === undefined) process.stderr.write(`not a message: ${line}\n`);
+      else node.receive(packet);
+    }
+    cancel();
+    return EXIT.passed;
+  },
+};

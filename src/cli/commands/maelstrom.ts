@@ -1,0 +1,154 @@
+// `windtunnel maelstrom`: tests programs that speak Maelstrom's protocol, on a network with faults.
+
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { judge } from '../../harness/check/judge.ts';
+import { NodeProcess } from '../../maelstrom/node-process.ts';
+import { testNodes, type TestOutcome } from '../../maelstrom/test-run.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import { Guard } from '../../harness/systems/members/guard.ts';
+import { windtunnelProgram } from '../../harness/systems/members/windtunnel-program.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { parseDuration } from '../../runtime/duration.ts';
+import { freshSeed, Random } from '../../runtime/random.ts';
+import { exitOf } from './check.ts';
+import { type Command, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { resultsFolder, shortPath } from '../folders.ts';
+import { catchInterrupts } from '../interrupt.ts';
+
+export const maelstrom: Command = {
+  name: 'maelstrom',
+  summary: "Test programs that speak Maelstrom's protocol",
+  arguments: '[-- PROGRAM...]',
+  options: {
+    nodes: {
+      type: 'string',
+      short: 'n',
+      placeholder: 'N',
+      description: 'number of nodes, each a process of the program',
+      defaultText: '3',
+    },
+    duration: { type: 'string', short: 'd', placeholder: 'D', description: 'how long clients work', defaultText: '20s' },
+    rate: { type: 'string', placeholder: 'N', description: 'operations a second, of all clients', defaultText: '100' },
+    clients: { type: 'string', placeholder: 'N', description: 'number of clients', defaultText: '10' },
+    keys: { type: 'string', placeholder: 'N', description: 'how many keys they share', defaultText: '10' },
+    latency: { type: 'string', placeholder: 'D', description: 'mean delay of a message between nodes', defaultText: '5ms' },
+    loss: { type: 'string', placeholder: 'PERCENT', description: 'messages between nodes that are lost', defaultText: '0' },
+    'partition-every': {
+      type: 'string',
+      placeholder: 'D',
+      description: 'how often the network breaks, each time for half as long; 0s: never',
+      defaultText: '4s',
+    },
+    seed: {
+      type: 'string',
+      placeholder: 'N',
+      description: 'repeats operations, delays and partitions',
+      defaultText: 'a new one',
+    },
+    results: {
+      type: 'string',
+      placeholder: 'DIR',
+      description: 'where history and logs go',
+      defaultText: 'results/maelstrom-TIME',
+    },
+  },
+  elsewhere: {
+    '--node-count': '--nodes',
+    '--time-limit': '--duration',
+    '--concurrency': '--clients',
+    '--nemesis': '--partition-every',
+    '--nemesis-interval': '--partition-every',
+    '--bin': '-- PROGRAM',
+  },
+  notes: `PROGRAM is one node of a key-value store, in any language: the workload lin-kv of github.com/jepsen-io/maelstrom. Its messages
+are lines of JSON on standard input and output. Every answer is checked for linearizability. Without PROGRAM, Windtunnel's own Raft is
+tested. Maelstrom itself can test that, too: --bin PATH/TO/bin/windtunnel.js -- maelstrom-node
+
+Examples:
+  windtunnel maelstrom
+  windtunnel maelstrom --loss 5 -- python3 raft.py
+
+Exit codes: 0 valid, 95 violated, 96 could not be decided, 1 a node broke the protocol or ended.`,
+  async run(invocation) {
+    const command = commandOf(invocation);
+    const nodes = Array.from({ length: wholeNumber(invocation, 'nodes', 1, 25) ?? 3 }, (_, at) => `n${at + 1}`);
+    const random = new Random(wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed());
+    const load = loadOf(invocation);
+    const folder = text(invocation, 'results') ?? join(resultsFolder(), `maelstrom-${timestamp()}`);
+    await mkdir(folder, { recursive: true });
+    const history = join(folder, 'history-lin-kv.jsonl');
+    process.stdout.write(`${nodes.length} nodes of '${command.join(' ')}', seed ${random.seed}\n`);
+
+    const interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
+    const failure = new AbortController();
+    const guard = new Guard();
+    const running: NodeProcess[] = [];
+    let outcome: TestOutcome;
+    try {
+      outcome = await testNodes({
+        ...load,
+        nodes,
+        random,
+        clock: systemClock,
+        history,
+        signal: AbortSignal.any([interruption.signal, failure.signal]),
+        async start(id, hear) {
+          const logFile = join(folder, `${id}.log`);
+          const onFailure = (error: Error) => failure.abort(error);
+          const node = await NodeProcess.start({ id, command, logFile, clock: systemClock, guard, hear, onFailure });
+          running.push(node);
+          return node;
+        },
+      });
+    } catch (error) {
+      if (interruption.signal.aborted) return EXIT.interrupted;
+      throw error;
+    } finally {
+      await Promise.all(running.map((node) => node.stop()));
+      await guard.close();
+      interruption.dispose();
+    }
+    process.stdout.write(describe(outcome));
+    const { report, text: verdict } = await judge(shortPath(history), { timeLimitMs: 300_000 });
+    process.stdout.write(verdict);
+    return exitOf([report]) || (outcome.unread.length > 0 ? EXIT.invalid : EXIT.passed);
+  },
+};
+
+function commandOf({ positionals }: Invocation): readonly string[] {
+  return positionals.length > 0 ? positionals : [process.execPath, windtunnelProgram(), 'maelstrom-node'];
+}
+
+/** @throws UsageError, DurationError */
+function loadOf(invocation: Invocation) {
+  const duration = (name: string, otherwise: string) => parseDuration(text(invocation, name) ?? otherwise);
+  const durationMs = duration('duration', '20s');
+  if (durationMs === 0) throw new UsageError('--duration must be above 0');
+  return {
+    durationMs,
+    latencyMs: duration('latency', '5ms'),
+    partitionEveryMs: duration('partition-every', '4s'),
+    loss: (wholeNumber(invocation, 'loss', 0, 99) ?? 0) / 100,
+    rate: wholeNumber(invocation, 'rate', 1, 100_000) ?? 100,
+    clients: wholeNumber(invocation, 'clients', 1, 1_000) ?? 10,
+    keys: wholeNumber(invocation, 'keys', 1, 1_000_000) ?? 10,
+  };
+}
+
+function describe({ messages: { sent, arrived }, partitions, unread }: TestOutcome): string {
+  const number = (value: number) => value.toLocaleString('en-US');
+  return [
+    `${number(sent)} messages between nodes, ${number(sent - arrived)} of them lost`,
+    ...(partitions.length === 0 ? [] : [`${partitions.length} partitions: ${partitions.join('; ')}`]),
+    ...(unread.length === 0
+      ? []
+      : [`no node could say, 10 s after the last partition, what these keys hold: ${unread.join(', ')}`]),
+    '',
+  ].join('\n');
+}
+
+/** Returns a name such as '20261222T160000Z', like those of other results. */
+function timestamp(): string {
+  return new Date(systemClock.wallTime()).toISOString().replaceAll(/[-:]|\.\d+/g, '');
+}

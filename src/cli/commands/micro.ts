@@ -1,0 +1,40 @@
+// `windtunnel micro [PATTERN]`: runs only the microbenchmarks.
+
+import { parseDuration } from '../../runtime/duration.ts';
+import { type Command, text, UsageError } from '../command.ts';
+import { resultsFolder } from '../folders.ts';
+import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION, UI_OPTION, uiPortOf } from '../options/measure-options.ts';
+
+export const micro: Command = {
+  name: 'micro',
+  summary: 'Run microbenchmarks only',
+  arguments: '[PATTERN]',
+  options: {
+    time: { type: 'string', short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: '1s' },
+    benchmarks: BENCHMARKS_OPTION,
+    results: RESULTS_OPTION,
+    ui: UI_OPTION,
+  },
+  notes: `PATTERN is text that 'suite/name' contains. Benchmarks are those of the project in the current folder: files that export a suite, and
+files that use vitest's bench() or tinybench.
+
+Examples:
+  windtunnel micro
+  windtunnel micro raft/
+  windtunnel micro breaker --time 3s
+  windtunnel micro --benchmarks 'packages/*/bench'`,
+  async run(invocation) {
+    const [filter, ...more] = invocation.positionals;
+    if (more.length > 0) throw new UsageError(`micro takes one pattern, not '${invocation.positionals.join(' ')}'`);
+    const timeBudgetMs = parseDuration(text(invocation, 'time') ?? '1s');
+    if (timeBudgetMs <= 0) throw new UsageError('--time must be above 0');
+    const { measure } = await import('../measure.ts');
+    return measure({
+      seed: 0,
+      scenarios: [],
+      micro: { timeBudgetMs, patterns: patternsOf(invocation), ...(filter !== undefined && { filter }) },
+      results: text(invocation, 'results') ?? resultsFolder(),
+      uiPort: uiPortOf(invocation),
+    });
+  },
+};

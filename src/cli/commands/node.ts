@@ -1,0 +1,281 @@
+// `windtunnel node`: runs one node of a cluster. Launchers and the container image start it.
+
+import { createInterface } from 'node:readline';
+import { EXIT } from '../../harness/report/exit.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { freshSeed, Random } from '../../runtime/random.ts';
+import { readSavedText } from '../../runtime/saved-text.ts';
+import { canariesOf } from '../../reference/node/canary.ts';
+import { Injections, obey } from '../../reference/node/injections.ts';
+import { readSecret, userSecret } from '../../reference/node/cluster-secret.ts';
+import { type NodeOptions, type RunningNode, startNode } from '../../reference/node/node.ts';
+import { DamagedStoreError } from '../../reference/node/replica.ts';
+import type { NodeEvent } from '../../reference/rpc/node-event.ts';
+import { encodeOtlp } from '../../telemetry/otlp-encoder.ts';
+import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
+import { NODE_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
+import { parseTraceDestination } from '../../telemetry/trace-destination.ts';
+import { type TraceCounts, Tracing } from '../../telemetry/tracing.ts';
+import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../node-trace-receiver.ts';
+
+export const node: Command = {
+  name: 'node',
+  summary: 'Run one node of a cluster',
+  arguments: '',
+  internal: true,
+  options: {
+    id: { type: 'string', placeholder: 'ID', description: 'name of this node' },
+    cluster: { type: 'string', placeholder: 'ID', description: 'name of the cluster; nodes of another one are refused' },
+    listen: { type: 'string', placeholder: 'HOST:PORT', description: 'where to serve gRPC' },
+    http: { type: 'string', placeholder: 'HOST:PORT', description: 'where to serve HTTP' },
+    data: { type: 'string', placeholder: 'DIR', description: 'data folder of this node' },
+    peer: { type: 'string', multiple: true, placeholder: 'ID=HOST:PORT', description: 'where another node is; once for each' },
+    founders: {
+      type: 'string',
+      placeholder: 'LIST',
+      description:
+        'nodes that vote when the cluster is founded, separated by commas, the same for every node; others can be added later',
+      defaultText: 'this node and its peers',
+    },
+    advertise: {
+      type: 'string',
+      multiple: true,
+      placeholder: 'ID=HOST:PORT,...',
+      description:
+        'where clients reach a node, when that is not where its peers do: an address for each network they come from, in the same order for every node',
+    },
+    'kept-log': {
+      type: 'string',
+      placeholder: 'BYTES',
+      description: 'how much log to keep for lagging followers; one that is further behind gets a copy of the database',
+      defaultText: '8 MiB',
+    },
+    'lease-clock-ratio': {
+      type: 'string',
+      placeholder: 'RATIO',
+      description:
+        'read under a lease, which is safe while no clock runs more than RATIO times as fast as another; the same for every node',
+      defaultText: 'a majority confirms every read',
+    },
+    'secret-file': {
+      type: 'string',
+      placeholder: 'FILE',
+      description: 'secret that authenticates the nodes of a cluster, the same for all of them',
+      defaultText: "this user's local secret",
+    },
+    'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate of this node (PEM); turns TLS on' },
+    'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
+    'tls-ca': { type: 'string', placeholder: 'FILE', description: 'the authority that signed the certificates of all nodes' },
+    'token-file': { type: 'string', placeholder: 'FILE', description: 'token that clients must present' },
+    insecure: {
+      type: 'boolean',
+      description: 'listen on any address without TLS, and trust every connection as a node; for closed networks',
+    },
+    'exit-with-parent': { type: 'boolean', description: 'stop when standard input ends' },
+    'keep-spans': { type: 'boolean', description: 'keep the spans of the last seconds for clients that ask for them' },
+    traces: {
+      type: 'string',
+      placeholder: 'KIND=WHERE',
+      description: 'where the spans of sampled traces go; the others are kept as with --keep-spans',
+    },
+    'fault-control': { type: 'boolean', description: 'let faults be injected through standard input (with --exit-with-parent)' },
+    recovering: { type: 'boolean', description: 'deprecated: the disk of this node was lost; a node finds that out by itself' },
+    'trace-receiver': {
+      type: 'string',
+      placeholder: 'URL',
+      description: 'deprecated, use --keep-spans: where the spans of traces go that are asked for through standard input',
+    },
+  },
+  async run(invocation) {
+    const { promise: ended, resolve: end } = Promise.withResolvers<number>();
+    const id = required(invocation, 'id');
+    const injections = flag(invocation, 'fault-control') ? new Injections(systemClock) : undefined;
+    // The machine's clock, even if the node's own is skewed: all nodes share one time line.
+    const say = (event: DistributiveOmit<NodeEvent, 'time' | 'node'>) =>
+      process.stdout.write(`${JSON.stringify({ ...event, time: systemClock.wallTime(), node: id })}\n`);
+    const traced = await tracingOf(invocation, id);
+    let running: RunningNode | undefined;
+    let restart = Promise.resolve();
+    const start = async () => {
+      await running?.stop();
+      running = await startNode({ ...options, lostDisk: running === undefined && flag(invocation, 'recovering') });
+    };
+    const startAgain = () => start().catch(() => end(EXIT.error));
+    const options: NodeOptions = {
+      id,
+      ...(await settingsOf(invocation)),
+      clock: injections?.clock ?? systemClock,
+      random: new Random(freshSeed()),
+      canaries: canariesOf(process.env),
+      aroundLog: injections?.around,
+      ...traced?.options,
+      onEvent: say,
+      onFatal(error) {
+        if (error instanceof DamagedStoreError) restart = startAgain();
+        else end(EXIT.error);
+      },
+    };
+    await start();
+    // After a signal only this node ends. When the harness closes standard input, all nodes end.
+    let endsAlone = false;
+    for (const signal of ['SIGINT', 'SIGTERM'] as const)
+      process.once(signal, () => {
+        endsAlone = true;
+        end(EXIT.passed);
+      });
+    if (flag(invocation, 'exit-with-parent')) {
+      // The pipe closes when the parent process exits, for whatever reason.
+      process.stdin.on('end', () => end(EXIT.passed)).on('error', () => end(EXIT.passed));
+      createInterface({ input: process.stdin }).on('line', (line) => {
+        const wanted = wantedTraces(line);
+        if (wanted === undefined) say(obey(line, injections));
+        else void Promise.resolve(traced?.receiver?.send(wanted.want)).then(() => wanted.answer && say({ event: 'spans-sent' }));
+      });
+    }
+    const code = await ended;
+    injections?.end();
+    // A disk or statement that never finishes must not keep the process alive. Killing it is like a
+    // crash, which loses nothing.
+    const cancelKill = systemClock.schedule(STOP_TIMEOUT_MS, () => {
+      say({ event: 'stopped', reason: `it did not end within ${STOP_TIMEOUT_MS} ms, so it was killed` });
+      process.kill(process.pid, 'SIGKILL');
+    });
+    await restart;
+    // A leader can ask its followers for their spans only while it runs.
+    traced?.tracing.exportSampled();
+    if (endsAlone) await running?.handOver();
+    await running?.stop();
+    cancelKill();
+    if (traced !== undefined) say({ event: 'traces', ...(await closeTracing(traced)) });
+    process.stdin.destroy();
+    return code;
+  },
+};
+
+/** The options of a node that come straight from its flags. */
+async function settingsOf(invocation: Invocation) {
+  return {
+    clusterId: required(invocation, 'cluster'),
+    listen: address(required(invocation, 'listen'), 'listen'),
+    http: address(required(invocation, 'http'), 'http'),
+    dataFolder: required(invocation, 'data'),
+    peers: peersOf(invocation),
+    founders: text(invocation, 'founders')?.split(','),
+    ...(await accessOf(invocation)),
+    advertised: new Map(addressesOf(invocation, 'advertise')),
+    keptLogBytes: wholeNumber(invocation, 'kept-log', 0, 2 ** 40),
+    leaseClockRatio: clockRatioOf(invocation),
+  } satisfies Partial<NodeOptions>;
+}
+
+async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secret' | 'tls' | 'token'>> {
+  const [cert, key, ca] = ['tls-cert', 'tls-key', 'tls-ca'].map((name) => text(invocation, name));
+  const isInsecure = flag(invocation, 'insecure');
+  const [secretFile, tokenFile] = [text(invocation, 'secret-file'), text(invocation, 'token-file')];
+  if (cert === undefined && !isInsecure) {
+    for (const name of ['listen', 'http'])
+      if (!isLoopback(required(invocation, name)))
+        throw new UsageError(
+          `--${name}=${required(invocation, name)} can be reached from other machines: give --tls-cert, --tls-key and --tls-ca, or --insecure for a closed network`,
+        );
+  }
+  if ((cert ?? key ?? ca) !== undefined && (cert === undefined || key === undefined || ca === undefined))
+    throw new UsageError('--tls-cert, --tls-key and --tls-ca go together');
+  return {
+    secret: secretFile ? await readSecret(secretFile) : isInsecure ? undefined : await userSecret(process.env),
+    token: tokenFile === undefined ? undefined : await readSecret(tokenFile),
+    tls:
+      cert === undefined || key === undefined || ca === undefined
+        ? undefined
+        : { cert: await pemOf(cert), key: await pemOf(key), ca: await pemOf(ca) },
+  };
+}
+
+function clockRatioOf(invocation: Invocation): number | undefined {
+  const given = text(invocation, 'lease-clock-ratio');
+  if (given === undefined) return undefined;
+  if (!(Number(given) >= 1)) throw new UsageError(`--lease-clock-ratio takes a number of at least 1, not '${given}'`);
+  return Number(given);
+}
+
+function pemOf(path: string): Promise<string> {
+  return readSavedText(path).catch((error: Error) => {
+    throw new UsageError(`cannot read ${path}: ${error.message}`);
+  });
+}
+
+function isLoopback(address: string): boolean {
+  return /^(localhost|127(\.\d+){3}|\[::1\]):\d+$/.test(address);
+}
+
+/** Docker kills a container after 10 s. */
+const STOP_TIMEOUT_MS = 6_000;
+
+/** Time for a stopping node to send its last spans. */
+const TRACES_TIMEOUT_MS = 2_000;
+
+interface NodeTracing {
+  readonly tracing: Tracing;
+  readonly receiver: TraceReceiver | undefined;
+  readonly options: Pick<NodeOptions, 'tracer' | 'traceCounts' | 'takeSpans'>;
+}
+
+async function tracingOf(invocation: Invocation, id: string): Promise<NodeTracing | undefined> {
+  const [traces, receiver] = [text(invocation, 'traces'), text(invocation, 'trace-receiver')];
+  if (traces === undefined && receiver === undefined && !flag(invocation, 'keep-spans')) return undefined;
+  const resource = resourceFrom(process.env, NODE_SERVICE, { 'service.instance.id': id });
+  const destination = traces === undefined ? undefined : parseTraceDestination(traces, process.env);
+  const tracing = await Tracing.start({ resource, destination });
+  const origin = resourceOf(resource);
+  return {
+    tracing,
+    receiver: receiver === undefined ? undefined : await openTraceReceiver(receiver, tracing, resource),
+    options: {
+      tracer: tracing.tracer,
+      traceCounts: () => tracing.counts,
+      *takeSpans(traceIds) {
+        for (const spans of tracing.take(traceIds)) yield encodeOtlp(spans.map((span) => outgoingSpan(span, origin)));
+      },
+    },
+  };
+}
+
+async function closeTracing({ tracing, receiver }: NodeTracing): Promise<TraceCounts> {
+  const [wanted] = await Promise.all([receiver?.close(TRACES_TIMEOUT_MS), tracing.close(TRACES_TIMEOUT_MS)]);
+  const { counts } = tracing;
+  if (wanted === undefined) return counts;
+  return { ...counts, ...wanted, exported: counts.exported + wanted.exported, dropped: counts.dropped + wanted.dropped };
+}
+
+type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
+
+function required(invocation: Invocation, name: string): string {
+  const value = text(invocation, name);
+  if (value === undefined || value === '') throw new UsageError(`node needs --${name}`);
+  return value;
+}
+
+function address(value: string, name: string): string {
+  if (!/^.+:\d+$/.test(value)) throw new UsageError(`--${name} takes HOST:PORT, not '${value}'`);
+  return value;
+}
+
+function peersOf(invocation: Invocation): Map<string, string> {
+  return new Map(
+    addressesOf(invocation, 'peer').map(([id, [where = '', another]]) => {
+      if (another !== undefined) throw new UsageError(`--peer takes one address of ${id}, not both ${where} and ${another}`);
+      return [id, where];
+    }),
+  );
+}
+
+function addressesOf(invocation: Invocation, name: string): (readonly [id: string, addresses: readonly string[]])[] {
+  return ((invocation.options[name] ?? []) as readonly string[]).map((word) => {
+    const [, id, list] = /^([^=]+)=(.+)$/.exec(word) ?? [];
+    const addresses = list?.split(',') ?? [];
+    if (id === undefined || addresses.length === 0 || addresses.some((where) => !/^.+:\d+$/.test(where)))
+      throw new UsageError(`--${name} takes ID=HOST:PORT, not '${word}'`);
+    return [id, addresses];
+  });
+}

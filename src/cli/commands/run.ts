@@ -1,0 +1,129 @@
+// `windtunnel run SCENARIO...`: runs single scenarios, shipped ones or the user's own.
+
+import { parseDuration } from '../../runtime/duration.ts';
+import { freshSeed } from '../../runtime/random.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import { listScenarios, loadScenarios } from '../../harness/scenario/discover.ts';
+import { withOverrides } from '../../harness/scenario/validate.ts';
+import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
+import { choice, type Command, flag, grouped, text, UsageError, wholeNumber } from '../command.ts';
+import { packageFolder, resultsFolder } from '../folders.ts';
+import { manifestsOf } from '../options/kubernetes-options.ts';
+import { kindList } from '../kind-list.ts';
+import {
+  GENERATORS_OPTION,
+  generatorsOf,
+  REQUESTS_OPTION,
+  RESULTS_OPTION,
+  SEED_OPTION,
+  UI_OPTION,
+  uiPortOf,
+} from '../options/measure-options.ts';
+import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
+import { scenarioList } from '../scenario-list.ts';
+import { TARGET_OPTIONS, targetOf } from '../options/target-options.ts';
+import { wantsColour, widthOf } from '../terminal.ts';
+import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
+
+export const run: Command = {
+  name: 'run',
+  summary: 'Run load scenarios',
+  arguments: 'SCENARIO...',
+  options: {
+    list: {
+      type: 'boolean',
+      short: 'l',
+      description: 'list the scenarios, executors and faults that come with windtunnel, and run nothing',
+    },
+    ...TARGET_OPTIONS,
+    ...grouped('System', {
+      nodes: {
+        type: 'string',
+        short: 'n',
+        placeholder: 'N',
+        description: 'how many nodes, 1 to 9',
+        defaultText: "the scenario's",
+      },
+      links: {
+        type: 'string',
+        placeholder: 'on|off',
+        description: 'whether traffic goes through links, which network faults need',
+        defaultText: "the scenario's",
+      },
+    }),
+    ...grouped('Load', {
+      duration: {
+        type: 'string',
+        short: 'd',
+        placeholder: 'D',
+        description: "how long every load lasts: '30s', '5m'",
+        defaultText: "the scenario's",
+      },
+      warmup: {
+        type: 'string',
+        placeholder: 'D',
+        description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
+        defaultText: "the scenario's",
+      },
+    }),
+    generators: GENERATORS_OPTION,
+    seed: SEED_OPTION,
+    ...AGENT_OPTIONS,
+    ...TRACE_OPTIONS,
+    'metrics-port': METRICS_OPTION,
+    results: RESULTS_OPTION,
+    requests: REQUESTS_OPTION,
+    ui: UI_OPTION,
+  },
+  notes: `A scenario is a name from --list, or the path of a module; windtunnel init writes one to begin with.
+
+Examples:
+  windtunnel run leader-crash
+  windtunnel run steady --nodes 5 --duration 1m
+  windtunnel run leader-crash --target etcd
+  windtunnel run steady --target compose
+  windtunnel run steady --target external --endpoint 127.0.0.1:7401 --endpoint 127.0.0.1:7402
+  windtunnel run ./my.scenario.ts --seed 42
+  windtunnel run ./my.scenario.ts --on kubernetes --agents 4 --agent-image registry.example/windtunnel:1`,
+  async run(invocation) {
+    const folder = packageFolder('scenarios');
+    if (flag(invocation, 'list')) {
+      const out = process.stdout;
+      const options = { width: widthOf(out), colour: wantsColour(out) };
+      out.write((await scenarioList(folder, options)) + kindList(options));
+      return EXIT.passed;
+    }
+    if (invocation.positionals.length === 0) {
+      throw new UsageError(`run takes a scenario; there are ${(await listScenarios(folder)).join(', ')}, and a path works too`);
+    }
+    const [duration, warmup] = [text(invocation, 'duration'), text(invocation, 'warmup')];
+    const overrides = {
+      durationMs: duration === undefined ? undefined : parseDuration(duration),
+      warmupMs: warmup === undefined ? undefined : parseDuration(warmup),
+      nodes: wholeNumber(invocation, 'nodes', 1, 9),
+      links: text(invocation, 'links') === undefined ? undefined : choice(invocation, 'links', ['on', 'off'], 'on') === 'on',
+      generators: generatorsOf(invocation),
+      system: targetOf(invocation),
+    };
+    const metricsAddress = metricsAddressOf(invocation);
+    const loaded = await loadScenarios(invocation.positionals, folder);
+    const scenarios = loaded.map((scenario) => withOverrides(scenario, overrides));
+    const loadMs = scenarios.reduce((sum, { totalDurationMs }) => sum + totalDurationMs, 0);
+    if (flag(invocation, 'dry-run')) {
+      process.stdout.write(await manifestsOf(invocation, loadMs));
+      return EXIT.passed;
+    }
+    const agents = await agentsOf(invocation, loadMs);
+    const { measure } = await import('../measure.ts');
+    return measure({
+      agents,
+      seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
+      scenarios,
+      traces: tracesOf(invocation, process.env),
+      results: text(invocation, 'results') ?? resultsFolder(),
+      requests: text(invocation, 'requests'),
+      metricsAddress,
+      uiPort: uiPortOf(invocation),
+    });
+  },
+};

@@ -1,0 +1,146 @@
+// `windtunnel simulate`: runs many small reference clusters in virtual time, each from a seed.
+
+import { MUTANTS, type Mutant } from '../../simulate/mutants.ts';
+import { search, type SearchResult } from '../../simulate/search.ts';
+import { INVARIANTS } from '../../simulate/violation.ts';
+import { EXIT } from '../../harness/report/exit.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
+import { freshSeed } from '../../runtime/random.ts';
+import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { catchInterrupts } from '../interrupt.ts';
+
+const DEFAULT_SEEDS = 300;
+const MOST_NODES = 9;
+
+export const simulate: Command = {
+  name: 'simulate',
+  summary: 'Run the reference cluster in virtual time, with faults, from many seeds',
+  arguments: '',
+  options: {
+    seeds: { type: 'string', short: 'n', placeholder: 'N', description: 'how many seeds', defaultText: String(DEFAULT_SEEDS) },
+    from: {
+      type: 'string',
+      placeholder: 'SEED',
+      description: "the first seed, or 'new' for a random one",
+      defaultText: '1',
+    },
+    nodes: { type: 'string', placeholder: 'N', description: 'size of the cluster', defaultText: '1 to 7, as the seed says' },
+    events: { type: 'boolean', description: 'print everything that happens' },
+    mutant: { type: 'string', placeholder: 'NAME', description: "plant a known defect, which must be found; 'all' tries each" },
+    'list-mutants': { type: 'boolean', description: 'list the defects' },
+  },
+  notes: `Each seed is a small cluster of its own: the real consensus, log, database and sessions run on disks, networks and clocks that fail
+as the seed says. Every step is checked, and so is what the clients saw. When the faults have ended, the cluster must serve again.
+The same seed repeats the same events, and the seed that fails is printed as the command that repeats it.
+
+Exit codes: 0 nothing was found, 95 an invariant was violated, 105 interrupted. With --mutant: 0 the defect was found, 1 it was not.`,
+  async run(invocation) {
+    if (flag(invocation, 'list-mutants')) {
+      const width = Math.max(...MUTANTS.map(({ name }) => name.length));
+      for (const { name, about } of MUTANTS) process.stdout.write(`${name.padEnd(width)}  ${about}\n`);
+      return EXIT.passed;
+    }
+    const name = text(invocation, 'mutant');
+    if (name === 'all') return huntAll(invocation);
+    return name === undefined ? trust(invocation) : hunt(invocation, mutantOf(name));
+  },
+};
+
+type Failed = NonNullable<SearchResult['failed']>;
+
+interface Range {
+  readonly from: number;
+  readonly seeds: number;
+  readonly nodes: number | undefined;
+}
+
+function rangeOf(invocation: Invocation): Range {
+  const from = text(invocation, 'from') === 'new' ? freshSeed() : (wholeNumber(invocation, 'from', 0, 2 ** 52) ?? 1);
+  return {
+    from,
+    seeds: wholeNumber(invocation, 'seeds', 1, 1e9) ?? DEFAULT_SEEDS,
+    nodes: wholeNumber(invocation, 'nodes', 1, MOST_NODES),
+  };
+}
+
+async function find(invocation: Invocation, mutant?: string): Promise<SearchResult & { readonly isInterrupted: boolean }> {
+  const interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
+  try {
+    const onEvent = flag(invocation, 'events') ? (line: string) => void process.stdout.write(`${line}\n`) : undefined;
+    const result = await search({ ...rangeOf(invocation), mutant, onEvent, signal: interruption.signal });
+    return { ...result, isInterrupted: interruption.signal.aborted };
+  } finally {
+    interruption.dispose();
+  }
+}
+
+async function trust(invocation: Invocation): Promise<number> {
+  const { from, seeds, nodes } = rangeOf(invocation);
+  const { failed, done, coverage } = await find(invocation);
+  if (failed !== undefined) {
+    process.stdout.write(describe(failed, nodes));
+    return EXIT.violated;
+  }
+  process.stdout.write(`${done === 1 ? `seed ${from}` : `${done} seeds from ${from} on`}: no invariant was violated\n`);
+  process.stdout.write(tableOf(coverage));
+  return done < seeds ? EXIT.interrupted : EXIT.passed;
+}
+
+async function hunt(invocation: Invocation, { name }: Mutant): Promise<number> {
+  const { failed, done, isInterrupted } = await find(invocation, name);
+  if (isInterrupted) return EXIT.interrupted;
+  if (failed !== undefined) process.stdout.write(`${describe(failed, rangeOf(invocation).nodes, name)}\n`);
+  process.stdout.write(`${name}: ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
+  return failed === undefined ? EXIT.error : EXIT.passed;
+}
+
+async function huntAll(invocation: Invocation): Promise<number> {
+  const width = Math.max(...MUTANTS.map(({ name }) => name.length));
+  let missed = 0;
+  for (const { name } of MUTANTS) {
+    const { failed, done, isInterrupted } = await find(invocation, name);
+    if (isInterrupted) return EXIT.interrupted;
+    if (failed === undefined) missed++;
+    process.stdout.write(`${name.padEnd(width)}  ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
+  }
+  process.stdout.write(`${MUTANTS.length - missed} of ${MUTANTS.length} mutants were found\n`);
+  return missed === 0 ? EXIT.passed : EXIT.error;
+}
+
+function verdictOf(failed: SearchResult['failed'], done: number, from: number): string {
+  return failed === undefined
+    ? `NOT found in ${done} seeds`
+    : `found after ${failed.seed - from + 1} seeds: ${failed.violation.invariant}`;
+}
+
+function describe({ seed, violation }: Failed, nodes: number | undefined, mutant?: string): string {
+  const { invariant, detail, events } = violation;
+  const options = [
+    `--from ${seed}`,
+    ...(nodes === undefined ? [] : [`--nodes ${nodes}`]),
+    ...(mutant ? [`--mutant ${mutant}`] : []),
+  ];
+  return [
+    `The last ${events.length} events:`,
+    ...events,
+    '',
+    `seed ${seed} violates '${invariant}': ${detail}`,
+    INVARIANTS[invariant],
+    '',
+    `To repeat it: npx --no-install windtunnel simulate --seeds 1 ${options.join(' ')} --events`,
+    '',
+  ].join('\n');
+}
+
+function tableOf(coverage: ReadonlyMap<string, number>): string {
+  const rows = [...coverage].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const width = Math.max(...rows.map(([name]) => name.length));
+  return rows.map(([name, count]) => `  ${name.padEnd(width)}  ${count.toLocaleString('en')}\n`).join('');
+}
+
+function mutantOf(name: string): Mutant {
+  const found = MUTANTS.find((mutant) => mutant.name === name);
+  if (found !== undefined) return found;
+  const names = MUTANTS.map((mutant) => mutant.name);
+  throw new UsageError(`unknown mutant '${name}'${didYouMean(name, names)} (--list-mutants lists them)`);
+}

@@ -1,0 +1,69 @@
+// Flags that choose the machines that issue the load.
+
+import type { AgentsSource } from '../../harness/generators/agents/agents.ts';
+import { readSavedText } from '../../runtime/saved-text.ts';
+import { userSecret } from '../../reference/node/cluster-secret.ts';
+import { grouped, type Invocation, text, UsageError } from '../command.ts';
+import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
+import { version } from '../version.ts';
+
+export const AGENT_OPTIONS = grouped('Load from other machines', {
+  agents: {
+    type: 'string',
+    placeholder: 'HOST:PORT,...',
+    description: 'machines that run `windtunnel agent` and issue the load; with --on, the number of agents',
+    defaultText: 'this one',
+  },
+  'agent-token-file': {
+    type: 'string',
+    placeholder: 'FILE',
+    description: 'token of the agents',
+    defaultText: "this user's local token",
+  },
+  'agent-ca': {
+    type: 'string',
+    placeholder: 'FILE',
+    description: 'authority (PEM) that signed the certificates of the agents; turns TLS on',
+  },
+  ...KUBERNETES_OPTIONS,
+});
+
+/**
+ * Returns the agents, or undefined if this machine issues the load.
+ * @param loadMs total duration of all scenarios' loads
+ * @throws UsageError
+ */
+export async function agentsOf(invocation: Invocation, loadMs: number): Promise<AgentsSource | undefined> {
+  const isGiven = (name: string) => invocation.options[name] !== undefined;
+  const refuse = (names: readonly string[], reason: string) => {
+    const stray = names.find(isGiven);
+    if (stray !== undefined) throw new UsageError(`--${stray} ${reason}`);
+  };
+  if (isGiven('on')) {
+    refuse(['agent-token-file', 'agent-ca'], 'does not go with --on, which gives its agents a token');
+    return podsOf(invocation, loadMs);
+  }
+  refuse(Object.keys(KUBERNETES_OPTIONS), 'goes with --on kubernetes');
+  const list = text(invocation, 'agents');
+  if (list === undefined) {
+    refuse(['agent-token-file', 'agent-ca'], 'goes with --agents');
+    return undefined;
+  }
+  const endpoints = list.split(',').map((each) => each.trim());
+  const wrong = endpoints.find((each) => !/^.+:\d+$/.test(each));
+  if (wrong !== undefined) throw new UsageError(`--agents takes addresses such as 10.0.0.5:7480, not '${wrong}'`);
+  const twice = endpoints.find((each, at) => endpoints.indexOf(each) !== at);
+  if (twice !== undefined) throw new UsageError(`--agents names ${twice} twice`);
+  const [tokenFile, ca] = [text(invocation, 'agent-token-file'), text(invocation, 'agent-ca')];
+  const read = async (path: string) =>
+    readSavedText(path).catch((error: Error) => {
+      throw new UsageError(`cannot read ${path}: ${error.message}`);
+    });
+  const access = {
+    token: tokenFile === undefined ? await userSecret(process.env) : (await read(tokenFile)).trim(),
+    tls: ca === undefined ? undefined : { ca: await read(ca) },
+  };
+  const addresses = endpoints.map((endpoint) => ({ endpoint, access }));
+  // The run did not start these agents, so it does not stop them.
+  return () => Promise.resolve({ addresses, version: version(), [Symbol.asyncDispose]: () => Promise.resolve() });
+}

@@ -1,0 +1,38 @@
+// Connection flags of `windtunnel http` and `windtunnel grpc`, named as in curl where possible.
+
+import type { TlsOptions } from '../../harness/scenario/scenario.ts';
+import { flag, type Invocation, text, wholeNumber, grouped } from '../command.ts';
+
+export const CONNECTION_OPTIONS = grouped('Connection', {
+  connections: {
+    type: 'string',
+    placeholder: 'N',
+    description: 'maximum number of connections; requests wait for one',
+    defaultText: 'as many as it takes',
+  },
+  insecure: { type: 'boolean', short: 'k', description: 'accept any server certificate' },
+  cacert: {
+    type: 'string',
+    placeholder: 'FILE',
+    description: 'trust the authorities in this PEM file instead of the usual ones',
+  },
+  cert: { type: 'string', placeholder: 'FILE', description: "the client's certificate, PEM; goes with --key" },
+  key: { type: 'string', placeholder: 'FILE', description: 'its private key, PEM' },
+});
+
+/** @throws UsageError */
+export function connectionsOf(invocation: Invocation): number | undefined {
+  return wholeNumber(invocation, 'connections', 1, 10_000);
+}
+
+/** Undefined without TLS flags. */
+export function tlsOf(invocation: Invocation): TlsOptions | undefined {
+  const [ca, cert, key] = ['cacert', 'cert', 'key'].map((name) => text(invocation, name));
+  const tls: TlsOptions = {
+    ...(ca !== undefined && { ca }),
+    ...(cert !== undefined && { cert }),
+    ...(key !== undefined && { key }),
+    ...(flag(invocation, 'insecure') && { insecure: true }),
+  };
+  return Object.keys(tls).length === 0 ? undefined : tls;
+}

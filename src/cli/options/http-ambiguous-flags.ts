@@ -1,0 +1,37 @@
+// Refuses flags of `windtunnel http` that mean one thing in curl and another in load generators.
+// Read as curl's, they would send requests that nobody wanted. Long names are not ambiguous.
+
+import { type Invocation, UsageError } from '../command.ts';
+
+/** What autocannon, wrk and k6 take after -d: '10', '1.5s', '1m30s', '2 minutes'. */
+const DURATION = /^\d+(\.\d+)?( ?(ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(\d+(ms|s|m))*)?$/i;
+
+/** What remains when -d is taken from -disable-keepalive of hey, or from -dns-ttl of vegeta. */
+const REST_OF_A_FLAG = /^(isable-[a-z]+|ns-ttl)(=|$)/;
+
+/** @throws UsageError that says how to write either meaning */
+export function refuseAmbiguousFlags({ typed = [] }: Invocation): void {
+  for (const { rawName, value = '' } of typed) {
+    // Programs in Go also take -d=10.
+    const bare = value.replace(/^=/, '').trim();
+    if (rawName === '-d' && DURATION.test(bare)) {
+      const duration = /\d$/.test(bare) ? `${bare}s` : bare;
+      throw new UsageError(
+        `-d ${bare} is ambiguous: it is the body in curl, and the duration in autocannon, wrk and k6. Nothing was sent. ` +
+          `For a load that lasts ${duration}, write --duration ${duration}; to send that body, write --data-raw ${bare}`,
+      );
+    }
+    if (rawName === '-d' && REST_OF_A_FLAG.test(value))
+      throw new UsageError(`unknown option '-d${value}'; to send that body, write --data-raw ${value}`);
+    if (rawName === '-u' && /^\d+$/.test(bare))
+      throw new UsageError(
+        `-u ${bare} is ambiguous: it is a name to log in with in curl, and the number of users in k6. Nothing was sent. ` +
+          `For ${bare} users, write --vus ${bare}; to log in, write -u ${bare}:PASSWORD`,
+      );
+    // The word may be a secret. curl would ask for the password, and ab would upload a file.
+    if (rawName === '-u' && !value.includes(':'))
+      throw new UsageError(
+        '-u takes NAME:PASSWORD, or NAME: for an empty password; to upload a file as in ab, write -X PUT --data-binary @FILE',
+      );
+  }
+}

@@ -1,0 +1,113 @@
+// Headers and body of `windtunnel http`, from flags that are read as curl reads them.
+
+import { isUtf8 } from 'node:buffer';
+import { readFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { decodeSavedText, encodingOf } from '../../runtime/saved-text.ts';
+import { withHeaders } from '../../harness/workloads/http/options.ts';
+import { type Invocation, UsageError } from '../command.ts';
+
+const FORM = 'application/x-www-form-urlencoded';
+const DATA_FLAGS: ReadonlySet<string> = new Set(['data', 'data-raw', 'data-binary']);
+
+export interface Content {
+  readonly headers: Readonly<Record<string, string>>;
+  /** Text if possible, which is more readable in a saved scenario. */
+  readonly body: string | Buffer | undefined;
+}
+
+/** @param user 'name:password' for basic authentication @throws UsageError */
+export async function contentOf(invocation: Invocation, user: string | undefined): Promise<Content> {
+  const { given, removed } = await headersOf(invocation);
+  const headers =
+    user === undefined ? given : withHeaders(given, { authorization: `Basic ${Buffer.from(user).toString('base64')}` });
+  const type = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1];
+  const bytes = await bodyOf(invocation, type);
+  if (bytes === undefined) return { headers, body: undefined };
+  const needsType = type === undefined && !removed.has('content-type');
+  return {
+    headers: needsType ? { ...headers, 'content-type': contentTypeOf(bytes) } : headers,
+    body: isUtf8(bytes) ? bytes.toString() : bytes,
+  };
+}
+
+/** `removed` has the names, in lower case, of which -H 'Name:' asks that they are not sent. */
+async function headersOf(invocation: Invocation): Promise<{ given: Record<string, string>; removed: Set<string> }> {
+  const given: Record<string, string> = {};
+  const removed = new Set<string>();
+  for (const line of await headerLines(invocation)) {
+    const [, name, rest] = /^([^:;=\s]+)(?::(.*)|;)$/s.exec(line) ?? [];
+    if (name === undefined) throw new UsageError(`--header takes 'Name: value', not '${beginningOf(line)}'`);
+    if (rest?.trim() === '') {
+      removed.add(name.toLowerCase());
+      continue;
+    }
+    // A header is sent as one byte for each character, and curl sends UTF-8.
+    const value = Buffer.from(rest?.trim() ?? '').toString('latin1');
+    const known = Object.keys(given).find((other) => other.toLowerCase() === name.toLowerCase());
+    // Several headers of one name equal one with all values (RFC 9110, section 5.3).
+    const separator = name.toLowerCase() === 'cookie' ? '; ' : ', ';
+    given[known ?? name] = known === undefined ? value : `${given[known]}${separator}${value}`;
+  }
+  return { given, removed };
+}
+
+/** The rest may be a secret. */
+function beginningOf(line: string): string {
+  return line.replace(/^([a-z-]{0,20}).*/is, (whole, name: string) => (name === whole ? whole : `${name}...`));
+}
+
+async function headerLines(invocation: Invocation): Promise<string[]> {
+  const lines: string[] = [];
+  for (const word of (invocation.options['header'] ?? []) as readonly string[]) {
+    if (!word.startsWith('@')) lines.push(word);
+    else lines.push(...(decodeSavedText(await read('header', word)).match(/\S.*/g) ?? []));
+  }
+  return lines;
+}
+
+/** Joins all pieces with '&'. @param type the content type that the user gave */
+async function bodyOf({ typed = [] }: Invocation, type: string | undefined): Promise<Buffer | undefined> {
+  const pieces: Buffer[] = [];
+  for (const { name, value = '' } of typed.filter((option) => DATA_FLAGS.has(option.name))) {
+    if (pieces.length > 0) pieces.push(Buffer.from('&'));
+    if (name === 'data-raw' || !value.startsWith('@')) pieces.push(Buffer.from(value));
+    else pieces.push(name === 'data' ? onOneLine(await read(name, value), type) : await read(name, value));
+  }
+  return pieces.length === 0 ? undefined : Buffer.concat(pieces);
+}
+
+/**
+ * Removes the line breaks of JSON or a form, as curl does, and a byte order mark. curl does so with
+ * every file, which destroys images and lists of JSON lines, so other files stay as they are.
+ */
+function onOneLine(file: Buffer, type: string | undefined): Buffer {
+  if (encodingOf(file) === 'utf-8' && !isUtf8(file)) return file;
+  const text = decodeSavedText(file);
+  const isForm = type === undefined ? /^[\w.%[\]+-]+=/.test(text) : type.toLowerCase().startsWith(FORM);
+  // One line of application/x-ndjson is valid JSON, and needs its line break.
+  const isJsonType = type === undefined || /[/+]json\s*(;|$)/i.test(type);
+  return isForm || (isJsonType && isJson(text)) ? Buffer.from(text.replaceAll(/[\r\n]/g, '')) : file;
+}
+
+/** Reads '@FILE', or standard input for '@-'. */
+function read(flag: string, word: string): Promise<Buffer> {
+  return (word === '@-' ? buffer(process.stdin) : readFile(word.slice(1))).catch((error: unknown) => {
+    throw new UsageError(`--${flag} ${word}: ${errorMessage(error)}`);
+  });
+}
+
+function contentTypeOf(body: Buffer): string {
+  if (!isUtf8(body)) return 'application/octet-stream';
+  return isJson(decodeSavedText(body)) ? 'application/json' : FORM;
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,121 @@
+// Flags that replace the scenario's system.
+
+import { etcd, external, reference, type System } from '../../harness/scenario/scenario.ts';
+import { choice, flag, type Invocation, text, UsageError, grouped } from '../command.ts';
+
+const KINDS = ['process', 'docker', 'compose', 'etcd', 'external'] as const;
+/** Options that need a certain kind of target. */
+const BELONGS: Readonly<Record<string, readonly string[]>> = {
+  external: ['endpoint', 'http-endpoint', 'protocol', 'ca', 'token-file'],
+  docker: ['image', 'cpus', 'memory', 'net-admin'],
+};
+
+export const TARGET_OPTIONS = grouped('System', {
+  target: {
+    type: 'string',
+    short: 't',
+    placeholder: 'KIND',
+    description:
+      "the system under test: 'process' (our nodes), 'docker' (our nodes in containers), 'compose' or 'compose=PROJECT' (what docker compose up has started), 'etcd' or 'etcd=PATH', 'external'",
+    defaultText: "the scenario's",
+  },
+  image: {
+    type: 'string',
+    placeholder: 'NAME',
+    description: 'container image of the nodes',
+    defaultText: 'built from this checkout',
+  },
+  cpus: {
+    type: 'string',
+    placeholder: 'N',
+    description: 'CPU limit for each node container, in cores: 0.5',
+    defaultText: 'no limit',
+  },
+  memory: {
+    type: 'string',
+    placeholder: 'SIZE',
+    description: "memory limit for each node container: '512MiB'",
+    defaultText: 'no limit',
+  },
+  'net-admin': { type: 'boolean', description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },
+  endpoint: {
+    type: 'string',
+    multiple: true,
+    placeholder: 'HOST:PORT',
+    description: 'where an external target serves gRPC; once for each server',
+  },
+  'http-endpoint': {
+    type: 'string',
+    multiple: true,
+    placeholder: 'HOST:PORT',
+    description: 'where an external target serves HTTP',
+  },
+  protocol: {
+    type: 'string',
+    placeholder: 'windtunnel|etcd',
+    description: 'protocol of an external target',
+    defaultText: 'windtunnel',
+  },
+  ca: {
+    type: 'string',
+    placeholder: 'FILE',
+    description: 'authority (PEM) that signed the certificates of an external target that speaks windtunnel; turns TLS on',
+  },
+  'token-file': { type: 'string', placeholder: 'FILE', description: 'file with the token for an external target' },
+});
+
+/** Undefined: use the scenario's system. @throws UsageError */
+export function targetOf(invocation: Invocation): System | undefined {
+  const word = text(invocation, 'target');
+  const [kind, detail] = word === undefined ? [] : splitOnce(word);
+  if (kind !== undefined && !KINDS.some((known) => known === kind))
+    throw new UsageError(`--target takes one of ${KINDS.join(', ')}, not '${kind}'`);
+  for (const [owner, names] of Object.entries(BELONGS)) {
+    const stray = owner === kind ? undefined : names.find((name) => invocation.options[name] !== undefined);
+    if (stray !== undefined) throw new UsageError(`--${stray} goes with --target ${owner}, not ${kind ?? 'without it'}`);
+  }
+  if (detail !== undefined && kind !== 'etcd' && kind !== 'compose')
+    throw new UsageError(`--target ${kind} takes no '=${detail}'; only etcd has a program, and compose a project`);
+  switch (kind) {
+    case 'process':
+      return reference();
+    case 'docker': {
+      const [image, cpus, memory] = ['image', 'cpus', 'memory'].map((name) => text(invocation, name));
+      const containers = {
+        ...(image !== undefined && { image }),
+        // Validation of the scenario reports a malformed number.
+        ...(cpus !== undefined && { cpus: Number(cpus) }),
+        ...(memory !== undefined && { memory }),
+        netAdmin: flag(invocation, 'net-admin'),
+      };
+      return reference({ containers });
+    }
+    case 'etcd':
+      return etcd(detail === undefined ? {} : { binary: detail });
+    case 'compose':
+      return reference({ compose: detail ?? true });
+    case 'external': {
+      const [ca, tokenFile] = ['ca', 'token-file'].map((name) => text(invocation, name));
+      return external({
+        ...(ca !== undefined && { ca }),
+        ...(tokenFile !== undefined && { tokenFile }),
+        endpoints: all(invocation, 'endpoint'),
+        httpEndpoints: all(invocation, 'http-endpoint'),
+        ...(invocation.options['protocol'] !== undefined && {
+          protocol: choice(invocation, 'protocol', ['windtunnel', 'etcd'], 'windtunnel'),
+        }),
+      });
+    }
+    default:
+      return undefined;
+  }
+}
+
+function all(invocation: Invocation, name: string): readonly string[] {
+  return (invocation.options[name] ?? []) as readonly string[];
+}
+
+function splitOnce(word: string): [string, string | undefined] {
+  const at = word.indexOf('=');
+  return at < 0 ? [word, undefined] : [word.slice(0, at), word.slice(at + 1)];
+}

@@ -1,0 +1,69 @@
+// Flags for traces.
+
+import type { TraceOptions } from '../../harness/run/run-traces.ts';
+import { OtelVariables, otlpSettingsOf, sampledShareOf, type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';
+import { HARNESS_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
+import { parseTraceDestination, traceDestinationOf } from '../../telemetry/trace-destination.ts';
+import { grouped, type Invocation, text, UsageError } from '../command.ts';
+
+const DEFAULT_SAMPLE = 0.01;
+
+export const TRACE_OPTIONS = grouped('Observation', {
+  traces: {
+    type: 'string',
+    placeholder: 'WHERE',
+    description:
+      "where to send sampled traces and those of the slowest requests: 'otlp=URL', 'jaeger=URL', 'jaeger=udp://HOST:PORT', 'file=PATH'; 'off' traces nothing",
+    defaultText: 'OTEL_TRACES_EXPORTER; those of the slowest requests are kept in the result anyway',
+  },
+  sample: {
+    type: 'string',
+    placeholder: 'SHARE',
+    description: 'share of the requests to sample for --traces, above 0 and at most 1',
+    defaultText: `OTEL_TRACES_SAMPLER, or ${DEFAULT_SAMPLE}`,
+  },
+  'trace-page': {
+    type: 'string',
+    placeholder: 'URL',
+    description: "URL of a trace, for the links in the report: 'https://jaeger.example.com/trace/{traceId}'",
+    defaultText: "Jaeger's own page, if it answers on port 16686 of the machine to which --traces go",
+  },
+});
+
+/**
+ * Undefined: nothing is traced. Flags override variables.
+ * @throws UsageError, TraceDestinationError
+ */
+export function tracesOf(
+  invocation: Invocation,
+  environment: NodeJS.ProcessEnv,
+  warn: Warn = warnOnStandardError,
+): TraceOptions | undefined {
+  const word = text(invocation, 'traces');
+  const destination =
+    word === 'off'
+      ? word
+      : word === undefined
+        ? traceDestinationOf(environment, warn)
+        : parseTraceDestination(word, environment, warn);
+  const isSent = destination !== undefined && destination !== 'off';
+  const sample = text(invocation, 'sample');
+  if (sample !== undefined && !(Number(sample) > 0 && Number(sample) <= 1))
+    throw new UsageError(`--sample takes a number above 0 and at most 1, not '${sample}'`);
+  if (sample !== undefined && !isSent)
+    throw new UsageError('--sample goes with --traces: it says which share of the requests is sent there');
+  const page = text(invocation, 'trace-page');
+  if (page !== undefined && !isSent)
+    throw new UsageError('--trace-page goes with --traces: it names the page that shows those traces');
+  if (page !== undefined && !/^https?:\/\/.*\{traceId\}/.test(page))
+    throw new UsageError(`--trace-page takes a URL with {traceId} in it, not '${page}'`);
+  if (destination === 'off') return undefined;
+  const resource = resourceFrom(environment, HARNESS_SERVICE, {}, warn);
+  const unsent = { destination: undefined, sample: 0, resource, page };
+  if (!isSent) return unsent;
+  const variables = new OtelVariables(environment, warn);
+  // Every exporting thread reads these again. Here they are read for their warnings.
+  if (destination.kind === 'otlp') otlpSettingsOf(variables);
+  const share = sample === undefined ? (sampledShareOf(variables) ?? DEFAULT_SAMPLE) : Number(sample);
+  return share === 0 && word === undefined ? unsent : { destination, sample: share, resource, page };
+}

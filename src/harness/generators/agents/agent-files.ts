@@ -1,0 +1,105 @@
+// Collects the scenario files that remote generators need: its module with all imports, and
+// the files that its loads name.
+
+import { readFileSync } from 'node:fs';
+import { findPackageJSON } from 'node:module';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { loadedUserModules, OUR_FOLDER, usedAliases } from '../../../runtime/user-modules.ts';
+import { protoFiles } from '../../workloads/grpc/protobuf-files.ts';
+import type { ValidScenario, ValidTls, ValidWorkload } from '../../scenario/valid-scenario.ts';
+import type { ShippedFile } from './agent-protocol.ts';
+
+/** Prefix of paths below the folder of the run, which only the agent knows. */
+const RUN_FOLDER = 'run-folder:';
+
+export interface Shipment {
+  readonly files: readonly ShippedFile[];
+  /** The scenario, with its paths rewritten for the agent. */
+  readonly scenario: ValidScenario;
+}
+
+export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
+  const modules = scenario.module === undefined ? [] : loadedUserModules();
+  // They tell ES modules from CommonJS, and define imports that begin with '#'.
+  const manifests = modules.flatMap((path) => findPackageJSON(pathToFileURL(path)) ?? []);
+  const ofLoads = await Promise.all(Object.values(scenario.loads).map(({ workload }) => filesOf(workload)));
+  const paths = [...new Set([...modules, ...manifests, ...ofLoads.flat()].map((path) => resolve(path)))];
+  const root = commonFolder(paths);
+  const below = (path: string) => relative(root, resolve(path)).split(sep).join('/');
+  const there = (path: string) => RUN_FOLDER + below(path);
+  const loads = Object.entries(scenario.loads).map(([name, load]) => [name, { ...load, workload: moved(load.workload, there) }]);
+  const files = [
+    ...paths.map((path) => ({ path, content: readFileSync(path) })),
+    ...(modules.length === 0 ? [] : [...aliasFiles(), ...linkToUs(root, paths)]),
+  ];
+  return {
+    files: files.map(({ path, content }) => ({ path: below(path), content })),
+    scenario: {
+      ...scenario,
+      ...(scenario.module !== undefined && { module: there(scenario.module) }),
+      loads: Object.fromEntries(loads) as ValidScenario['loads'],
+    },
+  };
+}
+
+/** A tsconfig.json for each folder that uses aliases. The user's own may extend any other file. */
+function aliasFiles(): ShippedFile[] {
+  return [...usedAliases()].map(([folder, found]) => {
+    const paths = Object.entries(found).map(([specifier, path]) => [specifier, [`./${relative(folder, path)}`]] as const);
+    const content = Buffer.from(JSON.stringify({ compilerOptions: { paths: Object.fromEntries(paths) } }));
+    return { path: join(folder, 'tsconfig.json'), content };
+  });
+}
+
+/** Scenarios in a checkout of Windtunnel import its modules by their path. */
+function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
+  const way = relative(root, OUR_FOLDER).split(sep);
+  // The agent links its packages already, and no file may be written through a link.
+  if (way.includes('..') || way.includes('node_modules') || paths.some((path) => path.startsWith(OUR_FOLDER))) return [];
+  return [{ path: OUR_FOLDER, content: 'windtunnel' }];
+}
+
+/** Replaces the paths in `data` by those that the files have in `folder`. */
+export function located<T>(data: T, folder: string): T {
+  if (typeof data === 'string') return (data.startsWith(RUN_FOLDER) ? join(folder, data.slice(RUN_FOLDER.length)) : data) as T;
+  if (Array.isArray(data)) return data.map((each: unknown) => located(each, folder)) as T;
+  if (typeof data !== 'object' || data === null || Object.getPrototypeOf(data) !== Object.prototype) return data;
+  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, located(value, folder)])) as T;
+}
+
+const pemFiles = (tls: ValidTls | undefined) => [tls?.ca, tls?.cert, tls?.key].filter((path) => path !== undefined);
+
+async function filesOf(workload: ValidWorkload): Promise<readonly string[]> {
+  if (workload.kind === 'http') return pemFiles(workload.tls);
+  if (workload.kind !== 'grpc') return [];
+  const { proto, importPaths, tls } = workload;
+  return [...(proto === undefined ? [] : await protoFiles(proto, importPaths)), ...pemFiles(tls)];
+}
+
+function moved(workload: ValidWorkload, there: (path: string) => string): ValidWorkload {
+  if (workload.kind !== 'http' && workload.kind !== 'grpc') return workload;
+  const { tls } = workload;
+  const ownTls = tls && {
+    ...tls,
+    ...Object.fromEntries(
+      Object.entries({ ca: tls.ca, cert: tls.cert, key: tls.key }).flatMap(([name, path]) =>
+        path === undefined ? [] : [[name, there(path)]],
+      ),
+    ),
+  };
+  if (workload.kind === 'http') return { ...workload, tls: ownTls };
+  const { proto, importPaths } = workload;
+  if (proto === undefined) return { ...workload, tls: ownTls };
+  // Imports are also looked up in the working directory.
+  return { ...workload, tls: ownTls, proto: there(proto), importPaths: [...importPaths, process.cwd()].map(there) };
+}
+
+function commonFolder(paths: readonly string[]): string {
+  const [first = process.cwd(), ...others] = paths.map((path) => dirname(path));
+  return others.reduce((common, folder) => {
+    let shared = common;
+    while (relative(shared, folder).startsWith('..')) shared = dirname(shared);
+    return shared;
+  }, first);
+}

@@ -1,0 +1,60 @@
+// Messages between a run and an agent, on one gRPC stream. They use Node's own serialization,
+// because generators send many typed arrays. That is safe, as both ends know the run's token before
+// either reads a message.
+
+import { deserialize, serialize } from 'node:v8';
+import type { ServiceDefinition } from '@grpc/grpc-js';
+import type { FromGenerator, GeneratorData, ToGenerator } from '../protocol.ts';
+
+/** A file that generators need. Its path is relative to the folder of the run. */
+export interface ShippedFile {
+  readonly path: string;
+  /** 'windtunnel' stands for the folder of Windtunnel's own modules, which the agent has. */
+  readonly content: Uint8Array | 'windtunnel';
+}
+
+export type ToAgent =
+  | { readonly type: 'files'; readonly files: readonly ShippedFile[] }
+  | { readonly type: 'time?' }
+  /** Starts a generator. Paths in `data` are relative to the folder of the run. */
+  | { readonly type: 'start'; readonly generator: number; readonly data: GeneratorData }
+  | { readonly type: 'tell'; readonly generator: number; readonly message: ToGenerator }
+  | { readonly type: 'terminate'; readonly generator: number }
+  | { readonly type: 'read'; readonly path: string }
+  /** The last message of an orderly run. */
+  | { readonly type: 'release' };
+
+export type FromAgent =
+  | ({ readonly type: 'hello' } & AgentFacts)
+  /** Reading of the agent's monotonic clock, in milliseconds. */
+  | { readonly type: 'time'; readonly machineMs: number }
+  | { readonly type: 'heard'; readonly generator: number; readonly message: FromGenerator }
+  | { readonly type: 'ended'; readonly generator: number; readonly reason: string }
+  | { readonly type: 'terminated'; readonly generator: number }
+  /** The next part of a file. The last one is empty. */
+  | { readonly type: 'part'; readonly path: string; readonly content: Uint8Array }
+  | { readonly type: 'failed'; readonly reason: string };
+
+export interface AgentFacts {
+  readonly version: string;
+  readonly host: string;
+  readonly cores: number;
+}
+
+export const agentService = {
+  run: {
+    path: '/windtunnel.agent.v1.Agent/Run',
+    requestStream: true,
+    responseStream: true,
+    requestSerialize: (message: ToAgent) => serialize(message),
+    requestDeserialize: (bytes: Buffer) => deserialize(bytes) as ToAgent,
+    responseSerialize: (message: FromAgent) => serialize(message),
+    responseDeserialize: (bytes: Buffer) => deserialize(bytes) as FromAgent,
+  },
+} satisfies ServiceDefinition;
+
+/** Limit for one message. Files and batches are sent in much smaller parts. */
+export const MAX_MESSAGE_BYTES = 64 << 20;
+
+/** Detects a dead peer. A pulled cable reports nothing. */
+export const KEEPALIVE = { 'grpc.keepalive_time_ms': 5_000, 'grpc.keepalive_timeout_ms': 10_000 };

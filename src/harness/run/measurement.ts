@@ -1,0 +1,357 @@
+// Runs the load and the faults of a scenario on one clock, and returns what was measured.
+
+import { type Clock, every } from '../../runtime/clock.ts';
+import type { Random } from '../../runtime/random.ts';
+import { hasExecutor } from '../executors/executor-kind.ts';
+import { rampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
+import { subjectOf } from '../faults/begin-fault.ts';
+import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../faults/schedule.ts';
+import { generatorProblems, instrumentOf, limitedLoads } from '../generators/generator-verdict.ts';
+import type { GenerateReport, Generators } from '../generators/generators.ts';
+import { saturationOf } from '../generators/saturation.ts';
+import { ScheduledWarmUp } from '../generators/scheduled-warm-up.ts';
+import { ResponseMedians } from '../generators/steadiness.ts';
+import { droppedProblems, unfinishedProblems } from '../statistics/dropped-arrivals.ts';
+import { faultFigures } from '../statistics/fault-figures.ts';
+import { defaultLimits } from '../load/instrument.ts';
+import { LoadTimes } from '../statistics/load-times.ts';
+import { NetworkRecorder } from '../statistics/network-recorder.ts';
+import { judgedBy } from '../statistics/operation-figures.ts';
+import { Recorder, type RecorderSnapshot } from '../statistics/recorder.ts';
+import type { RequestLog } from '../statistics/request-log.ts';
+import { silenceProblems } from '../statistics/silences.ts';
+import { StepRecorder } from '../statistics/step-recorder.ts';
+import { LiveThresholds } from '../statistics/threshold-verdicts.ts';
+import type { MetricsSource } from '../metrics/metrics-server.ts';
+import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from '../metrics/run-metrics.ts';
+import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from '../result/schema.ts';
+import { type Measured, provisionalResult } from './scenario-result.ts';
+import type { RunTraces } from './run-traces.ts';
+import { faultsOf } from '../scenario/nemesis.ts';
+import { phaseOfOperation, PhaseTracker } from '../scenario/phases.ts';
+import { rateStepsOf } from '../scenario/rate-steps.ts';
+import { impossibleOn } from '../scenario/system-consistency.ts';
+import { operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
+import type { Cluster } from '../systems/running-system.ts';
+import type { ClusterWatch } from '../systems/watch.ts';
+import { factsOf } from '../systems/registry.ts';
+import type { SpanSource } from '../traces/span-sources.ts';
+
+export interface ScenarioProgress {
+  readonly elapsedMs: number;
+  readonly phase: Phase;
+  /** Kind and target of the fault that is active now. */
+  readonly fault: string | undefined;
+  readonly snapshot: RecorderSnapshot;
+  /** Builds a result from everything known so far. This is slow: call it once a second at most. */
+  readonly soFar: () => ScenarioResult;
+}
+
+export interface MeasurementOptions {
+  readonly seed: number;
+  readonly clock: Clock;
+  /** When aborted, the load ends, and what has been measured becomes the result. */
+  readonly signal: AbortSignal;
+  /** Called every 100 ms while the load runs. */
+  readonly onProgress: (progress: ScenarioProgress) => void;
+  /** Receives the source of the metrics to expose. It keeps its last values after the load. */
+  readonly onMetrics?: (source: MetricsSource) => void;
+  /** Receives every request. Default: requests are not logged. */
+  readonly requests?: RequestLog | undefined;
+}
+
+/** The running system and everything that loads, disturbs and watches it. */
+export interface MeasuredParts {
+  readonly cluster: Cluster;
+  /** Endpoints of the system's metrics. */
+  readonly metrics: readonly MetricsEndpoint[];
+  /** Folder of the scenario's files. */
+  readonly folder: string;
+  readonly watch: ClusterWatch;
+  readonly generators: Generators;
+  readonly random: Random;
+  readonly traces: RunTraces | undefined;
+  readonly spanSources: readonly SpanSource[];
+  readonly warmUp: WarmUp | undefined;
+}
+
+const PROGRESS_EVERY_MS = 100;
+
+/** Runs load and faults to their end. The scenario's clock starts after a first scrape. */
+export async function measure(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts): Promise<Measured> {
+  const metrics = await withFirstScrapes(parts.metrics, options.clock);
+  const measurement = new Measurement(scenario, options, { ...parts, metrics });
+  return measurement.run();
+}
+
+class Measurement {
+  readonly #scenario: ValidScenario;
+  readonly #options: MeasurementOptions;
+  readonly #parts: MeasuredParts;
+  readonly #startedWallMs: number;
+  readonly #originMs: number;
+  readonly #planned: readonly PlannedFault[];
+  readonly #tracker: PhaseTracker;
+  readonly #warmUp: ScheduledWarmUp;
+  readonly #steps: StepRecorder | undefined;
+  readonly #metrics: RunMetrics;
+  readonly #times: LoadTimes;
+  readonly #medians = new ResponseMedians();
+  readonly #network: NetworkRecorder;
+  readonly #recorder: Recorder;
+  readonly #live: LiveThresholds;
+  /** Aborted by a threshold with abortOnFail. */
+  readonly #crossed = new AbortController();
+  /** Aborted by a generator that failed. */
+  readonly #failed = new AbortController();
+  readonly #stop: AbortSignal;
+  /** Faults that last now, as progress names them. */
+  readonly #lasting = new Map<ScheduledFault, string>();
+
+  constructor(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts) {
+    const { clock, signal } = options;
+    this.#scenario = scenario;
+    this.#options = options;
+    this.#parts = parts;
+    this.#planned = faultsOf(scenario, options.seed);
+    const tracker = new PhaseTracker(scenario);
+    const phaseAt = (ms: number) => tracker.phaseAt(ms);
+    this.#tracker = tracker;
+    this.#warmUp = new ScheduledWarmUp(scenario, tracker);
+    this.#steps = stepRecorderOf(scenario);
+    this.#metrics = this.#makeMetrics();
+    this.#times = new LoadTimes(scenario);
+    this.#network = new NetworkRecorder(phaseAt);
+    const requests = options.requests?.listener(scenario.name, () => this.#startedWallMs);
+    const listeners = [this.#steps, this.#metrics.harness, this.#medians, this.#network, requests];
+    this.#recorder = new Recorder(
+      phaseAt,
+      scenario.recoveryMs,
+      listeners.filter((listener) => listener !== undefined),
+      this.#times,
+      judgedBy(scenario.thresholds),
+    );
+    this.#live = new LiveThresholds(scenario.thresholds, this.#recorder);
+    this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
+    // Time between the two readings would shift each root span, so we take the closest of many.
+    const wallOffsetMs = Math.max(...Array.from({ length: 100 }, () => clock.wallTime() - clock.now()));
+    this.#originMs = clock.now();
+    this.#startedWallMs = this.#originMs + wallOffsetMs;
+    this.#stop.addEventListener('abort', () => this.#times.stopped(this.#elapsedMs), { once: true });
+  }
+
+  async run(): Promise<Measured> {
+    const { traces, spanSources } = this.#parts;
+    const { clock, onMetrics } = this.#options;
+    traces?.begin({
+      sources: spanSources,
+      startedWallMs: this.#startedWallMs,
+      faultsAtMs: this.#planned.map(({ fault }) => fault.atMs),
+      faults: () => this.#recorder.faults.all(),
+    });
+    this.#metrics.start();
+    onMetrics?.((accept) => this.#metrics.expose(accept));
+    this.#report();
+    const endReports = every(clock, PROGRESS_EVERY_MS, () => this.#report());
+    try {
+      const [load, outcome] = await Promise.all([this.#generate(), this.#disturb()]);
+      return this.#measured(load, outcome);
+    } finally {
+      endReports();
+      await this.#metrics.stop();
+    }
+  }
+
+  get #elapsedMs(): number {
+    return this.#options.clock.now() - this.#originMs;
+  }
+
+  #makeMetrics(): RunMetrics {
+    const { cluster, generators, folder, metrics } = this.#parts;
+    const loads = Object.entries(this.#scenario.loads).map(([name, { workload }]) => [name, operationNames(workload)]);
+    return new RunMetrics({
+      loads: Object.fromEntries(loads) as Record<string, readonly string[]>,
+      faults: this.#planned.map(({ fault }) => ({ kind: fault.kind, target: subjectOf(fault) })),
+      phaseAt: (ms) => this.#tracker.phaseAt(ms),
+      elapsedMs: () => this.#elapsedMs,
+      readLinks: cluster.links && (() => cluster.links?.counters() ?? Promise.resolve([])),
+      generators: () => generators.metrics,
+      folder,
+      endpoints: metrics,
+      cluster,
+      clock: this.#options.clock,
+    });
+  }
+
+  #report(): void {
+    const elapsedMs = this.#elapsedMs;
+    this.#options.onProgress({
+      elapsedMs,
+      phase: this.#tracker.phaseAt(elapsedMs),
+      fault: [...this.#lasting.values()].at(-1),
+      snapshot: this.#recorder.snapshot(),
+      soFar: () =>
+        provisionalResult(this.#scenario, {
+          seed: this.#options.seed,
+          nodes: this.#parts.cluster.nodes.map(({ id }) => id),
+          startedWallMs: this.#startedWallMs,
+          recorder: this.#recorder,
+          network: this.#network,
+          tracker: this.#tracker,
+          times: this.#times,
+          watch: this.#parts.watch,
+          elapsedMs,
+        }),
+    });
+  }
+
+  async #generate(): Promise<GenerateReport> {
+    const { generators, traces } = this.#parts;
+    const phaseAt = (ms: number) => this.#tracker.phaseAt(ms);
+    const report = await generators.run({
+      originMs: this.#originMs,
+      recorder: this.#recorder,
+      ...(traces && {
+        onTrace: (event, trace) => traces.ended(event, trace, phaseOfOperation(phaseAt, event.scheduledMs, event.atMs)),
+      }),
+      onSecond: (second) => this.#finishSecond(second),
+      signal: this.#stop,
+    });
+    // The load has ended early, so the faults must end too.
+    if (generators.failures.length > 0) this.#failed.abort(new Error('a generator failed'));
+    return report;
+  }
+
+  #finishSecond(second: Second): void {
+    const untilMs = second.atMs + 1_000;
+    this.#warmUp.second(second, this.#elapsedMs);
+    const loadTimes = this.#times.during(this.#tracker.windows(untilMs));
+    if (this.#live.crossed(untilMs, loadTimes, () => this.#figures(untilMs)).length > 0)
+      this.#crossed.abort(new Error('a threshold ended the run'));
+  }
+
+  #disturb(): Promise<FaultsOutcome> {
+    const { system } = this.#scenario;
+    const { cluster, watch, random } = this.#parts;
+    const { clock } = this.#options;
+    const { faults } = this.#recorder;
+    return runFaults({
+      faults: this.#planned,
+      impossible: ({ kind }) => impossibleOn(system, kind),
+      surroundings: {
+        clock,
+        system: cluster,
+        everybody: factsOf(system).members,
+        witness: {
+          operationsSucceeded: () => this.#recorder.snapshot().ok,
+          highestLeaderTerm: () => watch.highestLeaderTerm,
+        },
+        random: random.fork('faults'),
+      },
+      clock,
+      originMs: this.#originMs,
+      signal: this.#stop,
+      onStart: (atMs, fault) => this.#beginFault(atMs, fault),
+      onCarriedOut: (atMs, fault) => faults.carriedOut(fault, atMs),
+      onEnd: (atMs, fault) => this.#endFault(atMs, fault),
+    });
+  }
+
+  #beginFault(atMs: number, fault: ScheduledFault): void {
+    this.#tracker.faultStarted(atMs);
+    this.#recorder.faults.began(fault, atMs);
+    this.#metrics.faultBegan(fault);
+    this.#lasting.set(fault, `${fault.kind} ${fault.target}`);
+  }
+
+  #endFault(atMs: number, fault: ScheduledFault): void {
+    this.#tracker.faultEnded(atMs);
+    this.#recorder.faults.ended(fault, atMs);
+    this.#metrics.faultEnded(fault);
+    this.#lasting.delete(fault);
+  }
+
+  #figures(untilMs: number) {
+    const startedWallMs = this.#startedWallMs;
+    const electedBetween = (fromMs: number, toMs: number) => {
+      const wallMs = this.#parts.watch.firstLeaderBetween(startedWallMs + fromMs, startedWallMs + toMs);
+      return wallMs === undefined ? undefined : wallMs - startedWallMs;
+    };
+    return faultFigures(this.#recorder, electedBetween, untilMs);
+  }
+
+  #measured(load: GenerateReport, { faults, skipped }: FaultsOutcome): Measured {
+    const scenario = this.#scenario;
+    const steps = this.#steps?.measured(load.durationMs);
+    const saturation =
+      steps && scenario.saturation && saturationOf(scenario.saturation, steps, load.generators, defaultLimits(scenario));
+    const instrument = instrumentOf(this.#recorder.lag, load.generators);
+    return {
+      originMs: this.#originMs,
+      startedWallMs: this.#startedWallMs,
+      durationMs: load.durationMs,
+      metricsPath: this.#metrics.path,
+      metricsNotes: this.#metrics.notes,
+      finalReads: load.finalReads,
+      aborted: this.#crossed.signal.aborted,
+      warmUp: this.#parts.warmUp ?? this.#warmUp.report,
+      medians: this.#medians,
+      recorder: this.#recorder,
+      network: this.#network,
+      tracker: this.#tracker,
+      times: this.#times,
+      live: this.#live,
+      faults,
+      skippedFaults: skipped,
+      saturation,
+      figures: this.#figures(load.durationMs),
+      instrument,
+      invalid: [
+        // Beyond the saturation point everything is late. There, each step is judged on its own.
+        ...(saturation ? [] : generatorProblems(load.generators, scenario, this.#parts.generators.names, instrument.lag.p99)),
+        ...this.#problems(load, { faults, skipped }),
+      ],
+    };
+  }
+
+  /** Reasons not to use the numbers, apart from late generators. */
+  #problems(load: GenerateReport, { faults, skipped }: FaultsOutcome): string[] {
+    const [scenario, recorder] = [this.#scenario, this.#recorder];
+    const isAborted = this.#stop.aborted;
+    const unproven = faults.filter(({ proof }) => !proof.proven && !isAborted);
+    return [
+      ...limitedLoads(load.generators, scenario, recorder.measured()),
+      ...droppedProblems(scenario, recorder),
+      ...(isAborted ? [] : [...unfinishedProblems(scenario, recorder), ...silenceProblems(scenario, recorder.silences)]),
+      ...skipProblems(scenario, faults.length, skipped, isAborted),
+      ...unproven.map(
+        ({ kind, target, proof }) => `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`,
+      ),
+      ...this.#parts.watch.surprises,
+    ];
+  }
+}
+
+function stepRecorderOf(scenario: ValidScenario): StepRecorder | undefined {
+  const { saturation } = scenario;
+  const load = saturation && scenario.loads[saturation.load];
+  if (saturation === undefined || load === undefined || !hasExecutor(load, rampingArrivalRate)) return undefined;
+  return new StepRecorder(rateStepsOf(load, scenario), saturation.load, saturation.operation);
+}
+
+/** Returns a reason if no fault was carried out, because such a run proves nothing. */
+function skipProblems(
+  { faults, nemesis }: ValidScenario,
+  carriedOut: number,
+  skipped: readonly SkippedFault[],
+  isAborted: boolean,
+): string[] {
+  if (isAborted) return [];
+  if (nemesis !== undefined && carriedOut <= faults.length)
+    return [
+      `the nemesis carried out no fault: ${skipped.length > 0 ? `all ${skipped.length} were skipped` : 'those of the scenario left it no room'}`,
+    ];
+  if (nemesis === undefined && carriedOut === 0 && skipped.length > 0)
+    return [`every fault was skipped: ${[...new Set(skipped.map(({ kind, reason }) => `${kind}: ${reason}`))].join('; ')}`];
+  return [];
+}

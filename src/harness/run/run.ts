@@ -1,0 +1,253 @@
+// Runs one scenario, from an empty machine to a result: starts the system, loads and disturbs it,
+// stops it, and checks its answers.
+
+import { mkdir, rm } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { formatDuration } from '../../runtime/duration.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { Random } from '../../runtime/random.ts';
+import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { checkHistories, checkNodes, uncheckedHistories } from '../check/check-histories.ts';
+import { writeViolations } from '../check/violation-files.ts';
+import type { Agent } from '../generators/agents/agent.ts';
+import { type AgentsOptions, agentProblems, checkReach, connectAgents } from '../generators/agents/agents.ts';
+import { Generators, type Histories } from '../generators/generators.ts';
+import { measure, type MeasurementOptions } from './measurement.ts';
+import { readMemberSeries } from '../metrics/member-metrics.ts';
+import type { CheckResult, ScenarioResult } from '../result/schema.ts';
+import { rememberSecretsOf } from '../result/secrets.ts';
+import { type Measured, resultOf, withFault } from './scenario-result.ts';
+import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
+import { askedFor } from '../scenario/asked-for.ts';
+import { folderOf, isChecked, needsFaultControl, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { variablesReadBy } from '../scenario/variables.ts';
+import { LaunchError } from '../systems/running-system.ts';
+import { ClusterWatch } from '../systems/watch.ts';
+import { launch } from '../systems/launch.ts';
+import { factsOf } from '../systems/registry.ts';
+import type { Launched } from '../systems/system-kind.ts';
+import { nodeSpansOf } from './node-spans.ts';
+
+export interface RunScenarioOptions extends MeasurementOptions {
+  /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
+  readonly folder: string;
+  readonly onStep: (step: string) => void;
+  /** Awaited when system and generators are ready. Delays the start of the scenario. */
+  readonly beforeLoad?: () => Promise<void>;
+  /** Environment variables of each node, for known-bad variants. */
+  readonly environment?: (node: string) => Readonly<Record<string, string>>;
+  /** Default: nothing is traced. */
+  readonly traces?: TraceOptions | undefined;
+  /** Path of the bin/windtunnel.js that starts node processes. Default: ours. */
+  readonly program?: string | undefined;
+  /** Base of the system's relative paths. Default: the folder of the scenario's file. */
+  readonly systemFolder?: string | undefined;
+  /** Machines that generate the load instead of this one. */
+  readonly agents?: AgentsOptions | undefined;
+  /** Limit for checking one history, milliseconds. Default 60,000. */
+  readonly checkTimeLimitMs?: number;
+}
+
+const LEADER_TIMEOUT_MS = 30_000;
+/** How long the system may take to serve again before a final read counts as failed. */
+const FINAL_TIMEOUT_MS = 30_000;
+const CHECK_TIME_LIMIT_MS = 60_000;
+
+/**
+ * Runs a scenario. Starts and stops its system, unless it runs already.
+ * @throws LaunchError if the system cannot be started; GeneratorError if the load cannot be
+ * prepared
+ */
+export async function runScenario(scenario: ValidScenario, options: RunScenarioOptions): Promise<ScenarioResult> {
+  const { clock, signal, onStep } = options;
+  rememberSecretsOf(scenario, scenario.module === undefined ? [] : variablesReadBy(scenario.module, process.env));
+  const folder = join(options.folder, scenario.name);
+  await mkdir(folder, { recursive: true });
+  await using cleanup = new AsyncDisposableStack();
+  const system = factsOf(scenario.system);
+  onStep(system.isLaunched ? `starting ${system.members.map(({ id }) => id).join(', ')}` : 'connecting');
+  const random = new Random(options.seed);
+  const traces =
+    options.traces &&
+    (await RunTraces.start({ ...options.traces, clock, random: random.fork('traces'), folder: options.folder, scenario }));
+  cleanup.defer(() => traces?.close());
+  const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock);
+  cleanup.defer(() => agents.forEach((agent) => agent.close()));
+  const launched = await startSystem(scenario, folder, options, traces, cleanup);
+  const { cluster, addresses, metrics, watch } = launched;
+  const generators = await startGenerators(scenario, folder, options, agents, launched);
+  cleanup.defer(() => generators.terminate());
+  const nodeSpans = traces === undefined || !askedFor(scenario).protocol ? [] : await nodeSpansOf(system, cluster, addresses);
+  cleanup.defer(() => nodeSpans.forEach((node) => node.close()));
+
+  // Without a warm-up, a cold start is measured. A running system gets no extra tables.
+  const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
+  const isWarmedUp = system.hasTablesToWarmUp && wantsWarmUp && scenario.warmupLimitMs > 0;
+  if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
+  const warmUp = isWarmedUp ? await generators.warmUp(signal) : undefined;
+  await options.beforeLoad?.();
+  onStep('load');
+  const spanSources = [...generators.spanSources, ...nodeSpans];
+  const parts = { cluster, metrics, folder, watch, generators, random, traces, spanSources, warmUp };
+  const measured = await measure(scenario, options, parts);
+
+  if (traces) onStep('collecting traces');
+  const notes: string[] = [];
+  // Every process that holds spans must still run here.
+  const kept = await traces
+    ?.finish({
+      statistics: measured.recorder.statistics(),
+      faults: measured.faults,
+      isAborted: signal.aborted,
+    })
+    .catch((error: unknown) => void notes.push(`the traces could not be kept: ${errorMessage(error)}`));
+  // Ctrl-C skips the final reads. They still run if a threshold ended the load.
+  if (!signal.aborted && generators.failures.length === 0) {
+    onStep('reading everything back');
+    const problem = await generators.readBack(measured.finalReads, FINAL_TIMEOUT_MS);
+    if (problem !== undefined) measured.invalid.push(problem);
+  }
+  onStep('completing the history');
+  const histories = await generators.close().catch((error: unknown): EndedRun['histories'] => ({
+    files: [],
+    complete: false,
+    traces: [],
+    problem: `the histories could not be completed: ${errorMessage(error)}`,
+  }));
+  if (system.isLaunched) onStep('stopping the system');
+  await cluster.stop();
+
+  onStep('checking the history');
+  return judge(scenario, options, { ...launched, agents, generators, traces, kept, histories, measured, notes });
+}
+
+interface EndedRun extends StartedSystem {
+  readonly agents: readonly Agent[];
+  readonly generators: Generators;
+  readonly traces: RunTraces | undefined;
+  readonly kept: Awaited<ReturnType<RunTraces['finish']>> | undefined;
+  /** `problem` says why there are no files. */
+  readonly histories: Histories & { readonly problem?: string };
+  readonly measured: Measured;
+  /** What was cut or could not be kept. */
+  readonly notes: string[];
+}
+
+/** Checks what a run left behind, and makes its result. */
+async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: EndedRun): Promise<ScenarioResult> {
+  const { cluster, metrics, watch, agents, generators, traces, kept, histories, measured, notes } = run;
+  const { failures } = generators;
+  measured.invalid.push(...failures, ...agentProblems(agents));
+  const traceCounts = [
+    ...((await traces?.sent()) ?? []),
+    ...histories.traces,
+    ...cluster.events.filter((event) => event.type === 'traces'),
+  ];
+  const allTraces = kept && options.traces && withLosses(kept, traceCounts, options.traces);
+  const historyFiles = histories.files.map((path) => relative(options.folder, path));
+  const result = resultOf(scenario, {
+    ...measured,
+    seed: options.seed,
+    nodes: cluster.nodes.map((node) => node.id),
+    watch,
+    checks: await checkAnswers(scenario, options, { histories, historyFiles, cluster, measured }),
+    interrupted: options.signal.aborted,
+    ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
+    ...(allTraces && { traces: allTraces }),
+    ...(failures.length > 0 && { failure: failures.join('; ') }),
+    historyFiles,
+    metricsFile: relative(options.folder, measured.metricsPath),
+    memberSeries: await readMemberSeries(measured.metricsPath, metrics, scenario.thresholds, measured.startedWallMs),
+  });
+  const cutLogs = cluster.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
+  const all = [...new Set([...(result.notes ?? []), ...measured.metricsNotes, ...cutLogs, ...notes])];
+  return all.length === 0 ? result : { ...result, notes: all };
+}
+
+interface StartedSystem extends Pick<Launched, 'cluster' | 'addresses' | 'metrics'> {
+  readonly watch: ClusterWatch;
+}
+
+async function startSystem(
+  scenario: ValidScenario,
+  folder: string,
+  options: RunScenarioOptions,
+  traces: RunTraces | undefined,
+  cleanup: AsyncDisposableStack,
+): Promise<StartedSystem> {
+  const { clock, seed, environment, program } = options;
+  const dataFolder = makeTemporaryFolder('data');
+  cleanup.defer(() => rm(dataFolder, { recursive: true, force: true }));
+  const { name, system, module, faults, nemesis } = scenario;
+  const { cluster, addresses, metrics } = await launch(system, {
+    askedFor: askedFor(scenario),
+    clusterId: `${name}-${seed}`,
+    seed,
+    folder: options.systemFolder ?? folderOf(module),
+    faultControl: [...faults, ...(nemesis?.mix ?? [])].some(needsFaultControl),
+    dataFolder,
+    logFolder: folder,
+    clock,
+    environment,
+    program,
+    tracing: traces?.systemTracing,
+    onStep: options.onStep,
+  });
+  cleanup.defer(() => cluster.stop());
+  const watch = new ClusterWatch(cluster.events);
+  if (factsOf(scenario.system).lacks.roles === undefined) await cluster.waitForLeader(LEADER_TIMEOUT_MS);
+  return { cluster, addresses, metrics, watch };
+}
+
+async function startGenerators(
+  scenario: ValidScenario,
+  folder: string,
+  { seed, clock, traces }: RunScenarioOptions,
+  agents: readonly Agent[],
+  { addresses, watch }: StartedSystem,
+): Promise<Generators> {
+  checkReach(agents, addresses);
+  // Agents have clocks of their own, and may not reach the address that --traces names.
+  const tracing = agents.length > 0 ? undefined : traces;
+  try {
+    return await Generators.start({ agents, scenario, addresses, folder, seed, clock, tracing });
+  } catch (error) {
+    // If a node ended by itself, report that. The client's error is only a consequence.
+    if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });
+    throw error;
+  }
+}
+
+interface Answers extends Pick<EndedRun, 'histories' | 'cluster' | 'measured'> {
+  /** Relative to the folder of run.json. */
+  readonly historyFiles: readonly string[];
+}
+
+async function checkAnswers(
+  scenario: ValidScenario,
+  { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS }: RunScenarioOptions,
+  { histories: { files, complete, problem }, historyFiles, cluster, measured }: Answers,
+): Promise<CheckResult[]> {
+  // If a write is missing in a history, its value looks as if nobody had written it.
+  const answers = complete
+    ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>
+        uncheckedHistories(files, `the histories could not be checked: ${errorMessage(error)}`),
+      )
+    : uncheckedHistories(
+        problem === undefined ? files : checkedKinds(scenario),
+        problem ?? 'a generator failed, so its history may lack operations',
+      );
+  // Only our own nodes report what they applied and when they became leader.
+  const events = cluster.events.filter(
+    (event) => event.type !== 'traces' && event.type !== 'got-snapshot' && event.type !== 'log-cut',
+  );
+  const nodes = factsOf(scenario.system).hasOurNodes ? checkNodes(events, clock) : [];
+  return writeViolations(
+    [...answers, ...nodes].map((check) => withFault(check, measured.faults)),
+    { folder, scenario: scenario.name, seed, historyFiles },
+  );
+}
+
+function checkedKinds({ loads }: ValidScenario): string[] {
+  return [...new Set(Object.values(loads).flatMap(({ workload }) => (isChecked(workload) ? [workload.kind] : [])))];
+}

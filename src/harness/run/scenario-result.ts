@@ -1,0 +1,352 @@
+// Turns the measurements of one scenario into its entry in run.json.
+
+import { known } from '../../runtime/assert.ts';
+import { formatDuration } from '../../runtime/duration.ts';
+import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
+import type { FaultRecord } from '../faults/schedule.ts';
+import type { ClusterWatch } from '../systems/watch.ts';
+import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../statistics/fault-figures.ts';
+import { headlineOf } from '../statistics/headline.ts';
+import { loadResults, loadsByPhase } from '../statistics/load-results.ts';
+import type { LoadTimes, RunningTime } from '../statistics/load-times.ts';
+import type { PlannedOperation } from '../workloads/operation.ts';
+import type { NetworkRecorder } from '../statistics/network-recorder.ts';
+import type { Recorder } from '../statistics/recorder.ts';
+import { evaluateThresholds, type Knee, type LiveThresholds } from '../statistics/threshold-verdicts.ts';
+import { figuresOf, memberMetrics, type MemberSeries } from '../metrics/member-metrics.ts';
+import { isAboutFailures } from '../result/evidence.ts';
+import type {
+  CheckedOperations,
+  CheckResult,
+  FaultWindow,
+  Instrument,
+  Saturation,
+  ScenarioResult,
+  ScenarioTraces,
+  SkippedFault,
+  ThresholdResult,
+  WarmUp,
+} from '../result/schema.ts';
+import { withoutSecrets } from '../result/secrets.ts';
+import { saturationProblems } from '../generators/saturation.ts';
+import { type ResponseMedians, steadinessOf } from '../generators/steadiness.ts';
+import { type DefaultThreshold, defaultThresholds, NO_SUCCESS } from '../scenario/default-thresholds.ts';
+import type { PhaseTracker } from '../scenario/phases.ts';
+import { explainedBy } from '../traces/collection.ts';
+import { isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { variablesReadBy } from '../scenario/variables.ts';
+import { factsOf } from '../systems/registry.ts';
+
+/** Everything measured while the load ran. */
+export interface Measured {
+  /** Reading of the clock when the scenario started, in milliseconds. */
+  readonly originMs: number;
+  readonly startedWallMs: number;
+  readonly durationMs: number;
+  /** Path of the file with the recorded metrics of all processes. */
+  readonly metricsPath: string;
+  /** What is missing in the record of the metrics, and why. */
+  readonly metricsNotes: readonly string[];
+  readonly finalReads: readonly PlannedOperation[];
+  /** Whether a threshold with abortOnFail ended the run. */
+  readonly aborted: boolean;
+  /** Undefined if there was no warm-up, or if its end was not looked for. */
+  readonly warmUp: WarmUp | undefined;
+  readonly medians: ResponseMedians;
+  readonly recorder: Recorder;
+  readonly network: NetworkRecorder;
+  readonly tracker: PhaseTracker;
+  readonly times: LoadTimes;
+  readonly live: LiveThresholds;
+  readonly faults: readonly FaultRecord[];
+  readonly skippedFaults: readonly SkippedFault[];
+  readonly saturation: Saturation | undefined;
+  /** Effects of the faults, in the order in which the faults began. */
+  readonly figures: readonly FaultFigures[];
+  readonly instrument: Instrument;
+  /** Reasons not to use the numbers. */
+  readonly invalid: string[];
+}
+
+export interface ResultParts extends Measured {
+  readonly seed: number;
+  readonly nodes: readonly string[];
+  readonly watch: ClusterWatch;
+  readonly checks: CheckResult[];
+  readonly interrupted: boolean;
+  /** Absent if nothing was traced. */
+  readonly traces?: ScenarioTraces;
+  /** Why a generator stopped early. Absent if none did. */
+  readonly failure?: string;
+  /** Paths relative to the folder of run.json. */
+  readonly historyFiles: readonly string[];
+  /** Path relative to the folder of run.json. */
+  readonly metricsFile: string;
+  readonly memberSeries: readonly MemberSeries[];
+}
+
+export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioResult {
+  const { recorder, tracker, durationMs, saturation, checks } = parts;
+  const phases = tracker.windows(durationMs);
+  const lost = operationsLost(checks);
+  const metrics = memberMetrics(parts.memberSeries, scenario.thresholds);
+  const { own, thresholds } = judgeThresholds(scenario, parts, phases);
+  const invalid = [...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
+  const checked = checkedOperations(scenario, recorder);
+  const nodes = nodesVerdict(checks);
+  const variables = scenario.module === undefined ? [] : variablesReadBy(scenario.module, process.env);
+  return {
+    name: scenario.name,
+    description: scenario.description,
+    target: factsOf(scenario.system).name,
+    ...statusOf(parts, own),
+    seed: parts.seed,
+    ...(variables.length > 0 && { variables }),
+    nodes: [...parts.nodes],
+    configuration: configurationOf(scenario),
+    startedAt: new Date(parts.startedWallMs).toISOString(),
+    durationMs,
+    phases,
+    ...(parts.warmUp && { warmUp: parts.warmUp }),
+    steadiness: steadinessOf(scenario.loads, phases, parts.medians),
+    ...countedOf(scenario, parts, phases),
+    timeline: recorder.timeline(),
+    faults: parts.faults.map((fault) => windowOf(fault, parts)),
+    ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
+    ...(saturation && { saturation }),
+    ...(metrics.length > 0 && { memberMetrics: metrics }),
+    roles: parts.watch.roles(parts.startedWallMs),
+    errors: recorder.errors(),
+    failures: recorder.failures(),
+    ...(lost !== undefined && { operationsLost: lost }),
+    instrument: parts.instrument,
+    ...(parts.traces && { traces: parts.traces }),
+    thresholds,
+    checks,
+    checked,
+    invalid,
+    verdicts: {
+      fast: invalid.length > 0 ? 'invalid' : speed(thresholds),
+      correct: answersVerdict(checks, checked),
+      ...(nodes !== undefined && { nodes }),
+      explained: parts.traces ? explainedBy(parts.traces) : 'partial',
+      changed: 'unchecked',
+    },
+    historyFiles: [...parts.historyFiles],
+    metricsFile: parts.metricsFile,
+  };
+}
+
+/** The counts and histograms, which a running scenario has too. */
+function countedOf(
+  scenario: ValidScenario,
+  { recorder, times, network: ofNetwork }: Pick<Measured, 'recorder' | 'times' | 'network'>,
+  phases: ScenarioResult['phases'],
+): Pick<ScenarioResult, 'totals' | 'headline' | 'loads' | 'network' | 'statistics' | 'steps'> {
+  const network = ofNetwork.results();
+  return {
+    totals: recorder.totals(times.within(phases)),
+    headline: headlineOf(recorder, times, phases),
+    loads: loadResults(scenario, recorder, times, phases),
+    ...(network.length > 0 && { network }),
+    statistics: recorder.statistics(),
+    ...(recorder.steps().length > 0 && { steps: recorder.stepStatistics() }),
+  };
+}
+
+/** `own` has the results of the scenario's thresholds. `thresholds` adds those of the defaults. */
+function judgeThresholds(scenario: ValidScenario, parts: ResultParts, phases: ScenarioResult['phases']) {
+  const { recorder, times, saturation, checks, failure } = parts;
+  const findings = {
+    faults: parts.figures,
+    operationsLost: operationsLost(checks),
+    knee: saturation && kneeOf(saturation),
+    members: figuresOf(parts.memberSeries, phases),
+  };
+  const own = evaluateThresholds(scenario.thresholds, recorder, times.during(phases), findings, parts.live.aborted);
+  const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;
+  const defaults = defaultThresholds(scenario, loadsByPhase(recorder));
+  const all = [...own, ...defaultResults(defaults, own, recorder, times.during(phases), isWhole)];
+  // An interrupted run never reached some thresholds. They have not failed.
+  const thresholds = parts.interrupted ? all.filter(({ observed }) => observed !== undefined) : all;
+  return { own, thresholds };
+}
+
+function statusOf(
+  { failure, interrupted, aborted }: ResultParts,
+  own: readonly ThresholdResult[],
+): Pick<ScenarioResult, 'status' | 'statusReason'> {
+  if (failure !== undefined) return { status: 'failed', statusReason: failure };
+  if (interrupted) return { status: 'interrupted', statusReason: 'interrupted by the user' };
+  if (!aborted) return { status: 'complete' };
+  const ending = own.filter(({ aborted }) => aborted).map(({ metric, threshold }) => `${metric} ${threshold}`);
+  return { status: 'aborted', statusReason: `${ending.join(', ')} did not hold, and ends the run` };
+}
+
+function checkedOperations({ loads }: ValidScenario, recorder: Recorder): CheckedOperations {
+  const all = recorder.measured();
+  const checked = all.filter(({ load }) => loads[load] !== undefined && isChecked(loads[load].workload));
+  const sum = (cells: typeof all) => cells.reduce((total, { count }) => total + count, 0);
+  const failed = checked.reduce((total, { outcome, count }) => total + (outcome === 'ok' ? 0 : count), 0);
+  return { operations: sum(checked), of: sum(all), succeeded: sum(checked) - failed };
+}
+
+function kneeOf({ outcome, knee = 0 }: Saturation): Knee | undefined {
+  if (outcome === 'not-measured') return undefined;
+  return { rate: knee, exact: outcome === 'found' || outcome === 'below-first-step' };
+}
+
+/**
+ * Keeps a quiet default threshold only if it failed and no other one on failures did.
+ * @param isWhole whether every load ran for its full time; one that never began has not failed
+ */
+function defaultResults(
+  defaults: readonly DefaultThreshold[],
+  own: readonly ThresholdResult[],
+  recorder: Recorder,
+  runningTime: RunningTime,
+  isWhole: boolean,
+): ThresholdResult[] {
+  const results = evaluateThresholds(defaults, recorder, runningTime).map((result): ThresholdResult => ({
+    ...result,
+    isDefault: true,
+  }));
+  const loud = results.filter((_, at) => defaults[at]?.isQuiet === false);
+  const isKnown = [...own, ...loud].some((result) => !result.passed && result.undecided !== true && isAboutFailures(result));
+  const quiet = results.filter(
+    ({ passed, observed }, at) => defaults[at]?.isQuiet === true && !passed && (observed !== undefined || isWhole),
+  );
+  const crossed = quiet.filter(({ threshold }) => threshold !== NO_SUCCESS);
+  return isKnown ? loud : [...loud, ...(crossed.length > 0 ? crossed : quiet)];
+}
+
+/** Judges speed. Thresholds on failures do not count: few failures do not prove speed. */
+function speed(thresholds: readonly ThresholdResult[]): 'passed' | 'failed' | 'unknown' | 'unchecked' {
+  if (thresholds.some(({ passed, undecided }) => !passed && undecided !== true)) return 'failed';
+  if (thresholds.some(({ undecided }) => undecided)) return 'unknown';
+  return thresholds.some((result) => !isAboutFailures(result)) ? 'passed' : 'unchecked';
+}
+
+/** Annotates a violation with its time and with the active or nearest fault. */
+export function withFault(
+  check: CheckResult,
+  faults: readonly Pick<FaultRecord, 'kind' | 'target' | 'startMs' | 'endMs'>[],
+): CheckResult {
+  const { atMs, reason, explanation, counts } = check;
+  if (atMs === undefined) return check;
+  const which = (counts['lost'] ?? 0) > 1 ? 'the first ' : '';
+  const when = [`${which}${formatDuration(atMs)} after the start`, ...faultWords(atMs, faults)].join(', ');
+  if (reason === undefined) return { ...check, reason: when };
+  const whole = `${reason}; ${when}`;
+  return { ...check, reason: whole, ...(explanation !== undefined && { explanation: explanation.replace(reason, () => whole) }) };
+}
+
+function faultWords(atMs: number, faults: Parameters<typeof withFault>[1]): string[] {
+  const distance = ({ startMs, endMs }: (typeof faults)[number]) => Math.max(0, startMs - atMs, atMs - endMs);
+  const [nearest] = faults.toSorted((a, b) => distance(a) - distance(b));
+  if (nearest === undefined) return [];
+  const { kind, target, startMs } = nearest;
+  const name = `${kind} of ${target}`;
+  const away = distance(nearest);
+  if (away === 0) return [`during ${name}`];
+  // Something was lost, so it existed before.
+  return [atMs < startMs ? `${formatDuration(away)} before ${name}` : `${formatDuration(away)} after the end of ${name}`];
+}
+
+function windowOf(fault: FaultRecord, { figures: all, recorder }: ResultParts): FaultWindow {
+  const found = all.find(
+    ({ span }) => span.startMs === fault.startMs && span.kind === fault.kind && span.target === fault.target,
+  );
+  const { span, windowEndMs, overlaps, recovery, figures } = known(found, 'every fault was told to the recorder');
+  const { limitMs } = recorder.recovery;
+  return {
+    ...fault,
+    ...(figures.election !== undefined && { electionMs: figures.election.ms }),
+    ...(figures.first_write?.isFinal === true && { firstWriteMs: figures.first_write.ms }),
+    ...(figures.write_gap !== undefined && { longestWriteGapMs: figures.write_gap.ms }),
+    windowEndMs,
+    overlaps,
+    operations: span.operations,
+    errors: span.errors,
+    ...(figures.unavailable !== undefined && { unavailableMs: figures.unavailable.ms, unavailableGapMs: UNAVAILABLE_GAP_MS }),
+    ...(recovery?.kind === 'recovered' && { recoveredMs: recovery.afterMs }),
+    ...(recovery?.kind === 'not-recovered' && { notRecovered: true }),
+    ...(recovery?.kind === 'unknown' && { recoveryUnknown: recovery.reason }),
+    ...(limitMs !== undefined && { recoveryLimitMs: limitMs }),
+  };
+}
+
+/** Removes secrets, and the file's path, which means nothing on another machine. */
+function configurationOf({ module: _module, ...scenario }: ValidScenario): Record<string, unknown> {
+  return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>);
+}
+
+export interface KnownSoFar {
+  readonly seed: number;
+  readonly nodes: readonly string[];
+  readonly startedWallMs: number;
+  /** Milliseconds since the start of the scenario. */
+  readonly elapsedMs: number;
+  readonly recorder: Recorder;
+  readonly network: NetworkRecorder;
+  readonly tracker: PhaseTracker;
+  readonly times: LoadTimes;
+  readonly watch: ClusterWatch;
+}
+
+/** Returns the entry of a scenario that is still running. Nothing in it is checked yet. */
+export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): ScenarioResult {
+  const { recorder, tracker, watch, startedWallMs, elapsedMs, nodes } = known;
+  const seconds = recorder.timeline();
+  const phases = tracker.windows(elapsedMs);
+  return {
+    ...failedResult(scenario, known.seed, startedWallMs, 'it has not ended'),
+    status: 'interrupted',
+    nodes: [...nodes],
+    durationMs: elapsedMs,
+    phases,
+    ...countedOf(scenario, known, phases),
+    // Some generators have not reported the last seconds yet. These would look like a collapse.
+    timeline: seconds.slice(0, seconds.length - recorder.unfinishedSeconds),
+    faults: recorder.faults.all().map(({ kind, target, startMs, endMs = elapsedMs }) => ({
+      kind,
+      target,
+      nodes: [],
+      startMs,
+      endMs,
+      proof: { proven: false, observations: [] },
+    })),
+    roles: watch.roles(startedWallMs),
+    errors: recorder.errors(),
+    failures: recorder.failures(),
+  };
+}
+
+/** Returns the result of a scenario that failed before it could measure anything. */
+export function failedResult(scenario: ValidScenario, seed: number, startedWallMs: number, reason: string): ScenarioResult {
+  return {
+    name: scenario.name,
+    description: scenario.description,
+    target: factsOf(scenario.system).name,
+    status: 'failed',
+    statusReason: reason,
+    seed,
+    nodes: [],
+    configuration: configurationOf(scenario),
+    startedAt: new Date(startedWallMs).toISOString(),
+    durationMs: 0,
+    phases: [],
+    totals: { scheduled: 0, started: 0, ok: 0, fail: 0, info: 0, dropped: 0, okPerSecond: 0 },
+    statistics: [],
+    timeline: [],
+    faults: [],
+    roles: [],
+    errors: [],
+    instrument: { lag: { max: 0 }, eventLoopDelay: { p99: 0, max: 0 }, cpu: 0, dropped: 0 },
+    thresholds: [],
+    checks: [],
+    invalid: [],
+    verdicts: { fast: 'unchecked', correct: 'unchecked', explained: 'partial', changed: 'unchecked' },
+    historyFiles: [],
+  };
+}

@@ -1,0 +1,143 @@
+// Rewrites the model of a compose file, so that a run neither changes nor removes what was there.
+// A project name alone does not do that: fixed names, external resources and mounts ignore it.
+
+import { LaunchError } from '../running-system.ts';
+import {
+  type ComposeModel,
+  type ComposeResource,
+  type ComposeService,
+  escaped,
+  partsOf,
+  unescaped,
+  withSource,
+} from './model.ts';
+import { BUILT_LABEL } from '../docker/docker-engine.ts';
+import type { MountCopies } from './mount-copies.ts';
+
+export interface Isolation {
+  /** Unique among all runs. */
+  readonly project: string;
+  /** For everything that the run makes. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly copies: Pick<MountCopies, 'add' | 'placeOf'>;
+  /** Receives changes that may surprise. */
+  readonly onNote: (note: string) => void;
+}
+
+/** Changes `model`. @throws LaunchError for what cannot be kept apart */
+export async function isolate(model: ComposeModel, isolation: Isolation): Promise<void> {
+  const services = Object.entries(model.services ?? {});
+  const mounts = services.flatMap(([, { volumes = [] }]) => volumes.map(partsOf));
+  const volumes = Object.entries(model.volumes ?? {}).map(([key, volume]) => ({
+    key,
+    volume: volume ?? {},
+    isReadOnly: mounts.every(({ kind, source, isReadOnly }) => isReadOnly || kind !== 'volume' || source !== key),
+  }));
+  const problems = [
+    ...services.flatMap(([name, service]) => serviceProblems(name, service)),
+    ...volumes.flatMap(({ key, volume, isReadOnly }) => volumeProblems(key, volume, isReadOnly)),
+  ];
+  if (problems.length > 0)
+    throw new LaunchError(`the compose file could change what the run did not make:\n  ${problems.join('\n  ')}`);
+
+  const { copies, labels } = isolation;
+  await copies.add([
+    ...mounts.filter(({ kind }) => kind === 'path'),
+    ...volumes.flatMap(({ volume, isReadOnly }) => boundFolderOf(volume).map((source) => ({ source, isReadOnly }))),
+  ]);
+  model.volumes = Object.fromEntries(volumes.map(({ key, volume }) => [key, ownVolume(volume, isolation)]));
+  const networks = Object.entries({ default: null, ...model.networks });
+  model.networks = Object.fromEntries(networks.map(([key, network]) => [key, ownNetwork(key, network ?? {}, isolation)]));
+  renameBuiltImages(services, isolation.project);
+  for (const [, service] of services) {
+    service.labels = { ...service.labels, ...labels };
+    dropContainerName(service);
+    service.volumes = (service.volumes ?? []).map((mount) => {
+      const { kind, source } = partsOf(mount);
+      return kind === 'path' ? withSource(mount, copies.placeOf(source)) : mount;
+    });
+  }
+}
+
+function serviceProblems(name: string, service: ComposeService): string[] {
+  const inherited = (service.volumes_from ?? []).filter((from) => from.startsWith('container:') && !from.endsWith(':ro'));
+  const shared = (['network_mode', 'pid', 'ipc'] as const).filter((option) => service[option]?.startsWith('container:'));
+  return [
+    ...inherited.map((from) => `services.${name}.volumes_from may write to the volumes of ${from}: use ':ro', or name a service`),
+    ...shared.map((option) => `services.${name}.${option} joins ${service[option]}: use 'service:NAME'`),
+    ...(service.provider === undefined
+      ? []
+      : [`services.${name}.provider makes something outside the Docker engine: leave it out`]),
+  ];
+}
+
+function volumeProblems(key: string, volume: ComposeResource, isReadOnly: boolean): string[] {
+  const { external, driver = 'local', driver_opts: options } = volume;
+  if (external)
+    return isReadOnly
+      ? []
+      : [`volumes.${key} is external, and a service may write to it: mount it with ':ro', or remove \`external\``];
+  if (driver !== 'local') return [`volumes.${key} has the driver '${driver}', whose data may exist already: remove \`driver\``];
+  const isElsewhere = options?.['device'] !== undefined && options['type'] !== 'tmpfs' && boundFolderOf(volume).length === 0;
+  return isElsewhere && !isReadOnly
+    ? [`volumes.${key} is on ${options['device']}, and a service may write to it: mount it with ':ro', or remove \`driver_opts\``]
+    : [];
+}
+
+/** The folder of this machine that a volume stands for, if any. */
+function boundFolderOf({ driver_opts: { o = '', device } = {} }: ComposeResource): string[] {
+  return device !== undefined && /(^|,)r?bind(,|$)/.test(o) ? [unescaped(device)] : [];
+}
+
+/** Without a name, Compose makes one from the project's. An external volume is only read. */
+function ownVolume(volume: ComposeResource, { copies, labels }: Isolation): ComposeResource {
+  if (volume.external) return volume;
+  const { name: _fixed, ...rest } = volume;
+  const [folder] = boundFolderOf(volume);
+  return {
+    ...rest,
+    labels: { ...rest.labels, ...labels },
+    ...(folder !== undefined && { driver_opts: { ...rest.driver_opts, device: escaped(copies.placeOf(folder)) } }),
+  };
+}
+
+/** In a shared network, the run's services and those that ran before would answer for each other. */
+function ownNetwork(key: string, network: ComposeResource, { labels, onNote }: Isolation): ComposeResource {
+  const { name = key, external, driver_opts: options = {}, ...rest } = network;
+  if (external) onNote(`the run has a network of its own in place of the external network '${name}'`);
+  const { 'com.docker.network.bridge.name': _bridge, ...others } = options;
+  return { ...rest, driver_opts: others, labels: { ...rest.labels, ...labels } };
+}
+
+/** A build would move the tag in `image` to the new image. */
+function renameBuiltImages(services: readonly (readonly [string, ComposeService])[], project: string): void {
+  const withTag = (image: string): string => (/:[^/]+$/.test(image) ? image : `${image}:latest`);
+  const renamed = new Map<string, string>();
+  for (const [at, [, service]] of services.entries()) {
+    if (service.build === undefined) continue;
+    const image = `${project}:${at}`;
+    if (service.image !== undefined) renamed.set(withTag(service.image), image);
+    service.image = image;
+    service.labels = { ...service.labels, [BUILT_LABEL]: image };
+    delete service.build.tags;
+    delete service.build.cache_to;
+    delete service.pull_policy;
+  }
+  for (const [, service] of services) {
+    const image = service.image === undefined ? undefined : renamed.get(withTag(service.image));
+    if (image === undefined) continue;
+    service.image = image;
+    delete service.pull_policy;
+  }
+}
+
+/** Other services still reach it by that name. */
+function dropContainerName(service: ComposeService): void {
+  const name = service.container_name;
+  delete service.container_name;
+  if (name === undefined || service.network_mode !== undefined) return;
+  const networks = Object.entries(service.networks ?? { default: null });
+  service.networks = Object.fromEntries(
+    networks.map(([key, own]) => [key, { ...own, aliases: [...(own?.aliases ?? []), name] }]),
+  );
+}

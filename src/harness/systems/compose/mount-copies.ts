@@ -1,0 +1,124 @@
+// Copies of the files and folders that containers may write to. The originals stay as they are.
+
+import { execFile } from 'node:child_process';
+import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { basename, dirname, join, relative } from 'node:path';
+import { promisify } from 'node:util';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { LaunchError } from '../running-system.ts';
+
+export interface HostMount {
+  /** Absolute path on this machine. */
+  readonly source: string;
+  readonly isReadOnly: boolean;
+}
+
+/** Limits for one mount. */
+const MOST_BYTES = 2 ** 31;
+const MOST_FILES = 500_000;
+/** Interfaces of the kernel and sockets of running programs. A copy of them is of no use. */
+const NOT_DATA = /^\/(proc|sys|dev(?!\/shm\/)|run(?!\/media\/)|var\/run)(\/|$)/;
+
+export class MountCopies {
+  /** Only this user can enter it. */
+  readonly folder: string = makeTemporaryFolder('mounts');
+  /** By the real path of the original. */
+  readonly #copies = new Map<string, string>();
+  #copying: Promise<void> = Promise.resolve();
+
+  /** Copies what may be written. Mounts of the same place share a copy. @throws LaunchError */
+  add(mounts: readonly HostMount[]): Promise<void> {
+    // The engine would create a missing source, even for a read-only mount.
+    const written = mounts.filter(({ source, isReadOnly }) => !existsSync(source) || (!isReadOnly && isData(source)));
+    const outerFirst = written.map(({ source }) => realPath(source)).toSorted((a, b) => a.length - b.length);
+    return (this.#copying = this.#copying.then(async () => {
+      for (const source of outerFirst) await this.#copy(source);
+    }));
+  }
+
+  /** What to mount in place of `source`: its copy, a part of a copy, or else itself. */
+  placeOf(source: string): string {
+    return this.#copyOf(realPath(source)) ?? source;
+  }
+
+  /**
+   * Call it when no container uses the copies. Resolves with the problem, if any.
+   * @param images one of these removes the files that belong to the users of containers
+   */
+  async remove(engine: ContainerRuntimeClient, images: readonly string[]): Promise<string | undefined> {
+    await this.#copying.catch(() => {});
+    const remove = () => rm(this.folder, { recursive: true, force: true }).then(() => undefined, errorMessage);
+    let problem = await remove();
+    for (const image of images) {
+      if (problem === undefined) break;
+      await this.#removeAsRoot(engine, image).catch(() => {});
+      problem = await remove();
+    }
+    return problem && `the copies in ${this.folder} could not be removed: ${problem}`;
+  }
+
+  async #removeAsRoot({ container: { dockerode } }: ContainerRuntimeClient, image: string): Promise<void> {
+    const container = await dockerode.createContainer({
+      Image: image,
+      User: '0',
+      Entrypoint: ['rm', '-rf', '/windtunnel/copies'],
+      HostConfig: { Binds: [`${this.folder}:/windtunnel`], NetworkMode: 'none' },
+    });
+    try {
+      await container.start();
+      await container.wait();
+    } finally {
+      await container.remove({ force: true, v: true });
+    }
+  }
+
+  #copyOf(path: string): string | undefined {
+    const found = [...this.#copies].find(([original]) => path === original || path.startsWith(`${original}/`));
+    return found && join(found[1], relative(found[0], path));
+  }
+
+  async #copy(source: string): Promise<void> {
+    if (this.#copyOf(source) !== undefined) return;
+    const copy = join(this.folder, 'copies', String(this.#copies.size));
+    try {
+      mkdirSync(dirname(copy), { recursive: true });
+      if (existsSync(source)) {
+        refuseLarge(source);
+        // Unlike `fs.cp`, it keeps owners if it may. Databases check them.
+        await promisify(execFile)('cp', ['-a', source, copy]);
+      } else mkdirSync(copy);
+    } catch (error) {
+      const reason = errorMessage(error).trim().split('\n').slice(0, 3).join(' ');
+      throw new LaunchError(
+        `a container may write to ${source}, so the run needs a copy, and cannot make one: ${reason}. Mount it read-only (:ro), or mount a volume instead`,
+        { cause: error },
+      );
+    }
+    this.#copies.set(source, copy);
+  }
+}
+
+function isData(path: string): boolean {
+  const facts = statSync(path);
+  return !NOT_DATA.test(path) && (facts.isFile() || facts.isDirectory());
+}
+
+/** Like `realpath`, but the end of the path may be missing. */
+function realPath(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
+}
+
+function refuseLarge(source: string): void {
+  const paths = [source];
+  let bytes = 0;
+  for (const path of paths) {
+    const facts = lstatSync(path, { throwIfNoEntry: false });
+    bytes += facts?.size ?? 0;
+    if (facts?.isDirectory() === true) for (const name of readdirSync(path)) paths.push(join(path, name));
+    if (bytes > MOST_BYTES) throw new RangeError(`it has more than ${MOST_BYTES / 2 ** 30} GiB`);
+    if (paths.length > MOST_FILES) throw new RangeError(`it has more than ${MOST_FILES} files`);
+  }
+}

@@ -1,0 +1,18 @@
+import { withPackage } from '../../../runtime/optional-package.ts';
+import { containersSchema, type ValidContainers } from './options.ts';
+import type { SystemKind } from '../system-kind.ts';
+import { commonOptions, launchedServices, serviceFacts } from '../services/facts.ts';
+
+export const containersKind: SystemKind<ValidContainers> = {
+  describes: 'system',
+  kind: 'containers',
+  summary: 'images, or containers made with Testcontainers, started for the run on a network of their own',
+  schema: containersSchema,
+  facts: (system) => ({ ...serviceFacts(system), needs: ['a Docker engine'] }),
+  async launch(system, context) {
+    const load = () => import('./system.ts');
+    const { launchContainerSystem } = await withPackage('testcontainers', 'containers need', load);
+    const cluster = await launchContainerSystem({ ...commonOptions(context), system, tracing: context.tracing });
+    return launchedServices(cluster, system);
+  },
+};

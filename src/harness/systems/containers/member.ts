@@ -1,0 +1,120 @@
+// One member of a system of containers. Its container, with the data inside, outlives a crash.
+
+import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import type { ContainerServiceDefinition } from './options.ts';
+import { command, type Member } from '../services/options.ts';
+import { LaunchError } from '../running-system.ts';
+import { partsOf } from '../compose/model.ts';
+import { ContainerBody, READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
+import { valueFor } from '../services/member-values.ts';
+import type { MountCopies } from '../compose/mount-copies.ts';
+import type { ServerBody } from '../members/server-body.ts';
+import { ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
+
+export interface ContainerMemberOptions extends ServiceMemberOptions<Member, ContainerServiceDefinition> {
+  readonly engine: ContainerRuntimeClient;
+  /** Shared by the members of the system. */
+  readonly copies: MountCopies;
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly network: string;
+  /** Ports inside the container, and where they are published at 127.0.0.1. */
+  readonly ports: readonly { readonly inside: number; readonly outside: number }[];
+  /** See `controlGroupOf`. */
+  readonly controlGroup: string | undefined;
+}
+
+/** Protected properties of a GenericContainer. */
+interface Inside {
+  readonly createOpts: object;
+  /** Binds are 'source:target:mode'. */
+  readonly hostConfig: { Binds?: string[] };
+}
+
+export class ContainerMember extends ServiceMember<Member, ContainerServiceDefinition> {
+  readonly #options: ContainerMemberOptions;
+  #container: string | undefined;
+
+  constructor(options: ContainerMemberOptions) {
+    super(options);
+    this.#options = options;
+  }
+
+  get container(): string | undefined {
+    return this.#container;
+  }
+
+  protected async deleteData(): Promise<void> {
+    const id = this.#container;
+    this.#container = undefined;
+    if (id !== undefined) await this.#options.engine.container.getById(id).remove({ force: true, v: true });
+  }
+
+  protected async embody(): Promise<ServerBody> {
+    const { engine, name } = this.#options;
+    if (this.#container !== undefined) return ContainerBody.join(engine, this.#container);
+    const container = this.#make();
+    await this.#isolateMounts((container as unknown as Inside).hostConfig);
+    const body = await ContainerBody.start(engine, container, { name, afterwards: 'stays' });
+    this.#container = body.id;
+    return body;
+  }
+
+  protected advice(): string {
+    return '';
+  }
+
+  /** Replaces what the container may write to: a path by its copy, a volume by a new one. */
+  async #isolateMounts(hostConfig: Inside['hostConfig']): Promise<void> {
+    const { engine, copies, network, labels } = this.#options;
+    const binds = (hostConfig.Binds ?? []).map((bind) => ({ ...partsOf(bind), rest: bind.replace(/^[^:]*/, '') }));
+    await copies.add(binds.filter(({ kind }) => kind === 'path'));
+    const own: string[] = [];
+    for (const { kind, source, isReadOnly, rest } of binds) {
+      if (kind === 'volume' && !isReadOnly) {
+        const name = `${network}-${source}`;
+        await engine.container.dockerode.createVolume({ Name: name, Labels: { ...labels } });
+        own.push(`${name}${rest}`);
+      } else own.push(`${kind === 'path' ? copies.placeOf(source) : source}${rest}`);
+    }
+    hostConfig.Binds = own;
+  }
+
+  #make(): GenericContainer {
+    const { member, service, name, labels, network, ports, controlGroup } = this.#options;
+    const container = this.#definition();
+    const given = Object.entries(this.variables()).filter((variable): variable is [string, string] => variable[1] !== undefined);
+    container
+      .withName(name)
+      .withLabels({ ...labels })
+      .withNetworkMode(network)
+      .withEnvironment(Object.fromEntries(given));
+    if (service.command !== undefined)
+      container.withCommand([...this.noted(valueFor('command', command, service.command, member))]);
+    const { createOpts, hostConfig } = container as unknown as Inside;
+    Object.assign(createOpts, {
+      // withNetworkAliases would also leave the container in the default network.
+      NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [member.name] } } },
+      ExposedPorts: Object.fromEntries(ports.map(({ inside }) => [`${inside}/tcp`, {}])),
+    });
+    Object.assign(hostConfig, {
+      ...(controlGroup !== undefined && { CgroupParent: controlGroup }),
+      PortBindings: Object.fromEntries(
+        ports.map(({ inside, outside }) => [`${inside}/tcp`, [{ HostIp: '127.0.0.1', HostPort: String(outside) }]]),
+      ),
+    });
+    return container;
+  }
+
+  /** @throws LaunchError */
+  #definition(): GenericContainer {
+    const { member, service } = this.#options;
+    if (service.container === undefined)
+      return new GenericContainer(service.image as string).withWaitStrategy(READY_BY_ITS_OUTPUT);
+    const container: unknown = service.container(member);
+    // `instanceof` would fail if the scenario has its own copy of Testcontainers.
+    if (typeof (container as GenericContainer | undefined)?.withNetworkMode !== 'function')
+      throw new LaunchError(`${this.id}: container must return a container of Testcontainers that has not been started`);
+    return container as GenericContainer;
+  }
+}

@@ -1,0 +1,82 @@
+// Options for systems of containers, as scenarios write them.
+
+import { z } from 'zod';
+import { aFunction, integer, options, text } from '../../options/options.ts';
+import {
+  COMMAND,
+  command,
+  type CommonService,
+  commonOptions,
+  forMember,
+  type ForMember,
+  type Member,
+  serviceName,
+  servicesSchema,
+  type ValidService,
+} from '../services/options.ts';
+
+/** What we need of a Testcontainers container. Modules such as PostgreSqlContainer have it too. */
+export interface TestContainer {
+  start(): Promise<unknown>;
+  withEnvironment(environment: Record<string, string>): unknown;
+}
+
+export interface ContainerService extends CommonService {
+  /** Name of the image. It is pulled if it is missing. */
+  readonly image?: string;
+  /**
+   * Replaces `image`: `() => new PostgreSqlContainer('postgres:18')`. The harness sets the name,
+   * the network and the published ports.
+   */
+  readonly container?: (member: Member) => TestContainer;
+  /** Arguments for the image's entry point. Default: those of the image. */
+  readonly command?: ForMember<readonly string[]>;
+  /** Port on which the service listens inside its container. */
+  readonly port?: number;
+  /** Further ports that others reach, by name. */
+  readonly ports?: Readonly<Record<string, number>>;
+}
+
+export interface Containers {
+  readonly kind: 'containers';
+  readonly services: Readonly<Record<string, ContainerService>>;
+}
+
+/**
+ * A system of containers on its own network. Needs a Docker engine. The run starts them in the
+ * order in which they need one another, and then removes them with their volumes. The load's paths
+ * go to the last service.
+ */
+export function containers(services: Readonly<Record<string, ContainerService>>): Containers {
+  return { kind: 'containers', services };
+}
+
+const port = () => integer(1, 65_535);
+
+const service = options(
+  {
+    ...commonOptions<Member>(),
+    image: text('the name of an image').optional(),
+    container: aFunction<NonNullable<ContainerService['container']>>().optional(),
+    command: forMember(command, COMMAND).optional(),
+    port: port().optional(),
+    ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').default({}),
+  },
+  "a service such as { image: 'redis:8', port: 6379 }",
+).superRefine(({ image, container, port: main, ready }, context) => {
+  const refuse = (message: string) => context.addIssue({ code: 'custom', message });
+  if ((image === undefined) === (container === undefined))
+    refuse("needs either an image or a container, such as { image: 'redis:8' }");
+  if (main === undefined && (ready === 'tcp' || (typeof ready === 'object' && 'http' in ready)))
+    refuse("needs the port that it listens on, such as { port: 6379 }; for one that listens nowhere there is ready: 'started'");
+});
+
+export type ContainerServiceDefinition = z.output<typeof service>;
+
+export interface ValidContainers {
+  readonly kind: 'containers';
+  /** At least one. */
+  readonly services: readonly ValidService<ContainerServiceDefinition>[];
+}
+
+export const containersSchema = servicesSchema('containers', service);

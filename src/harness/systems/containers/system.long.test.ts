@@ -1,0 +1,129 @@
+// Needs a Docker engine and a base image: see testing/base-image.ts.
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { GenericContainer } from 'testcontainers';
+import { describe, expect, test } from 'vitest';
+import { systemClock } from '../../../runtime/clock.ts';
+import { freshSeed, Random } from '../../../runtime/random.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { containers, containersSchema, type ContainerService } from './options.ts';
+import { launchContainerSystem } from './system.ts';
+import { dockerEngine } from '../docker/docker-engine.ts';
+import type { LocalClusterOptions } from '../members/launched-system.ts';
+import { attachExternal } from '../external/system.ts';
+import { external, externalSchema } from '../external/options.ts';
+import { baseImage } from '../testing/base-image.ts';
+import { systemContract } from '../testing/system-contract.ts';
+
+const source = readFileSync(join(import.meta.dirname, '../testing/member-program.ts'), 'utf8');
+const { name: image, problem } = await baseImage();
+if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: systems of containers were NOT tested: ${problem}\n\n`);
+
+const node = ['node', '--input-type=module-typescript', '-e', source];
+
+const docker = (...words: string[]): string => execFileSync('docker', words, { encoding: 'utf8' }).trim();
+
+function launch(services: Readonly<Record<string, ContainerService>>, options: Omit<LocalClusterOptions, 'nodes'>) {
+  return launchContainerSystem({ ...options, system: containersSchema.parse(containers(services)), tracing: undefined });
+}
+
+describe.skipIf(problem !== undefined)('containers', () => {
+  systemContract('containers', {
+    launch: (options) =>
+      launch(
+        {
+          store: {
+            image,
+            // The file is missing only in a new container.
+            command: [
+              'sh',
+              '-c',
+              'test -e /tmp/value || printf fresh >/tmp/value; exec node --input-type=module-typescript -e "$0"',
+              source,
+            ],
+            port: 80,
+            env: { PORT: 80, HOST: '0.0.0.0', DATA: '/tmp' },
+            ready: { http: '/healthz' },
+          },
+          front: {
+            container: () => new GenericContainer(image).withCommand(node),
+            count: 2,
+            port: 8_080,
+            env: ({ address, port }) => ({ PORT: port, HOST: '0.0.0.0', PEER: address('store') }),
+            role: async ({ index, endpoint }) => {
+              await fetch(`http://${endpoint}/healthz`);
+              return index === 0 ? 'leader' : 'follower';
+            },
+          },
+        },
+        options,
+      ),
+    async remains(clusterId) {
+      const filters = { label: ['windtunnel.cluster'] };
+      const { dockerode } = (await dockerEngine()).container;
+      const [left, networks] = await Promise.all([
+        dockerode.listContainers({ all: true, filters }),
+        dockerode.listNetworks({ filters }),
+      ]);
+      const names = [...left.flatMap(({ Names: all }) => all), ...networks.map(({ Name: name }) => name)];
+      return names.filter((name) => name.includes(`windtunnel-${clusterId}-`));
+    },
+  });
+
+  test('members write to copies of folders and to new volumes', async () => {
+    using cleanup = new DisposableStack();
+    const folder = cleanup.adopt(makeTemporaryFolder('test'), (path) => rmSync(path, { recursive: true }));
+    mkdirSync(join(folder, 'data/old'), { recursive: true });
+    const volume = cleanup.adopt(docker('volume', 'create'), (name) => docker('volume', 'rm', name));
+    const container = () =>
+      new GenericContainer(image)
+        .withBindMounts([
+          { source: join(folder, 'data'), target: '/data' },
+          { source: volume, target: '/volume' },
+        ])
+        .withCommand([
+          'sh',
+          '-c',
+          'trap exit TERM; rmdir /data/old && touch /volume/new && while echo written; do sleep 0.1; done',
+        ]);
+    const options = { clusterId: 'mounts', logFolder: folder, clock: systemClock, random: new Random(freshSeed()) };
+    await (await launch({ api: { container, ready: { output: 'written' } } }, options)).stop();
+    expect(readdirSync(join(folder, 'data'))).toEqual(['old']);
+    expect(docker('run', '--rm', '--volume', `${volume}:/volume`, image, 'ls', '/volume')).toBe('');
+    expect(docker('volume', 'ls', '--quiet', '--filter', 'name=windtunnel-mounts')).toBe('');
+  });
+
+  test('external() neither starts a stopped container, nor kills one that the engine would remove', async () => {
+    using cleanup = new DisposableStack();
+    const folder = cleanup.adopt(makeTemporaryFolder('test'), (path) => rmSync(path, { recursive: true }));
+    // Like `docker run --rm --interactive`, it ends when an attached input closes.
+    const id = cleanup.adopt(docker('create', '--rm', '--interactive', image, 'cat'), (it) => docker('rm', '--force', it));
+    const system = externalSchema.parse(external({ services: { api: ['127.0.0.1:1'] }, containers: { api: id } }));
+    const attach = () => attachExternal({ system, folder, logFolder: folder, clock: systemClock });
+    await expect(attach()).rejects.toThrow('does not run (created)');
+    docker('start', id);
+    const cluster = await attach();
+    await expect(cluster.crash('api')).rejects.toThrow('the engine would remove its container');
+    await cluster.stop();
+    expect(docker('exec', id, 'echo', 'runs')).toBe('runs');
+  });
+
+  test.each<[ContainerService, string | RegExp]>([
+    [
+      { image, command: ['sh', '-c', 'echo no license; exit 3'], port: 80 },
+      /api ended before it was ready \(exit code 3\).*no license/s,
+    ],
+    [
+      { image, command: ['sleep', '60'], port: 80, readyWithin: '1s' },
+      /api was not ready after 1.0s: .*closes connections at once/,
+    ],
+    [{ container: () => 5 as never, port: 80 }, 'api: container must return a container of Testcontainers'],
+  ])('what is wrong with %o is said', async (service, message) => {
+    const logFolder = join(process.env['TMPDIR'] ?? '/tmp', `windtunnel-containers-${process.pid}`);
+    const random = new Random(freshSeed());
+    const launched = launch({ api: service }, { clusterId: 'wrong', logFolder, clock: systemClock, random });
+    await expect(launched).rejects.toThrow(message);
+  });
+});

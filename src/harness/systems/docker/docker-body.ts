@@ -1,0 +1,257 @@
+// A container as the body of a server.
+
+import { PassThrough, type Readable, type Writable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { type ContainerRuntimeClient, GenericContainer, type WaitStrategy } from 'testcontainers';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { LaunchError } from '../running-system.ts';
+import type { PausedProcess } from '../members/process-pause.ts';
+import { type BodyEnd, endOfExitCode, type ServerBody, type StopSignal } from '../members/server-body.ts';
+
+export interface ContainerPlan {
+  readonly image: string;
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly network: string;
+  /** Host name in the network. */
+  readonly alias: string;
+  /** Arguments of `windtunnel`. */
+  readonly words: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** Ports inside the container, and the loopback ports of this machine mapped to them. */
+  readonly ports: readonly { readonly inside: number; readonly outside: number }[];
+  /** Name of the volume to mount on /data. */
+  readonly volume?: string;
+  readonly limits: ContainerLimits;
+  /** Whether the container gets the capabilities that dropping packets needs. */
+  readonly netAdmin: boolean;
+  /** Host name of this machine for the container. */
+  readonly hostAlias: string;
+  /** See `controlGroupOf`. */
+  readonly controlGroup: string | undefined;
+}
+
+export interface ContainerLimits {
+  /** Number of cores, > 0. */
+  readonly cpus?: number | undefined;
+  /** Bytes. */
+  readonly memory?: number | undefined;
+}
+
+type Engine = ContainerRuntimeClient;
+
+const MOST_PAUSES = 5;
+
+export type Afterwards = 'is removed' | 'stays';
+
+export class ContainerBody implements ServerBody {
+  readonly #engine: Engine;
+  readonly #id: string;
+  readonly #left = new AbortController();
+  #wasSignalled = false;
+  readonly stdin: Writable;
+  readonly stdout = new PassThrough();
+  readonly stderr = new PassThrough();
+  readonly ended: Promise<BodyEnd>;
+
+  /** Resolves when the container runs. Keeps its output until it is read. @throws LaunchError */
+  static async start(
+    engine: Engine,
+    container: GenericContainer,
+    { name, afterwards }: { readonly name: string; readonly afterwards: Afterwards },
+  ): Promise<ContainerBody> {
+    const made = Promise.withResolvers<ContainerBody>();
+    // Testcontainers calls this before the container runs.
+    const containerCreated = async (id: string) => made.resolve(await ContainerBody.#attach(engine, id, afterwards));
+    const started = Object.assign(container, { containerCreated }).start();
+    // A container that ends at once gets no ports. Its output says more than Testcontainers' error.
+    const gone = made.promise.then((body) => body.ended);
+    gone.catch(() => {});
+    try {
+      await Promise.race([started, gone]);
+    } catch (error) {
+      throw new LaunchError(`the container ${name} could not be started: ${errorMessage(error)}`, { cause: error });
+    }
+    started.catch(() => {});
+    return made.promise;
+  }
+
+  /**
+   * Attaches to an existing container, and starts it if necessary. It is not removed on exit. Its
+   * output from now on is kept until it is read.
+   * @throws LaunchError
+   */
+  static async join(engine: Engine, id: string): Promise<ContainerBody> {
+    try {
+      const { State: state, Config: config } = await engine.container.getById(id).inspect();
+      // Without its input: a container of `docker run -i` ends when an attached input closes.
+      const body = await ContainerBody.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
+      if (!state.Running) await engine.container.getById(id).start();
+      return body;
+    } catch (error) {
+      throw new LaunchError(`the container ${id.slice(0, 12)} could not be joined: ${errorMessage(error)}`, {
+        cause: error,
+      });
+    }
+  }
+
+  static async #attach(
+    engine: Engine,
+    id: string,
+    afterwards: Afterwards,
+    { hasInput = true, hasTerminal = false } = {},
+  ): Promise<ContainerBody> {
+    const stream = await engine.container.getById(id).attach({
+      stream: true,
+      stdin: hasInput,
+      stdout: true,
+      stderr: true,
+      hijack: true,
+    });
+    return new ContainerBody(engine, id, stream as unknown as Readable & Writable, afterwards, hasTerminal);
+  }
+
+  private constructor(engine: Engine, id: string, stream: Readable & Writable, afterwards: Afterwards, hasTerminal: boolean) {
+    this.#engine = engine;
+    this.#id = id;
+    this.stdin = stream;
+    stream.on('error', () => {});
+    // The output of a terminal has no frames.
+    if (hasTerminal) stream.pipe(this.stdout, { end: false });
+    else engine.container.dockerode.modem.demuxStream(stream, this.stdout, this.stderr);
+    // Start waiting before the container starts, so that a quick exit is not missed.
+    const exit = engine.container.getById(id).wait({ condition: 'next-exit', abortSignal: this.#left.signal }) as Promise<{
+      StatusCode: number;
+    }>;
+    this.ended = this.#end(exit, stream, afterwards);
+    this.ended.catch(() => {});
+  }
+
+  kill(signal: StopSignal | 'SIGKILL'): void {
+    this.#wasSignalled = true;
+    const container = this.#engine.container.getById(this.#id);
+    // A paused container must continue before it can be killed. One that is gone needs no signal.
+    void container
+      .kill({ signal })
+      .catch(() => container.unpause().then(() => container.kill({ signal })))
+      .catch(() => {});
+  }
+
+  async pause(): Promise<PausedProcess> {
+    const container = this.#engine.container.getById(this.#id);
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await container.pause();
+        break;
+      } catch (error) {
+        // The freezer fails if a health check starts at the same moment.
+        if (attempt === MOST_PAUSES || !/unable to freeze/.test(errorMessage(error)))
+          throw new LaunchError(`the container could not be paused: ${errorMessage(error)}`, { cause: error });
+      }
+    }
+    return {
+      resume: async () => {
+        if (await this.isPaused()) await container.unpause();
+      },
+    };
+  }
+
+  async isPaused(): Promise<boolean> {
+    const facts = await this.#inspect();
+    return facts?.State.Paused ?? false;
+  }
+
+  /** Detaches from the container, which continues. After that, `ended` never settles. */
+  leave(): void {
+    this.#left.abort();
+    this.stdin.destroy();
+  }
+
+  get id(): string {
+    return this.#id;
+  }
+
+  async #inspect() {
+    return this.#engine.container
+      .getById(this.#id)
+      .inspect()
+      .catch(() => undefined);
+  }
+
+  async #end(exit: Promise<{ StatusCode: number }>, stream: Readable, afterwards: Afterwards): Promise<BodyEnd> {
+    try {
+      const { StatusCode: code } = await exit;
+      await finished(stream, { writable: false, cleanup: true }).catch(() => {});
+      const facts = await this.#inspect();
+      if (afterwards === 'is removed')
+        await this.#engine.container
+          .getById(this.#id)
+          .remove({ force: true, v: true })
+          .catch(() => {});
+      const end = endOfExitCode(code);
+      const remark = 'out of memory: its limit is too low';
+      if (facts?.State.OOMKilled === true) return { ...end, remark };
+      // The engine can miss the kernel's notice when the container ends at the same moment.
+      const isSuspect = end.signal === 'SIGKILL' && !this.#wasSignalled && (facts?.HostConfig.Memory ?? 0) > 0;
+      return isSuspect ? { ...end, remark: `probably ${remark}` } : end;
+    } catch (error) {
+      if (this.#left.signal.aborted) return await new Promise<never>(() => {});
+      return { code: null, signal: null, remark: `lost: ${errorMessage(error)}` };
+    } finally {
+      this.stdin.destroy();
+      this.stdout.end();
+      this.stderr.end();
+    }
+  }
+}
+
+/** Does not wait. Servers report on their standard output that they are ready. */
+export const READY_BY_ITS_OUTPUT: WaitStrategy = {
+  waitUntilReady: () => Promise.resolve(),
+  withStartupTimeout: () => READY_BY_ITS_OUTPUT,
+  isStartupTimeoutSet: () => true,
+  getStartupTimeout: () => 0,
+};
+
+/** Starts a container of our image, and removes it on exit. See ContainerBody.start. */
+export function startOwnContainer(engine: Engine, plan: ContainerPlan): Promise<ContainerBody> {
+  return ContainerBody.start(engine, new OwnContainer(plan), { name: plan.name, afterwards: 'is removed' });
+}
+
+class OwnContainer extends GenericContainer {
+  constructor(plan: ContainerPlan) {
+    super(plan.image);
+    this.withName(plan.name)
+      .withLabels({ ...plan.labels })
+      .withCommand([...plan.words])
+      .withEnvironment({ ...plan.environment })
+      .withNetworkMode(plan.network)
+      .withDroppedCapabilities('ALL')
+      .withExtraHosts([{ host: plan.hostAlias, ipAddress: 'host-gateway' }])
+      .withTmpFs({ '/tmp': 'rw,mode=1777' })
+      .withWaitStrategy(READY_BY_ITS_OUTPUT);
+    if (plan.netAdmin) this.withAddedCapabilities('NET_ADMIN', 'NET_RAW');
+    const { cpus, memory } = plan.limits;
+    Object.assign(this.createOpts, {
+      // The engine closes the input when its client is gone for any reason. Then the server ends.
+      OpenStdin: true,
+      StdinOnce: true,
+      // The image's health check would take processor time from what is measured.
+      Healthcheck: { Test: ['NONE'] },
+      // withNetworkAliases would also leave the container in the default network.
+      NetworkingConfig: { EndpointsConfig: { [plan.network]: { Aliases: [plan.alias] } } },
+      ExposedPorts: Object.fromEntries(plan.ports.map(({ inside }) => [`${inside}/tcp`, {}])),
+    });
+    Object.assign(this.hostConfig, {
+      ReadonlyRootfs: true,
+      ...(plan.controlGroup !== undefined && { CgroupParent: plan.controlGroup }),
+      PortBindings: Object.fromEntries(
+        plan.ports.map(({ inside, outside }) => [`${inside}/tcp`, [{ HostIp: '127.0.0.1', HostPort: String(outside) }]]),
+      ),
+      ...(plan.volume !== undefined && { Mounts: [{ Type: 'volume', Source: plan.volume, Target: '/data' }] }),
+      ...(cpus !== undefined && { NanoCpus: Math.round(cpus * 1e9) }),
+      // No swap, because it would hide the effect of the limit.
+      ...(memory !== undefined && { Memory: memory, MemorySwap: memory }),
+    });
+  }
+}

@@ -1,0 +1,29 @@
+// Removes what one system of containers made in the Docker engine, and nothing else.
+
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { type Leftover, madeFor } from './docker-engine.ts';
+import type { MountCopies } from '../compose/mount-copies.ts';
+
+/**
+ * Never rejects: problems go to standard error.
+ * @param owner what `labelsOf` received
+ */
+export async function removeMadeFor(engine: ContainerRuntimeClient, owner: string, copies: MountCopies): Promise<void> {
+  const say = (problem: string): void =>
+    void process.stderr.write(`windtunnel: ${problem}; windtunnel doctor --clean removes it\n`);
+  const remove = async (some: readonly Leftover[]): Promise<void> => {
+    for (const each of some)
+      await each
+        .remove()
+        .catch((error: unknown) => say(`the ${each.kind} ${each.name} could not be removed: ${errorMessage(error)}`));
+  };
+  const made = await madeFor(engine, owner).catch((error: unknown) => {
+    say(`what the run made in the Docker engine could not be listed: ${errorMessage(error)}`);
+    return [];
+  });
+  await remove(made.filter(({ kind }) => kind !== 'image'));
+  const problem = await copies.remove(engine, [...new Set(made.flatMap(({ image }) => image ?? []))]);
+  if (problem !== undefined) process.stderr.write(`windtunnel: ${problem}\n`);
+  await remove(made.filter(({ kind }) => kind === 'image'));
+}

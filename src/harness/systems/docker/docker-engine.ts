@@ -1,0 +1,192 @@
+// The Docker engine, found as Testcontainers does (DOCKER_HOST, the socket, a rootless engine), and
+// our leftovers in it.
+
+import { hostname } from 'node:os';
+import { type ContainerRuntimeClient, getContainerRuntimeClient, ImageName } from 'testcontainers';
+import { systemClock } from '../../../runtime/clock.ts';
+import { isRunning, processNamespace, startTimeOf } from '../../../runtime/process-identity.ts';
+import { LaunchError } from '../running-system.ts';
+
+/** Label on everything that we create. Holds the cluster id. */
+const CLUSTER_LABEL = 'windtunnel.cluster';
+/** Label on everything that we create. Names the process that owns it and will remove it. */
+const HARNESS_LABEL = 'windtunnel.harness';
+/** Label on every image that the Dockerfile builds, including its build stage. */
+const IMAGE_LABEL = 'windtunnel.image';
+
+/** Label on a container whose image was built for its run alone. Holds the image's name. */
+export const BUILT_LABEL = 'windtunnel.built';
+
+/** Value of `IMAGE_LABEL` on the build stage. The final image has another value. */
+const BUILD_STAGE = 'build';
+
+const LONGEST_BUILD_MS = 15 * 60_000;
+
+/** Names that `imageOfCheckout` gives. */
+const BUILT_HERE = /^windtunnel:[0-9a-f]{12}$/;
+
+/** The reaper of Testcontainers, which cleans up after a process that is gone. */
+const RYUK = 'testcontainers/ryuk:0.14.0';
+
+/** @throws LaunchError if no engine answers */
+export async function dockerEngine(): Promise<ContainerRuntimeClient> {
+  const ryuk = process.env['RYUK_CONTAINER_IMAGE'] ?? RYUK;
+  // Testcontainers fails without the reaper's image. So the reaper is off until we find the image.
+  process.env['TESTCONTAINERS_RYUK_DISABLED'] ??= 'true';
+  let engine: ContainerRuntimeClient;
+  try {
+    engine = await getContainerRuntimeClient();
+  } catch (error) {
+    throw new LaunchError(
+      'no Docker engine answers: start one (on Debian: apt-get install docker.io, then dockerd), or say where it is with DOCKER_HOST',
+      { cause: error },
+    );
+  }
+  if (!chosenByUser && (await engine.image.exists(ImageName.fromString(ryuk))))
+    process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'false';
+  return engine;
+}
+
+/**
+ * Control group for our containers. Undefined leaves the choice to the engine.
+ *
+ * The driver "cgroupfs" puts all containers into one group with the processor share of a single
+ * process, so all nodes together would get as much as the harness alone. On two busy cores that
+ * meant a median of 89 ms and 11 to 29 % failed operations, against 33 ms and none with a group for
+ * each container. The driver "systemd" weighs all containers against all user processes, and takes
+ * no other group by its path.
+ */
+export async function controlGroupOf({ container: { dockerode } }: ContainerRuntimeClient): Promise<string | undefined> {
+  const { CgroupDriver: driver } = (await dockerode.info()) as { CgroupDriver?: string };
+  return driver === 'cgroupfs' ? '/' : undefined;
+}
+
+const chosenByUser = process.env['TESTCONTAINERS_RYUK_DISABLED'] !== undefined;
+
+export function labelsOf(clusterId: string): Record<string, string> {
+  return { [CLUSTER_LABEL]: clusterId, [HARNESS_LABEL]: thisHarness() };
+}
+
+export interface Leftover {
+  readonly kind: 'container' | 'network' | 'volume' | 'image';
+  readonly name: string;
+  /** Id of a container's image. */
+  readonly image?: string;
+  remove(): Promise<void>;
+}
+
+/**
+ * Images of other versions of this checkout, except any that a running build may need. Remove the
+ * containers among `leftovers` first, because their images are listed too.
+ */
+export async function oldImages(
+  { container: { dockerode } }: ContainerRuntimeClient,
+  current: string | undefined,
+): Promise<Leftover[]> {
+  const [images, containers] = await Promise.all([
+    dockerode.listImages({ filters: { label: [IMAGE_LABEL] } }),
+    dockerode.listContainers({ all: true }),
+  ]);
+  return images
+    .filter(({ Id: id, RepoTags: tags, Created: createdS }) => {
+      const names = (tags ?? []).filter((tag) => tag !== '<none>:<none>');
+      return (
+        (names.length > 0 || isOlderThanBuilds(createdS)) &&
+        names.every((name) => BUILT_HERE.test(name) && name !== current) &&
+        !containers.some((each) => each.ImageID === id && !isLeft(each))
+      );
+    })
+    .map(({ Id: id, RepoTags: tags }) => ({
+      kind: 'image',
+      name: tags?.find((tag) => BUILT_HERE.test(tag)) ?? id.slice('sha256:'.length, 19),
+      remove: async () => {
+        await dockerode.getImage(id).remove({ force: true });
+      },
+    }));
+}
+
+/** Leftovers of dead harnesses and failed builds, in a safe order for removal. */
+export function leftovers(engine: ContainerRuntimeClient): Promise<Leftover[]> {
+  return labelled(engine, isOfGone, isLeft);
+}
+
+/** What has the labels that `labelsOf(clusterId)` gives in this process. */
+export function madeFor(engine: ContainerRuntimeClient, clusterId: string): Promise<Leftover[]> {
+  const own = Object.entries(labelsOf(clusterId));
+  return labelled(engine, (labels) => own.every(([name, value]) => labels?.[name] === value));
+}
+
+/** What one process made. @param harness its `thisHarness()` */
+export function madeBy(engine: ContainerRuntimeClient, harness: string): Promise<Leftover[]> {
+  return labelled(engine, (labels) => labels?.[HARNESS_LABEL] === harness);
+}
+
+async function labelled(
+  { container: { dockerode } }: ContainerRuntimeClient,
+  isMeant: (labels: Readonly<Record<string, string>> | undefined) => boolean,
+  isMeantContainer = ({ Labels: labels }: ContainerInfo): boolean => isMeant(labels),
+): Promise<Leftover[]> {
+  const filters = { label: [HARNESS_LABEL] };
+  const [containers, networks, { Volumes: volumes }] = await Promise.all([
+    dockerode.listContainers({ all: true }),
+    dockerode.listNetworks({ filters }),
+    dockerode.listVolumes({ filters }),
+  ]);
+  const meant = containers.filter(isMeantContainer);
+  const built = new Set(meant.flatMap(({ Labels: labels }) => labels[BUILT_LABEL] ?? []));
+  const found = [
+    ...meant.map(({ Id: id, ImageID: image, Names: [name = id] }) => ({
+      kind: 'container' as const,
+      image,
+      name: name.replace(/^\//, ''),
+      remove: () => dockerode.getContainer(id).remove({ force: true, v: true }),
+    })),
+    ...networks
+      .filter(({ Labels: labels }) => isMeant(labels))
+      .map(({ Id: id, Name: name }) => ({ kind: 'network' as const, name, remove: () => dockerode.getNetwork(id).remove() })),
+    ...volumes
+      .filter(({ Labels: labels }) => isMeant(labels))
+      .map(({ Name: name }) => ({ kind: 'volume' as const, name, remove: () => dockerode.getVolume(name).remove() })),
+    // By name, because the user's image may be the same. Its layers stay as cache of later builds.
+    ...[...built].map((name) => ({
+      kind: 'image' as const,
+      name,
+      remove: () => dockerode.getImage(name).remove({ noprune: true }),
+    })),
+  ];
+  return found.map(({ remove, ...same }) => ({
+    ...same,
+    remove: async () => {
+      await remove();
+    },
+  }));
+}
+
+type ContainerInfo = Awaited<ReturnType<ContainerRuntimeClient['container']['dockerode']['listContainers']>>[number];
+
+/** Whether a container belongs to a dead harness or a failed build. */
+function isLeft({ Labels: labels, State: state, Created: createdS }: ContainerInfo): boolean {
+  const isOfBuild = labels[IMAGE_LABEL] === BUILD_STAGE && state === 'exited' && isOlderThanBuilds(createdS);
+  return isOfBuild || isOfGone(labels);
+}
+
+/** @param createdS wall time in seconds */
+function isOlderThanBuilds(createdS: number): boolean {
+  return systemClock.wallTime() - createdS * 1_000 > LONGEST_BUILD_MS;
+}
+
+function isOfGone(labels: Readonly<Record<string, string>> | undefined): boolean {
+  const harness = labels?.[HARNESS_LABEL];
+  return harness !== undefined && isGone(harness);
+}
+
+/** Includes the start time, because process ids are reused. */
+export function thisHarness(): string {
+  return [hostname(), process.pid, startTimeOf(process.pid) ?? 0, processNamespace()].join('/');
+}
+
+/** A harness on another host, or with other process ids, counts as running, because we cannot know. */
+function isGone(harness: string): boolean {
+  const [host, pid, start, namespace = processNamespace()] = harness.split('/');
+  return host === hostname() && namespace === processNamespace() && !isRunning(Number(pid), Number(start));
+}

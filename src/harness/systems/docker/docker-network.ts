@@ -1,0 +1,121 @@
+// The network of a cluster in containers, and faults at a node's connection to it.
+
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { ContainerControl, PacketFilter } from '../../faults/system-control.ts';
+import { LaunchError } from '../running-system.ts';
+
+type Engine = ContainerRuntimeClient;
+
+/** All traffic except a node's own loopback. */
+const CHAINS = [
+  { chain: 'INPUT', others: ['!', '-i', 'lo'] },
+  { chain: 'OUTPUT', others: ['!', '-o', 'lo'] },
+] as const;
+
+export class ContainerNetwork {
+  readonly name: string;
+  /** This machine's address in the network. Undefined if the engine runs elsewhere. */
+  readonly gateway: string | undefined;
+  readonly #engine: Engine;
+  #cannotDropPackets: string | undefined;
+
+  /** @throws LaunchError */
+  static async create(
+    engine: Engine,
+    name: string,
+    { labels, netAdmin }: { readonly labels: Record<string, string>; readonly netAdmin: boolean },
+  ): Promise<ContainerNetwork> {
+    const { dockerode } = engine.container;
+    try {
+      const network = await dockerode.createNetwork({ Name: name, Driver: 'bridge', Labels: labels, CheckDuplicate: true });
+      const { IPAM: { Config: [config] = [] } = {} } = (await network.inspect()) as {
+        IPAM?: { Config?: { Gateway?: string }[] };
+      };
+      return new ContainerNetwork(engine, name, config?.Gateway, netAdmin);
+    } catch (error) {
+      throw new LaunchError(
+        `the network ${name} could not be made: ${errorMessage(error)}; windtunnel doctor --clean removes what earlier runs left`,
+        { cause: error },
+      );
+    }
+  }
+
+  private constructor(engine: Engine, name: string, gateway: string | undefined, netAdmin: boolean) {
+    this.#engine = engine;
+    this.name = name;
+    this.gateway = gateway;
+    if (!netAdmin) this.#cannotDropPackets = 'NET_ADMIN was not granted (--net-admin)';
+  }
+
+  async tryPacketFilter(container: string): Promise<void> {
+    if (this.#cannotDropPackets !== undefined) return;
+    try {
+      await this.#iptables(container, ['-L', 'INPUT', '-n']);
+    } catch (error) {
+      this.#cannotDropPackets = errorMessage(error);
+    }
+  }
+
+  /** @param find the container of a node, while it runs */
+  control(find: (node: string) => string | undefined): ContainerControl {
+    const container = (node: string) => {
+      const id = find(node);
+      if (id === undefined) throw new LaunchError(`node ${node} is not running, so nothing can be done to its network`);
+      return id;
+    };
+    const network = () => this.#engine.container.dockerode.getNetwork(this.name);
+    return {
+      disconnect: async (node) => {
+        await network().disconnect({ Container: container(node), Force: true });
+      },
+      reconnect: async (node) => {
+        await network().connect({ Container: container(node), EndpointConfig: { Aliases: [node] } });
+      },
+      isConnected: async (node) => {
+        const { NetworkSettings: settings } = await this.#engine.container.getById(container(node)).inspect();
+        return Object.hasOwn(settings.Networks, this.name);
+      },
+      cannotDropPackets: this.#cannotDropPackets,
+      dropPackets: (node, share) => this.#dropPackets(container(node), share),
+    };
+  }
+
+  /** Resolves with the problem, if any. */
+  async remove(): Promise<string | undefined> {
+    try {
+      await this.#engine.container.dockerode.getNetwork(this.name).remove();
+      return undefined;
+    } catch (error) {
+      return `the network ${this.name} could not be removed: ${errorMessage(error)}`;
+    }
+  }
+
+  async #dropPackets(container: string, share: number): Promise<PacketFilter> {
+    const atRandom = share < 1 ? ['-m', 'statistic', '--mode', 'random', '--probability', String(share)] : [];
+    const rules = CHAINS.map(({ chain, others }) => ({ chain, words: [...others, ...atRandom, '-j', 'DROP'] }));
+    const lift = async () => {
+      for (const { chain, words } of rules) await this.#iptables(container, ['-D', chain, ...words]);
+    };
+    for (const { chain, words } of rules) await this.#iptables(container, ['-I', chain, ...words]);
+    return {
+      dropped: async () => {
+        const counts = await Promise.all(CHAINS.map(({ chain }) => this.#iptables(container, ['-nvxL', chain, '1'])));
+        // The rule's line begins with its packet count.
+        return counts.reduce((sum, line) => sum + Number(/^\s*(\d+)/.exec(line)?.[1] ?? 0), 0);
+      },
+      lift,
+    };
+  }
+
+  /** @throws LaunchError with the output of iptables */
+  async #iptables(container: string, words: readonly string[]): Promise<string> {
+    const { exitCode, output } = await this.#engine.container.exec(
+      this.#engine.container.getById(container),
+      ['iptables', '-w', ...words],
+      { user: 'root' },
+    );
+    if (exitCode === 0) return output;
+    throw new LaunchError(`iptables ${words.join(' ')} failed in the container: ${output.trim()}`);
+  }
+}

@@ -1,0 +1,63 @@
+import { z } from 'zod';
+import { options, text } from '../../options/options.ts';
+import { lacksOfLocalProcesses, launchedNodes, NO_PACKET_DELAY, type SystemKind } from '../system-kind.ts';
+import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-nodes.ts';
+
+export interface EtcdOptions {
+  /** 1 to 9. Default 3. */
+  readonly nodes?: number;
+  /** Whether traffic goes through links, which network faults need. Default true. */
+  readonly links?: boolean;
+  /** Path or name of the program. Default 'etcd', looked up on PATH. */
+  readonly binary?: string;
+}
+
+export interface Etcd extends EtcdOptions {
+  readonly kind: 'etcd';
+}
+
+/**
+ * An etcd v3 cluster with etcd's own defaults, started for the run. It supports every checked
+ * workload except those in SQL.
+ */
+export function etcd(system: EtcdOptions = {}): Etcd {
+  return { ...system, kind: 'etcd' };
+}
+
+interface ValidEtcd extends LinkedNodes {
+  readonly kind: 'etcd';
+  readonly binary: string;
+}
+
+const NO_CONTAINERS = 'needs nodes in containers (--target docker), not etcd';
+
+export const etcdKind: SystemKind<ValidEtcd> = {
+  describes: 'system',
+  kind: 'etcd',
+  summary: "an etcd v3 cluster with etcd's own defaults, as processes",
+  schema: options({ kind: z.literal('etcd'), ...LINKED, binary: text('a program').default('etcd') }),
+  facts: (system) => ({
+    ...alikeNodes(system, 'etcd'),
+    name: 'etcd',
+    isLaunched: true,
+    lacks: {
+      ...lacksLinks(system),
+      ...lacksOfLocalProcesses(),
+      'data-folder':
+        'is not available with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
+      clock: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set',
+      disk: 'is not available with etcd: it needs a Windtunnel node, whose log can be delayed or made to fail',
+      containers: NO_CONTAINERS,
+      'packet-filter': NO_CONTAINERS,
+      'packet-delay': NO_PACKET_DELAY,
+    },
+    speaks: 'etcd',
+    hasOurNodes: false,
+    hasTablesToWarmUp: true,
+    needs: [`etcd (${system.binary})`],
+  }),
+  async launch(system, context) {
+    const { launchEtcd } = await import('./launch.ts');
+    return launchedNodes(await launchEtcd({ ...context, ...launchedWithLinks(system, context), binary: system.binary }));
+  },
+};

@@ -1,0 +1,171 @@
+// Starts a cluster of etcd servers as processes on loopback, with the defaults of etcd.
+//
+// All peers of an etcd server dial the same URL, so links cannot have one address per pair. But
+// etcd uses the proxy in HTTP_PROXY, which may be a SOCKS 5 proxy. Each server gets its own proxy,
+// which thereby knows the caller, and the request names the target. Go uses no proxy for loopback,
+// so the peer URLs contain addresses reserved for documentation (RFC 5737), which nobody needs to
+// have.
+
+import { join } from 'node:path';
+import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
+import { EtcdEndpoint } from '../../etcd/etcd-api.ts';
+import { CLIENT } from '../../links/rule.ts';
+import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
+import { type Cluster, type ClusterEvent, LaunchError } from '../running-system.ts';
+import { EtcdProcess, findEtcd } from './member.ts';
+import { EtcdRoles } from './roles.ts';
+import {
+  launchOnFreePorts,
+  LINKS_LISTEN,
+  LocalCluster,
+  type LocalClusterOptions,
+  startedOrStopped,
+} from '../members/launched-system.ts';
+
+export interface EtcdClusterOptions extends LocalClusterOptions {
+  /** Contains a folder for each server. */
+  readonly dataFolder: string;
+  /** Path, or a name to look up on PATH. */
+  readonly binary: string;
+}
+
+/**
+ * Resolves when every server has joined and answers.
+ * @throws LaunchError; then nothing is left running
+ */
+export function launchEtcd(options: EtcdClusterOptions): Promise<Cluster> {
+  const binary = findEtcd(options.binary);
+  return launchOnFreePorts(options.nodes * 2, options.random, (ports) => {
+    const cluster = new EtcdCluster({ ...options, binary }, ports);
+    return startedOrStopped(cluster, () => cluster.start());
+  });
+}
+
+/** host:port each, as the server listens and as its peers dial it. */
+interface Addresses {
+  readonly id: string;
+  readonly client: string;
+  readonly peer: string;
+  readonly advertisedPeer: string;
+}
+
+class EtcdCluster extends LocalCluster<EtcdProcess> {
+  readonly #options: EtcdClusterOptions;
+  readonly #direct: readonly Addresses[];
+  readonly #endpoints: ReadonlyMap<string, EtcdEndpoint>;
+  #roles: EtcdRoles | undefined;
+
+  constructor(options: EtcdClusterOptions, ports: readonly number[]) {
+    super(options.clock);
+    this.#options = options;
+    this.#direct = Array.from({ length: options.nodes }, (_, at) => {
+      const peer = `127.0.0.1:${ports[options.nodes + at]}`;
+      const advertisedPeer = options.links ? `192.0.2.${at + 1}:2380` : peer;
+      return { id: `n${at + 1}`, client: `127.0.0.1:${ports[at]}`, peer, advertisedPeer };
+    });
+    this.#endpoints = new Map(this.#direct.map(({ id, client }) => [id, new EtcdEndpoint(client, options.clock)]));
+  }
+
+  async start(): Promise<void> {
+    const { links } = this.#options;
+    const ways = links
+      ? await this.#waysThroughLinks(links.seed)
+      : this.#direct.map(({ client }) => ({ client, proxy: undefined }));
+    this.nodes = this.#direct.map(({ id, client: directEndpoint }, at) => {
+      const endpoint = ways[at]?.client ?? directEndpoint;
+      // etcd serves HTTP (its metrics, its JSON API) on the same port.
+      return { id, endpoint, httpEndpoint: endpoint, directEndpoint, directHttpEndpoint: directEndpoint };
+    });
+    this.processes = new Map(this.#direct.map((node, at) => [node.id, this.#server(node, ways[at]?.proxy)]));
+    this.#roles = new EtcdRoles({
+      endpoints: this.#endpoints,
+      clock: this.clock,
+      onEvent: (event) => this.handle(event),
+    });
+    await this.startProcesses();
+  }
+
+  wipe(node: string): Promise<string> {
+    return notEtcd(`the data of ${node} cannot be deleted: etcd has no way back for a member that forgot its votes`);
+  }
+
+  waitForRejoin(node: string): Promise<void> {
+    return notEtcd(`${node} cannot be waited for: no etcd server was wiped`);
+  }
+
+  inject(node: string, { inject }: Injection): Promise<InjectionReport> {
+    return notEtcd(`${inject} cannot be injected into ${node}: that needs a Windtunnel node`);
+  }
+
+  override async stop(): Promise<void> {
+    await this.#roles?.stop();
+    // Uses SIGKILL: on SIGTERM a leader waits a long time for a successor, but all are stopping.
+    await Promise.all(
+      [...this.processes.values()].map((server) =>
+        server.resume().then(
+          () => server.kill(),
+          () => server.kill(),
+        ),
+      ),
+    );
+    await super.stop();
+    for (const endpoint of this.#endpoints.values()) endpoint.close();
+  }
+
+  protected override handle(event: ClusterEvent): void {
+    if (event.type === 'exited') this.#roles?.forget(event.node);
+    super.handle(event);
+  }
+
+  /** Gives each server a link from the clients and a proxy for its outgoing connections. */
+  async #waysThroughLinks(seed: number): Promise<{ readonly client: string; readonly proxy: string }[]> {
+    const clients = this.#direct.map(({ id, client }): LinkPlan => ({
+      from: CLIENT,
+      to: id,
+      listen: LINKS_LISTEN,
+      upstream: client,
+    }));
+    const proxies = this.#direct.map(({ id }): SocksPlan => ({
+      from: id,
+      listen: LINKS_LISTEN,
+      routes: this.#direct
+        .filter((peer) => peer.id !== id)
+        .map((peer) => ({ to: peer.id, address: peer.advertisedPeer, upstream: peer.peer })),
+    }));
+    const addresses = await this.openLinks([...clients, ...proxies], seed, this.#options);
+    return this.#direct.map((_, at) => ({
+      client: addresses[at] as string,
+      proxy: addresses[clients.length + at] as string,
+    }));
+  }
+
+  #server({ id, client, peer, advertisedPeer }: Addresses, proxy: string | undefined): EtcdProcess {
+    const { binary, clusterId, dataFolder, logFolder } = this.#options;
+    const advertisedClient = this.nodes.find((node) => node.id === id)?.endpoint ?? client;
+    return new EtcdProcess({
+      id,
+      binary,
+      arguments: [
+        `--name=${id}`,
+        `--data-dir=${join(dataFolder, id)}`,
+        `--listen-client-urls=http://${client}`,
+        `--advertise-client-urls=http://${advertisedClient}`,
+        `--listen-peer-urls=http://${peer}`,
+        `--initial-advertise-peer-urls=http://${advertisedPeer}`,
+        `--initial-cluster=${this.#direct.map((node) => `${node.id}=http://${node.advertisedPeer}`).join(',')}`,
+        `--initial-cluster-token=${clusterId}`,
+        '--logger=zap',
+        '--log-outputs=stderr',
+      ],
+      proxy,
+      endpoint: this.#endpoints.get(id) as EtcdEndpoint,
+      logFile: join(logFolder, `${id}.log`),
+      clock: this.clock,
+      onEvent: (event) => this.handle(event),
+    });
+  }
+}
+
+function notEtcd(problem: string): Promise<never> {
+  return Promise.reject(new LaunchError(problem));
+}

@@ -1,0 +1,81 @@
+// One etcd server as a child process. etcd prints no events, so etcd-roles.ts asks for its role.
+
+import { sleep } from '../../../runtime/clock.ts';
+import type { EtcdEndpoint } from '../../etcd/etcd-api.ts';
+import { LaunchError } from '../running-system.ts';
+import { findProgram } from '../members/find-program.ts';
+import { type BodyEnd, ChildBody, endingOf, type ServerBody } from '../members/server-body.ts';
+import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
+
+export interface EtcdProcessOptions extends ServerProcessOptions {
+  readonly binary: string;
+  readonly arguments: readonly string[];
+  /** host:port of the SOCKS 5 proxy for connections to peers. Undefined: no proxy. */
+  readonly proxy: string | undefined;
+  /** Direct endpoint of this server, which bypasses the links. */
+  readonly endpoint: EtcdEndpoint;
+}
+
+/**
+ * Kills etcd, even a paused one, when standard input closes. etcd itself ignores that event. The
+ * watcher is a child of the process that becomes etcd, so process id, signals and exit code are
+ * etcd's own.
+ */
+const WITH_GUARD = 'exec 3<&0; (exec >/dev/null 2>&1; cat <&3; kill -KILL $$) & exec "$0" "$@" 3<&- </dev/null';
+
+/** Environment variables that control whether a Go program uses a proxy. */
+const PROXY_VARIABLES = ['HTTP_PROXY', 'http_proxy', 'HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy', 'REQUEST_METHOD'];
+
+const STATUS_TIMEOUT_MS = 1_000;
+const ASK_AGAIN_MS = 50;
+
+export class EtcdProcess extends ServerProcess {
+  readonly #options: EtcdProcessOptions;
+  #closed = false;
+
+  constructor(options: EtcdProcessOptions) {
+    super(options);
+    this.#options = options;
+  }
+
+  protected embody(): Promise<ServerBody> {
+    const { binary, arguments: words, proxy } = this.#options;
+    this.#closed = false;
+    const own = Object.keys(process.env).filter((name) => name.startsWith('ETCD_'));
+    const without = Object.fromEntries([...PROXY_VARIABLES, ...own].map((name) => [name, undefined]));
+    const environment = { ...process.env, ...without, ...(proxy !== undefined && { HTTP_PROXY: `socks5://${proxy}` }) };
+    const command = { program: '/bin/sh', words: ['-c', WITH_GUARD, binary, ...words], environment };
+    return Promise.resolve(new ChildBody(command, this.clock));
+  }
+
+  /** etcd answers only as part of a cluster that has a leader. */
+  protected async serves(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        await this.#options.endpoint.status({ timeoutMs: STATUS_TIMEOUT_MS, signal });
+        return;
+      } catch {
+        await sleep(this.clock, ASK_AGAIN_MS, signal).catch(() => {});
+      }
+    }
+  }
+
+  protected hear(line: string): void {
+    if (line.includes('"closed etcd server"')) this.#closed = true;
+  }
+
+  /** After an orderly shutdown, etcd ends itself with the signal that asked for it. */
+  protected ending(end: BodyEnd): string {
+    return end.signal === 'SIGTERM' && this.#closed ? 'in good order, by SIGTERM' : endingOf(end);
+  }
+}
+
+/** Finds a program as a shell does: a name with a '/' is a path. @throws LaunchError */
+export function findEtcd(binary: string, path = process.env['PATH'] ?? ''): string {
+  const found = findProgram(binary, path, '.');
+  if (found !== undefined) return found;
+  const where = binary.includes('/') ? `there is no program ${binary}` : `there is no program '${binary}' on PATH`;
+  throw new LaunchError(
+    `${where}: install etcd (Debian and Ubuntu: apt-get install etcd-server), or name the program with --target etcd=PATH`,
+  );
+}

@@ -1,0 +1,160 @@
+// One member of a system that already runs.
+
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { known } from '../../../runtime/assert.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { sleep } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { ExternalMember, MemberControl } from './options.ts';
+import { LaunchError } from '../running-system.ts';
+import { FoundProcess, isNewerThan, pidIn, startForGood } from './found-process.ts';
+import { Readiness } from '../services/readiness.ts';
+import type { BodyEnd, ServerBody } from '../members/server-body.ts';
+import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
+
+export interface FoundMemberOptions extends Omit<ServerProcessOptions, 'id' | 'startTimeoutMs'> {
+  readonly member: ExternalMember;
+  readonly control: MemberControl;
+  /** Working directory of the commands in `start`. */
+  readonly folder: string;
+  /** Defined if members are containers. */
+  readonly engine: ContainerRuntimeClient | undefined;
+}
+
+const START_TIMEOUT_MS = 30_000;
+const ASK_AGAIN_MS = 20;
+
+export class FoundMember extends ServerProcess {
+  readonly #options: FoundMemberOptions;
+  readonly #bodies: (ServerBody & { leave(): void })[] = [];
+  #pid: number | undefined;
+  #isRemovedAtExit = false;
+
+  constructor(options: FoundMemberOptions) {
+    super({ ...options, id: options.member.name, startTimeoutMs: START_TIMEOUT_MS });
+    this.#options = options;
+  }
+
+  /** Refuses if the member would not come back. */
+  override async kill(): Promise<string> {
+    this.#refuseLastingEnd();
+    return super.kill();
+  }
+
+  /** Refuses if the member would not come back. */
+  override async stop(withAll?: boolean): Promise<string> {
+    this.#refuseLastingEnd();
+    return super.stop(withAll);
+  }
+
+  #refuseLastingEnd(): void {
+    const { control } = this.#options;
+    if (control.kind === 'process' && typeof control.process === 'number' && control.start === undefined)
+      throw new LaunchError(
+        `${this.id} is not killed, because nothing says how it starts again: name the file with its process id, or a program in \`start\``,
+      );
+    if (this.#isRemovedAtExit)
+      throw new LaunchError(`${this.id} is not killed, because the engine would remove its container: start it without --rm`);
+  }
+
+  async leave(): Promise<string | undefined> {
+    let problem: string | undefined;
+    try {
+      await this.resume();
+      const wasFound = this.#bodies.length > 0;
+      if (wasFound && this.input === undefined) await this.start();
+    } catch (error) {
+      problem = `${this.id} could not be left running: ${errorMessage(error)}`;
+    }
+    for (const body of this.#bodies.splice(0)) body.leave();
+    await this.closeLog();
+    return problem;
+  }
+
+  protected async embody(): Promise<ServerBody> {
+    const body = await this.#find();
+    this.#bodies.push(body);
+    return body;
+  }
+
+  /** Checks only restarted members. If a member is down from the start, the load will show it. */
+  protected async serves(signal: AbortSignal): Promise<void> {
+    if (this.#bodies.length === 1) return;
+    await new Readiness('tcp', { endpoint: this.#options.member.address }, this.clock).wait(signal);
+  }
+
+  /** Does nothing: the harness does not own the member. */
+  protected override abandon(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  protected hear(): void {}
+
+  protected ending(end: BodyEnd): string {
+    return this.endingOfOthers(end);
+  }
+
+  protected override problem(_lastWords: string, end?: BodyEnd): string {
+    const { member, logFile } = this.#options;
+    if (end)
+      return `${this.id} ended soon after it was started; see ${logFile}. A program that ends when the member runs, as systemctl does, needs the file with the member's process id in \`processes\``;
+    return `${this.id} was started again, but nothing listens on ${member.address} after ${formatDuration(START_TIMEOUT_MS)}; see ${logFile}`;
+  }
+
+  async #find(): Promise<ServerBody & { leave(): void }> {
+    const { control, engine } = this.#options;
+    if (control.kind === 'container') {
+      // Imported late, because Testcontainers takes half a second to load.
+      const { ContainerBody } = await import('../docker/docker-body.ts');
+      const client = known(engine, 'there is an engine where there are containers');
+      if (this.#bodies.length === 0) await this.#examine(client, control.container);
+      return ContainerBody.join(client, control.container);
+    }
+    const before = this.#pid;
+    this.#pid = before === undefined ? this.#firstPid(control) : await this.#nextPid(control, before);
+    return new FoundProcess(this.#pid, this.clock);
+  }
+
+  /** @throws LaunchError unless the container runs, because joining would start it */
+  async #examine(engine: ContainerRuntimeClient, container: string): Promise<void> {
+    const { State: state, HostConfig: config } = await engine.container
+      .getById(container)
+      .inspect()
+      .catch((error: unknown) => {
+        throw new LaunchError(`${this.id}: the container ${container} was not found: ${errorMessage(error)}`, { cause: error });
+      });
+    if (!state.Running || state.Paused)
+      throw new LaunchError(`${this.id}: the container ${container} does not run (${state.Status})`);
+    this.#isRemovedAtExit = config.AutoRemove === true;
+  }
+
+  #firstPid({ process: given }: ProcessControl): number {
+    const pid = typeof given === 'number' ? given : pidIn(given);
+    if (pid === undefined) throw new LaunchError(`${this.id}: there is no process id in ${given}: is it running?`);
+    if (typeof given === 'string' && isNewerThan(given, pid, this.clock))
+      throw new LaunchError(
+        `${this.id}: ${given} is older than the process ${pid} that it names, so that is another program: is it running?`,
+      );
+    return pid;
+  }
+
+  /** Waits for the process that replaces a killed one. */
+  async #nextPid({ process: given, start }: ProcessControl, before: number): Promise<number> {
+    const { folder, logFile } = this.#options;
+    const started = start && startForGood(start, { folder, logFile });
+    if (typeof given === 'number') return started?.pid ?? before;
+    const deadlineMs = this.clock.now() + START_TIMEOUT_MS;
+    for (;;) {
+      const pid = pidIn(given);
+      if (pid !== undefined && pid !== before) return pid;
+      if (started?.problem !== undefined) throw started.problem;
+      if (this.clock.now() > deadlineMs)
+        throw new LaunchError(
+          `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: nothing has started it again`,
+        );
+      await sleep(this.clock, ASK_AGAIN_MS);
+    }
+  }
+}
+
+type ProcessControl = Extract<MemberControl, { kind: 'process' }>;

@@ -1,0 +1,138 @@
+// A process that somebody else started, as the body of a server.
+
+import { spawn } from 'node:child_process';
+import { closeSync, openSync, statSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
+import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+import { LaunchError } from '../running-system.ts';
+import { sayCut } from '../members/log-file.ts';
+import { killFamily, membersOfFamily } from '../members/process-family.ts';
+import { isStopped, type PausedProcess, pauseProcess } from '../members/process-pause.ts';
+import type { BodyEnd, ServerBody, StopSignal } from '../members/server-body.ts';
+
+/** We must poll, because only the parent is notified when a process exits. */
+const LOOK_EVERY_MS = 10;
+
+export class FoundProcess implements ServerBody {
+  readonly stdin = new PassThrough();
+  /** These stay empty: the process writes elsewhere. */
+  readonly stdout = new PassThrough();
+  readonly stderr = new PassThrough();
+  readonly ended: Promise<BodyEnd>;
+  readonly #pid: number;
+  readonly #startTime: number;
+  readonly #clock: Clock;
+  readonly #left = new AbortController();
+  #signal: string | null = null;
+
+  /** @throws LaunchError if there is no such process, or if we descend from it */
+  constructor(pid: number, clock: Clock) {
+    this.#pid = pid;
+    this.#clock = clock;
+    this.#startTime = startTimeOf(pid) ?? 0;
+    if (!isRunning(pid, this.#startTime)) throw new LaunchError(`there is no process ${pid}`);
+    if (membersOfFamily({ root: pid }).includes(process.pid))
+      throw new LaunchError(`process ${pid} has started this run, which would be killed and paused with it`);
+    this.ended = this.#end();
+  }
+
+  kill(signal: StopSignal | 'SIGKILL'): void {
+    if (!this.#isThere) return;
+    this.#signal = signal;
+    if (signal === 'SIGKILL') killFamily({ root: this.#pid });
+    else process.kill(this.#pid, signal);
+  }
+
+  pause(): Promise<PausedProcess> {
+    return pauseProcess({ root: this.#pid }, this.#clock);
+  }
+
+  isPaused(): Promise<boolean> {
+    return Promise.resolve(this.#isThere && isStopped(this.#pid));
+  }
+
+  /** Stops watching. After that, `ended` never settles. */
+  leave(): void {
+    this.#left.abort();
+  }
+
+  get #isThere(): boolean {
+    return isRunning(this.#pid, this.#startTime);
+  }
+
+  async #end(): Promise<BodyEnd> {
+    while (this.#isThere) {
+      await sleep(this.#clock, LOOK_EVERY_MS, this.#left.signal).catch(() => {});
+      if (this.#left.signal.aborted) return new Promise<never>(() => {});
+    }
+    this.stdout.end();
+    this.stderr.end();
+    return { code: null, signal: this.#signal };
+  }
+}
+
+/** Reads a PID file. Undefined if it contains no process id. */
+export function pidIn(file: string): number | undefined {
+  try {
+    const pid = Number(/^\s*(\d+)/.exec(readSavedTextSync(file))?.[1]);
+    return pid > 1 ? pid : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Allows for coarse file times and small steps of the clock. */
+const SLACK_MS = 5_000;
+/** Linux reports start times in hundredths of a second. */
+const TICK_MS = 10;
+
+/** Whether a process began after its PID file was written. Then its id was reused. Linux only. */
+export function isNewerThan(file: string, pid: number, clock: Clock): boolean {
+  const [theirs, ours] = [startTimeOf(pid), startTimeOf(process.pid)];
+  if (theirs === undefined || ours === undefined) return false;
+  const startedWallMs = clock.wallTime() - process.uptime() * 1_000 + (theirs - ours) * TICK_MS;
+  return startedWallMs > statSync(file).mtimeMs + SLACK_MS;
+}
+
+export interface StartedForGood {
+  /** Undefined if the program did not start. */
+  readonly pid: number | undefined;
+  /** Reason why the program did not start or failed, if any. */
+  readonly problem: LaunchError | undefined;
+}
+
+/** Starts a program that outlives this process. @param logFile receives its output */
+export function startForGood(
+  words: readonly string[],
+  { folder, logFile }: { readonly folder: string; readonly logFile: string },
+): StartedForGood {
+  const log = outputTo(logFile);
+  const child = spawn(words[0] as string, words.slice(1), { cwd: folder, stdio: ['ignore', log, log], detached: true });
+  if (log !== 'ignore') closeSync(log);
+  child.unref();
+  let problem: LaunchError | undefined;
+  const command = `'${words.join(' ')}'`;
+  child.once('error', ({ message }) => (problem = new LaunchError(`${command} could not be started: ${message}`)));
+  child.once('exit', (code, signal) => {
+    if (code !== 0) problem = new LaunchError(`${command} ended with ${signal ?? `exit code ${code}`}; see ${logFile}`);
+  });
+  return {
+    pid: child.pid,
+    get problem() {
+      return problem;
+    },
+  };
+}
+
+/** A full disk must not keep a killed member down. */
+function outputTo(logFile: string): number | 'ignore' {
+  try {
+    return openSync(logFile, 'a');
+  } catch (error) {
+    sayCut(`the log ${logFile} cannot be written (${errorMessage(error)})`);
+    return 'ignore';
+  }
+}

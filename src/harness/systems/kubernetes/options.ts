@@ -1,0 +1,67 @@
+// Options for workloads of a Kubernetes cluster.
+
+import { z } from 'zod';
+import { integer, matching, options, text, trueOrFalse } from '../../options/options.ts';
+import { serviceName } from '../services/options.ts';
+
+export interface KubernetesService {
+  /** Labels that only this service's pods have in the namespace, such as { app: 'api' }. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** Number of pods, 1 to 100. Default 1. */
+  readonly count?: number;
+  /**
+   * host:port of an ingress or node port that the load reaches. Agents in the cluster use the name
+   * of the Service, such as 'api.shop:8080'. Default: the load uses absolute URLs.
+   */
+  readonly address?: string;
+}
+
+export interface KubernetesOptions {
+  /** Context in the kubeconfig. Default: the current one. */
+  readonly context?: string;
+  /** Default: the namespace of the context. */
+  readonly namespace?: string;
+  /** Services by name. Requests by path go to the last one. */
+  readonly services: Readonly<Record<string, KubernetesService>>;
+  /** Whether the cluster has Chaos Mesh, which can cut off and slow pods. Default false. */
+  readonly chaosMesh?: boolean;
+}
+
+export interface Kubernetes extends KubernetesOptions {
+  readonly kind: 'kubernetes';
+}
+
+/** Workloads that run in a Kubernetes cluster and stay there. Faults can kill their pods. */
+export function kubernetes(system: KubernetesOptions): Kubernetes {
+  return { ...system, kind: 'kubernetes' };
+}
+
+const LABELS = "must be labels such as { app: 'api' }";
+
+const service = options(
+  {
+    labels: z.record(z.string(), z.string(LABELS), LABELS).refine((labels) => Object.keys(labels).length > 0, LABELS),
+    count: integer(1, 100).default(1),
+    address: matching(/^.+:\d+$/, "an address such as 'api.shop:8080'").optional(),
+  },
+  "a service such as { labels: { app: 'api' } }",
+);
+
+export const kubernetesSchema = options({
+  kind: z.literal('kubernetes'),
+  context: text('the name of a context').optional(),
+  namespace: text('the name of a namespace').optional(),
+  services: z
+    .record(serviceName(), service, "must be an object such as { api: { labels: { app: 'api' } } }")
+    .refine((services) => Object.keys(services).length > 0, 'must have at least one service'),
+  chaosMesh: trueOrFalse().default(false),
+});
+
+export type ValidKubernetes = z.output<typeof kubernetesSchema>;
+
+/** Members of each service: 'postgres', or 'api-1' and 'api-2'. */
+export function podMembers({ services }: ValidKubernetes): { readonly id: string; readonly service: string }[] {
+  return Object.entries(services).flatMap(([name, { count }]) =>
+    Array.from({ length: count }, (_, at) => ({ id: count === 1 ? name : `${name}-${at + 1}`, service: name })),
+  );
+}

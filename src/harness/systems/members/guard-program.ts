@@ -1,0 +1,47 @@
+// Runs beside the harness. When its standard input closes, for whatever reason, it kills what the
+// harness started and removes what it made in the Docker engine. Other programs do not notice
+// that the harness is gone.
+
+import { createInterface } from 'node:readline';
+import { startTimeOf } from '../../../runtime/process-identity.ts';
+import { type Family, killFamily } from './process-family.ts';
+
+interface GuardedFamily extends Family {
+  /** Start time of the first process. A later process with the same id is left alone. */
+  readonly startTime: number;
+}
+
+/** One line of input. */
+export type Guarded =
+  | GuardedFamily
+  /** The first process of a family has ended, so its id may go to another program. */
+  | { readonly ended: number }
+  /** The harness may have made something in the Docker engine. See `thisHarness`. */
+  | { readonly harness: string }
+  /** The harness is exiting cleanly, so only process families may be left. */
+  | { readonly closed: true };
+
+// The harness handles Ctrl-C and the end of a session.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
+
+let families: GuardedFamily[] = [];
+let harness: string | undefined;
+let isClosed = false;
+for await (const line of createInterface({ input: process.stdin })) {
+  const guarded = JSON.parse(line) as Guarded;
+  if ('harness' in guarded) harness = guarded.harness;
+  else if ('ended' in guarded)
+    families = families.map((each) => (each.root === guarded.ended ? { ...each, root: undefined } : each));
+  else if ('closed' in guarded) isClosed = true;
+  else families.push(guarded);
+}
+for (const { root, mark, startTime } of families) {
+  const now = root && startTimeOf(root);
+  // The id may belong to another program by now.
+  const isOther = now !== undefined && now !== startTime;
+  killFamily({ root: isOther ? undefined : root, mark });
+}
+if (harness !== undefined && !isClosed) {
+  const { dockerEngine, madeBy } = await import('../docker/docker-engine.ts');
+  for (const each of await madeBy(await dockerEngine(), harness)) await each.remove().catch(() => {});
+}

@@ -1,0 +1,55 @@
+// Makes sure that programs end with the harness, even if it is killed.
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { entryPoint } from '../../../runtime/entry-point.ts';
+import { startTimeOf } from '../../../runtime/process-identity.ts';
+import type { Guarded } from './guard-program.ts';
+import type { Family } from './process-family.ts';
+
+export class Guard {
+  readonly #process: ChildProcess;
+
+  constructor() {
+    const program = fileURLToPath(entryPoint(new URL('./guard-program.ts', import.meta.url), import.meta.url));
+    // Detached, because the harness's process group may be killed.
+    this.#process = spawn(process.execPath, [program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
+    this.#process.stdin?.on('error', () => {});
+  }
+
+  /**
+   * Resolves when it is certain that the family will die with this process.
+   * @param ended resolves when its first process is gone. From then on, only the mark counts.
+   */
+  watch(family: Family & { readonly root: number }, ended: Promise<unknown>): Promise<void> {
+    const { root } = family;
+    void ended.then(() => this.#tell({ ended: root })).catch(() => {});
+    return this.#tell({ ...family, startTime: startTimeOf(root) ?? 0 });
+  }
+
+  /** Kills the processes with this value of `MARK` when this process ends. */
+  watchMark(mark: string): Promise<void> {
+    return this.#tell({ mark, startTime: 0 });
+  }
+
+  /** If this process is killed, removes what it made in the engine. @param harness `thisHarness()` */
+  watchEngine(harness: string): Promise<void> {
+    return this.#tell({ harness });
+  }
+
+  /** Kills all remaining families. */
+  close(): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#process.exitCode !== null || this.#process.signalCode !== null) return resolve();
+      this.#process.once('close', () => resolve());
+      // The harness itself has cleaned up the engine.
+      this.#process.stdin?.end(`${JSON.stringify({ closed: true } satisfies Guarded)}\n`);
+    });
+  }
+
+  #tell(guarded: Guarded): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#process.stdin?.write(`${JSON.stringify(guarded)}\n`, (error) => (error ? reject(error) : resolve()));
+    });
+  }
+}

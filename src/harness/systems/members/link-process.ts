@@ -1,0 +1,47 @@
+import type { Clock } from '../../../runtime/clock.ts';
+import { RemoteLinks } from '../../links/remote-links.ts';
+import { LogFile } from './log-file.ts';
+import { readLines } from './output-lines.ts';
+import { endingOf, type ServerBody } from './server-body.ts';
+
+const STOP_TIMEOUT_MS = 5_000;
+
+export interface LinkProcessOptions {
+  /** Runs `windtunnel links`, which ends when its standard input closes. */
+  readonly body: ServerBody;
+  /** Receives the error output. */
+  readonly logFile: string;
+  readonly clock: Clock;
+  /** Called if the link process exits unexpectedly, which stops all traffic. */
+  readonly onDeath: (how: string) => void;
+}
+
+export class LinkProcess {
+  readonly control: RemoteLinks;
+  readonly #body: ServerBody;
+  readonly #clock: Clock;
+  readonly #ended: Promise<void>;
+  #stopping = false;
+
+  /** If the process did not start, the first command fails with LinkError. */
+  constructor({ body, logFile, clock, onDeath }: LinkProcessOptions) {
+    this.#clock = clock;
+    this.#body = body;
+    const log = new LogFile(logFile);
+    const logged = readLines(body.stderr, (line) => log.write(line)).then(() => log.close());
+    this.control = new RemoteLinks(body.stdout, body.stdin);
+    this.#ended = body.ended.then((end) => {
+      if (!this.#stopping) onDeath(endingOf(end));
+      return logged;
+    });
+  }
+
+  /** Closes every connection through the links. Never rejects. */
+  async stop(): Promise<void> {
+    this.#stopping = true;
+    this.#body.stdin.end();
+    const cancel = this.#clock.schedule(STOP_TIMEOUT_MS, () => this.#body.kill('SIGKILL'));
+    await this.#ended;
+    cancel();
+  }
+}

@@ -1,0 +1,119 @@
+// The log of a program. It never throws and never grows without end: it is cut, with a note.
+// Secrets are hidden, because logs lie beside results that people share.
+
+import { type FileHandle, mkdir, open } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+
+export interface LogFileOptions {
+  /** Receives a sentence, once, when the log is cut. Default: `sayCut`. */
+  readonly onCut?: (note: string) => void;
+  /** Bytes that this log may add to the file before it is cut. Default 100 MiB. */
+  readonly mostBytes?: number;
+  /** Whether to replace what the file has. Default: append. */
+  readonly replaces?: boolean;
+}
+
+/** Also bounds the memory of lines that wait for a slow disk. */
+const MOST_BYTES = 100 << 20;
+/** Characters of the latest lines that follow the cut. They say why a program ended. */
+const KEPT_END = 65_536;
+/** Bytes that a log gives back to a full disk, so that the result of the run finds room. */
+const ROOM_BYTES = 16 << 20;
+
+export function sayCut(note: string): void {
+  process.stderr.write(`windtunnel: ${note}\n`);
+}
+
+export class LogFile {
+  readonly #path: string;
+  readonly #onCut: (note: string) => void;
+  readonly #mostBytes: number;
+  #file: FileHandle | undefined;
+  /** Size of the file when it was opened. Those bytes are never given back. */
+  #foundBytes = 0;
+  #acceptedBytes = 0;
+  #waiting = '';
+  #writing: Promise<void>;
+  /** Why the log is cut, if it is. */
+  #reason: string | undefined;
+  #end = '';
+
+  /** Makes the file and its folder. */
+  constructor(path: string, { onCut = sayCut, mostBytes = MOST_BYTES, replaces = false }: LogFileOptions = {}) {
+    this.#path = path;
+    this.#onCut = onCut;
+    this.#mostBytes = mostBytes;
+    this.#writing = this.#open(replaces).catch((error: unknown) => this.#fail(error));
+  }
+
+  write(line: string): void {
+    const text = `${line}\n`;
+    if (this.#reason === undefined) {
+      this.#acceptedBytes += Buffer.byteLength(text);
+      if (this.#acceptedBytes <= this.#mostBytes) return this.#queue(text);
+      this.#cut(`it has reached ${this.#mostBytes.toLocaleString('en-US')} bytes`);
+      this.#queue(this.#mark);
+    }
+    this.#end += text;
+    if (this.#end.length > 2 * KEPT_END) this.#end = lastLinesOf(this.#end);
+  }
+
+  /** Adds the last lines to a log that was cut, if there is room. Never rejects. */
+  async close(): Promise<void> {
+    await this.#writing;
+    const file = this.#file;
+    this.#file = undefined;
+    await file?.appendFile(hideSecrets(lastLinesOf(this.#end))).catch(() => {});
+    await file?.close().catch(() => {});
+  }
+
+  get #mark(): string {
+    return `[windtunnel: log cut here, because ${this.#reason}. Its last lines follow when it is closed.]\n`;
+  }
+
+  async #open(replaces: boolean): Promise<void> {
+    await mkdir(dirname(this.#path), { recursive: true });
+    this.#file = await open(this.#path, 'a');
+    if (replaces) await this.#file.truncate(0);
+    this.#foundBytes = (await this.#file.stat()).size;
+  }
+
+  #queue(text: string): void {
+    if (this.#waiting === '') this.#writing = this.#writing.then(() => this.#flush());
+    this.#waiting += text;
+  }
+
+  async #flush(): Promise<void> {
+    const text = this.#waiting;
+    this.#waiting = '';
+    if (text !== '') await this.#file?.appendFile(hideSecrets(text)).catch((error: unknown) => this.#fail(error, text));
+  }
+
+  async #fail(cause: unknown, unwritten = ''): Promise<void> {
+    this.#end = lastLinesOf(`${unwritten}${this.#waiting}${this.#end}`);
+    this.#waiting = '';
+    this.#cut(`it cannot be written (${errorMessage(cause)})`);
+    await this.#giveRoom().catch(() => {});
+  }
+
+  async #giveRoom(): Promise<void> {
+    const file = this.#file;
+    if (file === undefined) return;
+    const { size } = await file.stat();
+    const ownBytes = Math.max(0, size - this.#foundBytes);
+    await file.truncate(size - Math.min(ROOM_BYTES, Math.floor(ownBytes * 0.9)));
+    await file.appendFile(`\n${this.#mark}`);
+  }
+
+  #cut(reason: string): void {
+    if (this.#reason === undefined) this.#onCut(`the log ${this.#path} is cut, because ${reason}`);
+    this.#reason = reason;
+  }
+}
+
+/** Keeps whole lines, because half a secret would not be recognised. */
+function lastLinesOf(text: string): string {
+  return text.length <= KEPT_END ? text : text.slice(text.indexOf('\n', text.length - KEPT_END) + 1);
+}

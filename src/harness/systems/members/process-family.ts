@@ -1,0 +1,138 @@
+// All processes of a program. A signal to the process group would miss some: PostgreSQL, for one,
+// gives each of its processes its own session.
+
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { assert } from '../../../runtime/assert.ts';
+
+/** Environment variable that marks a member's processes, even those that left their parents. */
+export const MARK = 'WINDTUNNEL_MEMBER';
+
+export interface Family {
+  /** Id of the first process, > 1. Undefined if only the mark is known. */
+  readonly root?: number | undefined;
+  /** Value of `MARK` in the environment, if any. */
+  readonly mark?: string | undefined;
+}
+
+interface Process {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+}
+
+/** Limit on scans, ample even for a program that forks while it is being stopped. */
+const MOST_ROUNDS = 50;
+/** Limit on reads of one environment. They are a millisecond apart. */
+const MOST_READS = 500;
+
+/** Ids of the first process, its descendants, its process group, and all that carry the mark. */
+export function membersOfFamily({ root, mark }: Family): number[] {
+  const all = processes();
+  const found = new Set<number>();
+  const add = (pid: number) => {
+    if (found.has(pid)) return;
+    found.add(pid);
+    for (const child of all) if (child.parent === pid) add(child.pid);
+  };
+  // Kernel processes have group 0. In a container, so do processes from outside.
+  assert(root === undefined || root > 1, `a family begins with a process of ours, not with ${root}`);
+  for (const { pid, group } of all)
+    if (pid === root || group === root || (mark !== undefined && !found.has(pid) && carries(pid, mark))) add(pid);
+  return [...found];
+}
+
+export function childrenOf(parent: number): number[] {
+  return processes().flatMap((each) => (each.parent === parent ? [each.pid] : []));
+}
+
+/**
+ * Stops every process of a family. Looks again until there is no new one, because running processes
+ * may start others.
+ * @param before called with each id before that process is stopped
+ */
+export function freeze(family: Family, before: (pid: number) => void = () => {}): number[] {
+  const frozen = new Set<number>();
+  for (let round = 0; round < MOST_ROUNDS; round++) {
+    const others = membersOfFamily(family).filter((pid) => !frozen.has(pid));
+    if (others.length === 0) break;
+    for (const pid of others) {
+      before(pid);
+      signal(pid, 'SIGSTOP');
+      frozen.add(pid);
+    }
+  }
+  return [...frozen];
+}
+
+export function killFamily(family: Family): void {
+  for (const pid of freeze(family)) signal(pid, 'SIGKILL');
+}
+
+/** Does nothing if the process is gone. */
+export function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+  }
+}
+
+function processes(): Process[] {
+  return process.platform === 'linux' ? fromProc() : fromPs();
+}
+
+function fromProc(): Process[] {
+  return readdirSync('/proc').flatMap((name) => {
+    if (!/^\d+$/.test(name)) return [];
+    try {
+      const [state, parent, group] = statOf(Number(name));
+      // A zombie has ended, but its parent has not reaped it yet.
+      return state === 'Z' || state === 'X' ? [] : [{ pid: Number(name), parent: Number(parent), group: Number(group) }];
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** The fields of proc_pid_stat(5) from the third on. @throws if the process is gone */
+function statOf(pid: number): string[] {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  // The second field, the program's name in parentheses, may hold anything.
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+function fromPs(): Process[] {
+  const lines = execFileSync('ps', ['-A', '-o', 'pid=,ppid=,pgid='], { encoding: 'utf8' }).trim().split('\n');
+  return lines.map((line) => {
+    const [pid = 0, parent = 0, group = 0] = line.trim().split(/\s+/).map(Number);
+    return { pid, parent, group };
+  });
+}
+
+/** Always false outside Linux, because only Linux exposes a process's environment. */
+function carries(pid: number, mark: string): boolean {
+  try {
+    for (let attempt = 0; attempt < MOST_READS; attempt++) {
+      const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
+      if (environment.split('\0').includes(`${MARK}=${mark}`)) return true;
+      if (isWhole(environment, pid)) return false;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+    }
+  } catch {
+    // The process is gone, or belongs to another user.
+  }
+  return false;
+}
+
+/** While a process is inside execve(2), Linux shows only a part of its environment, or nothing. */
+function isWhole(environment: string, pid: number): boolean {
+  const stat = statOf(pid);
+  const field = (number: number) => Number(stat[number - 3]);
+  const [memoryBytes, codeStart, environmentBytes] = [field(23), field(26), field(51) - field(50)];
+  // Kernel threads and zombies have no memory.
+  if (memoryBytes === 0) return true;
+  // A new program gets the address of its code after its environment.
+  if (environment === '' && codeStart === 0) return false;
+  return environment.length >= environmentBytes;
+}

@@ -1,0 +1,88 @@
+// Freezes processes so that they continue if the harness dies. A frozen process notices nothing,
+// not even the end of its parent.
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { isRunning } from '../../../runtime/process-identity.ts';
+import { LaunchError } from '../running-system.ts';
+import { childrenOf, type Family, freeze } from './process-family.ts';
+
+const PATIENCE_MS = 5_000;
+
+export interface PausedProcess {
+  resume(): Promise<void>;
+}
+
+/** Reads process ids, and resumes those processes when its input closes. */
+const GUARD = 'while read -r pid; do pids="$pids $pid"; done; kill -CONT $pids';
+
+/**
+ * Starts a shell in its own session. It resumes the added processes when its input closes: `resume`
+ * does that, and so does the death of this process.
+ */
+export function startResumeGuard(): PausedProcess & { readonly add: (pid: number) => void } {
+  const guard = spawn('/bin/sh', ['-c', GUARD], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+  guard.stdin.on('error', () => {});
+  const guarded = ended(guard);
+  return {
+    add: (pid) => void guard.stdin.write(`${pid}\n`),
+    resume() {
+      guard.stdin.end();
+      return guarded;
+    },
+  };
+}
+
+/** Stops a process and its descendants. @throws LaunchError if they do not stop */
+export async function pauseProcess(family: Family, clock: Clock): Promise<PausedProcess> {
+  const guard = startResumeGuard();
+  const paused = freeze(family, guard.add);
+  const running = () => paused.filter((pid) => isRunning(pid, 0) && !isStopped(pid));
+  const resume = async () => {
+    await guard.resume();
+    await until(clock, () => !paused.some(isStopped), `process ${family.root} did not go on after SIGCONT`);
+  };
+  try {
+    await until(clock, () => running().length === 0, `process ${family.root} did not stop after SIGSTOP`);
+  } catch (error) {
+    await resume();
+    throw error;
+  }
+  return { resume };
+}
+
+/**
+ * Reads the state described in proc_pid_stat(5). False if /proc cannot be read. After vfork(2), a
+ * process waits in state D until its child runs a program. While that child is stopped, the parent
+ * stays in D and never shows T.
+ */
+export function isStopped(pid: number): boolean {
+  const state = stateOf(pid);
+  return state === 'T' || (state === 'D' && childrenOf(pid).some((child) => stateOf(child) === 'T'));
+}
+
+function stateOf(pid: number): string | undefined {
+  try {
+    const line = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    // The second field, the program's name in parentheses, may hold anything.
+    return line[line.lastIndexOf(')') + 2];
+  } catch {
+    return undefined;
+  }
+}
+
+function ended(child: ChildProcess): Promise<void> {
+  return new Promise((resolve) => {
+    child.once('error', () => resolve());
+    child.once('close', () => resolve());
+  });
+}
+
+async function until(clock: Clock, holds: () => boolean, otherwise: string): Promise<void> {
+  const deadlineMs = clock.now() + PATIENCE_MS;
+  while (!holds()) {
+    if (clock.now() > deadlineMs) throw new LaunchError(otherwise);
+    await sleep(clock, 2);
+  }
+}

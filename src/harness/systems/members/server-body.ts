@@ -1,0 +1,158 @@
+// A body runs a server from start to exit: a process here, a container in docker-body.ts.
+
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
+import type { Clock } from '../../../runtime/clock.ts';
+import { LaunchError } from '../running-system.ts';
+import { type Family, killFamily } from './process-family.ts';
+import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
+import { windtunnelProgram } from './windtunnel-program.ts';
+
+export type StopSignal = 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
+
+export interface ServerBody {
+  /** When it closes, the server knows that its harness is gone. */
+  readonly stdin: Writable;
+  readonly stdout: Readable;
+  readonly stderr: Readable;
+  /** Resolves when the server is gone and all its output has arrived. */
+  readonly ended: Promise<BodyEnd>;
+  /** Does nothing if the server is gone. */
+  kill(signal: StopSignal | 'SIGKILL'): void;
+  /** Freezes the server, which continues if the harness dies. @throws LaunchError */
+  pause(): Promise<PausedProcess>;
+  isPaused(): Promise<boolean>;
+}
+
+export interface BodyEnd {
+  readonly code: number | null;
+  readonly signal: string | null;
+  /** Extra detail, such as a failed start or a lack of memory. */
+  readonly remark?: string;
+}
+
+export interface ChildCommand {
+  readonly program: string;
+  readonly words: readonly string[];
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  /** Default: that of this process. */
+  readonly folder?: string | undefined;
+  /** Default: that of this process. */
+  readonly user?: { readonly uid: number; readonly gid: number } | undefined;
+  /**
+   * Value of `MARK` in the environment. Then pauses and SIGKILL also reach all descendants, and
+   * none outlives the child. Default: signals reach only the child.
+   */
+  readonly mark?: string | undefined;
+}
+
+/** How long the outputs of a process may stay open after its end. */
+const LAST_OUTPUT_MS = 2_000;
+
+export class ChildBody implements ServerBody {
+  readonly ended: Promise<BodyEnd>;
+  readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
+  readonly #clock: Clock;
+  readonly #mark: string | undefined;
+  #isGone = false;
+
+  /** If the process cannot be started, `ended` resolves at once. */
+  constructor({ program, words, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
+    this.#clock = clock;
+    this.#mark = mark;
+    const child = spawn(program, words, {
+      stdio: ['pipe', 'pipe', 'pipe'],
+      env: environment,
+      cwd: folder,
+      ...user,
+      // Ctrl-C in a terminal reaches the whole process group. The harness decides what stops.
+      detached: true,
+    });
+    this.#child = child;
+    child.stdin.on('error', () => {});
+    if (mark !== undefined) child.once('exit', () => this.#endDescendants());
+    this.ended = new Promise<BodyEnd>((settle) => {
+      child.once('error', ({ message }) => settle({ code: null, signal: null, remark: `could not be started: ${message}` }));
+      child.once('close', (code, signal) => settle({ code, signal }));
+    }).finally(() => {
+      this.#isGone = true;
+      // The guard that watches this input is no longer needed.
+      child.stdin.destroy();
+    });
+  }
+
+  get stdin(): Writable {
+    return this.#child.stdin;
+  }
+
+  get stdout(): Readable {
+    return this.#child.stdout;
+  }
+
+  get stderr(): Readable {
+    return this.#child.stderr;
+  }
+
+  get pid(): number | undefined {
+    return this.#isGone ? undefined : this.#child.pid;
+  }
+
+  kill(signal: StopSignal | 'SIGKILL'): void {
+    if (signal === 'SIGKILL' && this.#mark !== undefined && this.pid !== undefined) killFamily(this.#family(this.pid));
+    else this.#child.kill(signal);
+  }
+
+  pause(): Promise<PausedProcess> {
+    if (this.pid === undefined) return Promise.reject(new LaunchError('a process that is gone cannot be paused'));
+    return pauseProcess(this.#family(this.pid), this.#clock);
+  }
+
+  isPaused(): Promise<boolean> {
+    return Promise.resolve(this.pid !== undefined && isStopped(this.pid));
+  }
+
+  /** Descendants would keep the outputs open, and `ended` would wait for them. */
+  #endDescendants(): void {
+    const child = this.#child;
+    killFamily({ root: child.pid, mark: this.#mark });
+    // We cannot find a descendant that has left its group and cleared its environment.
+    const cancel = this.#clock.schedule(LAST_OUTPUT_MS, () => {
+      child.stdout.destroy();
+      child.stderr.destroy();
+    });
+    child.once('close', cancel);
+  }
+
+  #family(root: number): Family {
+    return { root, mark: this.#mark };
+  }
+}
+
+/**
+ * @param environment added to our own
+ * @param program bin/windtunnel.js, perhaps of another checkout
+ */
+export function windtunnelBody(
+  words: readonly string[],
+  clock: Clock,
+  environment: Readonly<Record<string, string>> = {},
+  program = windtunnelProgram(),
+): ChildBody {
+  const command = { program: process.execPath, words: [program, ...words] };
+  return new ChildBody({ ...command, environment: { ...process.env, ...environment } }, clock);
+}
+
+/** A process killed by a signal has exit code 128 plus the signal's number. */
+const SIGNALS: Readonly<Record<number, string>> = { 2: 'SIGINT', 6: 'SIGABRT', 9: 'SIGKILL', 11: 'SIGSEGV', 15: 'SIGTERM' };
+
+/** Infers the signal from the exit code, which is all that a container reports. */
+export function endOfExitCode(code: number): BodyEnd {
+  const signal = SIGNALS[code - 128];
+  return signal === undefined ? { code, signal: null } : { code: null, signal };
+}
+
+export function endingOf({ code, signal, remark }: BodyEnd): string {
+  if (code === null && signal === null) return remark ?? 'for a reason that is not known';
+  const how = signal ?? `exit code ${code}`;
+  return remark === undefined ? how : `${how}, ${remark}`;
+}

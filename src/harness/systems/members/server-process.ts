@@ -1,0 +1,238 @@
+// One server of a cluster across its restarts. The subclass knows the kind of server, and the body
+// whether it is a process or a container.
+
+import type { Writable } from 'node:stream';
+import type { Clock } from '../../../runtime/clock.ts';
+import { type ClusterEvent, LaunchError } from '../running-system.ts';
+import { LogFile, sayCut } from './log-file.ts';
+import { LastLines, readLines } from './output-lines.ts';
+import type { PausedProcess } from './process-pause.ts';
+import { type BodyEnd, endingOf, type ServerBody, type StopSignal } from './server-body.ts';
+
+export interface ServerProcessOptions {
+  readonly id: string;
+  /** Receives all output, across restarts. */
+  readonly logFile: string;
+  readonly clock: Clock;
+  readonly onEvent: (event: ClusterEvent) => void;
+  /** Default 20 s. */
+  readonly startTimeoutMs?: number;
+  /** Default SIGTERM. */
+  readonly stopSignal?: StopSignal;
+  /** Time between `stopSignal` and SIGKILL. Default 5 s. */
+  readonly stopTimeoutMs?: number;
+}
+
+const START_TIMEOUT_MS = 20_000;
+const STOP_TIMEOUT_MS = 5_000;
+
+export abstract class ServerProcess {
+  readonly id: string;
+  readonly #options: ServerProcessOptions;
+  readonly #log: LogFile;
+  /** Defined from the moment the body is being made. */
+  #life: Promise<ServerBody> | undefined;
+  #body: ServerBody | undefined;
+  #exited: Promise<string> = Promise.resolve('never started');
+  protected exitExpected = false;
+  #pause: PausedProcess | undefined;
+  #lastWords = new LastLines();
+
+  constructor(options: ServerProcessOptions) {
+    this.id = options.id;
+    this.#options = options;
+    const onCut = (note: string): void => {
+      sayCut(note);
+      this.emit({ type: 'log-cut', note });
+    };
+    this.#log = new LogFile(options.logFile, { onCut });
+  }
+
+  /** Starts the server, which must exit when standard input closes. Rejects with LaunchError. */
+  protected abstract embody(): Promise<ServerBody>;
+
+  /** Resolves when a new server is ready. It need not settle once `signal` is aborted. */
+  protected abstract serves(signal: AbortSignal): Promise<void>;
+
+  /** Receives every line of output. */
+  protected abstract hear(line: string): void;
+
+  protected abstract ending(end: BodyEnd): string;
+
+  /** For third-party programs. Many do not handle `stopSignal`, so that counts as a clean exit. */
+  protected endingOfOthers(end: BodyEnd): string {
+    const isAsked = this.exitExpected && end.signal === (this.#options.stopSignal ?? 'SIGTERM');
+    return isAsked ? `in good order, by ${end.signal}` : endingOf(end);
+  }
+
+  /** Handles a server that started but did not become ready. */
+  protected async abandon(): Promise<void> {
+    await this.kill();
+  }
+
+  protected onExit(_how: string): void {}
+
+  /** Whether a line of standard output may explain a failed start. */
+  protected explains(_line: string): boolean {
+    return false;
+  }
+
+  /** Describes a failed start. @param end undefined if the server still runs */
+  protected problem(lastWords: string, end?: BodyEnd): string {
+    return end
+      ? `node ${this.id} ended before it listened (${this.ending(end)}): ${lastWords}`
+      : `node ${this.id} did not listen within ${this.#startTimeoutMs} ms: ${lastWords}`;
+  }
+
+  protected log(line: string): void {
+    this.#log.write(line);
+  }
+
+  get #startTimeoutMs(): number {
+    return this.#options.startTimeoutMs ?? START_TIMEOUT_MS;
+  }
+
+  /** Undefined while the server does not run. */
+  protected get input(): Writable | undefined {
+    return this.#body?.stdin;
+  }
+
+  protected get clock(): Clock {
+    return this.#options.clock;
+  }
+
+  /** Resolves when the server is ready. @throws LaunchError with its last output */
+  async start(): Promise<void> {
+    if (this.#life) throw new LaunchError(`node ${this.id} is running already`);
+    this.exitExpected = false;
+    this.#lastWords = new LastLines();
+    this.#life = this.embody();
+    let body: ServerBody;
+    try {
+      body = await this.#life;
+    } catch (error) {
+      this.#life = undefined;
+      throw error;
+    }
+    this.#body = body;
+    const { promise: failed, reject: fail } = Promise.withResolvers<never>();
+    // Prevents an unhandled rejection when the server ends after its start.
+    failed.catch(() => {});
+    const heard = this.#listenTo(body);
+    // The last lines may arrive after the end, and explain it.
+    const ended = body.ended.then(async (end) => {
+      await heard;
+      return end;
+    });
+    this.#exited = ended.then((end) => this.ending(end));
+    void ended.then((end) => {
+      const how = this.ending(end);
+      this.#life = undefined;
+      this.#body = undefined;
+      this.emit({ type: 'exited', expected: this.exitExpected, how });
+      this.onExit(how);
+      fail(new LaunchError(this.problem(this.#words, end)));
+    });
+    const over = new AbortController();
+    const cancel = this.clock.schedule(this.#startTimeoutMs, () => fail(new LaunchError(this.problem(this.#words))));
+    try {
+      await Promise.race([this.serves(over.signal), failed]);
+      this.emit({ type: 'started' });
+    } catch (error) {
+      await this.abandon();
+      throw error;
+    } finally {
+      cancel();
+      over.abort();
+    }
+  }
+
+  /** Freezes the server. @throws LaunchError */
+  async pause(): Promise<void> {
+    if (this.#pause) throw new LaunchError(`node ${this.id} is paused already`);
+    if (!this.#body) throw new LaunchError(`node ${this.id} is not running, so it cannot be paused`);
+    this.#pause = await this.#body.pause();
+  }
+
+  /** Does nothing if the server is not paused. */
+  async resume(): Promise<void> {
+    const pause = this.#pause;
+    this.#pause = undefined;
+    await pause?.resume();
+  }
+
+  async isPaused(): Promise<boolean> {
+    return (await this.#body?.isPaused()) ?? false;
+  }
+
+  /** Sends SIGKILL. Resolves with how the server ended. */
+  async kill(): Promise<string> {
+    this.exitExpected = true;
+    await this.#made();
+    this.#body?.kill('SIGKILL');
+    return this.#exited;
+  }
+
+  /** Resolves with how the server ended. */
+  get ended(): Promise<string> {
+    return this.#exited;
+  }
+
+  protected endWithAll(body: ServerBody): void {
+    body.kill(this.#options.stopSignal ?? 'SIGTERM');
+  }
+
+  /**
+   * Asks the server to end, and kills it after `stopTimeoutMs`. Resolves with how it ended.
+   * @param withAll whether the whole cluster ends
+   */
+  async stop(withAll = false): Promise<string> {
+    this.exitExpected = true;
+    await this.#made();
+    // A stopped process does not react to the signal.
+    await this.resume().catch(() => {});
+    const { stopSignal = 'SIGTERM', stopTimeoutMs = STOP_TIMEOUT_MS } = this.#options;
+    if (this.#body && withAll) this.endWithAll(this.#body);
+    else this.#body?.kill(stopSignal);
+    const cancel = this.clock.schedule(stopTimeoutMs, () => this.#body?.kill('SIGKILL'));
+    const how = await this.#exited;
+    cancel();
+    return how;
+  }
+
+  /** Call it after the last `stop`. */
+  closeLog(): Promise<void> {
+    return this.#log.close();
+  }
+
+  protected emit(
+    event:
+      | { type: 'started' }
+      | { type: 'wiped' }
+      | { type: 'log-cut'; note: string }
+      | { type: 'exited'; expected: boolean; how: string },
+  ): void {
+    this.#options.onEvent({ ...event, node: this.id, wallMs: this.clock.wallTime() });
+  }
+
+  /** A body that is still being made cannot be signalled. */
+  async #made(): Promise<void> {
+    await this.#life?.catch(() => {});
+  }
+
+  async #listenTo({ stdout, stderr }: ServerBody): Promise<void> {
+    const keep = (line: string, mayExplain: boolean): void => {
+      if (mayExplain) this.#lastWords.add(line);
+      this.log(line);
+      this.hear(line);
+    };
+    await Promise.all([
+      readLines(stdout, (line) => keep(line, this.explains(line))),
+      readLines(stderr, (line) => keep(line, true)),
+    ]);
+  }
+
+  get #words(): string {
+    return this.#lastWords.text || 'it printed nothing';
+  }
+}

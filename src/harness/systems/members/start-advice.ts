@@ -1,0 +1,23 @@
+import type { ServiceDefinition } from '../processes/options.ts';
+import type { BodyEnd } from './server-body.ts';
+
+export interface FailedStart {
+  /** Undefined if the program runs but is not ready. */
+  readonly end: BodyEnd | undefined;
+  readonly lastWords: string;
+  readonly port: number;
+  readonly service: Pick<ServiceDefinition, 'ready' | 'user'>;
+}
+
+/** A sentence with a leading space, or '' if the output says enough. */
+export function adviceFor({ end, lastWords, port, service }: FailedStart): string {
+  if (end === undefined) {
+    return service.ready === 'tcp'
+      ? ` It must listen on the port that it is given (${port}), which is in PORT and in what its functions get; for a program that listens nowhere there is ready: 'started'.`
+      : '';
+  }
+  if (/\broot\b/.test(lastWords) && process.getuid?.() === 0 && service.user === undefined)
+    return " If it refuses to run as root, name another user: { user: 'nobody' }.";
+  if (end.code === 0) return ' A member stays in the foreground: if it went into the background by itself, tell it not to.';
+  return '';
+}

@@ -1,0 +1,54 @@
+// Environment variables for tracing in a system's processes, without the harness's own name.
+
+import { NODE_SERVICE } from '../../../telemetry/resource.ts';
+
+/** Where members other than Windtunnel's nodes send all their spans. */
+export interface TraceReceiverAddresses {
+  readonly receiver: string;
+  /** Also listens at another address of this machine. Resolves with the URL there. */
+  receiverAt(host: string): Promise<string>;
+}
+
+/** Passes on the user's resource attributes, such as the deployment environment. */
+function identityOf(service: string): Readonly<Record<string, string>> {
+  const attributes = process.env['OTEL_RESOURCE_ATTRIBUTES'];
+  return { OTEL_SERVICE_NAME: service, ...(attributes !== undefined && { OTEL_RESOURCE_ATTRIBUTES: attributes }) };
+}
+
+/** Our nodes get everything else as arguments. */
+export function nodeEnvironment(): Readonly<Record<string, string>> {
+  return identityOf(NODE_SERVICE);
+}
+
+/**
+ * For any OpenTelemetry SDK. All requests are recorded, because a slow one shows only at its end.
+ * The load asks for few of them. The short delay is for traces that are assembled during the load.
+ */
+export function tracingEnvironment(service: string, receiver: string): Readonly<Record<string, string>> {
+  return {
+    ...identityOf(service),
+    OTEL_TRACES_EXPORTER: 'otlp',
+    OTEL_EXPORTER_OTLP_ENDPOINT: receiver.replace(/\/v1\/traces$/, ''),
+    OTEL_EXPORTER_OTLP_PROTOCOL: 'http/protobuf',
+    OTEL_TRACES_SAMPLER: 'always_on',
+    OTEL_BSP_SCHEDULE_DELAY: '500',
+    OTEL_METRICS_EXPORTER: 'none',
+    OTEL_LOGS_EXPORTER: 'none',
+  };
+}
+
+/**
+ * Variables that override ours, or would keep spans from our receiver. Headers are among them,
+ * because they hold the credentials of another collector.
+ */
+const MISDIRECTING =
+  /^OTEL_(SDK_DISABLED$|(EXPERIMENTAL_)?CONFIG_FILE$|PROPAGATORS$|TRACES_|BSP_|EXPORTER_(JAEGER|ZIPKIN|OTLP(?!_METRICS_|_LOGS_))_)/;
+
+/**
+ * Returns what a member inherits from the harness's environment.
+ * @param ours variables that the harness sets for the member
+ */
+export function inheritedEnvironment(inherited: NodeJS.ProcessEnv, ours: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
+  if (ours['OTEL_EXPORTER_OTLP_ENDPOINT'] === undefined) return inherited;
+  return Object.fromEntries(Object.entries(inherited).filter(([name]) => !MISDIRECTING.test(name)));
+}

@@ -1,0 +1,15 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { LaunchError } from '../running-system.ts';
+
+/** Path of our bin/windtunnel.js. Sources and dist/ lie at different depths. @throws LaunchError */
+export function windtunnelProgram(): string {
+  let folder = dirname(fileURLToPath(import.meta.url));
+  while (!existsSync(join(folder, 'bin', 'windtunnel.js'))) {
+    const parent = dirname(folder);
+    if (parent === folder) throw new LaunchError('bin/windtunnel.js is missing from this installation');
+    folder = parent;
+  }
+  return join(folder, 'bin', 'windtunnel.js');
+}

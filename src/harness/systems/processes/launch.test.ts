@@ -1,0 +1,165 @@
+import { spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { systemClock } from '../../../runtime/clock.ts';
+import { freshSeed, Random } from '../../../runtime/random.ts';
+import { processes, processesSchema, type Service } from './options.ts';
+import type { Cluster } from '../running-system.ts';
+import { membersOfFamily } from '../members/process-family.ts';
+import { launchSystem } from './launch.ts';
+import { systemContract } from '../testing/system-contract.ts';
+
+const PATIENCE = { timeout: 30_000, interval: 20 };
+const PROGRAM = join(import.meta.dirname, 'testing', 'member-program.ts');
+const command = [process.execPath, PROGRAM];
+
+function systemOf(services: Readonly<Record<string, Service>>) {
+  return processesSchema.parse(processes(services));
+}
+
+function left(clusterId: string, members: readonly string[]): string[] {
+  return members.flatMap((member) => membersOfFamily({ mark: `${process.pid}-${clusterId}/${member}` }).map(String));
+}
+
+systemContract('processes', {
+  launch: (options) =>
+    launchSystem({
+      ...options,
+      folder: import.meta.dirname,
+      system: systemOf({
+        store: {
+          command,
+          prepare: ({ data }) => writeFileSync(join(data, 'value'), 'fresh'),
+          env: ({ data }) => ({ DATA: data }),
+          ready: { http: '/healthz' },
+        },
+        front: {
+          count: 2,
+          command,
+          env: ({ address }) => ({ PEER: address('store') }),
+          role: ({ index }) => Promise.resolve(index === 0 ? 'leader' : 'follower'),
+        },
+      }),
+    }),
+  remains: (clusterId) => Promise.resolve(left(clusterId, ['store', 'front-1', 'front-2'])),
+});
+
+describe('a system of programs', () => {
+  let folder: string;
+  let system: Cluster | undefined;
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'windtunnel-programs-'));
+  });
+  afterEach(async () => {
+    await system?.stop();
+    system = undefined;
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  const launch = async (services: Readonly<Record<string, Service>>) => {
+    system = await launchSystem({
+      system: systemOf(services),
+      clusterId: 'programs',
+      folder,
+      dataFolder: folder,
+      logFolder: join(folder, 'logs'),
+      clock: systemClock,
+      random: new Random(freshSeed()),
+      traceReceiver: 'http://127.0.0.1:4318/v1/traces',
+    });
+    return system;
+  };
+  const problem = (service: Service) =>
+    launch({ api: service }).then(
+      () => 'it started',
+      (error: Error) => error.message,
+    );
+
+  test('members know their ports, their service and where spans go', async () => {
+    const { nodes } = await launch({ api: { command, ports: ['peer'], env: ({ ports }) => ({ PEER_PORT: ports['peer'] }) } });
+    const [api] = nodes;
+    const answer = (await (await fetch(`http://${api?.endpoint}/environment`)).json()) as Record<string, string>;
+    expect(`127.0.0.1:${answer['PORT']}`).toBe(api?.directEndpoint);
+    expect(Number(answer['PEER_PORT'])).toBeGreaterThan(0);
+    expect(answer).toMatchObject({
+      OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:4318',
+      OTEL_EXPORTER_OTLP_PROTOCOL: 'http/protobuf',
+      OTEL_SERVICE_NAME: 'api',
+    });
+  });
+
+  test('one that ends early is told with its last lines, and nothing is left', async () => {
+    const message = await problem({ command: ['sh', '-c', 'setsid sleep 600 & echo no license; exit 3'] });
+    expect(message).toContain('api ended before it was ready (exit code 3)');
+    expect(message).toContain('  no license');
+    expect(left('programs', ['api'])).toEqual([]);
+  });
+
+  test('its end is noticed even if a process that we cannot find keeps its output open', async () => {
+    const hidden = `env -i setsid sh -c 'echo $$ >pid; exec sleep 60' & until [ -s pid ]; do sleep 0.01; done; exit 3`;
+    const message = await problem({ command: ['sh', '-c', hidden] });
+    process.kill(Number(readFileSync(join(folder, 'pid'), 'utf8')));
+    expect(message).toContain('api ended before it was ready (exit code 3)');
+  });
+
+  test('the error of a program that Node cannot start is among them, and not the frames of its stack', async () => {
+    const message = await problem({ command: ['node', 'missing.mjs'] });
+    expect(message).toMatch(/Error: Cannot find module '.*missing\.mjs'/);
+    expect(message).not.toMatch(/^\s+at /m);
+  });
+
+  test('one that listens nowhere is told its port, unless it need not', async () => {
+    const message = await problem({ command: ['sleep', '600'], readyWithin: '300ms' });
+    expect(message).toMatch(/api was not ready after 300ms: nothing listens on 127.0.0.1:(\d+)\. It must listen on .*\(\1\)/);
+    expect(await problem({ command: ['sleep', '600'], ready: 'started' })).toBe('it started');
+  });
+
+  test('ready is what a service says', async () => {
+    const talker = ['sh', '-c', 'sleep 0.2; echo all 3 shards are there; exec sleep 600'];
+    expect(await problem({ command: talker, ready: { output: /all \d+ shards/g } })).toBe('it started');
+    await system?.stop();
+    const never = { command: talker, readyWithin: '600ms' };
+    expect(await problem({ ...never, ready: { output: 'all 4' } })).toContain("it has not printed 'all 4'");
+    expect(await problem({ ...never, ready: () => false })).toContain('its function `ready` returns false');
+    const http = { command, readyWithin: '2s', ready: { http: '/nothing', status: 200 } } as const;
+    expect(await problem({ ...http })).toMatch(/GET http:\S+\/nothing answers 500, not 200/);
+  });
+
+  test.each([
+    [{ command: ['no-such-program'] }, "api: there is no program 'no-such-program' on PATH"],
+    [{ command: ['./missing.sh'] }, /api: there is no program .*\/missing\.sh/],
+    [{ command, cwd: 'missing' }, /api: there is no folder .*\/missing to start in \(cwd\)/],
+    [{ command: () => 'node' as never }, /api: command: it must return .*not 'node'/],
+    [{ command, env: ({ address }) => ({ DB: address('postgres') }) }, "there is no service 'postgres': there are api"],
+    [
+      { command, prepare: () => ['sh', '-c', 'echo disk is full; exit 1'] },
+      /could not be prepared: sh ended with exit code 1.*disk is full/s,
+    ],
+    [{ command: ['true'], ready: { output: 'x' } }, 'A member stays in the foreground'],
+  ] satisfies [Service, string | RegExp][])('what is wrong with %o is said', async (service, message) => {
+    expect(await problem(service)).toMatch(message);
+  });
+
+  test('when the harness is killed, its members end', async () => {
+    const script = `
+      const { launchSystem } = await import(${JSON.stringify(join(import.meta.dirname, 'launch.ts'))});
+      const { processesSchema } = await import(${JSON.stringify(join(import.meta.dirname, 'options.ts'))});
+      const { systemClock } = await import(${JSON.stringify(join(import.meta.dirname, '../../../runtime/clock.ts'))});
+      const { Random } = await import(${JSON.stringify(join(import.meta.dirname, '../../../runtime/random.ts'))});
+      const folder = ${JSON.stringify(folder)};
+      const command = ['sh', '-c', 'setsid sleep 600 & exec sleep 600'];
+      const system = processesSchema.parse({ kind: 'processes', services: { api: { command, ready: 'started' } } });
+      await launchSystem({ system, clusterId: 'killed', folder, dataFolder: folder, logFolder: folder, clock: systemClock, random: new Random(${freshSeed()}) });
+      process.stdout.write('started');`;
+    const harness = spawn(process.execPath, ['--input-type=module', '--eval', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+    await new Promise((resolve) => {
+      harness.stdout.once('data', resolve);
+    });
+    const members = () => membersOfFamily({ mark: `${harness.pid}-killed/api` });
+    await vi.waitFor(() => expect(members()).toHaveLength(2), PATIENCE);
+    harness.kill('SIGKILL');
+    await vi.waitFor(() => expect(members()).toEqual([]), PATIENCE);
+  });
+});

@@ -1,0 +1,127 @@
+// One member that is a process on this machine.
+
+import { chownSync, existsSync, mkdirSync, rmSync } from 'node:fs';
+import { isAbsolute, resolve } from 'node:path';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { z } from 'zod';
+import type { ProcessMember, ServiceDefinition } from './options.ts';
+import { command } from '../services/options.ts';
+import { LaunchError } from '../running-system.ts';
+import { findProgram, widened } from '../members/find-program.ts';
+import type { Guard } from '../members/guard.ts';
+import { checked, valueFor } from '../services/member-values.ts';
+import { LastLines, readLines } from '../members/output-lines.ts';
+import { MARK } from '../members/process-family.ts';
+import { type BodyEnd, ChildBody, endingOf, type ServerBody } from '../members/server-body.ts';
+import { indented, ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
+import { adviceFor } from '../members/start-advice.ts';
+import { type SystemUser, userFor } from '../members/system-user.ts';
+import { inheritedEnvironment } from '../members/tracing-environment.ts';
+
+export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember, ServiceDefinition> {
+  /** Base folder for relative paths. */
+  readonly folder: string;
+  /** Distinguishes this run's processes from those of other runs. */
+  readonly run: string;
+  readonly guard: Guard;
+}
+
+/** Waits for a line before it execs the program, so that the guard learns of the process first. */
+const WHEN_GUARDED = 'read -r _ && exec "$0" "$@" </dev/null';
+
+export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinition> {
+  readonly #options: MemberProcessOptions;
+  readonly #user: SystemUser | undefined;
+  readonly #mark: string;
+  #isPrepared = false;
+
+  constructor(options: MemberProcessOptions) {
+    super(options);
+    this.#options = options;
+    this.#user = userFor(options.service.user);
+    this.#mark = `${options.run}/${options.member.name}`;
+  }
+
+  protected async embody(): Promise<ServerBody> {
+    const { member, service } = this.#options;
+    await this.#prepare();
+    return this.#run(valueFor('command', command, service.command, member));
+  }
+
+  async #prepare(): Promise<void> {
+    if (this.#isPrepared) return;
+    const { member, service } = this.#options;
+    // An attempt on ports that were taken may have left data.
+    this.deleteData();
+    mkdirSync(member.data, { recursive: true, mode: 0o700 });
+    if (this.#user) chownSync(member.data, this.#user.uid, this.#user.gid);
+    const words = await service.prepare?.(member);
+    if (words !== undefined) await this.#runToEnd(checked(`${this.id}: prepare`, command, words));
+    this.#isPrepared = true;
+  }
+
+  protected deleteData(): void {
+    rmSync(this.#options.member.data, { recursive: true, force: true });
+    this.#isPrepared = false;
+  }
+
+  async #runToEnd(words: readonly string[]): Promise<void> {
+    const body = await this.#run(words);
+    const printed = new LastLines();
+    const keep = (line: string): void => {
+      this.log(line);
+      printed.add(line);
+    };
+    const heard = Promise.all([readLines(body.stdout, keep), readLines(body.stderr, keep)]);
+    const { readyWithin } = this.#options.service;
+    const cancel = this.clock.schedule(readyWithin, () => body.kill('SIGKILL'));
+    const end = await body.ended;
+    cancel();
+    await heard;
+    const { text } = printed;
+    if (end.code === 0) return;
+    const late = end.signal === 'SIGKILL' ? `, because it took longer than ${formatDuration(readyWithin)}` : '';
+    throw new LaunchError(
+      `${this.id} could not be prepared: ${words[0]} ended with ${endingOf(end)}${late}.${this.advice(text, end)} It printed:\n${indented(text)}`,
+    );
+  }
+
+  protected advice(lastWords: string, end: BodyEnd | undefined): string {
+    const { member, service } = this.#options;
+    return adviceFor({ end, lastWords, port: member.port, service });
+  }
+
+  async #run(words: readonly string[]): Promise<ChildBody> {
+    const { member, service, guard, folder: from } = this.#options;
+    const folder = resolve(from, service.cwd === undefined ? '.' : valueFor('cwd', z.string(), service.cwd, member));
+    if (!existsSync(folder)) throw new LaunchError(`${this.id}: there is no folder ${folder} to start in (cwd)`);
+    const variables = this.#environment();
+    const program = findProgram(words[0] as string, variables['PATH'] ?? '', folder);
+    if (program === undefined) throw new LaunchError(this.#noProgram(words[0] as string, folder));
+    this.log(`$ ${this.noted(words).join(' ')}`);
+    const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, program, ...words.slice(1)] };
+    const user = this.#user && { uid: this.#user.uid, gid: this.#user.gid };
+    const body = new ChildBody({ ...command, environment: variables, folder, user, mark: this.#mark }, this.clock);
+    if (body.pid !== undefined) await guard.watch({ root: body.pid, mark: this.#mark }, body.ended);
+    body.stdin.end('\n');
+    return body;
+  }
+
+  #environment(): Readonly<Record<string, string | undefined>> {
+    const user = this.#user && { HOME: this.#user.home, USER: this.#user.name, LOGNAME: this.#user.name };
+    return {
+      ...inheritedEnvironment(process.env, this.#options.environment),
+      PATH: widened(process.env['PATH']),
+      ...user,
+      PORT: String(this.#options.member.port),
+      ...this.variables(),
+      [MARK]: this.#mark,
+    };
+  }
+
+  #noProgram(program: string, folder: string): string {
+    return isAbsolute(program) || program.includes('/')
+      ? `${this.id}: there is no program ${resolve(folder, program)}`
+      : `${this.id}: there is no program '${program}' on PATH: install it, or name it by its path`;
+  }
+}

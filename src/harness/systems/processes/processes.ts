@@ -1,0 +1,29 @@
+import { processesSchema, type ValidProcesses } from './options.ts';
+import { lacksOfLocalProcesses, type SystemKind } from '../system-kind.ts';
+import { commonOptions, launchedServices, serviceFacts } from '../services/facts.ts';
+
+export const processesKind: SystemKind<ValidProcesses> = {
+  describes: 'system',
+  kind: 'processes',
+  summary: 'programs of any kind, started on this machine for the run',
+  schema: processesSchema,
+  facts: (system) => {
+    const facts = serviceFacts(system);
+    return {
+      ...facts,
+      lacks: {
+        ...facts.lacks,
+        ...lacksOfLocalProcesses(),
+        containers: 'needs members in containers: containers({...}) makes them',
+      },
+      comesFrom: 'folder',
+      needs: [],
+    };
+  },
+  async launch(system, context) {
+    const { launchSystem } = await import('./launch.ts');
+    const { folder, dataFolder, tracing } = context;
+    const options = { ...commonOptions(context), system, folder, dataFolder, traceReceiver: tracing?.receiver };
+    return launchedServices(await launchSystem(options), system);
+  },
+};

@@ -1,0 +1,63 @@
+// Every kind of system. A line here adds one; lists, messages and documents follow from it.
+
+import { assert } from '../../runtime/assert.ts';
+import { Kinds, problemsOf, ScenarioError } from '../options/options.ts';
+import type { ComposeFile } from './compose/options.ts';
+import type { Containers } from './containers/options.ts';
+import type { External } from './external/options.ts';
+import type { Kubernetes } from './kubernetes/options.ts';
+import type { MadeContext, MadeKind } from './made-system.ts';
+import type { Processes } from './processes/options.ts';
+import type { SystemData, SystemFacts, SystemKind } from './system-kind.ts';
+import { composeFileKind } from './compose/compose.ts';
+import { containersKind } from './containers/containers.ts';
+import { type Etcd, etcdKind } from './etcd/etcd.ts';
+import { externalKind } from './external/external.ts';
+import { kubernetesKind } from './kubernetes/kubernetes.ts';
+import { processesKind } from './processes/processes.ts';
+import { procfile } from './processes/procfile.ts';
+import { type Reference, referenceKind } from './reference/reference.ts';
+
+/** A system whose kind builds on another kind, such as one that the scenario file exports. */
+interface Made {
+  readonly kind: string;
+  readonly [option: string]: unknown;
+}
+
+export type System = Processes | Containers | ComposeFile | External | Kubernetes | Reference | Etcd | Made;
+
+export const systemKinds = new Kinds<SystemKind | MadeKind>('system', [
+  processesKind,
+  containersKind,
+  composeFileKind,
+  procfile,
+  externalKind,
+  kubernetesKind,
+  referenceKind,
+  etcdKind,
+] as readonly unknown[] as readonly SystemKind[]);
+
+/** A system that builds on another kind still needs `resolved`. */
+export const systemSchema = systemKinds
+  .schema('kind', ({ schema }) => schema, 'a system such as reference({ nodes: 3 })')
+  .transform((system) => system as unknown as SystemData);
+
+/** Follows kinds that build on others to the system that they stand for. @throws ScenarioError */
+export function resolved(system: SystemData, origin: string, context: MadeContext): SystemData {
+  const kind = systemKinds.named(system.kind);
+  if (!('made' in kind)) return system;
+  const parsed = systemSchema.safeParse(kind.made(system, context), { reportInput: true });
+  if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, `${origin}: system (${kind.kind})`));
+  return resolved(parsed.data, origin, context);
+}
+
+/** @param system returned by `resolved` */
+export function systemKind(system: SystemData): SystemKind {
+  const kind = systemKinds.named(system.kind);
+  assert(!('made' in kind), `${system.kind} has been resolved`);
+  return kind;
+}
+
+export function factsOf(system: SystemData): SystemFacts {
+  return systemKind(system).facts(system);
+}

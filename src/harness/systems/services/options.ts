@@ -1,0 +1,175 @@
+// Options that all services share, as programs or containers.
+
+import { z } from 'zod';
+import type { Duration } from '../../../runtime/duration.ts';
+import { aFunction, duration, integer, matching, oneOf, options, text } from '../../options/options.ts';
+
+/** What a service's functions receive. */
+export interface Member {
+  /** 'postgres' if its service has one member; 'api-1', 'api-2' if it has several. */
+  readonly name: string;
+  /** 0 for the first member of its service. */
+  readonly index: number;
+  /** Port to listen on: at 127.0.0.1, or inside the container. */
+  readonly port: number;
+  /** Further ports, by name. */
+  readonly ports: Readonly<Record<string, number>>;
+  /** Direct host:port for `ready` and `role`. It bypasses the links, so no fault interferes. */
+  readonly endpoint: string;
+  /**
+   * host:port at which this member reaches another one: a link that faults can cut.
+   * @param to a member ('redis-2'), or a service that has one member ('postgres')
+   * @param port name of a further port
+   */
+  readonly address: (to: string, port?: string) => string;
+  /** Addresses of all other members of a service. */
+  readonly addresses: (service: string, port?: string) => readonly string[];
+}
+
+/** A value, or a function that is called for each member at every start. */
+export type ForMember<T, M = Member> = T | ((member: M) => T);
+
+export type Readiness<M = Member> =
+  /** The member accepts connections on its port. */
+  | 'tcp'
+  /** The process has started. For programs that listen on no port. */
+  | 'started'
+  /** The member answers a GET request for this path. */
+  | { readonly http: string; /** Default: 200 to 299. */ readonly status?: number }
+  /** The member has printed a line that contains or matches this. */
+  | { readonly output: string | RegExp }
+  /** Called until it neither throws nor returns false. */
+  | ((member: M) => unknown);
+
+export interface CommonService<M = Member> {
+  /** Number of members, 1 to 32. Default 1. */
+  readonly count?: number;
+  /** Environment variables, besides those of the harness. */
+  readonly env?: ForMember<Readonly<Record<string, string | number | undefined>>, M>;
+  /** Services that must be ready first, besides those whose addresses `command` or `env` use. */
+  readonly after?: readonly string[];
+  /** Default 'tcp'. */
+  readonly ready?: Readiness<M>;
+  /** Default '30s'. */
+  readonly readyWithin?: Duration;
+  /** How to ask a member to end, and when to kill it. Default SIGTERM and '10s'. */
+  readonly stop?: { readonly signal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT'; readonly grace?: Duration };
+  /** A member's role, for leader faults. Polled several times a second; errors are ignored. */
+  readonly role?: (member: M) => Promise<'leader' | 'follower' | undefined>;
+  /** Path of Prometheus metrics for the result, such as '/metrics'. */
+  readonly metrics?: string;
+}
+
+const NAME = /^[a-z]([a-z0-9-]*[a-z0-9])?$/;
+export const serviceName = () => matching(NAME, "a name of lower case letters, digits and '-', such as 'api'");
+const path = () => matching(/^\//, "a path such as '/healthz'");
+
+/** Checks a value now, but what a function returns only when it is called. */
+export function forMember<T extends z.ZodType, M = Member>(value: T, message: string) {
+  return z.custom<ForMember<z.output<T>, M>>(
+    (input) => typeof input === 'function' || value.safeParse(input).success,
+    `${message}, or a function that returns it`,
+  );
+}
+
+export const COMMAND = "must be a program with its arguments, such as ['node', 'server.js']";
+const ENVIRONMENT = "must be environment variables such as { LOG: 'info' }";
+export const command = z.array(z.string(COMMAND), COMMAND).min(1, COMMAND);
+export const environment = z.record(z.string(), z.union([z.string(), z.number(), z.undefined()], ENVIRONMENT), ENVIRONMENT);
+
+const READINESS = "'tcp', 'started', { http: '/healthz' }, { output: 'ready' } or a function";
+
+/** `M` is what the service's functions receive. */
+export function commonOptions<M>() {
+  return {
+    count: integer(1, 32).default(1),
+    env: forMember<typeof environment, M>(environment, ENVIRONMENT).optional(),
+    after: z.array(text('the name of a service'), 'must be a list of services').default([]),
+    ready: z
+      .union(
+        [
+          z.enum(['tcp', 'started']),
+          options({ http: path(), status: integer(100, 599).optional() }),
+          options({ output: z.union([z.string().min(1), z.instanceof(RegExp)]) }),
+          aFunction<(member: M) => unknown>(),
+        ],
+        `must be ${READINESS}`,
+      )
+      .default('tcp'),
+    readyWithin: duration({ zero: 'refused' }).default(30_000),
+    stop: options({
+      signal: oneOf('SIGTERM', 'SIGINT', 'SIGQUIT').default('SIGTERM'),
+      grace: duration({ zero: 'allowed' }).default(10_000),
+    }).prefault({}),
+    role: aFunction<NonNullable<CommonService<M>['role']>>().optional(),
+    metrics: path().optional(),
+  };
+}
+
+export type CommonDefinition<M = Member> = z.output<z.ZodObject<ReturnType<typeof commonOptions<M>>>>;
+
+/**
+ * Key of the part that may contain functions. Scenarios are sent to generators and written to
+ * run.json, which both skip properties with a symbol as key.
+ */
+export const definition: unique symbol = Symbol('definition');
+
+/** Data that can be sent and written, and the full definition. */
+export interface ValidService<Definition> {
+  readonly name: string;
+  readonly members: readonly string[];
+  /** Whether the service has `role`. */
+  readonly hasRoles: boolean;
+  readonly metrics?: string | undefined;
+  readonly [definition]: Definition;
+}
+
+function validService<Definition extends Pick<CommonDefinition<never>, 'count' | 'role' | 'metrics'>>(
+  each: string,
+  one: Definition,
+): ValidService<Definition> {
+  const members = one.count === 1 ? [each] : Array.from({ length: one.count }, (_, at) => `${each}-${at + 1}`);
+  return { name: each, members, hasRoles: one.role !== undefined, metrics: one.metrics, [definition]: one };
+}
+
+export function servicesSchema<const Kind extends string, Service extends z.ZodType<CommonDefinition<never>>>(
+  kind: Kind,
+  service: Service,
+) {
+  return options({
+    kind: z.literal(kind),
+    services: z.record(serviceName(), service, "must be an object with a name for each service, such as 'api'"),
+  }).transform(
+    ({ services }, context): { readonly kind: Kind; readonly services: readonly ValidService<z.output<Service>>[] } => {
+      const all = Object.entries(services as Readonly<Record<string, z.output<Service>>>);
+      for (const problem of problemsBetween(all)) context.issues.push({ code: 'custom', input: undefined, ...problem });
+      return { kind, services: all.map(([each, one]) => validService(each, one)) };
+    },
+  );
+}
+
+/** Faults and links use these names. */
+const RESERVED: readonly string[] = ['client', 'links', 'load', 'leader', 'follower', 'random', 'all', 'majority', 'minority'];
+
+interface Problem {
+  readonly path: string[];
+  readonly message: string;
+}
+
+function problemsBetween(all: readonly (readonly [string, CommonDefinition<never>])[]): Problem[] {
+  const names = all.map(([each]) => each);
+  if (names.length === 0) return [{ path: ['services'], message: 'there must be at least one service' }];
+  const members = all.flatMap(([each, one]) => validService(each, one).members);
+  const twice = members.find((member, at) => members.indexOf(member) !== at);
+  return [
+    ...(twice === undefined ? [] : [{ path: ['services'], message: `two members would be called '${twice}'` }]),
+    ...members
+      .filter((member) => RESERVED.includes(member))
+      .map((member) => ({ path: ['services', member], message: 'the name has another meaning for faults: choose another one' })),
+    ...all.flatMap(([each, { after }]) =>
+      after
+        .filter((other) => !names.includes(other) || other === each)
+        .map((other) => ({ path: ['services', each, 'after'], message: `there is no other service '${other}'` })),
+    ),
+  ];
+}

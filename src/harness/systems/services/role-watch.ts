@@ -1,0 +1,56 @@
+// Finds the leader of a service, by polling the service's own `role` function.
+
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { ClusterEvent } from '../running-system.ts';
+
+type RoleEvent = Extract<ClusterEvent, { type: 'role' }>;
+type Role = 'leader' | 'follower';
+
+export interface RoleWatchOptions {
+  /** The `role` function of each member. Errors and other results are ignored. */
+  readonly roles: ReadonlyMap<string, () => Promise<Role | undefined>>;
+  readonly clock: Clock;
+  readonly onEvent: (event: RoleEvent) => void;
+}
+
+/** Polling interval. Elections may appear up to this much longer. */
+const ASK_EVERY_MS = 100;
+
+/** Polls until it is stopped. Each new leader begins a new term, as most systems report none. */
+export class RoleWatch {
+  readonly #options: RoleWatchOptions;
+  readonly #stop = new AbortController();
+  readonly #last = new Map<string, Role>();
+  #term = 0;
+
+  constructor(options: RoleWatchOptions) {
+    this.#options = options;
+    for (const [member, ask] of options.roles) void this.#ask(member, ask);
+  }
+
+  stop(): void {
+    this.#stop.abort(new Error('the system is stopped'));
+  }
+
+  /** Call it when a member has ended, so that its next role is reported. */
+  forget(member: string): void {
+    this.#last.delete(member);
+  }
+
+  async #ask(member: string, ask: () => Promise<Role | undefined>): Promise<void> {
+    const { signal } = this.#stop;
+    while (!signal.aborted) {
+      const role = await ask().catch(() => undefined);
+      // The system may have stopped before the answer came.
+      if (!signal.aborted && (role === 'leader' || role === 'follower')) this.#hear(member, role);
+      await sleep(this.#options.clock, ASK_EVERY_MS, signal).catch(() => {});
+    }
+  }
+
+  #hear(member: string, role: Role): void {
+    if (this.#last.get(member) === role) return;
+    this.#last.set(member, role);
+    if (role === 'leader') this.#term++;
+    this.#options.onEvent({ type: 'role', node: member, wallMs: this.#options.clock.wallTime(), role, term: this.#term });
+  }
+}

@@ -1,0 +1,98 @@
+// One member of a service, as a program or a container.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { secretsOfEnvironment, shownUrl } from '../../../runtime/hidden-values.ts';
+import { rememberSecrets } from '../../../runtime/secrets.ts';
+import { type CommonDefinition, environment, type Member } from './options.ts';
+import { valueFor } from './member-values.ts';
+import { Readiness } from './readiness.ts';
+import { type BodyEnd, endingOf } from '../members/server-body.ts';
+import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
+
+export interface ServiceMemberOptions<M extends Member, Service extends CommonDefinition<M>> extends Omit<
+  ServerProcessOptions,
+  'id' | 'startTimeoutMs' | 'stopSignal' | 'stopTimeoutMs'
+> {
+  readonly member: M;
+  readonly service: Service;
+  /** Variables that the harness sets for every member. */
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+export abstract class ServiceMember<M extends Member, Service extends CommonDefinition<M>> extends ServerProcess {
+  readonly #options: ServiceMemberOptions<M, Service>;
+  #readiness: Readiness<M>;
+
+  constructor(options: ServiceMemberOptions<M, Service>) {
+    const { member, service, clock } = options;
+    super({
+      ...options,
+      id: member.name,
+      startTimeoutMs: service.readyWithin,
+      stopSignal: service.stop.signal,
+      stopTimeoutMs: service.stop.grace,
+    });
+    this.#options = options;
+    this.#readiness = new Readiness(service.ready, member, clock);
+  }
+
+  /** Called after the member has ended. */
+  protected abstract deleteData(): void | Promise<void>;
+
+  /** What to do about a failed start: a sentence with a leading space, or ''. */
+  protected abstract advice(lastWords: string, end: BodyEnd | undefined): string;
+
+  async wipe(): Promise<string> {
+    const how = await this.kill();
+    await this.deleteData();
+    this.emit({ type: 'wiped' });
+    return how;
+  }
+
+  /** An undefined value removes a variable. */
+  protected variables(): Readonly<Record<string, string | undefined>> {
+    const { member, service, environment: common } = this.#options;
+    const own = service.env === undefined ? {} : valueFor('env', environment, service.env, member);
+    const texts = Object.entries(own).map(([name, value]) => [name, value === undefined ? value : String(value)] as const);
+    rememberSecrets(secretsOfEnvironment(Object.fromEntries(texts)));
+    return { ...common, ...Object.fromEntries(texts) };
+  }
+
+  /** Returns `words`, after it has remembered the credentials in their URLs. */
+  protected noted(words: readonly string[]): readonly string[] {
+    for (const url of words.flatMap((word) => word.match(/[a-z][a-z\d+.-]{0,30}:\/\/\S+/gi) ?? []))
+      shownUrl(url, (secret) => rememberSecrets([secret]));
+    return words;
+  }
+
+  protected serves(signal: AbortSignal): Promise<void> {
+    const { member, service } = this.#options;
+    // Output from before a restart must not count.
+    this.#readiness = new Readiness(service.ready, member, this.clock);
+    return this.#readiness.wait(signal);
+  }
+
+  protected hear(line: string): void {
+    this.#readiness.hear(line);
+  }
+
+  protected ending(end: BodyEnd): string {
+    return this.endingOfOthers(end);
+  }
+
+  protected override explains(): boolean {
+    return true;
+  }
+
+  protected override problem(lastWords: string, end?: BodyEnd): string {
+    const { service, logFile } = this.#options;
+    const what = end
+      ? `${this.id} ended before it was ready (${endingOf(end)})`
+      : `${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.#readiness.missing}`;
+    return `${what}.${this.advice(lastWords, end)} The end of ${logFile}:\n${indented(lastWords)}`;
+  }
+}
+
+export function indented(text: string): string {
+  return text.replaceAll(/^/gm, '  ');
+}

@@ -1,0 +1,264 @@
+// A running system of services. Subclasses decide whether members are programs or containers.
+
+import { known } from '../../../runtime/assert.ts';
+import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
+import { CLIENT } from '../../links/rule.ts';
+import type { LinkPlan } from '../../links/link-table.ts';
+import { command, type CommonDefinition, environment, type ForMember, type Member } from './options.ts';
+import { type ClusterEvent, LaunchError } from '../running-system.ts';
+import { Guard } from '../members/guard.ts';
+import { LINKS_LISTEN, LocalCluster, type LocalClusterOptions } from '../members/launched-system.ts';
+import { valueFor } from './member-values.ts';
+import { RoleWatch } from './role-watch.ts';
+import type { ServerProcess } from '../members/server-process.ts';
+import { startOrder } from './start-order.ts';
+
+export type ServiceSystemOptions = Omit<LocalClusterOptions, 'nodes'>;
+
+type Definition<M> = CommonDefinition<M> & { readonly command?: ForMember<readonly string[], M> | undefined };
+
+/** A member before its start. `M` is what its service's functions receive. */
+export interface Place<M, D extends Definition<M> = Definition<M>> {
+  readonly name: string;
+  readonly index: number;
+  readonly service: string;
+  readonly definition: D;
+  /** Ports on 127.0.0.1, by name. A member that does not listen has no `MAIN_PORT`. */
+  readonly ports: Readonly<Record<string, number>>;
+}
+
+export interface MemberServer extends ServerProcess {
+  wipe(): Promise<string>;
+}
+
+export const MAIN_PORT = '';
+
+export abstract class ServiceSystem<
+  M extends Member,
+  P extends Place<M>,
+  Server extends MemberServer,
+> extends LocalCluster<Server> {
+  readonly #options: ServiceSystemOptions;
+  readonly #places: readonly P[];
+  protected readonly guard = new Guard();
+  /** host:port, by `linkKey`. */
+  #links = new Map<string, string>();
+  /** For each service, the services that must be ready first. */
+  #order = new Map<string, string[]>();
+  #roles: RoleWatch | undefined;
+  /** By service. */
+  readonly #leaders = new Map<string, string>();
+  #isStopping = false;
+  /** The system under test decides whether it replaces a lost leader. */
+  readonly elects = false;
+
+  constructor(options: ServiceSystemOptions, places: readonly P[]) {
+    super(options.clock);
+    this.#options = options;
+    this.#places = places;
+  }
+
+  protected abstract memberOf(place: P, common: Member): M;
+
+  protected abstract server(place: P, member: M): Server;
+
+  /** The port as seen from inside the member's process or container. */
+  protected abstract portOf(place: P, port: string): number;
+
+  /** host:port for other members if there are no links. */
+  protected abstract peerAddress(to: P, port: string): string;
+
+  /** Where links between members listen. Members must be able to reach it. */
+  protected get linksListen(): string {
+    return LINKS_LISTEN;
+  }
+
+  /** Converts a link's listen address to the one that members connect to. */
+  protected linkAddress(listens: string): string {
+    return listens;
+  }
+
+  async start(): Promise<void> {
+    await this.#openLinks();
+    this.nodes = this.#places.map((place) => {
+      const isReached = place.ports[MAIN_PORT] !== undefined;
+      const endpoint = isReached ? this.#address(CLIENT, place, MAIN_PORT) : '';
+      const directEndpoint = isReached ? directAddress(place, MAIN_PORT) : '';
+      return { id: place.name, endpoint, httpEndpoint: endpoint, directEndpoint, directHttpEndpoint: directEndpoint };
+    });
+    this.#order = startOrder(this.#needs());
+    this.processes = new Map(this.#places.map((place) => [place.name, this.server(place, this.#member(place))]));
+    await this.#inOrder(this.#order, (service) => this.#each(service, (member) => this.#startMember(member)));
+    this.#watchRoles();
+  }
+
+  /** The system may be stopping, because another member failed. */
+  async #startMember(member: Server): Promise<void> {
+    if (!this.#isStopping) await member.start();
+  }
+
+  async wipe(node: string): Promise<string> {
+    return this.process(node).wipe();
+  }
+
+  /** Resolves at once: a started member is ready. */
+  waitForRejoin(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  inject(node: string, { inject }: Injection): Promise<InjectionReport> {
+    return Promise.reject(new LaunchError(`${inject} cannot be injected into ${node}, which is not a Windtunnel node`));
+  }
+
+  /** Stops members in reverse dependency order. */
+  override async stop(): Promise<void> {
+    this.#isStopping = true;
+    this.#roles?.stop();
+    const reversed = new Map([...this.#order.keys()].map((service) => [service, this.#neededBy(service)]));
+    await this.#inOrder(reversed, (service) => this.#each(service, (member) => member.stop()));
+    await super.stop();
+    await this.guard.close();
+  }
+
+  override leader(service?: string): string | undefined {
+    return service === undefined ? super.leader() : this.#leaders.get(service);
+  }
+
+  protected override handle(event: ClusterEvent): void {
+    if (event.type === 'exited') this.#roles?.forget(event.node);
+    if (event.type === 'role' || event.type === 'exited') this.#hearOfLeader(event);
+    super.handle(event);
+  }
+
+  #hearOfLeader(event: Extract<ClusterEvent, { type: 'role' | 'exited' }>): void {
+    const service = this.#places.find(({ name }) => name === event.node)?.service;
+    if (service === undefined) return;
+    if (event.type === 'role' && event.role === 'leader') this.#leaders.set(service, event.node);
+    else if (this.#leaders.get(service) === event.node) this.#leaders.delete(service);
+  }
+
+  async #openLinks(): Promise<void> {
+    const { links } = this.#options;
+    if (!links) return;
+    const plans = this.#places.flatMap((to) =>
+      [CLIENT, ...this.#places.map(({ name }) => name)]
+        .filter((from) => from !== to.name)
+        .flatMap((from) =>
+          Object.keys(to.ports).map((port) => {
+            const listen = from === CLIENT ? LINKS_LISTEN : this.linksListen;
+            const plan: LinkPlan = { from, to: to.name, listen, upstream: directAddress(to, port) };
+            return { key: linkKey(from, to.name, port), plan };
+          }),
+        ),
+    );
+    const addresses = await this.openLinks(
+      plans.map(({ plan }) => plan),
+      links.seed,
+      this.#options,
+    );
+    this.#links = new Map(plans.map(({ key }, at) => [key, addresses[at] as string]));
+  }
+
+  #address(from: string, to: P, port: string): string {
+    const link = this.#links.get(linkKey(from, to.name, port));
+    if (from === CLIENT) return link ?? directAddress(to, port);
+    return link === undefined ? this.peerAddress(to, port) : this.linkAddress(link);
+  }
+
+  /** @param onAddress receives the service of every requested address */
+  #member(place: P, onAddress: (service: string) => void = () => {}): M {
+    const { name, index, ports } = place;
+    const named = (of: P) => Object.keys(of.ports).filter((each) => each !== MAIN_PORT);
+    const address = (to: P, at: string) => {
+      if (to.ports[at] === undefined)
+        throw new LaunchError(
+          at === MAIN_PORT
+            ? `${to.service} has no port: give it the one that it listens on`
+            : `${to.service} has no port '${at}': it has ${named(to).join(', ') || 'none with a name'}`,
+        );
+      onAddress(to.service);
+      return this.#address(name, to, at);
+    };
+    return this.memberOf(place, {
+      name,
+      index,
+      port: ports[MAIN_PORT] === undefined ? 0 : this.portOf(place, MAIN_PORT),
+      ports: Object.fromEntries(named(place).map((each) => [each, this.portOf(place, each)])),
+      endpoint: ports[MAIN_PORT] === undefined ? '' : directAddress(place, MAIN_PORT),
+      address: (to, at = MAIN_PORT) => address(this.#only(to), at),
+      addresses: (service, at = MAIN_PORT) =>
+        this.#membersOf(service)
+          .filter((to) => to !== place)
+          .map((to) => address(to, at)),
+    });
+  }
+
+  /** Finds a member by its name, or by that of a service with one member. @throws LaunchError */
+  #only(name: string): P {
+    const exact = this.#places.find((place) => place.name === name);
+    if (exact) return exact;
+    const [first] = this.#membersOf(name);
+    throw new LaunchError(
+      `${name} has several members: name one, such as address('${first?.name}'), or use addresses('${name}')`,
+    );
+  }
+
+  #membersOf(service: string): P[] {
+    const found = this.#places.filter((place) => place.service === service);
+    if (found.length > 0) return found;
+    const services = [...new Set(this.#places.map((place) => place.service))];
+    throw new LaunchError(`there is no service '${service}': there are ${services.join(', ')}`);
+  }
+
+  /** Dependencies of each service: `after`, plus those whose addresses `command` or `env` use. */
+  #needs(): Map<string, Set<string>> {
+    const needs = new Map(this.#places.map(({ service, definition }) => [service, new Set(definition.after)]));
+    for (const place of this.#places) {
+      const { service, definition: own } = place;
+      const member = this.#member(place, (other) => needs.get(service)?.add(other));
+      if (own.command !== undefined) valueFor('command', command, own.command, member);
+      if (own.env !== undefined) valueFor('env', environment, own.env, member);
+    }
+    return needs;
+  }
+
+  #neededBy(service: string): string[] {
+    return [...this.#order].flatMap(([other, needed]) => (needed.includes(service) ? [other] : []));
+  }
+
+  /** Calls `act` for each service after those in `before`. Rejects with the first failure. */
+  async #inOrder(before: ReadonlyMap<string, readonly string[]>, act: (service: string) => Promise<unknown>): Promise<void> {
+    const done = new Map<string, Promise<void>>();
+    const doneFor = (service: string): Promise<void> => {
+      let promise = done.get(service);
+      if (promise === undefined) {
+        promise = Promise.all((before.get(service) ?? []).map(doneFor)).then(async () => void (await act(service)));
+        done.set(service, promise);
+      }
+      return promise;
+    };
+    await Promise.all([...before.keys()].map(doneFor));
+  }
+
+  #each(service: string, act: (member: Server) => Promise<unknown>): Promise<unknown> {
+    return Promise.all(this.#membersOf(service).map(({ name }) => act(this.process(name))));
+  }
+
+  #watchRoles(): void {
+    const roles = this.#places.flatMap((place) => {
+      const { role } = place.definition;
+      const member = this.#member(place);
+      return role === undefined ? [] : [[place.name, async () => role(member)] as const];
+    });
+    if (roles.length > 0)
+      this.#roles = new RoleWatch({ roles: new Map(roles), clock: this.clock, onEvent: (event) => this.handle(event) });
+  }
+}
+
+function linkKey(from: string, to: string, port: string): string {
+  return `${from}->${to}:${port}`;
+}
+
+function directAddress({ ports }: Pick<Place<never>, 'ports'>, port: string): string {
+  return `127.0.0.1:${known(ports[port], `there is a port '${port}'`)}`;
+}

@@ -1,0 +1,130 @@
+// Workloads whose answers are checked. A client makes their calls: Windtunnel's own or the user's.
+
+import { z } from 'zod';
+import type { HistoryHeader } from '../../history/event.ts';
+import type { Check } from '../checks.ts';
+import { options as strictOptions } from '../../options/options.ts';
+import type { Call } from '../action.ts';
+import type { ClientFactory } from './client.ts';
+import type { CheckedParts, ClientOperation, Preparation } from './client-operation.ts';
+import type { KeyValueStore, SqlSupport } from './databases.ts';
+import type { AnyWorkloadKind, Plan, PlanContext, WorkloadKind } from '../workload-kind.ts';
+
+export interface CheckedData {
+  /** Whether a function in the scenario's module makes the clients. */
+  readonly hasClient?: boolean;
+  /** Functions that the client lacks, known after the first one was made. */
+  readonly without?: readonly string[];
+}
+
+type PlannedCall = Pick<Call, 'operation' | 'key' | 'value'>;
+type Options<Shape extends z.ZodRawShape> = z.output<z.ZodObject<Shape>>;
+
+export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawShape, Client> {
+  /** Name, such as 'registers'. Custom kinds have a '-' in their names: 'shop-stock'. */
+  readonly kind: Kind;
+  /** One line that says what the operations do and what is checked. */
+  readonly summary: string;
+  /** Options other than `kind` and `client`. */
+  readonly options: Shape;
+  /** Keys are the names in statistics and histories. */
+  readonly operations: Readonly<Record<string, ClientOperation<Client>>>;
+  readonly preparations?: Readonly<Record<string, Preparation<Client, Options<Shape>>>>;
+  /** Options that describe the objects. All loads of the kind must agree on them. Default: none. */
+  readonly sharedOptions?: readonly (string & keyof Shape)[];
+  /** Names of the operations that these options can plan. Default: all. */
+  readonly operationNames?: (workload: Options<Shape>) => string[];
+  /** Support for Windtunnel's own cluster. Default: only with a user's client. */
+  readonly sql?: SqlSupport<Client, Options<Shape>>;
+  /** Support for etcd. */
+  readonly etcd?: (store: KeyValueStore) => Client;
+  /** The history header, whose model selects the checker. Default: no checker. */
+  readonly history?: (workload: Options<Shape>) => HistoryHeader;
+  /** Further checks, by name. */
+  readonly checks?: Readonly<Record<string, Check>>;
+  readonly plan: (workload: Options<Shape> & CheckedData, context: PlanContext) => Plan<PlannedCall>;
+}
+
+/** InputOf needs the last two parameters. */
+export interface CheckedWorkload<Kind extends string, Shape extends z.ZodRawShape, Client> extends AnyWorkloadKind {
+  readonly kind: Kind;
+  readonly shape: Shape;
+  readonly madeBy?: ClientFactory<Client>;
+}
+
+/** The options that users write for a kind of workload. */
+export type InputOf<Descriptor> =
+  Descriptor extends CheckedWorkload<infer Kind, infer Shape, infer Client>
+    ? { readonly kind: Kind } & { readonly [Option in keyof Shape]?: z.input<Shape[Option]> } & {
+        /**
+         * Makes the client, an object with an async function for each operation. Default:
+         * Windtunnel's own, for systems that it knows. See docs/workloads.md.
+         */
+        readonly client?: ClientFactory<Client>;
+      }
+    : never;
+
+/** Defines a kind of checked workload. */
+export function defineWorkload<const Kind extends string, Shape extends z.ZodRawShape, Client>(
+  definition: WorkloadDefinition<Kind, Shape, Client>,
+): CheckedWorkload<Kind, Shape, Client> {
+  type Valid = Options<Shape> & CheckedData;
+  const { kind, summary, options, operations, preparations = {}, sharedOptions = [], sql, etcd, checks = {} } = definition;
+  const history = definition.history ?? (() => ({ model: 'own' }));
+  const client = z.custom<ClientFactory<Client>>(
+    (value) => typeof value === 'function',
+    'must be a function that returns a client',
+  );
+  const descriptor: WorkloadKind<Valid & { readonly client?: unknown }, Valid> = {
+    describes: 'workload',
+    kind,
+    summary,
+    schema: strictOptions({ kind: z.literal(kind), ...options, client: client.optional() }),
+    valid: ({ client: made, ...same }) => ({ ...same, ...(made !== undefined && { hasClient: true }) }) as unknown as Valid,
+    operationNames: definition.operationNames ?? (() => Object.keys(operations)),
+    hasFunctions: ({ hasClient }) => hasClient === true,
+    problems(path, workload, { speaks }) {
+      const isIdle =
+        'mix' in workload && Object.values<number>(workload['mix'] as object as never).every((weight) => weight === 0);
+      const hasClient = workload.hasClient === true || (speaks !== undefined && definition[speaks] !== undefined);
+      return [...(isIdle ? [`${path}.mix must have a weight > 0, not all 0`] : []), ...(hasClient ? [] : [withoutClient(path)])];
+    },
+    plan(workload, context) {
+      const plan = definition.plan(workload, context);
+      return {
+        next: (user) => ({ kind: 'call', workload: kind, user: context.numberInLoad(user), ...plan.next(user) }),
+        learn: (action, outcome, found) => plan.learn?.(action, outcome, found),
+        finalReads: () => (plan.finalReads?.() ?? []).map((planned) => ({ kind: 'call', workload: kind, ...planned })),
+      };
+    },
+    checked: { operations, preparations, sharedOptions, sql, etcd, history, checks } as unknown as CheckedParts<Valid>,
+  };
+  const withoutClient = (path: string) => {
+    const needed = Object.values(operations)
+      .flatMap(({ isOptional, usage }) => (isOptional === true ? [] : [usage]))
+      .join(', ');
+    const known =
+      sql === undefined && etcd === undefined
+        ? 'there is none for this kind'
+        : 'Windtunnel has one for its own nodes and etcd only (--endpoint host:port, or external() with a protocol)';
+    return `${path}.client is missing: it must be a function that returns an object with ${needed}; ${known}`;
+  };
+  return { ...descriptor, shape: options } as unknown as CheckedWorkload<Kind, Shape, Client>;
+}
+
+/** Returns the number in a value that a system stores as number, text or null. */
+export function numberFrom(value: unknown): unknown {
+  if (value === undefined || value === null) return null;
+  if (typeof value === 'bigint' || (typeof value === 'string' && /^-?\d{1,16}$/.test(value))) return Number(value);
+  return value;
+}
+
+/** Does the same for a list or a set of numbers. */
+export function numbersFrom(value: unknown): unknown {
+  if (value === undefined || value === null) return null;
+  return value instanceof Set || Array.isArray(value) ? [...(value as Iterable<unknown>)].map(numberFrom) : value;
+}
+
+export function firstColumn(rows: readonly (readonly unknown[])[]): unknown[] {
+  return rows.map(([value]) => value);
+}

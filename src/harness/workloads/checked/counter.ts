@@ -1,0 +1,51 @@
+import { integer, notNegative, options } from '../../options/options.ts';
+import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
+
+export interface CounterClient {
+  add?(delta: number): Promise<unknown>;
+  /** Adds 1. A client needs `add` or this. */
+  increment?(): Promise<unknown>;
+  /** Resolves with the total. null and undefined count as 0. */
+  read(): Promise<unknown>;
+}
+
+export const counter = defineWorkload({
+  kind: 'counter',
+  summary: 'adds to a number and reads it; every answer is checked for linearizability',
+  options: {
+    /** The most that one operation adds, 1 to 1,000,000. Default 5. */
+    maxDelta: integer(1, 1_000_000).default(5),
+    /** Relative weights, each >= 0, not all 0. Default { add: 1, read: 1 }. */
+    mix: options({ add: notNegative().default(0), read: notNegative().default(0) }).default({ add: 1, read: 1 }),
+  },
+  operations: {
+    add: {
+      usage: 'add(delta) or increment()',
+      call: async (client: CounterClient, { value }) => (client.add === undefined ? client.increment?.() : client.add(value)),
+    },
+    read: { usage: 'read()', isRead: true, call: (client) => client.read(), found: (answer) => numberFrom(answer) ?? 0 },
+  },
+  operationNames: ({ mix }) => Object.entries(mix).flatMap(([name, weight]) => (weight > 0 ? [name] : [])),
+  sql: {
+    tables: (table) => [
+      `create table if not exists ${table('counters')} (id integer primary key, total integer not null)`,
+      `insert into ${table('counters')} (id, total) values (0, 0) on conflict (id) do nothing`,
+    ],
+    client: ({ table, execute }) => ({
+      add: (delta) => execute(`update ${table('counters')} set total = total + ? where id = 0`, [delta]),
+      read: async () => firstColumn((await execute(`select total from ${table('counters')} where id = 0`)).rows)[0],
+    }),
+  },
+  etcd: ({ get, change }) => ({
+    add: (delta) => change(['counter'], ([total]) => [String(Number(total ?? 0) + delta)]),
+    read: () => get('counter'),
+  }),
+  history: () => ({ model: 'counter', initial: 0 }),
+  plan: ({ maxDelta, mix, without = [] }, { random }) => ({
+    next: () =>
+      random.float() * (mix.add + mix.read) < mix.add
+        ? { operation: 'add', value: without.includes('add') ? 1 : random.integer(1, maxDelta) }
+        : { operation: 'read' },
+    finalReads: () => [{ operation: 'read' }],
+  }),
+});

@@ -1,0 +1,246 @@
+// Translates planned operations for an etcd cluster, and its answers into Jepsen outcomes. A
+// register, an element of the set and an account of the bank are one key each, and so is a whole
+// list. An append or a transfer reads, writes if nothing has changed since, and else tries again.
+// The checkers rely on what is reported as certain: see etcd-errors.ts.
+
+import { assert, known } from '../../../runtime/assert.ts';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Random } from '../../../runtime/random.ts';
+import { backoffDelays } from '../../../reference/retry/backoff.ts';
+import { type Compare, EtcdEndpoint, type EtcdCallOptions, type KeyValue, type TxnResponse } from '../../etcd/etcd-api.ts';
+import { EtcdError } from '../../etcd/etcd-errors.ts';
+import type { Answer, PlannedOperation, Target } from '../operation.ts';
+import { isChecked, type ValidScenario, type ValidWorkload } from '../../scenario/valid-scenario.ts';
+import type { KeyValueStore } from './databases.ts';
+import { workloadKind } from '../registry.ts';
+import { call } from './call.ts';
+
+export interface EtcdTargetOptions {
+  /** host:port of at least one server. */
+  readonly endpoints: readonly string[];
+  /** Suffix of the prefix of all keys. Default: none. */
+  readonly namespace?: string;
+  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/** Time for the cluster to become ready before the load. */
+const SETUP_TIMEOUT_MS = 30_000;
+/** Keys for each page of a final read. An answer of this size is far below the limit. */
+const PAGE = 10_000;
+const BACKOFF = { baseMs: 20, capMs: 200 };
+
+/** Connects and creates what the workloads need. Safe in parallel. @throws EtcdError */
+export async function connectEtcdTarget(options: EtcdTargetOptions): Promise<Target> {
+  const target = new EtcdTarget(options);
+  try {
+    const deadlineMs = options.clock.now() + SETUP_TIMEOUT_MS;
+    await target.waitUntilItServes(deadlineMs);
+    for (const { workload } of Object.values(options.scenario.loads))
+      if (isChecked(workload)) await target.prepare(workload, deadlineMs);
+  } catch (error) {
+    await target.close();
+    throw error;
+  }
+  return target;
+}
+
+interface Limits {
+  readonly deadlineMs: number;
+  readonly signal?: AbortSignal;
+}
+
+class EtcdTarget implements Target {
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #prefix: string;
+  readonly #usualTimeoutMs: number;
+  readonly #endpoints: readonly EtcdEndpoint[];
+  #turn = 0;
+
+  constructor({ endpoints, namespace = '', scenario, clock, random }: EtcdTargetOptions) {
+    this.#clock = clock;
+    this.#random = random;
+    this.#prefix = `windtunnel${namespace}/`;
+    this.#usualTimeoutMs = scenario.operationTimeoutMs;
+    this.#endpoints = endpoints.map((address) => new EtcdEndpoint(address, clock));
+  }
+
+  async waitUntilItServes(deadlineMs: number): Promise<void> {
+    await this.#call(true, { deadlineMs }, (endpoint, options) => endpoint.range({ key: this.#key('') }, options));
+  }
+
+  async prepare(workload: ValidWorkload, deadlineMs: number): Promise<void> {
+    const { checked } = workloadKind(workload.kind);
+    const client = checked?.etcd?.(this.#store({ deadlineMs }));
+    for (const prepare of Object.values(checked?.preparations ?? {})) await prepare(client, workload, String);
+  }
+
+  readonly invoke = async (
+    operation: PlannedOperation,
+    signal: AbortSignal,
+    timeoutMs = this.#usualTimeoutMs,
+  ): Promise<Answer> => {
+    try {
+      assert(operation.kind === 'call', `not for etcd: ${operation.kind}`);
+      const makeClient = known(workloadKind(operation.workload).checked?.etcd, `${operation.workload} has a client for etcd`);
+      return await call(makeClient(this.#store({ deadlineMs: this.#clock.now() + timeoutMs, signal })), operation, String);
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      return { outcome: error.maybeApplied ? 'info' : 'fail', code: error.code };
+    }
+  };
+
+  close(): Promise<void> {
+    for (const endpoint of this.#endpoints) endpoint.close();
+    return Promise.resolve();
+  }
+
+  /** Each call may take until the deadline. */
+  #store(limits: Limits): KeyValueStore {
+    return {
+      get: async (key) => textOf(await this.#read(this.#key(key), limits)),
+      put: (key, value) => this.#put(this.#key(key), value, limits),
+      replace: (key, from, to) => {
+        const holds: Compare = { key: this.#key(key), result: 'EQUAL', target: 'VALUE', value: Buffer.from(from) };
+        return this.#writeIf([holds], [[this.#key(key), Buffer.from(to)]], limits);
+      },
+      list: (prefix) => this.#readAll(prefix, limits),
+      change: (names, decide) =>
+        this.#change(
+          names.map((name) => this.#key(name)),
+          decide,
+          limits,
+        ),
+    };
+  }
+
+  /** Reads, decides, and writes if nothing has changed since. Retries on conflict. */
+  async #change(keys: readonly Uint8Array[], decide: Parameters<KeyValueStore['change']>[1], limits: Limits): Promise<boolean> {
+    for (const delayMs of backoffDelays(BACKOFF, this.#random)) {
+      const found = await this.#readTogether(keys, limits);
+      const decided = decide(found.map(textOf));
+      if (decided === undefined) return false;
+      const same = keys.map((key, at) => unchanged(key, found[at]?.modRevision));
+      const writes = keys.flatMap((key, at): [Uint8Array, Uint8Array][] => {
+        const value = decided[at];
+        return value === undefined ? [] : [[key, Buffer.from(value)]];
+      });
+      if (await this.#writeIf(same, writes, limits)) return true;
+      if (!(await this.#pause(delayMs, limits))) break;
+    }
+    throw new EtcdError('conflict', 'concurrent writes kept conflicting until the deadline', { maybeApplied: false });
+  }
+
+  async #put(key: Uint8Array, value: string, limits: Limits): Promise<void> {
+    await this.#call(false, limits, (endpoint, options) => endpoint.put({ key, value: Buffer.from(value) }, options));
+  }
+
+  /** Writes if all comparisons hold. Resolves with whether they did. */
+  async #writeIf(compare: readonly Compare[], writes: readonly [Uint8Array, Uint8Array][], limits: Limits): Promise<boolean> {
+    const request = { compare, success: writes.map(([key, value]) => ({ requestPut: { key, value } })) };
+    const answer = await this.#call(false, limits, (endpoint, options) => endpoint.txn(request, options));
+    return answer.succeeded === true;
+  }
+
+  async #read(key: Uint8Array, limits: Limits): Promise<KeyValue | undefined> {
+    const { kvs = [] } = await this.#call(true, limits, (endpoint, options) => endpoint.range({ key }, options));
+    return kvs[0];
+  }
+
+  /** Reads all keys at the same moment. */
+  async #readTogether(keys: readonly Uint8Array[], limits: Limits): Promise<(KeyValue | undefined)[]> {
+    const [first, ...others] = keys;
+    if (first !== undefined && others.length === 0) return [await this.#read(first, limits)];
+    const request = { compare: [], success: keys.map((key) => ({ requestRange: { key } })) };
+    const { responses = [] }: TxnResponse = await this.#call(true, limits, (endpoint, options) => endpoint.txn(request, options));
+    return keys.map((_, at) => responses[at]?.responseRange?.kvs?.[0]);
+  }
+
+  /** Reads all values below a name, in the order of the keys. All pages show the same moment. */
+  async #readAll(name: string, limits: Limits): Promise<string[]> {
+    const values: string[] = [];
+    let key = this.#key(name);
+    const rangeEnd = endOf(key);
+    let revision: string | undefined;
+    for (;;) {
+      const request = { key, rangeEnd, limit: PAGE, ...(revision !== undefined && { revision }) };
+      const { header, kvs = [], more } = await this.#call(true, limits, (endpoint, options) => endpoint.range(request, options));
+      for (const each of kvs) values.push(valueOf(each));
+      const last = kvs.at(-1);
+      if (more !== true || last === undefined) return values;
+      revision ??= header?.revision;
+      key = Buffer.concat([last.key, Buffer.of(0)]);
+    }
+  }
+
+  /**
+   * Calls the endpoints in turn until one answers. Retries only if nothing was applied or the call
+   * is repeatable, because a second attempt could apply the operation again.
+   */
+  async #call<T>(
+    repeatable: boolean,
+    limits: Limits,
+    attempt: (endpoint: EtcdEndpoint, options: EtcdCallOptions) => Promise<T>,
+  ): Promise<T> {
+    const { deadlineMs, signal } = limits;
+    const delays = backoffDelays(BACKOFF, this.#random);
+    for (;;) {
+      const timeoutMs = deadlineMs - this.#clock.now();
+      if (timeoutMs <= 0) throw new EtcdError('expired', 'the time was up before it was sent', { maybeApplied: false });
+      try {
+        return await attempt(this.#next(), { timeoutMs, signal });
+      } catch (error) {
+        if (!(error instanceof EtcdError)) throw error;
+        const again = error.retryable && (repeatable || !error.maybeApplied);
+        if (again && (await this.#pause(delays.next().value, limits))) continue;
+        // A failed read changed nothing, whatever the reason, even if a write was to follow.
+        throw repeatable ? new EtcdError(error.code, error.message, { maybeApplied: false, cause: error }) : error;
+      }
+    }
+  }
+
+  /** False at once if the pause would pass the deadline, or when `signal` is aborted. */
+  async #pause(delayMs: number, { deadlineMs, signal }: Limits): Promise<boolean> {
+    if (this.#clock.now() + delayMs >= deadlineMs) return false;
+    return sleep(this.#clock, delayMs, signal).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Prefers connected endpoints. */
+  #next(): EtcdEndpoint {
+    const all = this.#endpoints;
+    const inTurn = all.map((_, at) => known(all[(this.#turn + at) % all.length], 'an endpoint'));
+    const connected = inTurn.map((endpoint) => endpoint.connected);
+    const chosen = Math.max(0, connected.indexOf(true));
+    this.#turn = (this.#turn + chosen + 1) % all.length;
+    return known(inTurn[chosen], 'an endpoint');
+  }
+
+  #key(name: string): Uint8Array {
+    return Buffer.from(`${this.#prefix}${name}`);
+  }
+}
+
+/** @param revision '0' or undefined if the key does not exist */
+function unchanged(key: Uint8Array, revision: string | undefined): Compare {
+  return { key, result: 'EQUAL', target: 'MOD', modRevision: revision ?? '0' };
+}
+
+function valueOf({ value = Buffer.of() }: KeyValue): string {
+  return Buffer.from(value).toString();
+}
+
+function textOf(found: KeyValue | undefined): string | undefined {
+  return found && valueOf(found);
+}
+
+/** The first key after all that begin with the prefix. */
+function endOf(prefix: Uint8Array): Uint8Array {
+  const end = Buffer.from(prefix);
+  end[end.length - 1] = known(end.at(-1), 'a prefix is not empty') + 1;
+  return end;
+}

@@ -1,0 +1,53 @@
+import { notNegative, options } from '../../options/options.ts';
+import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
+
+export interface QueueClient {
+  enqueue(value: number): Promise<unknown>;
+  /** Removes an element and resolves with it, or with null or undefined if the queue is empty. */
+  dequeue(): Promise<unknown>;
+}
+
+export const queue = defineWorkload({
+  kind: 'queue',
+  summary:
+    'puts unique elements into a queue and takes them out, in any order; none may be lost, come out twice or never have gone in',
+  options: {
+    /** Relative weights, each >= 0, not all 0. Default { enqueue: 1, dequeue: 1 }. */
+    mix: options({ enqueue: notNegative().default(0), dequeue: notNegative().default(0) }).default({ enqueue: 1, dequeue: 1 }),
+  },
+  operations: {
+    enqueue: { usage: 'enqueue(value)', call: (client: QueueClient, { value }) => client.enqueue(value) },
+    dequeue: { usage: 'dequeue()', call: (client) => client.dequeue(), found: numberFrom },
+  },
+  operationNames: ({ mix }) => Object.entries(mix).flatMap(([name, weight]) => (weight > 0 ? [name] : [])),
+  sql: {
+    tables: (table) => [`create table if not exists ${table('queue')} (id integer primary key, value integer not null)`],
+    client: ({ table, execute }) => ({
+      enqueue: (value) => execute(`insert into ${table('queue')} (value) values (?)`, [value]),
+      dequeue: async () => {
+        const sql = `delete from ${table('queue')} where id = (select min(id) from ${table('queue')}) returning value`;
+        return firstColumn((await execute(sql)).rows)[0];
+      },
+    }),
+  },
+  etcd: ({ change }) => ({
+    enqueue: (value) => change(['queue'], ([queue]) => [queue ? `${queue} ${value}` : String(value)]),
+    async dequeue() {
+      let taken: string | undefined;
+      await change(['queue'], ([queue = '']) => {
+        const [first = '', ...others] = queue.split(' ');
+        taken = first === '' ? undefined : first;
+        return first === '' ? undefined : [others.join(' ')];
+      });
+      return taken;
+    },
+  }),
+  history: () => ({ model: 'queue' }),
+  plan: ({ mix }, { random, freshValue }) => ({
+    next: () =>
+      random.float() * (mix.enqueue + mix.dequeue) < mix.enqueue
+        ? { operation: 'enqueue', value: freshValue() }
+        : { operation: 'dequeue' },
+    finalReads: () => [{ operation: 'dequeue' }],
+  }),
+});

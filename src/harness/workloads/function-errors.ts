@@ -1,0 +1,93 @@
+// Describes what a user's function threw: its code, message and origin.
+
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
+import { cut } from '../statistics/text-limits.ts';
+
+export interface Failure {
+  readonly outcome: 'fail' | 'info';
+  readonly code: string;
+  readonly message: string;
+}
+
+type Described = Error & { readonly code?: unknown; readonly maybeApplied?: unknown };
+
+/** Counts the operation as possibly applied, unless the error denies it. */
+export function failureOf(thrown: unknown): Failure {
+  if (!(thrown instanceof Error)) return { outcome: 'info', code: 'Error', message: cut(textOf(thrown), 'message') };
+  const { code, maybeApplied, name, message, cause } = thrown as Described;
+  // The message of fetch is always 'fetch failed'. The reason is in the cause.
+  const reason =
+    cause instanceof Error ? [cause.message || (cause as Described).code].filter((text) => typeof text === 'string') : [];
+  return {
+    outcome: maybeApplied === false ? 'fail' : 'info',
+    code: cut(typeof code === 'string' ? code : textOf(name), 'code'),
+    message: cut([textOf(message), ...reason].join(': '), 'message'),
+  };
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : inspect(value);
+}
+
+/** Whether an error says that nothing was applied. */
+export function isDefinite(thrown: unknown): boolean {
+  return thrown instanceof Error && (thrown as Described).maybeApplied === false;
+}
+
+/** Node's codes for failures to connect, after which nothing can have been sent. */
+const NOT_SENT: ReadonlySet<unknown> = new Set([
+  'ECONNREFUSED',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'UND_ERR_CONNECT_TIMEOUT',
+]);
+
+/** Whether the code of an error or its cause shows that nothing was sent. */
+export function wasNotSent(thrown: unknown): boolean {
+  if (!(thrown instanceof Error)) return false;
+  const { code, cause } = thrown as Described;
+  return NOT_SENT.has(code) || wasNotSent(cause);
+}
+
+/** Maximum stack traces kept. Further errors are similar, or have a unique message each time. */
+const MOST_STACKS = 100;
+const MOST_FRAMES = 8;
+
+/** Returns the stack trace of each kind of error once. */
+export class StackTraces {
+  readonly #seen = new Set<string>();
+
+  /** Undefined if the error is not the first of its kind, or has no stack. */
+  first(load: string, { code, message }: Failure, thrown: unknown): string | undefined {
+    const kind = `${load} ${code} ${message}`;
+    if (!(thrown instanceof Error) || this.#seen.has(kind) || this.#seen.size >= MOST_STACKS) return undefined;
+    this.#seen.add(kind);
+    return stackOf(thrown);
+  }
+}
+
+/** Internal frames to omit from the user's stack traces. */
+const INTERNAL = [
+  'node:',
+  '/node_modules/@opentelemetry/',
+  '/telemetry/user-spans.',
+  ...['driver.', 'flow-times.', 'fetched-answer.'].map((file) => join(import.meta.dirname, 'function', file)),
+];
+
+function stackOf({ stack = '' }: Error): string | undefined {
+  const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
+  const own = frames.filter((frame) => !INTERNAL.some((internal) => frame.includes(internal)));
+  const shown = own
+    .slice(0, MOST_FRAMES)
+    .map((frame) => cut(frame.trim(), 'message').replace(/(file:\/\/)?\/[^\s)]+?(?=:\d+:\d+)/, shortPlace));
+  return shown.length === 0 ? undefined : shown.join('\n');
+}
+
+/** Frames of modules have URLs. Those of CommonJS and source maps have paths. */
+function shortPlace(place: string): string {
+  return relative(process.cwd(), place.startsWith('file:') ? fileURLToPath(place) : place);
+}

@@ -1,0 +1,68 @@
+// Finishes the Response that a step or a function returned. `fetch` resolves with the headers and
+// with any status, but a user waits for the body and minds the status.
+
+import { AnswerRoom } from '../http/answer-limits.ts';
+import { CANCELLED } from '../http/answer.ts';
+
+export interface BodyLimits {
+  /** Aborting it abandons the body. */
+  readonly signal: AbortSignal;
+  /** Limit for a body that the user can read afterwards. Undefined to drop the body. */
+  readonly keptBytes: number | undefined;
+}
+
+/** A stream holds each piece as an object, so tiny ones count as this many bytes. */
+const LEAST_PIECE_BYTES = 64;
+
+/** Older versions of `fetch` cancel the body of a Response when its clone is collected. */
+const clones = new WeakMap<Response, Response>();
+
+/**
+ * Waits for the body of a Response, or of each in a list. Returns undefined for other results.
+ * Rejects if a body breaks or exceeds a limit, or if a single Response has a status outside 200 to 299.
+ */
+export function finishResponses(result: unknown, limits: BodyLimits): Promise<unknown> | undefined {
+  if (isResponse(result)) return endOfBody(result, limits).finally(() => refuseErrorStatus(result));
+  if (!Array.isArray(result) || !result.some(isResponse)) return undefined;
+  return Promise.all(result.filter(isResponse).map((response) => endOfBody(response, limits)));
+}
+
+/** The package undici has a class of its own. */
+function isResponse(value: unknown): value is Response {
+  return typeof value === 'object' && value !== null && Symbol.toStringTag in value && value[Symbol.toStringTag] === 'Response';
+}
+
+function refuseErrorStatus({ ok, status, statusText }: Response): void {
+  if (!ok) throw failure(`HTTP_${status}`, `the response has the status ${status} ${statusText}`.trim());
+}
+
+async function endOfBody(response: Response, { signal, keptBytes }: BodyLimits): Promise<void> {
+  // The user's code has taken the body, or it is not a web stream, as with node-fetch.
+  if (!(response.body instanceof ReadableStream) || response.bodyUsed || response.body.locked) return;
+  const read = keptBytes === undefined ? response : response.clone();
+  if (read !== response) clones.set(response, read);
+  const reader = (read.body as ReadableStream<Uint8Array>).getReader();
+  const room = keptBytes === undefined ? undefined : new AnswerRoom(keptBytes);
+  let problem: unknown;
+  const giveUp = (reason: unknown) => {
+    problem ??= reason;
+    // The connection is only closed when both copies are cancelled. Either may have failed already.
+    void Promise.allSettled([reader.cancel(), read === response || response.body?.cancel()]);
+  };
+  const abandon = () => giveUp(failure(CANCELLED, 'nobody waits for the body any more'));
+  signal.addEventListener('abort', abandon, { once: true });
+  if (signal.aborted) abandon();
+  try {
+    for (let piece = await reader.read(); !piece.done; piece = await reader.read())
+      room?.take(Math.max(piece.value.length, LEAST_PIECE_BYTES));
+  } catch (error) {
+    giveUp(error);
+  }
+  signal.removeEventListener('abort', abandon);
+  room?.release();
+  if (problem !== undefined) throw problem;
+}
+
+function failure(code: string, message: string): Error {
+  return Object.assign(new Error(message), { code });
+}

@@ -1,0 +1,114 @@
+// Measures the steps and pauses of one operation. Time spent only in pauses is think time, and
+// counts nowhere.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { sleep } from '../../../runtime/clock.ts';
+import { type Duration, parseDuration } from '../../../runtime/duration.ts';
+import { inUserSpan } from '../../../telemetry/user-spans.ts';
+import type { Answer, Step } from '../operation.ts';
+import { type BodyLimits, finishResponses } from './fetched-answer.ts';
+import { failureOf } from '../function-errors.ts';
+
+/** Each name gets a row in the result. Names with an id in them would make thousands. */
+const MOST_NAMES = 100;
+
+interface OpenStep {
+  readonly name: string;
+  ended?: Promise<unknown>;
+}
+
+export class FlowTimes {
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal;
+  readonly #limits: BodyLimits;
+  readonly #names: Set<string>;
+  readonly #startedMs: number;
+  readonly #steps: Step[] = [];
+  readonly #open = new Set<OpenStep>();
+  #pauses = 0;
+  #pausingSinceMs = 0;
+  #pausedMs = 0;
+
+  /**
+   * @param limits for bodies of steps; its signal also ends pauses when nobody waits for the operation any more
+   * @param names the known names of steps of all such operations; grows
+   */
+  constructor(clock: Clock, limits: BodyLimits, names: Set<string>) {
+    this.#limits = limits;
+    this.#clock = clock;
+    this.#signal = limits.signal;
+    this.#names = names;
+    this.#startedMs = clock.now();
+  }
+
+  get isPausing(): boolean {
+    return this.#pauses > 0;
+  }
+
+  get times(): Pick<Answer, 'steps' | 'pausedMs'> {
+    const pausedMs = this.#pausedMs + (this.isPausing ? this.#clock.now() - this.#pausingSinceMs : 0);
+    return { ...(this.#steps.length > 0 && { steps: this.#steps }), ...(pausedMs > 0 && { pausedMs }) };
+  }
+
+  async pause(duration: Duration): Promise<void> {
+    const delayMs = parseDuration(duration);
+    if (this.#pauses++ === 0) this.#pausingSinceMs = this.#clock.now();
+    try {
+      await inUserSpan('pause', () => sleep(this.#clock, delayMs, this.#signal));
+    } finally {
+      // Simultaneous pauses count once.
+      if (--this.#pauses === 0) this.#pausedMs += this.#clock.now() - this.#pausingSinceMs;
+    }
+  }
+
+  step<T>(name: string, carryOut: () => T | Promise<T>): Promise<T> {
+    const open: OpenStep = { name };
+    this.#open.add(open);
+    const ended = this.#carryOut(name, carryOut).finally(() => this.#open.delete(open));
+    open.ended = ended;
+    return ended;
+  }
+
+  /**
+   * Call it when the function has returned.
+   * @throws Error if a step still runs, because its time and its errors would be lost
+   */
+  finish(): void {
+    const [first, ...others] = this.#open;
+    if (first === undefined) return;
+    // Without a handler, a later failure would end the whole process.
+    for (const { ended } of [first, ...others]) ended?.catch(() => undefined);
+    throw new Error(`the function returned before its step '${first.name}' had ended: await the step`);
+  }
+
+  async #carryOut<T>(name: string, carryOut: () => T | Promise<T>): Promise<T> {
+    this.#allow(name);
+    const startMs = this.#clock.now() - this.#startedMs;
+    const pausedBeforeMs = this.#pausedMs;
+    const end = (how: Pick<Step, 'outcome' | 'code' | 'message'>) => {
+      const lastedMs = this.#clock.now() - this.#startedMs - startMs;
+      this.#steps.push({ name, startMs, durationMs: Math.max(0, lastedMs - (this.#pausedMs - pausedBeforeMs)), ...how });
+    };
+    try {
+      const result = await inUserSpan(name, async () => {
+        const found = await carryOut();
+        await finishResponses(found, this.#limits);
+        return found;
+      });
+      end({ outcome: 'ok' });
+      return result;
+    } catch (error) {
+      end(failureOf(error));
+      throw error;
+    }
+  }
+
+  #allow(name: string): void {
+    if (typeof name !== 'string' || name.trim() === '')
+      throw new TypeError(`a step has a name such as 'login', not ${JSON.stringify(name)}`);
+    if (this.#names.has(name)) return;
+    if (this.#names.size >= MOST_NAMES)
+      throw new RangeError(`step '${name}': there are ${MOST_NAMES} names of steps already; a name must not hold an id`);
+    this.#names.add(name);
+  }
+}

@@ -1,0 +1,113 @@
+// The connections to one gRPC server, and the calls that wait for room on them.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { GrpcConnection } from './connection.ts';
+import type { TlsClientOptions } from '../tls.ts';
+
+export interface GrpcChannelOptions {
+  /** host:port */
+  readonly endpoint: string;
+  readonly tls: TlsClientOptions | undefined;
+  /** Number of connections. Undefined: one, and more if the server limits the calls on each. */
+  readonly connections: number | undefined;
+  readonly clock: Clock;
+}
+
+export interface Waiting {
+  send(connection: GrpcConnection): void;
+  /** Called if no connection could be made. */
+  refuse(reason: string): void;
+}
+
+/** Protects against servers that allow almost no calls on a connection. */
+const MOST_CONNECTIONS = 1_000;
+
+/** Connects on demand. The next call replaces a lost connection. */
+export class GrpcChannel {
+  readonly #options: GrpcChannelOptions;
+  readonly #connections = new Set<GrpcConnection>();
+  readonly #waiting = new Set<Waiting>();
+  #connecting = 0;
+  /** Calls that the server allowed on the latest connection. */
+  #callsPerConnection = Infinity;
+  #wasReached = false;
+  #isClosed = false;
+
+  constructor(options: GrpcChannelOptions) {
+    this.#options = options;
+  }
+
+  get endpoint(): string {
+    return this.#options.endpoint;
+  }
+
+  /** Calls `call.send` or `call.refuse`, at once if there is room. */
+  enqueue(call: Waiting): void {
+    const connection = this.#waiting.size === 0 ? this.#freest() : undefined;
+    if (connection !== undefined) return call.send(connection);
+    this.#waiting.add(call);
+    this.#connect();
+  }
+
+  withdraw(call: Waiting): void {
+    this.#waiting.delete(call);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const connection of this.#connections) connection.destroy();
+  }
+
+  #freest(): GrpcConnection | undefined {
+    let best: GrpcConnection | undefined;
+    for (const connection of this.#connections)
+      if (connection.hasRoom && (best === undefined || connection.streams < best.streams)) best = connection;
+    return best;
+  }
+
+  #sendWaiting(): void {
+    for (const call of this.#waiting) {
+      const connection = this.#freest();
+      if (connection === undefined) return this.#connect();
+      this.#waiting.delete(call);
+      call.send(connection);
+    }
+  }
+
+  #connect(): void {
+    const { connections: wanted } = this.#options;
+    while (!this.#isClosed && this.#connections.size < (wanted ?? MOST_CONNECTIONS)) {
+      // The connections that are being made will have room for all waiting calls.
+      if (wanted === undefined && this.#connecting > 0 && this.#connecting * this.#callsPerConnection >= this.#waiting.size)
+        return;
+      this.#connecting++;
+      this.#connections.add(
+        new GrpcConnection({
+          ...this.#options,
+          onReady: (connection) => {
+            this.#connecting--;
+            this.#wasReached = true;
+            this.#callsPerConnection = Math.max(1, connection.maxStreams);
+            this.#sendWaiting();
+          },
+          onRoom: () => this.#sendWaiting(),
+          onGone: (connection, reason) => this.#lose(connection, reason),
+        }),
+      );
+    }
+  }
+
+  #lose(connection: GrpcConnection, reason: string | undefined): void {
+    this.#connections.delete(connection);
+    if (!connection.wasReady) this.#connecting--;
+    if (this.#waiting.size === 0) return;
+    // A server that was there and is silent now has stalled, so its calls wait for their deadlines.
+    const isStalled = connection.wasSilent && this.#wasReached;
+    if ((connection.wasReady || isStalled) && !this.#isClosed) return this.#connect();
+    // The calls wait for the remaining connections.
+    if (this.#connections.size > 0) return;
+    const calls = [...this.#waiting];
+    this.#waiting.clear();
+    for (const call of calls) call.refuse(reason ?? 'the server closes the connection');
+  }
+}

@@ -1,0 +1,209 @@
+// One HTTP/2 connection to a gRPC server.
+
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, type OutgoingHttpHeaders } from 'node:http2';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { plainMessage, type TlsClientOptions } from '../tls.ts';
+
+export interface GrpcConnectionOptions {
+  /** host:port */
+  readonly endpoint: string;
+  /** Undefined: no TLS. */
+  readonly tls: TlsClientOptions | undefined;
+  readonly clock: Clock;
+  readonly onReady: (connection: GrpcConnection) => void;
+  /** Called when a stream has ended, or the server has changed its limit. */
+  readonly onRoom: (connection: GrpcConnection) => void;
+  /** No more calls can be sent, but those under way may end. `reason` is undefined if it is open. */
+  readonly onGone: (connection: GrpcConnection, reason: string | undefined) => void;
+}
+
+/** Limit for servers that accept a connection but never answer. */
+const CONNECT_TIMEOUT_MS = 5_000;
+/** Time to show a sign of life, after a call has timed out. Also the least time between probes. */
+const PROBE_TIMEOUT_MS = 5_000;
+
+/** Flow-control windows for one stream and for all. Large enough not to slow the server. */
+const STREAM_WINDOW_BYTES = 1 << 20;
+const CONNECTION_WINDOW_BYTES = 16 << 20;
+
+const CLOSED = 'the connection was closed';
+
+/** connecting -> ready -> gone, or connecting -> gone. */
+export class GrpcConnection {
+  readonly #options: GrpcConnectionOptions;
+  readonly #session: ClientHttp2Session;
+  readonly #cancelTimeout: Cancel;
+  readonly beganMs: number;
+  #state: 'connecting' | 'ready' | 'gone' = 'connecting';
+  #streams = 0;
+  #maxStreams = Infinity;
+  #connectedMs = 0;
+  #securedMs = 0;
+  #readyMs: number | undefined;
+  #timesTaken = false;
+  #reason: string | undefined;
+  #cancelProbe: Cancel | undefined;
+  #wasSilent = false;
+  #wasDrained = false;
+
+  constructor(options: GrpcConnectionOptions) {
+    this.#options = options;
+    const { endpoint, tls, clock } = options;
+    this.beganMs = clock.now();
+    const session = connect(`${tls === undefined ? 'http' : 'https'}://${endpoint}`, {
+      createConnection: () => this.#connect(),
+      settings: { enablePush: false, initialWindowSize: STREAM_WINDOW_BYTES },
+      // In megabytes. Calls beyond it are refused, and only the scenario may limit their number.
+      maxSessionMemory: 1_000_000,
+    });
+    this.#session = session;
+    this.#cancelTimeout = clock.schedule(CONNECT_TIMEOUT_MS, () => {
+      this.#wasSilent = true;
+      this.#reason = `no HTTP/2 server answered within ${CONNECT_TIMEOUT_MS / 1_000} s`;
+      this.destroy();
+    });
+    session.on('remoteSettings', ({ maxConcurrentStreams = Infinity }) => this.#settle(maxConcurrentStreams));
+    session.on('goaway', () => this.#leave(undefined));
+    session.on('error', (error) => this.#fail(error));
+    session.on('close', () => this.#leave(this.#reason ?? this.#closed));
+  }
+
+  /** Whether the connection ever accepted calls. */
+  get wasReady(): boolean {
+    return this.#readyMs !== undefined;
+  }
+
+  /** Whether it was given up because the server did not greet it in time. */
+  get wasSilent(): boolean {
+    return this.#wasSilent;
+  }
+
+  /** Whether the calls under way can no longer be answered. */
+  get isBroken(): boolean {
+    return this.#session.destroyed && !this.#wasDrained;
+  }
+
+  get streams(): number {
+    return this.#streams;
+  }
+
+  /** Calls that the server allows at a time. Infinity until it says so. */
+  get maxStreams(): number {
+    return this.#maxStreams;
+  }
+
+  get hasRoom(): boolean {
+    // The session knows of its end slightly before its events report it.
+    return this.#state === 'ready' && !this.#session.closed && !this.#session.destroyed && this.#streams < this.#maxStreams;
+  }
+
+  /** Milliseconds to connect, without TLS, and for TLS. Only the first call returns them. */
+  takeTimes(): { readonly connectMs?: number; readonly tlsMs?: number } {
+    if (this.#timesTaken) return {};
+    this.#timesTaken = true;
+    const tlsMs = this.#options.tls === undefined ? undefined : this.#securedMs - this.#connectedMs;
+    return { connectMs: (this.#readyMs ?? this.beganMs) - this.beganMs - (tlsMs ?? 0), ...(tlsMs !== undefined && { tlsMs }) };
+  }
+
+  /** Call it only if `hasRoom`. */
+  request(headers: OutgoingHttpHeaders): ClientHttp2Stream {
+    const stream = this.#session.request(headers);
+    this.#streams++;
+    stream.once('close', () => {
+      this.#streams--;
+      if (this.#state === 'ready') this.#options.onRoom(this);
+      else this.#closeIfDrained();
+    });
+    return stream;
+  }
+
+  /**
+   * Call it after a timeout. Unless the server shows that it is alive, the connection gets no more
+   * calls. The probe is an empty SETTINGS frame, which every HTTP/2 server acknowledges. A ping
+   * would not do: gRPC servers close the connection after a few (gRPC proposal A8).
+   */
+  suspect(): void {
+    if (this.#cancelProbe !== undefined || this.#state !== 'ready' || this.#session.destroyed) return;
+    let isAnswered = false;
+    this.#cancelProbe = this.#options.clock.scheduleBackground(PROBE_TIMEOUT_MS, () => {
+      this.#cancelProbe = undefined;
+      if (isAnswered) return;
+      this.#leave(undefined);
+      this.#closeIfDrained();
+    });
+    this.#session.settings({}, () => (isAnswered = true));
+  }
+
+  destroy(): void {
+    this.#session.destroy();
+    this.#leave(this.#reason ?? CLOSED);
+  }
+
+  /** A server that is frozen would never close its end. */
+  #closeIfDrained(): void {
+    if (this.#streams > 0 || this.#session.destroyed) return;
+    this.#wasDrained = true;
+    this.destroy();
+  }
+
+  get #closed(): string {
+    if (this.#state !== 'connecting') return CLOSED;
+    const advice = this.#options.tls === undefined ? '; does it expect TLS?' : '';
+    return `the server closed the connection without a word${advice}`;
+  }
+
+  #connect(): Socket {
+    const { endpoint, tls, clock } = this.#options;
+    const { hostname, port } = new URL(`http://${endpoint}`);
+    // Only URLs have brackets around IPv6 addresses. URL omits the port if it is the default.
+    const address = { host: hostname.replace(/^\[|\]$/g, ''), port: port === '' ? 80 : Number(port) };
+    const socket =
+      tls === undefined
+        ? connectTcp(address)
+        : connectTls({
+            ...address,
+            ALPNProtocols: ['h2'],
+            secureContext: tls.context,
+            rejectUnauthorized: !tls.insecure,
+            // TLS allows no address as server name. The certificate is checked against it anyway.
+            ...((tls.serverName !== undefined || isIP(address.host) === 0) && { servername: tls.serverName ?? address.host }),
+          });
+    socket.once('connect', () => (this.#connectedMs = clock.now()));
+    socket.once('secureConnect', () => (this.#securedMs = clock.now()));
+    // A server may reject our certificate after the handshake. The session then never closes.
+    socket.once('error', (error) => {
+      this.#fail(error);
+      this.destroy();
+    });
+    return socket;
+  }
+
+  /** The first error is the reason. Others follow from it. */
+  #fail(error: NodeJS.ErrnoException): void {
+    if (error.code === 'ERR_HTTP2_ERROR' && this.#state === 'connecting')
+      this.#reason ??= 'the server does not speak HTTP/2, so it is not a gRPC server';
+    // The error for a name with several addresses has no message.
+    this.#reason ??= plainMessage(error) || error.code || error.name;
+  }
+
+  #settle(maxStreams: number): void {
+    this.#maxStreams = maxStreams;
+    if (this.#state === 'ready') this.#options.onRoom(this);
+    if (this.#state !== 'connecting') return;
+    this.#state = 'ready';
+    this.#readyMs = this.#options.clock.now();
+    this.#cancelTimeout();
+    this.#session.setLocalWindowSize(CONNECTION_WINDOW_BYTES);
+    this.#options.onReady(this);
+  }
+
+  #leave(reason: string | undefined): void {
+    if (this.#state === 'gone') return;
+    this.#cancelProbe?.();
+    this.#state = 'gone';
+    this.#cancelTimeout();
+    this.#options.onGone(this, reason);
+  }
+}

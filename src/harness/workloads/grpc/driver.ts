@@ -1,0 +1,253 @@
+// Makes gRPC calls as operations. There are no retries, because they would distort the measurement.
+
+import type { OutgoingHttpHeaders } from 'node:http2';
+import { status as grpcStatus } from '@grpc/grpc-js';
+import { known } from '../../../runtime/assert.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { Random } from '../../../runtime/random.ts';
+import { currentContext } from '../../../telemetry/current-context.ts';
+import { injectIntoHeaders } from '../../../telemetry/propagation.ts';
+import type { Tracer } from '../../../telemetry/tracer.ts';
+import type { Answer, PlannedOperation } from '../operation.ts';
+import { CHECK_FAILED } from '../../result/evidence.ts';
+import { encodeRequest, findMethod, protoServices } from './method.ts';
+import { ScenarioError } from '../../options/options.ts';
+import { checkMessage, decodeMessage } from './protobuf-decode.ts';
+import type { Method, Services } from './protobuf-schema.ts';
+import type { ValidGrpc, ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { GrpcWorkload, Workload } from '../inputs.ts';
+import { callGrpc, type GrpcResult } from './call.ts';
+import { GrpcChannel } from './channel.ts';
+import { FrameError, frameOf } from './frames.ts';
+import { describeService, listServices } from './reflection.ts';
+import { complaintOf } from '../http/check.ts';
+import { type HttpServers, inTurn, serversOf } from '../http/request.ts';
+import { tlsOptionsOf } from '../tls.ts';
+
+export interface GrpcTargetOptions {
+  /** Workloads that have functions, by load. */
+  readonly workloads: ReadonlyMap<string, Workload>;
+  /** host:port of gRPC servers. At least one if a workload needs them. */
+  readonly endpoints: readonly string[];
+  readonly services?: HttpServers['services'];
+  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly tracer?: Tracer | undefined;
+}
+
+export interface GrpcTarget {
+  invoke(operation: GrpcOperation, signal: AbortSignal, timeoutMs?: number): Promise<Answer>;
+  close(): void;
+}
+
+type GrpcOperation = Extract<PlannedOperation, { kind: 'grpc' }>;
+
+interface Prepared {
+  /** Undefined: nothing is traced. */
+  readonly tracer: Tracer | undefined;
+  readonly workload: ValidGrpc;
+  readonly method: Method;
+  readonly headers: OutgoingHttpHeaders;
+  readonly nextChannel: () => GrpcChannel;
+  /** @throws ScenarioError if a function returned an invalid request */
+  readonly framesOf: (operation: GrpcOperation) => readonly Buffer[];
+  readonly check: GrpcWorkload['check'];
+}
+
+/** Error code if the scenario's own `request` function failed. */
+const REQUEST_FAILED = 'REQUEST_FAILED';
+
+/** Limit for all replies of one call that are kept for its check. */
+const MOST_KEPT_BYTES = 16 << 20;
+/** What a reply takes in memory besides its bytes, so that empty ones count too. */
+const BYTES_PER_REPLY = 100;
+
+/** Statuses that mean that the server refused the call without side effects. */
+const REFUSALS: ReadonlySet<grpcStatus> = new Set([
+  grpcStatus.INVALID_ARGUMENT,
+  grpcStatus.NOT_FOUND,
+  grpcStatus.ALREADY_EXISTS,
+  grpcStatus.PERMISSION_DENIED,
+  grpcStatus.FAILED_PRECONDITION,
+  grpcStatus.OUT_OF_RANGE,
+  grpcStatus.UNIMPLEMENTED,
+  grpcStatus.UNAUTHENTICATED,
+]);
+
+/** Finds the methods in .proto files, or asks the servers. @throws ScenarioError */
+export async function connectGrpc(options: GrpcTargetOptions): Promise<GrpcTarget> {
+  const { scenario, clock } = options;
+  const prepared = new Map<string, Prepared>();
+  const channels: GrpcChannel[] = [];
+  const close = () => channels.forEach((channel) => channel.close());
+  try {
+    for (const [load, { workload }] of Object.entries(scenario.loads)) {
+      if (workload.kind !== 'grpc') continue;
+      const tls = workload.tls && tlsOptionsOf(load, workload.tls);
+      const endpoints = serversOf(workload, options.endpoints, options.services);
+      const own = endpoints.map((endpoint) => new GrpcChannel({ endpoint, tls, connections: workload.connections, clock }));
+      channels.push(...own);
+      prepared.set(load, await prepare(load, workload, own, { ...options, endpoints }));
+    }
+  } catch (error) {
+    close();
+    throw error;
+  }
+  return {
+    invoke(operation, signal, timeoutMs) {
+      const plan = known(prepared.get(operation.load), `the load ${operation.load} has no method`);
+      return call(plan, operation, clock, signal, timeoutMs ?? plan.workload.timeoutMs ?? scenario.operationTimeoutMs);
+    },
+    close,
+  };
+}
+
+async function prepare(
+  load: string,
+  workload: ValidGrpc,
+  channels: readonly GrpcChannel[],
+  { endpoints, clock, random, workloads, tracer }: GrpcTargetOptions,
+): Promise<Prepared> {
+  const [channel] = channels;
+  if (channel === undefined) throw new ScenarioError([`loads.${load}.workload is for gRPC servers, but the system has none`]);
+  const { proto } = workload;
+  const [services, source] =
+    proto === undefined
+      ? [await servicesOfServer(load, workload, channel, clock), `the server at ${endpoints[0]}`]
+      : [await protoServices(load, { ...workload, proto }), proto];
+  const method = findMethod(load, workload, services, source);
+  const own = workloads.get(load) as GrpcWorkload | undefined;
+  return {
+    tracer,
+    workload,
+    method,
+    headers: headersOf(workload),
+    nextChannel: inTurn(channels),
+    framesOf: framesOf(load, method, own?.request ?? workload.request, random),
+    check: own?.check,
+  };
+}
+
+function framesOf(load: string, method: Method, request: GrpcWorkload['request'], random: Random): Prepared['framesOf'] {
+  const path = `loads.${load}.workload.request`;
+  if (typeof request === 'function')
+    return ({ iteration, user }) => {
+      const context = { iteration, user, random: random.fork(`${load}/${iteration}`) };
+      return encodeRequest(`${path}()`, method, request(context)).map(frameOf);
+    };
+  const frames = encodeRequest(path, method, request).map(frameOf);
+  return () => frames;
+}
+
+async function servicesOfServer(load: string, { method }: ValidGrpc, channel: GrpcChannel, clock: Clock): Promise<Services> {
+  try {
+    const [service = ''] = method.split('/');
+    const services = await describeService(channel, clock, service);
+    if (services.has(service)) return services;
+    return new Map((await listServices(channel, clock)).map((name) => [name, new Map()]));
+  } catch (error) {
+    const reason = errorMessage(error);
+    const advice = reason.includes('no connection')
+      ? 'does it run, and is this its address?'
+      : `give the .proto file as loads.${load}.workload.proto, or with --proto`;
+    throw new ScenarioError([`loads.${load}.workload: the server cannot be asked for '${method}': ${reason}; ${advice}`], {
+      cause: error,
+    });
+  }
+}
+
+function headersOf({ metadata }: ValidGrpc): OutgoingHttpHeaders {
+  // gRPC sends binary values without base64 padding.
+  return Object.fromEntries(
+    Object.entries(metadata).map(([key, value]) => [key, key.endsWith('-bin') ? value.replace(/=+$/, '') : value]),
+  );
+}
+
+/** Adds the trace context, if any. */
+function traced(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
+  const context = currentContext();
+  if (context === undefined) return headers;
+  const own: Record<string, string | string[] | undefined> = { ...(headers as Record<string, string>) };
+  injectIntoHeaders(context, own);
+  return own;
+}
+
+async function call(
+  { tracer, workload, method, headers, nextChannel, framesOf, check }: Prepared,
+  operation: GrpcOperation,
+  clock: Clock,
+  signal: AbortSignal,
+  timeoutMs: number,
+): Promise<Answer> {
+  const beganMs = clock.now();
+  let frames: readonly Buffer[];
+  try {
+    frames = framesOf(operation);
+  } catch (error) {
+    return { outcome: 'fail', code: REQUEST_FAILED, message: errorMessage(error) };
+  }
+  const messages: Buffer[] = [];
+  let [replies, keptBytes] = [0, 0];
+  const channel = nextChannel();
+  const result = await callGrpc({
+    channel,
+    clock,
+    beganMs,
+    path: `/${workload.method}`,
+    headers: traced(headers),
+    frames,
+    onMessage(message) {
+      checkMessage(message);
+      if (replies > 0 && !method.replyStream) throw new FrameError('the server sent several replies, but the method has one');
+      if (check !== undefined) {
+        keptBytes += message.length + BYTES_PER_REPLY;
+        if (keptBytes > MOST_KEPT_BYTES)
+          throw new FrameError(
+            `the replies for the check exceed ${MOST_KEPT_BYTES >> 20} MiB; the option replies ends a call earlier`,
+            true,
+          );
+        messages.push(message);
+      }
+      return ++replies === workload.replies;
+    },
+    timeoutMs,
+    signal,
+  });
+  const line = { protocol: 'grpc', method: workload.method, url: channel.endpoint } as const;
+  const exchange = { ...result.exchange, ...(tracer && { line, loopMs: tracer.loop.look(tracer.now()) }) };
+  const answer = answerOf({ ...result, exchange }, replies, method);
+  if (check === undefined || answer.outcome !== 'ok') return answer;
+  const problem = await problemOf(check, method, messages);
+  return problem === undefined ? answer : { ...answer, outcome: 'info', code: CHECK_FAILED, message: problem };
+}
+
+function answerOf({ code, message, isStated, wasSent, exchange }: GrpcResult, replies: number, { replyStream }: Method): Answer {
+  if (code === grpcStatus.OK)
+    return replies === 0 && !replyStream
+      ? { outcome: 'info', code: 'INTERNAL', message: 'the server sent the status OK and no reply', exchange }
+      : { outcome: 'ok', exchange };
+  // A server that has replied has begun its work.
+  const isRefusal = !wasSent || (isStated === true && replies === 0 && REFUSALS.has(code));
+  return {
+    outcome: isRefusal ? 'fail' : 'info',
+    code: known(grpcStatus[code], 'a status'),
+    ...(message !== '' && { message }),
+    exchange,
+  };
+}
+
+/** The problem that the check finds in the replies, if any. */
+async function problemOf(
+  check: NonNullable<GrpcWorkload['check']>,
+  { reply, replyStream }: Method,
+  messages: readonly Buffer[],
+): Promise<string | undefined> {
+  try {
+    const replies = messages.map((message) => decodeMessage(message, reply));
+    return complaintOf(await check(replyStream ? replies : replies[0]));
+  } catch (error) {
+    return errorMessage(error);
+  }
+}

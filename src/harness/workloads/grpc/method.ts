@@ -1,0 +1,79 @@
+import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { ScenarioError } from '../../options/options.ts';
+import { encodeMessage } from './protobuf-encode.ts';
+import { readProto } from './protobuf-files.ts';
+import type { Method, Services } from './protobuf-schema.ts';
+import type { ValidGrpc } from '../../scenario/valid-scenario.ts';
+
+const MOST_LISTED_CHARACTERS = 2_000;
+
+/** Checks method and request against the .proto file. Throws ScenarioError, which names `load`. */
+export async function checkGrpcWorkload(load: string, workload: ValidGrpc & { readonly proto: string }): Promise<void> {
+  const method = findMethod(load, workload, await protoServices(load, workload), workload.proto);
+  if (workload.request !== undefined) encodeRequest(`loads.${load}.workload.request`, method, workload.request);
+}
+
+/** Returns the services of the workload's .proto file. Throws ScenarioError. */
+export async function protoServices(
+  load: string,
+  { proto, importPaths }: Pick<ValidGrpc, 'importPaths'> & { readonly proto: string },
+): Promise<Services> {
+  try {
+    return await readProto(proto, importPaths);
+  } catch (error) {
+    const { code, message, path: missing } = error as NodeJS.ErrnoException;
+    const reason =
+      code === 'ENOENT' ? `there is no file ${missing}; the folders of imported files can be given as importPaths` : message;
+    throw new ScenarioError([`loads.${load}.workload.proto: '${proto}' cannot be loaded: ${reason}`], { cause: error });
+  }
+}
+
+/** Throws ScenarioError with the known names. `source` is the file or server, for messages. */
+export function findMethod(
+  load: string,
+  { method: wanted }: Pick<ValidGrpc, 'method'>,
+  services: Services,
+  source: string,
+): Method {
+  const path = `loads.${load}.workload.method`;
+  const [serviceName = '', methodName = ''] = wanted.split('/');
+  const service = services.get(serviceName);
+  if (service === undefined) {
+    const names = [...services.keys()];
+    const there = names.length === 0 ? 'no service' : listOf(names);
+    throw new ScenarioError([
+      `${path}: there is no service '${serviceName}' in ${source}; there is ${there}${didYouMean(serviceName, names)}`,
+    ]);
+  }
+  const method = service.get(methodName);
+  if (method !== undefined) return method;
+  const names = [...service.keys()];
+  throw new ScenarioError([
+    `${path}: ${serviceName} has no method '${methodName}'; it has ${listOf(names)}${didYouMean(methodName, names)}`,
+  ]);
+}
+
+/** A server may name any number of services and methods. */
+function listOf(names: readonly string[]): string {
+  const list = names.join(', ');
+  return list.length <= MOST_LISTED_CHARACTERS ? list : `${list.slice(0, MOST_LISTED_CHARACTERS)}... (${names.length} in all)`;
+}
+
+/**
+ * Encodes the messages of a call. A stream may have several. Throws ScenarioError with all
+ * problems. `path` names the request in them.
+ */
+export function encodeRequest(
+  path: string,
+  method: Pick<Method, 'name' | 'request' | 'requestStream'>,
+  request: unknown,
+): Buffer[] {
+  if (Array.isArray(request) && !method.requestStream)
+    throw new ScenarioError([`${path} must be one message, not a list: ${method.name} takes no stream`]);
+  const encoded = Array.isArray(request)
+    ? request.map((each, at) => encodeMessage(each, method.request, `${path}[${at}]`))
+    : [encodeMessage(request, method.request, path)];
+  const problems = encoded.flatMap((each) => each.problems);
+  if (problems.length > 0) throw new ScenarioError(problems);
+  return encoded.map(({ bytes }) => bytes);
+}

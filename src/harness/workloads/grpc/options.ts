@@ -1,0 +1,44 @@
+import { z } from 'zod';
+import { aFunction, integer, matching, options, text } from '../../options/options.ts';
+import { requestOptions } from '../request-options.ts';
+import { tlsOptions } from '../tls-options.ts';
+import type { ValidGrpc } from '../valid-requests.ts';
+
+const MAX_REPLIES = 1_000_000_000;
+
+const message = z.record(z.string(), z.unknown());
+
+export const grpc = options({
+  kind: z.literal('grpc'),
+  proto: text('the path of a .proto file').optional(),
+  importPaths: z.array(text('the path of a folder'), 'must be a list of folders').default([]),
+  method: matching(/^[\w.]+\/\w+$/, "a method such as 'package.Service/Method'"),
+  request: z
+    .union([message, z.array(message), aFunction()], 'must be an object, a list of objects, or a function that returns either')
+    .default({}),
+  metadata: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
+  replies: integer(1, MAX_REPLIES).optional(),
+  ...requestOptions,
+  tls: z.union([z.boolean(), tlsOptions], "must be true, or an object such as { ca: 'ca.pem' }").default(false),
+});
+
+/** Leaves functions out. Their callers load the scenario's module. */
+export function validGrpc({ request, check, timeout, tls, ...same }: z.output<typeof grpc>): ValidGrpc {
+  return {
+    ...same,
+    request: typeof request === 'function' ? undefined : (asData(request) as ValidGrpc['request']),
+    isChecked: check !== undefined,
+    timeoutMs: timeout,
+    tls: tls === true ? { insecure: false } : tls === false ? undefined : tls,
+  };
+}
+
+/** Converts values that JSON lacks to the form that protobuf's JSON has for them. */
+function asData(value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value);
+  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
+  if (value instanceof Date) return value.toISOString();
+  if (Array.isArray(value)) return value.map(asData);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, asData(each)]));
+}

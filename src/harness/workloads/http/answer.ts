@@ -1,0 +1,111 @@
+// Translates the result of an HTTP request into a Jepsen outcome, for every engine.
+
+import { maxHeaderSize } from 'node:http';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import type { Answer } from '../operation.ts';
+import type { ValidHttp } from '../../scenario/valid-scenario.ts';
+import type { HttpAnswer } from '../inputs.ts';
+import { decompressed, textOf } from './decoding.ts';
+import { plainMessage } from '../tls.ts';
+
+export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'> & {
+  /** Values of this request that a message must not repeat. */
+  readonly secrets?: readonly string[];
+};
+
+/** Codes for unanswered requests, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
+export const DEADLINE_EXCEEDED = 'deadline-exceeded';
+export const CANCELLED = 'cancelled';
+/** The received bytes are not HTTP. */
+export const INVALID_RESPONSE = 'invalid-response';
+
+/**
+ * Judges a complete answer. An unexpected one gets a code such as HTTP_503.
+ * @param explanation beginning of its body, which becomes the message if it is text
+ */
+export function answered(request: JudgedRequest, status: number, explanation?: Buffer, headers?: HttpAnswer['headers']): Answer {
+  if (isExpected(request, status)) return { outcome: 'ok' };
+  const message = explanation === undefined ? undefined : readable(request, explanation, headers ?? {});
+  return { outcome: outcomeOf(request, saysNothing(status)), code: `HTTP_${status}`, ...(message !== undefined && { message }) };
+}
+
+export function isExpected({ expectStatus }: JudgedRequest, status: number): boolean {
+  return expectStatus === undefined ? status >= 200 && status <= 299 : expectStatus.includes(status);
+}
+
+/** How much of an error's body is kept for its message, and how large that may become. */
+export const EXPLANATION_BYTES = 16 * 2 ** 10;
+const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
+
+/** In characters. */
+const LONGEST_MESSAGE = 200;
+
+/** Beginning of a body on one line. Undefined for HTML and binary data. */
+function readable(request: JudgedRequest, beginning: Buffer, headers: HttpAnswer['headers']): string | undefined {
+  let body: Buffer;
+  try {
+    body = decompressed(beginning, headers, DECOMPRESSED_EXPLANATION_BYTES, 'beginning');
+  } catch {
+    // The status says enough.
+    return undefined;
+  }
+  const text = hideSecrets(textOf(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4), request.secrets)
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+    .slice(0, LONGEST_MESSAGE);
+  return text === '' || text.startsWith('<') || /[\p{Cc}\uFFFD]/u.test(text) ? undefined : text;
+}
+
+/** @param sent whether the server may have seen the request */
+export function unanswered(request: JudgedRequest, code: string, sent: boolean, message?: string): Answer {
+  return {
+    outcome: outcomeOf(request, sent),
+    code,
+    ...(message !== undefined && { message: hideSecrets(message, request.secrets) }),
+  };
+}
+
+/** undici's codes for broken connections and for answers that are not HTTP. */
+const CODES_OF_UNDICI: Readonly<Record<string, string>> = {
+  UND_ERR_SOCKET: 'ECONNRESET',
+  UND_ERR_RES_CONTENT_LENGTH_MISMATCH: 'ECONNRESET',
+  UND_ERR_HEADERS_OVERFLOW: INVALID_RESPONSE,
+};
+
+export function codeOf(error: Error & { readonly code?: unknown }): string {
+  const { code, name } = error;
+  if (name === 'HTTPParserError') return INVALID_RESPONSE;
+  if (typeof code !== 'string') return name;
+  return code.startsWith('HPE_') ? INVALID_RESPONSE : (CODES_OF_UNDICI[code] ?? code);
+}
+
+/** Explains a missing or incomplete answer. @param status 0 if no answer had begun */
+export function messageOf(error: Error & { readonly code?: unknown }, status: number): string {
+  if (error.code === 'UND_ERR_HEADERS_OVERFLOW')
+    return `the headers have more than ${maxHeaderSize} bytes (NODE_OPTIONS=--max-http-header-size=BYTES raises the limit)`;
+  return status === 0 ? plainMessage(error) : `${error.message}, after an answer with status ${status} had begun`;
+}
+
+/** Whether undici received more or fewer bytes than announced. */
+export function isLengthMismatch(error: Error & { readonly code?: unknown }): boolean {
+  return error.code === 'UND_ERR_RES_CONTENT_LENGTH_MISMATCH';
+}
+
+/** Whether the server switched to another protocol unasked. undici reports it only by message. */
+export function isUpgrade({ message }: Error): boolean {
+  return message === 'bad upgrade';
+}
+
+/** A GET or HEAD changes nothing, whatever its result. */
+function outcomeOf({ method }: JudgedRequest, maybeApplied: boolean): 'fail' | 'info' {
+  return maybeApplied && method !== 'GET' && method !== 'HEAD' ? 'info' : 'fail';
+}
+
+/**
+ * Whether a status leaves open if the request was processed. Redirects, 4xx, 501 (not
+ * implemented), 503 (unavailable) and 505 (wrong version) mean that it was not. Any other 5xx means
+ * that a server failed on the way (RFC 9110, section 15.6).
+ */
+function saysNothing(status: number): boolean {
+  return status >= 500 && status !== 501 && status !== 503 && status !== 505;
+}

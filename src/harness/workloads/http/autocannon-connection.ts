@@ -1,0 +1,217 @@
+// One client of autocannon: a connection, renewed when it breaks, and its requests.
+//
+// autocannon 9 does not count lost requests, and keeps its parser's state when a connection breaks.
+// The rest of a cut-off answer then swallows the next one, and all later answers are taken for
+// those of earlier requests. So we replace two of its methods, `_connect` and `_doRequest`. The
+// version is pinned, and the tests would show a change.
+
+import type { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import { known } from '../../../runtime/assert.ts';
+import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { REFUSED_PAUSE_MS } from '../../executors/closed-loop.ts';
+import type { Answer } from '../operation.ts';
+import type { ValidHttp } from '../../scenario/valid-scenario.ts';
+import { answered, codeOf, DEADLINE_EXCEEDED, INVALID_RESPONSE, unanswered } from './answer.ts';
+
+export interface AutocannonClient extends EventEmitter {
+  /** Breaks the connection some time after the last request. Set at the end of the constructor. */
+  timeoutTicker: { reschedule(timeoutMs: number): void; clear(): void } | undefined;
+  readonly secure: boolean;
+  readonly destroyed: boolean;
+  readonly conn: Socket | undefined;
+  readonly parser: Parser;
+  readonly pipelinedRequests: { addBody(piece: Buffer): void; clear(): void; terminateRequest(): object | undefined };
+  /** Connects, and sends as many requests as are pipelined. */
+  _connect(): void;
+  /** Sends the next request. Called once for each answer. */
+  _doRequest(): void;
+  destroy(): void;
+}
+
+interface Parser {
+  readonly type: string;
+  readonly hadError: boolean;
+  readonly headerSize: number;
+  /** The line that is being read: of a header, a chunk or a trailer. */
+  readonly line: string;
+  /** Names and values. */
+  readonly trailers: readonly string[];
+  /** To be called at the end of a connection, which completes an answer without a length. */
+  finish(): void;
+  reinitialize(type: string): void;
+}
+
+export interface ConnectionOptions {
+  readonly request: ValidHttp;
+  readonly timeoutMs: number;
+  readonly clock: Clock;
+  /** See Saturate. */
+  readonly begin: () => ((answer: Answer) => void) | undefined;
+  readonly onClosed: () => void;
+}
+
+interface Pending {
+  readonly settle: (answer: Answer) => void;
+  readonly sentMs: number;
+  /** Number of pieces that the connection had received before the request was sent. */
+  readonly sentAfter: number;
+}
+
+const LARGEST_HEADERS_BYTES = 80 << 10;
+
+/** Stands in for the request of an answer that has none. */
+const NO_REQUEST = { req: undefined, bytes: 0, body: '', headers: { statusCode: 0, headers: [] }, duration: 0 };
+
+export class AutocannonConnection {
+  readonly #client: AutocannonClient;
+  readonly #options: ConnectionOptions;
+  readonly #connect: () => void;
+  readonly #send: () => void;
+  /** Oldest first, as answers come in the order of the requests. */
+  #pending: Pending[] = [];
+  #state = freshState();
+  #cancelPause: Cancel | undefined;
+  #cancelDeadline: Cancel | undefined;
+
+  constructor(client: AutocannonClient, options: ConnectionOptions) {
+    this.#client = client;
+    this.#options = options;
+    this.#connect = client._connect.bind(client);
+    this.#send = client._doRequest.bind(client);
+  }
+
+  /** Call it in the client's constructor, before the client connects. */
+  attach(): void {
+    const client = this.#client;
+    client._connect = () => this.#reconnect();
+    client._doRequest = () => this.#sendNext();
+    const { pipelinedRequests: requests } = client;
+    requests.addBody = () => {};
+    const terminateRequest = requests.terminateRequest.bind(requests);
+    requests.terminateRequest = () => terminateRequest() ?? NO_REQUEST;
+    client.on('headers', ({ shouldKeepAlive }: { readonly shouldKeepAlive: boolean }) => {
+      this.#state.saidClose = !shouldKeepAlive;
+    });
+    client.on('response', (status: number) => this.#receive(status));
+    client.on('connError', (error: Error) => {
+      this.#state.failure = codeOf(error);
+    });
+    client.once('done', () => {
+      this.#cancelPause?.();
+      this.#cancelDeadline?.();
+      this.#options.onClosed();
+    });
+  }
+
+  #sendNext(): void {
+    // The next connection will send it.
+    if (this.#state.over || this.#state.saidClose) return;
+    const settle = this.#options.begin();
+    if (settle !== undefined) {
+      this.#pending.push({ settle, sentMs: this.#options.clock.now(), sentAfter: this.#state.pieces });
+      if (this.#cancelDeadline === undefined) this.#watchDeadline(this.#options.timeoutMs);
+      this.#send();
+    } else if (this.#pending.length === 0) this.#client.destroy();
+  }
+
+  #receive(status: number): void {
+    const state = this.#state;
+    const [oldest] = this.#pending;
+    // An unsolicited or premature answer, or only the announcement of one.
+    if (oldest === undefined || (oldest.sentAfter === state.pieces && !state.over) || status < 200) {
+      state.invalid = true;
+      state.over = true;
+      return;
+    }
+    this.#pending.shift();
+    state.answers++;
+    oldest.settle(answered(this.#options.request, status));
+  }
+
+  /** There is one timer for each connection. When it fires, it looks at the oldest request. */
+  #watchDeadline(inMs: number): void {
+    const { clock, timeoutMs } = this.#options;
+    this.#cancelDeadline = clock.schedule(inMs, () => {
+      this.#cancelDeadline = undefined;
+      const [oldest] = this.#pending;
+      if (oldest === undefined) return;
+      const leftMs = oldest.sentMs + timeoutMs - clock.now();
+      if (leftMs > 0) this.#watchDeadline(leftMs);
+      else this.#reconnect(DEADLINE_EXCEEDED);
+    });
+  }
+
+  /** Also makes the first connection. */
+  #reconnect(reason?: string): void {
+    if (this.#cancelPause !== undefined) return;
+    const client = this.#client;
+    const { conn } = client;
+    if (conn === undefined) {
+      // autocannon's timer starts at the last request, and warns of negative times when late.
+      client.timeoutTicker?.clear();
+      client.timeoutTicker = { reschedule() {}, clear() {} };
+      this.#makeConnection();
+      return;
+    }
+    const state = this.#state;
+    state.over = true;
+    if (conn.readableEnded) client.parser.finish();
+    leave(conn);
+    client.parser.reinitialize(client.parser.type);
+    client.pipelinedRequests.clear();
+    this.#giveUp(reason ?? state.failure ?? 'ECONNRESET');
+    if (state.answers > 0) this.#makeConnection();
+    // Pauses like other closed loops. See REFUSED_PAUSE_MS.
+    else this.#cancelPause = this.#options.clock.schedule(REFUSED_PAUSE_MS, () => this.#makeConnection());
+  }
+
+  #giveUp(code: string): void {
+    const { connected, saidClose } = this.#state;
+    const lost = this.#pending;
+    this.#pending = [];
+    // After an answer that announces the end of the connection, a server processes no more requests
+    // (RFC 9112, section 9.6).
+    for (const { settle } of lost) settle(unanswered(this.#options.request, code, connected && !saidClose));
+  }
+
+  #makeConnection(): void {
+    this.#cancelPause = undefined;
+    const state = freshState();
+    this.#state = state;
+    this.#connect();
+    const conn = known(this.#client.conn, 'autocannon has made a connection');
+    conn.once(this.#client.secure ? 'secureConnect' : 'connect', () => (state.connected = true));
+    conn.prependListener('data', () => state.pieces++);
+    conn.on('data', () => this.#inspect(conn));
+  }
+
+  /** autocannon ignores what its parser cannot read, and would wait until the time is up. */
+  #inspect(conn: Socket): void {
+    const { parser } = this.#client;
+    const keptBytes = parser.trailers.reduce((sum, text) => sum + text.length, parser.line.length);
+    if (!this.#state.invalid && !parser.hadError && Math.max(parser.headerSize, keptBytes) <= LARGEST_HEADERS_BYTES) return;
+    conn.destroy(Object.assign(new Error('the server sent an invalid answer'), { code: INVALID_RESPONSE }));
+  }
+}
+
+/** Later events of this connection must not count for the next one. */
+function leave(conn: Socket): void {
+  for (const event of ['data', 'end', 'error']) conn.removeAllListeners(event);
+  conn.on('error', () => {});
+  conn.destroy();
+}
+
+function freshState() {
+  return {
+    connected: false,
+    pieces: 0,
+    answers: 0,
+    /** Whether the last answer announced the end of the connection. */
+    saidClose: false,
+    /** Whether something arrived that answers no request. */
+    invalid: false,
+    over: false,
+    failure: undefined as string | undefined,
+  };
+}

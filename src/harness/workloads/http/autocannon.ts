@@ -1,0 +1,84 @@
+// Uses autocannon for closed-loop HTTP loads. It connects and sends. We pace and count requests.
+
+import { createRequire } from 'node:module';
+import { known } from '../../../runtime/assert.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { autocannon as executor } from '../../executors/autocannon.ts';
+import { hasExecutor } from '../../executors/executor-kind.ts';
+import type { Saturate } from '../operation.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { type AutocannonClient, AutocannonConnection } from './autocannon-connection.ts';
+import { bytesOf, type HttpServers, urlsOf } from './request.ts';
+
+interface AutocannonOptions {
+  readonly url: readonly string[];
+  readonly connections: number;
+  readonly pipelining: number;
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Buffer | undefined;
+  /** Seconds. */
+  readonly duration: number;
+  /** Milliseconds between samples of its own statistics, and the longest delay of a stop. */
+  readonly sampleInt: number;
+  readonly skipAggregateResult: boolean;
+  readonly setupClient: (client: AutocannonClient) => void;
+}
+
+interface AutocannonRun extends PromiseLike<unknown> {
+  stop(): void;
+}
+
+/** Near the longest possible timer. The load ends when its connections are closed. */
+const LONGEST_SECONDS = 2_000_000;
+
+export interface AutocannonEngineOptions extends HttpServers {
+  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
+  readonly clock: Clock;
+}
+
+/** Returns undefined if no load needs autocannon, which is slow to import. */
+export function prepareAutocannon({ scenario, clock, ...servers }: AutocannonEngineOptions): Saturate | undefined {
+  if (!Object.values(scenario.loads).some((load) => hasExecutor(load, executor))) return undefined;
+  // autocannon has no types.
+  const autocannon = createRequire(import.meta.url)('autocannon') as (options: AutocannonOptions) => AutocannonRun;
+  return async (name, load, begin, signal) => {
+    const { workload, connections, pipelining } = known(
+      hasExecutor(load, executor) ? load : undefined,
+      `the load ${name} is for autocannon`,
+    );
+    const request = known(workload.kind === 'http' ? workload : undefined, `the load ${name} has an http workload`);
+    const { method, headers } = request;
+    const clients = new Set<AutocannonClient>();
+    let left = connections;
+    let run: AutocannonRun | undefined;
+    const onClosed = () => {
+      left--;
+      if (left === 0) run?.stop();
+    };
+    const closeAll = () => {
+      for (const client of clients) client.destroy();
+    };
+    run = autocannon({
+      url: urlsOf(name, request, servers).map(({ href }) => href),
+      connections,
+      pipelining,
+      method,
+      headers,
+      body: bytesOf(request.body),
+      duration: LONGEST_SECONDS,
+      sampleInt: 100,
+      skipAggregateResult: true,
+      setupClient(client) {
+        clients.add(client);
+        new AutocannonConnection(client, { request, timeoutMs: scenario.operationTimeoutMs, clock, begin, onClosed }).attach();
+      },
+    });
+    // The connections closed at once, because there was nothing to send.
+    if (left === 0) run.stop();
+    signal.addEventListener('abort', closeAll, { once: true });
+    if (signal.aborted) closeAll();
+    await run;
+    signal.removeEventListener('abort', closeAll);
+  };
+}

@@ -1,0 +1,80 @@
+import { ReadStream, statSync } from 'node:fs';
+import { isPlainJson } from '../plain-json.ts';
+
+export interface HttpBody {
+  /** Default for the header content-type. Undefined for none. */
+  readonly type: string | undefined;
+  /** An iterable is sent in pieces, and only once. */
+  readonly content: string | Uint8Array | AsyncIterable<Uint8Array>;
+  /** Bytes of an iterable, if they are known before it is read. */
+  readonly length?: number | undefined;
+}
+
+/**
+ * Returns text, bytes, streams and forms as they are, and anything else as JSON. Undefined for
+ * values that JSON would lose or change.
+ */
+export function httpBodyOf(value: unknown): HttpBody | undefined {
+  if (typeof value === 'string') return { type: undefined, content: value };
+  if (value instanceof Uint8Array) return { type: undefined, content: value };
+  if (ArrayBuffer.isView(value))
+    return { type: undefined, content: new Uint8Array(value.buffer, value.byteOffset, value.byteLength) };
+  if (value instanceof ArrayBuffer) return { type: undefined, content: new Uint8Array(value) };
+  if (value instanceof URLSearchParams)
+    return { type: 'application/x-www-form-urlencoded;charset=UTF-8', content: value.toString() };
+  if (value instanceof FormData) return formBody(value);
+  if (value instanceof Blob) return { type: value.type || undefined, content: piecesOf([value]), length: value.size };
+  if (value instanceof ReadStream) return { type: undefined, content: value, length: lengthOfFile(value) };
+  if (isIterable(value)) return { type: undefined, content: value };
+  return isPlainJson(value) ? { type: 'application/json', content: JSON.stringify(value) } : undefined;
+}
+
+export function isStream(content: HttpBody['content']): content is AsyncIterable<Uint8Array> {
+  return typeof content === 'object' && Symbol.asyncIterator in content;
+}
+
+function isIterable(value: unknown): value is AsyncIterable<Uint8Array> {
+  return typeof value === 'object' && value !== null && Symbol.asyncIterator in value;
+}
+
+/** Undefined unless the stream will read a regular file, unchanged, from its own start. */
+function lengthOfFile(stream: ReadStream & { readonly start?: number; readonly end?: number }): number | undefined {
+  const { path, start = 0, end = Infinity } = stream;
+  if (stream.readableDidRead || stream.readableEncoding !== null) return undefined;
+  try {
+    const file = statSync(path);
+    // Files of /proc claim to be empty.
+    return file.isFile() && file.size > 0 ? Math.max(0, Math.min(file.size, end + 1) - start) : undefined;
+  } catch {
+    // The stream has no path, or will report the error itself.
+    return undefined;
+  }
+}
+
+/** Encodes multipart/form-data (RFC 7578). Files are read while they are sent. */
+function formBody(form: FormData): HttpBody {
+  const entries = [...form];
+  const texts = entries.flatMap(([, value]) => (typeof value === 'string' ? [value] : []));
+  // Not random, so that a seed reproduces requests. Extended if a field contains it.
+  let boundary = 'windtunnel-form-boundary';
+  while (texts.some((text) => text.includes(boundary))) boundary += '-x';
+  const pieces = entries.flatMap(([name, value]): (string | Blob)[] => {
+    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${escaped(name)}"`;
+    if (typeof value === 'string') return [`${head}\r\n\r\n${value.replace(/\r?\n|\r/g, '\r\n')}\r\n`];
+    const type = value.type || 'application/octet-stream';
+    return [`${head}; filename="${escaped(value.name)}"\r\nContent-Type: ${type}\r\n\r\n`, value, '\r\n'];
+  });
+  pieces.push(`--${boundary}--\r\n`);
+  const type = `multipart/form-data; boundary=${boundary}`;
+  if (pieces.every((piece) => typeof piece === 'string')) return { type, content: pieces.join('') };
+  const length = pieces.reduce((sum, piece) => sum + (typeof piece === 'string' ? Buffer.byteLength(piece) : piece.size), 0);
+  return { type, content: piecesOf(pieces), length };
+}
+
+function escaped(name: string): string {
+  return name.replaceAll('\n', '%0A').replaceAll('\r', '%0D').replaceAll('"', '%22');
+}
+
+async function* piecesOf(pieces: readonly (string | Blob)[]): AsyncGenerator<Uint8Array> {
+  for (const piece of pieces) yield* typeof piece === 'string' ? [Buffer.from(piece)] : piece.stream();
+}

@@ -1,0 +1,66 @@
+// Runs the scenario's own check of an answer.
+
+import { inspect } from 'node:util';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { Answer } from '../operation.ts';
+import { CHECK_FAILED } from '../../result/evidence.ts';
+import type { HttpWorkload } from '../inputs.ts';
+import { type JudgedRequest, unanswered } from './answer.ts';
+import { textOf } from './decoding.ts';
+
+export interface ReceivedAnswer {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  /** Decompressed. */
+  readonly body: Buffer;
+  /** The body as it was sent, if that differs. */
+  readonly compressed: Buffer | undefined;
+}
+
+export type HttpCheck = (request: JudgedRequest, received: ReceivedAnswer, done: (answer: Answer) => void) => void;
+
+export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck {
+  const run: HttpCheck = (request, received, done) => {
+    const { status, headers, body, compressed } = received;
+    // The request was processed, even if its answer is wrong.
+    const wrong = (message: string) => done(unanswered(request, CHECK_FAILED, true, message));
+    const judge = (verdict: unknown) => {
+      const complaint = complaintOf(verdict);
+      if (complaint === undefined) done({ outcome: 'ok' });
+      else wrong(complaint);
+    };
+    const threw = (error: unknown) => {
+      // A check that decompresses the body itself needs it as it was sent.
+      if (compressed !== undefined && isOfZlib(error))
+        run(request, { ...received, body: compressed, compressed: undefined }, done);
+      else wrong(errorMessage(error));
+    };
+    try {
+      const verdict = check({ status, headers, body, json: () => JSON.parse(textOf(body, headers)) as unknown });
+      if (isThenable(verdict)) Promise.resolve(verdict).then(judge, threw);
+      else judge(verdict);
+    } catch (error) {
+      threw(error);
+    }
+  };
+  return run;
+}
+
+/** Whether node:zlib refused its input as gzip, deflate, brotli or zstd. */
+function isOfZlib(error: unknown): boolean {
+  return error instanceof Error && /^(Z_|ERR__ERROR_|ZSTD_)/.test(String((error as NodeJS.ErrnoException).code));
+}
+
+/**
+ * The problem that a check reports, if any. Returned errors count like thrown ones. Everything that
+ * JavaScript takes for "no" is a problem, except undefined: a check that only asserts returns that.
+ */
+export function complaintOf(verdict: unknown): string | undefined {
+  if (verdict === undefined) return undefined;
+  if (!verdict) return `the check returned ${inspect(verdict)}`;
+  return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : undefined;
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
+}

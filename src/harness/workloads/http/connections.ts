@@ -1,0 +1,244 @@
+// The connections of a load to one HTTP server. Each is an undici client that gets no more requests
+// than it can send at once. So we know what each request waits for, and how long.
+
+import type { Socket } from 'node:net';
+import { buildConnector, Client, type Dispatcher } from 'undici';
+import type { Clock } from '../../../runtime/clock.ts';
+import { IdleCloses } from './idle-closes.ts';
+import type { TlsClientOptions } from '../tls.ts';
+
+export interface HttpConnectionOptions {
+  /** Such as http://127.0.0.1:8080. */
+  readonly origin: string;
+  readonly clock: Clock;
+  /** Uses HTTP/2, without negotiation if there is no TLS. */
+  readonly http2: boolean;
+  /** Undefined: the usual authorities are trusted. */
+  readonly tls: TlsClientOptions | undefined;
+  /** Path of a unix socket to connect to, instead of the origin's host. */
+  readonly socketPath: string | undefined;
+}
+
+export interface HttpConnectionsOptions extends HttpConnectionOptions {
+  /** Limit for the number of connections, >= 1. Undefined: no limit. */
+  readonly most: number | undefined;
+}
+
+export interface Waiting {
+  /** Called once. The connection has room for this request until it is given back. */
+  connected(connection: HttpConnection): void;
+}
+
+/** Requests at a time per HTTP/2 connection. Servers should allow 100 (RFC 9113, section 6.5.2). */
+const STREAMS = 100;
+
+/**
+ * Limit on concurrent connection attempts. When a server stalls, hundreds of requests find no
+ * free connection. That many new connections would overflow its queue, take a second each, and keep
+ * it slow. Connections that become free serve most of these requests sooner.
+ */
+const MOST_AT_A_TIME = 32;
+
+/** Makes connections on demand, up to the limits. Beyond them, requests wait in order. */
+export class HttpConnections {
+  readonly idleCloses = new IdleCloses();
+  readonly #options: HttpConnectionsOptions;
+  readonly #all = new Set<HttpConnection>();
+  /** Contains a connection once for each request that it has room for. */
+  readonly #free: HttpConnection[] = [];
+  readonly #waiting = new Set<Waiting>();
+  readonly #connecting = new Set<HttpConnection>();
+
+  constructor(options: HttpConnectionsOptions) {
+    this.#options = options;
+  }
+
+  /** Calls `request.connected`, at once if there is room or a new connection is allowed. */
+  take(request: Waiting): void {
+    const { http2 } = this.#options;
+    // With HTTP/1.1, reuse the most recent, so that few connections stay busy and the rest idle.
+    const free = http2 ? this.#free.shift() : this.#free.pop();
+    if (free !== undefined) request.connected(free);
+    else if (this.#mayMake) request.connected(this.#make());
+    else this.#waiting.add(request);
+  }
+
+  leave(request: Waiting): void {
+    this.#waiting.delete(request);
+  }
+
+  giveBack(connection: HttpConnection): void {
+    if (this.#waiting.size === 0) this.#free.push(connection);
+    else this.#next()?.connected(connection);
+  }
+
+  /**
+   * Takes back a request whose connection is still being made. With HTTP/1.1 the connection is
+   * closed. With HTTP/2 the request must end itself when its turn comes.
+   */
+  withdraw(connection: HttpConnection): void {
+    if (this.#options.http2) {
+      this.giveBack(connection);
+      return;
+    }
+    this.#all.delete(connection);
+    connection.close();
+    this.#made(connection);
+  }
+
+  close(): void {
+    for (const connection of this.#all) connection.close();
+  }
+
+  #next(): Waiting | undefined {
+    const [next] = this.#waiting;
+    if (next !== undefined) this.#waiting.delete(next);
+    return next;
+  }
+
+  get #mayMake(): boolean {
+    return this.#all.size < (this.#options.most ?? Infinity) && this.#connecting.size < MOST_AT_A_TIME;
+  }
+
+  /** The connection has been made, or has failed. */
+  #made(connection: HttpConnection): void {
+    this.#connecting.delete(connection);
+    while (this.#waiting.size > 0 && this.#mayMake) this.#next()?.connected(this.#make());
+  }
+
+  /** With HTTP/2, makes all connections at once, so that requests are spread over them. */
+  #make(): HttpConnection {
+    const { http2, most = 1 } = this.#options;
+    const count = http2 ? Math.max(1, most - this.#all.size) : 1;
+    const made = Array.from(
+      { length: count },
+      () => new HttpConnection(this.#options, this.idleCloses, (connection) => this.#made(connection)),
+    );
+    for (const connection of made) {
+      this.#all.add(connection);
+      // HTTP/2 connections are few, and are made with their first request.
+      if (!http2) this.#connecting.add(connection);
+    }
+    for (let place = 0; place < (http2 ? STREAMS : 1); place++) this.#free.push(...made);
+    return (http2 ? this.#free.shift() : this.#free.pop()) as HttpConnection;
+  }
+}
+
+/** Margin before the end of the idle time that a server announces. We close the connection then. */
+const KEEP_ALIVE_MARGIN_MS = 500;
+/** Servers that announce no idle time close connections themselves. */
+const LONGEST_IDLE_MS = 600_000;
+
+/** Connects with the first request, and again after the server has closed the connection. */
+export class HttpConnection {
+  /** Milliseconds it took to connect. Undefined once a request has reported it. */
+  connectMs: number | undefined = undefined;
+  tlsMs: number | undefined = undefined;
+  readonly #client: Client;
+  readonly #clock: Clock;
+  readonly #idleCloses: IdleCloses;
+  #underWay = 0;
+  /** When the last request on this connection ended. Undefined before the first. */
+  #quietSinceMs: number | undefined;
+  #socket: Socket | undefined;
+  #bytesRead = 0;
+  #bytesWritten = 0;
+
+  /** @param onMade called when the first attempt to connect has succeeded or failed */
+  constructor(
+    { origin, clock, http2, tls, socketPath }: HttpConnectionOptions,
+    idleCloses: IdleCloses,
+    onMade: (connection: HttpConnection) => void,
+  ) {
+    this.#clock = clock;
+    this.#idleCloses = idleCloses;
+    const isSecure = origin.startsWith('https:');
+    const connect = buildConnector({
+      timeout: 0,
+      allowH2: http2,
+      preferH2: http2,
+      ...(http2 && !isSecure && { useH2c: true }),
+      ...(socketPath !== undefined && { socketPath }),
+      ...(tls !== undefined && {
+        secureContext: tls.context,
+        rejectUnauthorized: !tls.insecure,
+        ...(tls.serverName !== undefined && { servername: tls.serverName }),
+      }),
+    });
+    this.#client = new Client(origin, {
+      connect: (options, callback) =>
+        this.#watch(connect(options, http2 ? demandingHttp2(callback) : callback) as unknown as Socket, isSecure),
+      allowH2: http2,
+      h2Options: { maxConcurrentStreams: STREAMS },
+      // Operations have their own deadlines.
+      headersTimeout: 0,
+      bodyTimeout: 0,
+      keepAliveTimeout: LONGEST_IDLE_MS,
+      keepAliveMaxTimeout: LONGEST_IDLE_MS,
+      keepAliveTimeoutThreshold: KEEP_ALIVE_MARGIN_MS,
+    });
+    this.#client.once('connect', () => onMade(this));
+    this.#client.once('connectionError', () => onMade(this));
+  }
+
+  send(request: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): void {
+    this.#client.dispatch(request, handler);
+  }
+
+  /** Call it when a request is sent. @returns ms for which the connection was idle; 0 if new */
+  began(nowMs: number): number {
+    return this.#underWay++ > 0 ? 0 : nowMs - (this.#quietSinceMs ?? nowMs);
+  }
+
+  /** Call it when a request was answered, broken off or given up. */
+  ended(nowMs: number): void {
+    this.#underWay--;
+    this.#quietSinceMs = nowMs;
+  }
+
+  takeBytesRead(): number {
+    const read = this.#socket?.bytesRead ?? 0;
+    const fresh = Math.max(0, read - this.#bytesRead);
+    this.#bytesRead = read;
+    return fresh;
+  }
+
+  takeBytesWritten(): number {
+    const written = this.#socket?.bytesWritten ?? 0;
+    const fresh = Math.max(0, written - this.#bytesWritten);
+    this.#bytesWritten = written;
+    return fresh;
+  }
+
+  close(): void {
+    // Never rejects, and nobody waits for the end of a connection.
+    void this.#client.destroy();
+  }
+
+  #watch(socket: Socket, isSecure: boolean): Socket {
+    const startedMs = this.#clock.now();
+    this.#socket = socket;
+    this.#bytesRead = 0;
+    this.#bytesWritten = 0;
+    this.#quietSinceMs = undefined;
+    socket.once('connect', () => {
+      const connectedMs = this.#clock.now();
+      this.connectMs = connectedMs - startedMs;
+      this.#idleCloses.connected(this.connectMs);
+      if (isSecure) socket.once('secureConnect', () => (this.tlsMs = this.#clock.now() - connectedMs));
+    });
+    return socket;
+  }
+}
+
+/** Fails if the server does not speak HTTP/2. undici would silently use HTTP/1.1. */
+function demandingHttp2(callback: buildConnector.Callback): buildConnector.Callback {
+  return (error, socket) => {
+    if (socket === null || (socket as { readonly alpnProtocol?: unknown }).alpnProtocol === 'h2') {
+      callback(...([error, socket] as Parameters<buildConnector.Callback>));
+      return;
+    }
+    socket.destroy();
+    callback(Object.assign(new Error('the server does not speak HTTP/2'), { code: 'NO_HTTP2' }), null);
+  };
+}

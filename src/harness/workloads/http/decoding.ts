@@ -1,0 +1,73 @@
+// Decodes the body of an answer: its compression (RFC 9110, section 8.4) and its charset.
+
+import { isUtf8 } from 'node:buffer';
+import zlib from 'node:zlib';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { decodeSavedText, encodingOf } from '../../../runtime/saved-text.ts';
+import type { HttpAnswer } from '../inputs.ts';
+import { AnswerTooLarge } from './answer-limits.ts';
+
+type Headers = HttpAnswer['headers'];
+
+interface Coding {
+  readonly decode: (bytes: Buffer, options: { readonly maxOutputLength: number; readonly finishFlush?: number }) => Buffer;
+  /** Makes `decode` accept the beginning of a body. */
+  readonly flush: number;
+}
+
+const { Z_SYNC_FLUSH, BROTLI_OPERATION_FLUSH, ZSTD_e_flush } = zlib.constants;
+const GZIP: Coding = { decode: zlib.gunzipSync, flush: Z_SYNC_FLUSH };
+const CODINGS: ReadonlyMap<string, Coding> = new Map([
+  ['gzip', GZIP],
+  ['x-gzip', GZIP],
+  ['deflate', { decode: inflate, flush: Z_SYNC_FLUSH }],
+  ['br', { decode: zlib.brotliDecompressSync, flush: BROTLI_OPERATION_FLUSH }],
+  ['zstd', { decode: zlib.zstdDecompressSync, flush: ZSTD_e_flush }],
+]);
+
+const MOST_CODINGS = 5;
+
+/** Some servers leave out the header of zlib (RFC 1950, section 2.2). */
+function inflate(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
+  const header = bytes.length < 2 ? 0 : bytes.readUInt16BE(0);
+  const hasHeader = (header & 0x0f00) === 0x0800 && header % 31 === 0;
+  return hasHeader ? zlib.inflateSync(bytes, options) : zlib.inflateRawSync(bytes, options);
+}
+
+/**
+ * Undoes the Content-Encoding. Returns `body` itself if there is none. Unknown names are skipped,
+ * because servers also write 'identity', 'none' or a charset there.
+ * @param part 'beginning' if the body may have been cut
+ * @throws AnswerTooLarge, or an Error if the body is not what the header says
+ */
+export function decompressed(body: Buffer, headers: Headers, mostBytes: number, part: 'whole' | 'beginning'): Buffer {
+  const given = headers['content-encoding'];
+  if (given === undefined || body.length === 0) return body;
+  const names = String(given).toLowerCase().split(',');
+  if (names.length > MOST_CODINGS) throw new Error(`the answer has ${names.length} encodings; the limit is ${MOST_CODINGS}`);
+  return names.reduceRight((bytes, name) => {
+    const coding = CODINGS.get(name.trim());
+    if (coding === undefined) return bytes;
+    try {
+      return coding.decode(bytes, { maxOutputLength: mostBytes, ...(part === 'beginning' && { finishFlush: coding.flush }) });
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
+        throw new AnswerTooLarge('the decompressed body has', mostBytes);
+      throw new Error(`the body is not valid ${name.trim()}: ${errorMessage(error)}`, { cause: error });
+    }
+  }, body);
+}
+
+/** The text of a body, without a byte order mark. The mark counts more than the charset. */
+export function textOf(body: Buffer, headers: Headers): string {
+  const charset = /;\s*charset="?([\w.:-]+)/i.exec(String(headers['content-type']))?.[1];
+  if (charset === undefined || encodingOf(body) !== 'utf-8') return decodeSavedText(body);
+  // Servers often label UTF-8 as Latin-1, whereas real Latin-1 is hardly ever valid UTF-8.
+  if (!/^utf-16/i.test(charset) && isUtf8(body)) return decodeSavedText(body);
+  try {
+    return new TextDecoder(charset).decode(body);
+  } catch {
+    // The charset is unknown.
+    return decodeSavedText(body);
+  }
+}

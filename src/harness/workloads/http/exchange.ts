@@ -1,0 +1,270 @@
+// One HTTP request and its answer, called back by undici. Loads make tens of thousands of these a
+// second, so none has a promise, closure or timer of its own.
+
+import type { Dispatcher } from 'undici';
+import type { Clock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { BusyLoop } from '../../../telemetry/busy-loop.ts';
+import { type Deadlines, Timed } from '../../../runtime/deadlines.ts';
+import type { Answer, Caller, Exchange } from '../operation.ts';
+import type { HttpAnswer } from '../inputs.ts';
+import { AnswerRoom, AnswerTooLarge, KeptBody } from './answer-limits.ts';
+import type { HttpConnection, HttpConnections, Waiting } from './connections.ts';
+import type { HttpCheck } from './check.ts';
+import { decompressed } from './decoding.ts';
+import type { Outgoing } from './outgoing.ts';
+import {
+  answered,
+  CANCELLED,
+  codeOf,
+  DEADLINE_EXCEEDED,
+  EXPLANATION_BYTES,
+  INVALID_RESPONSE,
+  isExpected,
+  isLengthMismatch,
+  isUpgrade,
+  messageOf,
+  unanswered,
+} from './answer.ts';
+
+export interface ExchangeContext {
+  readonly clock: Clock;
+  /** Load of this thread's event loop. Undefined: nothing is traced. */
+  readonly loop?: BusyLoop | undefined;
+  /** Judges answers with an expected status. Answers are kept in memory only for this. */
+  readonly check: HttpCheck | undefined;
+  /** Limit for a body that `check` receives, as sent and decompressed. */
+  readonly maxAnswerBytes: number;
+}
+
+/** Codes of a connection that the other side had closed. */
+const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
+
+/** A part of a compressed body cannot be decompressed. */
+const PARTIAL_CONTENT = 206;
+
+export class HttpExchange extends Timed implements Waiting, Dispatcher.DispatchHandler {
+  readonly #context: ExchangeContext;
+  readonly #deadlines: Deadlines;
+  readonly #connections: HttpConnections;
+  readonly #outgoing: Outgoing;
+  readonly #caller: Caller;
+  readonly #beganMs: number;
+  #connection: HttpConnection | undefined = undefined;
+  #controller: Dispatcher.DispatchController | undefined = undefined;
+  /** When its first byte was sent. Undefined before. */
+  #sentMs: number | undefined = undefined;
+  /** When the first byte of the last attempt was sent. */
+  #sentAgainMs = 0;
+  #firstByteMs: number | undefined = undefined;
+  #status = 0;
+  #headers: HttpAnswer['headers'] = {};
+  /** Body for the check. */
+  #body: KeptBody | undefined = undefined;
+  /** Beginning of the body of an error, in which most services explain it. */
+  #explanation: KeptBody | undefined = undefined;
+  /** Milliseconds for which the connection was idle before the last attempt. */
+  #idleMs = 0;
+  /** Error that ended the first attempt, if there is a second. */
+  #closed: Error | undefined = undefined;
+  #resent = 0;
+  #isOver = false;
+
+  constructor(context: ExchangeContext, deadlines: Deadlines, connections: HttpConnections, outgoing: Outgoing, caller: Caller) {
+    super();
+    this.#context = context;
+    this.#deadlines = deadlines;
+    this.#connections = connections;
+    this.#outgoing = outgoing;
+    this.#caller = caller;
+    this.#beganMs = context.clock.now();
+  }
+
+  get signal(): AbortSignal {
+    return this.#caller.signal;
+  }
+
+  /** Sends the request. Never calls `caller.answered` synchronously. */
+  start(): void {
+    this.#deadlines.add(this);
+    this.#connections.take(this);
+  }
+
+  connected(connection: HttpConnection): void {
+    this.#connection = connection;
+    this.#send(connection);
+  }
+
+  #send(connection: HttpConnection): void {
+    connection.send(this.#outgoing.options(this.#caller.traceparent), this);
+  }
+
+  onRequestStart(controller: Dispatcher.DispatchController): void {
+    this.#controller = controller;
+    this.#sentAgainMs = this.#context.clock.now();
+    this.#sentMs ??= this.#sentAgainMs;
+    this.#idleMs = this.#connection?.began(this.#sentAgainMs) ?? 0;
+    if (this.#closed !== undefined) this.#resent = 1;
+    // The request was given up while its connection was being made.
+    if (this.#isOver) controller.abort(new Error('nobody waits for the answer'));
+  }
+
+  onResponseStarted(): void {
+    this.#firstByteMs ??= this.#context.clock.now();
+    this.#connections.idleCloses.answered(this.#idleMs);
+  }
+
+  onResponseStart(_controller: Dispatcher.DispatchController, status: number, headers: HttpAnswer['headers']): void {
+    this.#status = status;
+    if (this.#context.check === undefined && status < 400) return;
+    this.#headers = headers;
+    if (!isExpected(this.#outgoing, status)) this.#explanation = status < 400 ? undefined : new KeptBody(EXPLANATION_BYTES);
+    else if (this.#context.check !== undefined) this.#body = new KeptBody(this.#context.maxAnswerBytes);
+  }
+
+  onResponseData(controller: Dispatcher.DispatchController, piece: Buffer): void {
+    this.#explanation?.addBeginning(piece);
+    try {
+      this.#body?.add(piece);
+    } catch (error) {
+      controller.abort(error as AnswerTooLarge);
+    }
+  }
+
+  onResponseEnd(): void {
+    this.#connection?.ended(this.#context.clock.now());
+    this.#end(answered(this.#outgoing, this.#status, this.#explanation?.bytes, this.#headers));
+  }
+
+  onResponseError(_controller: Dispatcher.DispatchController | null, error: Error): void {
+    const nowMs = this.#context.clock.now();
+    if (this.#controller !== undefined) this.#connection?.ended(nowMs);
+    // The caller may at once send its next request on the same connection. undici throws if it has
+    // not finished handling the error.
+    queueMicrotask(() => this.#fail(error, nowMs));
+  }
+
+  #fail(latest: Error, nowMs: number): void {
+    if (this.#isOver) return;
+    // If the server cannot be reached again, the first connection lost the request.
+    const error = this.#controller === undefined ? (this.#closed ?? latest) : latest;
+    // Without a status, the headers contained two different lengths.
+    const code = isLengthMismatch(error) && this.#status === 0 ? INVALID_RESPONSE : codeOf(error);
+    if (this.#connection !== undefined && this.#mayBeSentAgain(code, nowMs)) {
+      this.#closed = error;
+      this.#controller = undefined;
+      this.#send(this.#connection);
+    } else if (isUpgrade(error)) this.#end(answered(this.#outgoing, 101));
+    else this.#end(unanswered(this.#outgoing, code, this.#sentMs !== undefined, messageOf(error, this.#status)));
+  }
+
+  timeIsUp(): void {
+    this.#giveUp(DEADLINE_EXCEEDED);
+  }
+
+  cancel(): void {
+    this.#deadlines.remove(this);
+    this.#giveUp(CANCELLED);
+  }
+
+  /**
+   * Whether the server had closed the idle connection before the request arrived. A GET or HEAD may
+   * then be sent once more on a new connection (RFC 9112, section 9.3.1).
+   */
+  #mayBeSentAgain(code: string, nowMs: number): boolean {
+    const { method } = this.#outgoing;
+    const onlyLooks = method === 'GET' || method === 'HEAD';
+    const isFirst = this.#closed === undefined && this.#controller !== undefined;
+    if (!onlyLooks || !isFirst || this.#firstByteMs !== undefined || !CLOSED.has(code)) return false;
+    return this.#connections.idleCloses.wasIdle(this.#idleMs, this.#sentAgainMs, nowMs);
+  }
+
+  #giveUp(code: string): void {
+    const [connection, controller] = [this.#connection, this.#controller];
+    const begun = this.#status === 0 ? undefined : `an answer with status ${this.#status} began and did not end`;
+    const answer = unanswered(this.#outgoing, code, this.#sentMs !== undefined, begun);
+    const exchange = this.#measured();
+    this.#close();
+    if (connection === undefined) this.#connections.leave(this);
+    else if (controller === undefined) this.#connections.withdraw(connection);
+    else {
+      controller.abort(new Error(code));
+      this.#connections.giveBack(connection);
+    }
+    this.#tell({ ...answer, exchange });
+  }
+
+  #end(answer: Answer): void {
+    const exchange = this.#measured();
+    const body = answer.outcome === 'ok' ? this.#body?.bytes : undefined;
+    this.#close();
+    this.#deadlines.remove(this);
+    if (this.#connection !== undefined) this.#connections.giveBack(this.#connection);
+    const { check } = this.#context;
+    if (check === undefined || answer.outcome !== 'ok') this.#tell({ ...answer, exchange });
+    else this.#judge(check, body ?? Buffer.alloc(0), (judged) => this.#tell({ ...judged, exchange }));
+  }
+
+  #close(): void {
+    this.#body?.release();
+    this.#explanation?.release();
+    this.#body = undefined;
+    this.#explanation = undefined;
+    this.#isOver = true;
+  }
+
+  #judge(check: HttpCheck, sent: Buffer, done: (answer: Answer) => void): void {
+    const [status, headers] = [this.#status, this.#headers];
+    const { maxAnswerBytes } = this.#context;
+    // A check that waits for something holds its body meanwhile.
+    const room = new AnswerRoom(maxAnswerBytes);
+    let body = sent;
+    try {
+      if (status !== PARTIAL_CONTENT) body = decompressed(sent, headers, maxAnswerBytes, 'whole');
+      room.take(body.length);
+    } catch (error) {
+      const code = error instanceof AnswerTooLarge ? error.code : INVALID_RESPONSE;
+      done(unanswered(this.#outgoing, code, true, errorMessage(error)));
+      return;
+    }
+    check(this.#outgoing, { status, headers, body, compressed: body === sent ? undefined : sent }, (judged) => {
+      room.release();
+      done(judged);
+    });
+  }
+
+  /** Rethrows later. undici would mistake the error for a request failure and hide a bug. */
+  #tell(answer: Answer): void {
+    try {
+      this.#caller.answered(answer);
+    } catch (error) {
+      queueMicrotask(() => {
+        throw error;
+      });
+    }
+  }
+
+  #measured(): Exchange {
+    const nowMs = this.#context.clock.now();
+    const connection = this.#connection;
+    const { line } = this.#outgoing;
+    if (connection === undefined) return { waitMs: nowMs - this.#beganMs, line };
+    const { connectMs, tlsMs } = connection;
+    connection.connectMs = undefined;
+    connection.tlsMs = undefined;
+    const firstByteMs = this.#firstByteMs;
+    return {
+      waitMs: Math.max(0, (this.#sentMs ?? nowMs) - this.#beganMs - (connectMs ?? 0) - (tlsMs ?? 0)),
+      connectMs,
+      tlsMs,
+      firstByteMs: firstByteMs === undefined ? undefined : firstByteMs - this.#sentAgainMs,
+      bodyMs: firstByteMs === undefined ? undefined : nowMs - firstByteMs,
+      bytesSent: connection.takeBytesWritten(),
+      bytesReceived: connection.takeBytesRead(),
+      resent: this.#resent,
+      line,
+      status: this.#status === 0 ? undefined : this.#status,
+      loopMs: this.#context.loop?.look(this.#context.clock.wallTime()),
+    };
+  }
+}

@@ -1,0 +1,56 @@
+// The options are in http-options.ts.
+
+import { validateHeaderName, validateHeaderValue } from 'node:http';
+import type { z } from 'zod';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { http as schema, METHODS, validHttp } from './options.ts';
+import { serviceProblems } from '../request-options.ts';
+import type { ValidHttp } from '../valid-requests.ts';
+import type { WorkloadKind } from '../workload-kind.ts';
+
+export const http: WorkloadKind<z.output<typeof schema>, ValidHttp> = {
+  describes: 'workload',
+  kind: 'http',
+  summary: 'HTTP requests to any endpoint; answers are judged by their status, and by a check of your own',
+  schema,
+  valid: validHttp,
+  operationNames: ({ method, isMade }) => (isMade === true ? [...METHODS] : [method]),
+  hasFunctions: ({ isMade, isChecked }) => isMade === true || isChecked === true,
+  problems(path, { url, headers, service }, { httpEndpoints, services }) {
+    const problems = Object.entries(headers).flatMap(([name, value]) => {
+      if (/^(content-length|transfer-encoding)$/i.test(name))
+        return [`${path}.headers must not have '${name}': it follows from the body`];
+      return isHeader(name, value)
+        ? []
+        : [
+            `${path}.headers['${name}'] must be a header that HTTP allows: a name without spaces, and a value of Latin-1 on one line`,
+          ];
+    });
+    if (/^\w+:\/\/[^/?#]*@/.test(url))
+      problems.push(`${path}.url must have no name and password, which are sent as the Authorization header`);
+    if (!url.startsWith('/') && service !== undefined)
+      problems.push(`${path}.url must be a path on the service '${service}', not '${shownUrl(url)}'`);
+    if (url.startsWith('/') && service === undefined && httpEndpoints?.length === 0)
+      problems.push(
+        `${path}.url must be a whole URL, not the path '${shownUrl(url)}', or the system have HTTP servers: external({ httpEndpoints: ['host:port'] }), or --http-endpoint host:port`,
+      );
+    return [...problems, ...serviceProblems(path, service, services)];
+  },
+  plan(request, { numberInLoad }) {
+    const every = { kind: 'http', operation: request.method, request, iteration: 0, user: 0 } as const;
+    // Identical requests share one object, because there are so many.
+    if (!request.isMade) return { every, next: () => every };
+    let taken = 0;
+    return { next: (user) => ({ ...every, iteration: numberInLoad(taken++), user: numberInLoad(user) }) };
+  },
+};
+
+function isHeader(name: string, value: string): boolean {
+  try {
+    validateHeaderName(name);
+    validateHeaderValue(name, value);
+    return true;
+  } catch {
+    return false;
+  }
+}

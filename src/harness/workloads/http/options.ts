@@ -1,0 +1,78 @@
+import { z } from 'zod';
+import { type HttpBody, httpBodyOf, isStream } from './body.ts';
+import { aFunction, integer, matching, oneOf, options, text, trueOrFalse } from '../../options/options.ts';
+import { maxAnswerBytes, requestOptions } from '../request-options.ts';
+import { tlsOptions } from '../tls-options.ts';
+import type { ValidHttp } from '../valid-requests.ts';
+
+export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
+
+const body = z.unknown().transform((value, context): HttpBody | undefined => {
+  if (value === undefined) return undefined;
+  const found = httpBodyOf(value);
+  if (found !== undefined && !isStream(found.content)) return found;
+  const message =
+    found === undefined
+      ? 'must be text, bytes, a form or JSON'
+      : 'must be reusable (return streams and files from a `request` function)';
+  context.issues.push({ code: 'custom', message, input: value });
+  return z.NEVER;
+});
+
+export const http = options({
+  kind: z.literal('http'),
+  url: matching(/^(\/|https?:\/\/)/, "a path such as '/query' or a URL that begins with http:// or https://").refine(
+    (url) => URL.canParse(url, 'http://localhost'),
+    'must be a URL',
+  ),
+  method: oneOf(...METHODS).optional(),
+  headers: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
+  body: body.optional(),
+  request: aFunction().optional(),
+  expectStatus: z
+    .array(integer(100, 599), 'must be a list of HTTP statuses')
+    .min(1, 'must be a list of HTTP statuses')
+    .optional(),
+  ...requestOptions,
+  maxAnswerBytes,
+  http2: trueOrFalse().default(false),
+  tls: tlsOptions.optional(),
+  socketPath: text('the path of a unix socket').optional(),
+});
+
+/** Leaves functions out. Their callers load the scenario's module. */
+export function validHttp(input: z.output<typeof http>): ValidHttp {
+  const { kind, url, method, headers, body: given, request, expectStatus, check, timeout, http2, ...same } = input;
+  return {
+    ...same,
+    kind,
+    url,
+    method: method ?? (given === undefined ? 'GET' : 'POST'),
+    headers: withType(headers, given?.type),
+    body: given && asData(given.content),
+    expectStatus,
+    ...(request !== undefined && { isMade: true }),
+    ...(check !== undefined && { isChecked: true }),
+    ...(timeout !== undefined && { timeoutMs: timeout }),
+    ...(http2 && { http2 }),
+  };
+}
+
+/** Adds the content type unless `headers` have one. */
+export function withType(headers: Readonly<Record<string, string>>, type: string | undefined): Readonly<Record<string, string>> {
+  return type === undefined ? headers : withHeaders({ 'content-type': type }, headers);
+}
+
+/** Merges headers. Later ones replace earlier ones of the same name, in any letter case. */
+export function withHeaders(
+  earlier: Readonly<Record<string, string>>,
+  later: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
+  const replaced = new Set(Object.keys(later).map((name) => name.toLowerCase()));
+  const kept = Object.entries(earlier).filter(([name]) => !replaced.has(name.toLowerCase()));
+  return { ...Object.fromEntries(kept), ...later };
+}
+
+function asData(content: HttpBody['content']): ValidHttp['body'] {
+  return typeof content === 'string' ? content : { base64: Buffer.from(content as Uint8Array).toString('base64') };
+}

@@ -1,0 +1,122 @@
+// An HTTP request in undici's format.
+
+import { Readable } from 'node:stream';
+import type { Dispatcher } from 'undici';
+import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
+import type { RequestLine } from '../../../telemetry/request-span.ts';
+import { type HttpBody, httpBodyOf, isStream } from './body.ts';
+import { METHODS, withHeaders, withType } from './options.ts';
+import type { ValidHttp } from '../../scenario/valid-scenario.ts';
+import type { HttpRequest } from '../inputs.ts';
+import { isThenable } from './check.ts';
+import { bytesOf } from './request.ts';
+
+type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus'> & {
+  readonly origin: string;
+  readonly path: string;
+  readonly body: Dispatcher.DispatchOptions['body'];
+};
+
+/** Limits for the search for secrets, which every failed request makes. */
+const SEARCHED_BODY_BYTES = 64 * 2 ** 10;
+const MOST_SECRETS = 100;
+
+export class Outgoing {
+  readonly method: string;
+  readonly expectStatus: readonly number[] | undefined;
+  readonly line: RequestLine;
+  readonly #plain: Dispatcher.DispatchOptions;
+  /** Options with two more header entries, for `traceparent` and its value. */
+  readonly #traced: Dispatcher.DispatchOptions;
+  readonly #tracedHeaders: string[];
+  readonly #headers: Parts['headers'];
+  #secrets: readonly string[] | undefined = undefined;
+
+  constructor({ method, expectStatus, origin, path, headers, body = null }: Parts) {
+    this.method = method;
+    this.expectStatus = expectStatus;
+    this.line = { protocol: 'http', method, url: origin + path };
+    const list = Object.entries(headers).flat();
+    this.#headers = headers;
+    this.#tracedHeaders = [...list, 'traceparent', ''];
+    this.#plain = { path, method, headers: list, body };
+    this.#traced = { path, method, headers: this.#tracedHeaders, body };
+  }
+
+  /** Only failed requests need them. */
+  get secrets(): readonly string[] {
+    if (this.#secrets !== undefined) return this.#secrets;
+    const { path, body } = this.#plain;
+    const text = Buffer.isBuffer(body) ? body.toString('utf8', 0, SEARCHED_BODY_BYTES) : undefined;
+    return (this.#secrets = secretsOfRequest(path, this.#headers, text).slice(0, MOST_SECRETS));
+  }
+
+  /** For one call of `dispatch`. That copies the headers, so they can be reused. */
+  options(traceparent: string | undefined): Dispatcher.DispatchOptions {
+    if (traceparent === undefined) return this.#plain;
+    this.#tracedHeaders[this.#tracedHeaders.length - 1] = traceparent;
+    return this.#traced;
+  }
+}
+
+export function fixedRequest(workload: ValidHttp, url: URL): Outgoing {
+  return new Outgoing({ ...workload, origin: url.origin, path: url.pathname + url.search, body: bytesOf(workload.body) });
+}
+
+const PARTS = ['path', 'method', 'headers', 'body'] satisfies (keyof HttpRequest)[];
+
+/** The request that a scenario's function returned. Throws an error that explains what is wrong. */
+export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgoing {
+  if (typeof made !== 'object' || made === null)
+    throw new TypeError(`request() must return an object such as { path: '/items/5' }, not ${String(made)}`);
+  if (isThenable(made)) throw new TypeError('request() must return the request itself, not a promise');
+  const unknown = Object.keys(made).find((key) => !(PARTS as readonly string[]).includes(key));
+  if (unknown !== undefined) throw new TypeError(`request() returned '${unknown}', but a request has only ${PARTS.join(', ')}`);
+  const { path, headers, body: given, ...rest } = made as HttpRequest;
+  const body = given === undefined ? undefined : httpBodyOf(given);
+  if (given !== undefined && body === undefined)
+    throw new TypeError('the body that request() returned is neither text, bytes, a stream, a form nor JSON');
+  if (path !== undefined && (typeof path !== 'string' || !path.startsWith('/')))
+    throw new TypeError(
+      `the path that request() returned must begin with '/', not '${typeof path === 'string' ? shownUrl(path) : typeof path}'`,
+    );
+  const { method = body !== undefined && workload.body === undefined && workload.method === 'GET' ? 'POST' : workload.method } =
+    rest;
+  if (!(METHODS as readonly string[]).includes(method))
+    throw new TypeError(`the method that request() returned must be one of ${METHODS.join(', ')}, not ${method}`);
+  // Without a length, a stream is sent in chunks, which WSGI servers and others do not read.
+  const length = body?.length === undefined ? undefined : { 'content-length': String(body.length) };
+  const all = withType(withHeaders(workload.headers, headers ?? {}), body?.type);
+  return new Outgoing({
+    method,
+    expectStatus: workload.expectStatus,
+    origin: url.origin,
+    path: path === undefined ? url.pathname + url.search : encodedPath(path),
+    headers: length === undefined ? all : withHeaders(length, all),
+    body: body === undefined ? bytesOf(workload.body) : sentBody(body),
+  });
+}
+
+/** Encodes what a URL must not contain, and keeps what is encoded already. Drops a fragment. */
+function encodedPath(path: string): string {
+  return path
+    .replace(/#.*/s, '')
+    .replaceAll(/[^!-~]+|["<>`{}]|%(?![\da-f]{2})/gi, (text) => encodeURIComponent(text.toWellFormed()));
+}
+
+/** Streams that were sent, and are empty now. */
+const spent = new WeakSet<AsyncIterable<Uint8Array>>();
+
+function sentBody({ content }: HttpBody): Dispatcher.DispatchOptions['body'] {
+  if (!isStream(content)) return Buffer.from(content as string);
+  if (spent.has(content)) throw new TypeError('request() returned a stream that was sent before: make one for each request');
+  spent.add(content);
+  const sent = Readable.from(content);
+  if (content instanceof Readable) {
+    // Nothing reads it before there is a connection. An early error would end the process, and a
+    // request that is never sent would leave its file open.
+    content.on('error', () => {});
+    sent.once('close', () => content.destroy());
+  }
+  return sent;
+}

@@ -1,0 +1,39 @@
+// Reads the TLS files of a workload.
+
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { readSavedTextSync } from '../../runtime/saved-text.ts';
+import { ScenarioError } from '../options/options.ts';
+import type { ValidTls } from '../scenario/valid-scenario.ts';
+
+export interface TlsClientOptions {
+  /** The trusted authorities and the client's certificate. */
+  readonly context: SecureContext;
+  readonly insecure: boolean;
+  /** Name that the server's certificate must have. Undefined: the endpoint's. */
+  readonly serverName: string | undefined;
+}
+
+/** Readable message of an error. OpenSSL's own messages contain names of source files. */
+export function plainMessage(error: Error & { readonly code?: unknown; readonly reason?: unknown }): string {
+  const { code, message, reason } = error;
+  return typeof code === 'string' && code.startsWith('ERR_SSL_') && typeof reason === 'string' ? reason : message;
+}
+
+/** @throws ScenarioError if a file cannot be read, or is not a certificate or key */
+export function tlsOptionsOf(load: string, { ca, cert, key, insecure, serverName }: ValidTls): TlsClientOptions {
+  const read = (option: string, path: string | undefined) => {
+    if (path === undefined) return {};
+    try {
+      return { [option]: Buffer.from(readSavedTextSync(path)) };
+    } catch (error) {
+      throw new ScenarioError([`loads.${load}.workload.tls.${option}: ${errorMessage(error)}`], { cause: error });
+    }
+  };
+  const files = { ...read('ca', ca), ...read('cert', cert), ...read('key', key) };
+  try {
+    return { context: createSecureContext(files), insecure, serverName };
+  } catch (error) {
+    throw new ScenarioError([`loads.${load}.workload.tls: ${errorMessage(error)}`], { cause: error });
+  }
+}

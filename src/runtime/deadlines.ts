@@ -1,0 +1,82 @@
+// Deadlines of many operations with a single timer. All have the same timeout, so they expire in
+// the order in which they were set, and a linked list needs no timer, closure or search for each.
+
+import type { Cancel, Clock } from './clock.ts';
+
+/** Something with a deadline. Extend it: the list uses its fields. */
+export abstract class Timed {
+  /** Deadline by the list's clock; undefined while it is in no list. */
+  dueMs: number | undefined = undefined;
+  before: Timed | undefined = undefined;
+  behind: Timed | undefined = undefined;
+
+  /** Called at the deadline, when it is no longer in the list. */
+  abstract timeIsUp(): void;
+}
+
+/** Invariant: members are in the order of `dueMs`. */
+export class Deadlines {
+  readonly #clock: Clock;
+  readonly #timeoutMs: number;
+  #first: Timed | undefined;
+  #last: Timed | undefined;
+  #cancelTimer: Cancel | undefined;
+
+  /** @param timeoutMs timeout of each member, counted from `add` */
+  constructor(clock: Clock, timeoutMs: number) {
+    this.#clock = clock;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  add(member: Timed): void {
+    member.dueMs = this.#clock.now() + this.#timeoutMs;
+    member.before = this.#last;
+    member.behind = undefined;
+    if (this.#last === undefined) this.#first = member;
+    else this.#last.behind = member;
+    this.#last = member;
+    if (this.#cancelTimer === undefined) this.#wait(this.#timeoutMs);
+  }
+
+  /** Does nothing if the member is not in a list. */
+  remove(member: Timed): void {
+    if (member.dueMs === undefined) return;
+    const { before, behind } = member;
+    if (before === undefined) this.#first = behind;
+    else before.behind = behind;
+    if (behind === undefined) this.#last = before;
+    else behind.before = before;
+    member.dueMs = undefined;
+    member.before = undefined;
+    member.behind = undefined;
+  }
+
+  /** Members that have not expired, oldest first. */
+  members(): Timed[] {
+    const members: Timed[] = [];
+    for (let member = this.#first; member !== undefined; member = member.behind) members.push(member);
+    return members;
+  }
+
+  /** Stops the timer, so that no deadline expires any more. */
+  close(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+
+  /** The timer stays when its member leaves. When it fires, it looks at the oldest one. */
+  #wait(delayMs: number): void {
+    this.#cancelTimer = this.#clock.scheduleBackground(delayMs, () => {
+      const nowMs = this.#clock.now();
+      for (let first = this.#first; first?.dueMs !== undefined; first = this.#first) {
+        if (first.dueMs > nowMs) {
+          this.#wait(first.dueMs - nowMs);
+          return;
+        }
+        this.remove(first);
+        first.timeIsUp();
+      }
+      this.#cancelTimer = undefined;
+    });
+  }
+}
