@@ -1,5 +1,5 @@
 # Three nodes, and what looks at them: `docker compose up -d`, then Grafana at http://127.0.0.1:3000
-# and Jaeger at http://127.0.0.1:16686. docs/containers.md says what is to be seen there, and how to
+# and Jaeger at http://127.0.0.1:16686. docs/reference-cluster/containers.md says what is to be seen there, and how to
 # change ports. Everything listens on loopback of this machine only.
 
 x-node: &node

@@ -89,7 +89,7 @@ test('every port is published on loopback only, once, and can be changed as the 
   const variables = PORTS.map((port) => /\{(\w+)/.exec(port)?.[1] ?? '');
   const outside = PORTS.map((port) => withDefaults(port).split(':')[1] ?? '');
   for (const each of [variables, outside]) expect(new Set(each).size).toBe(PORTS.length);
-  const page = readFileSync(join(ROOT, 'docs/containers.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs/reference-cluster/containers.md'), 'utf8');
   const documented = [...page.matchAll(/`(WINDTUNNEL_\w+_PORT)` \| (\d+) /g)].map(([, name, port]) => [name, port]);
   expect(new Map(documented as [string, string][])).toEqual(new Map(variables.map((name, at) => [name, outside[at] ?? ''])));
 });

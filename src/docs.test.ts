@@ -1,4 +1,4 @@
-// Checks that docs/containers.md names all dashboards, flags and spans, and no others.
+// Checks that docs/reference-cluster/containers.md names all dashboards, flags and spans, and no others.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -11,11 +11,11 @@ import { SPANS } from './telemetry/catalogue.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const DASHBOARDS = join(ROOT, 'dashboards/grafana/dashboards');
-const page = readFileSync(join(ROOT, 'docs/containers.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/reference-cluster/containers.md'), 'utf8');
 
 function section(heading: string): string {
   const [, rest] = page.split(`\n${heading}\n`);
-  if (rest === undefined) throw new Error(`docs/containers.md has no heading '${heading}'`);
+  if (rest === undefined) throw new Error(`docs/reference-cluster/containers.md has no heading '${heading}'`);
   return rest.split(/^#/m)[0] ?? '';
 }
 

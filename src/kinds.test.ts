@@ -15,7 +15,7 @@ import { workloadKinds } from './harness/workloads/registry.ts';
 import { factsOf, systemKinds, systemSchema } from './harness/systems/registry.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
-const FAULTS = join(ROOT, 'docs/faults.md');
+const FAULTS = join(ROOT, 'docs/guides/faults.md');
 
 const service = { count: 1, role: async () => 'leader' as const };
 /** Systems that together have every feature, such as roles and process ids. */
@@ -106,10 +106,10 @@ const TABLES = {
 };
 
 test.each([
-  ['docs/faults.md', ['faults', 'systems']],
-  ['docs/systems.md', ['kinds']],
-  ['docs/executors.md', ['executors']],
-  ['docs/workloads.md', ['workloads', 'other-workloads']],
+  ['docs/guides/faults.md', ['faults', 'systems']],
+  ['docs/guides/your-own-system.md', ['kinds']],
+  ['docs/reference/executors.md', ['executors']],
+  ['docs/guides/correctness.md', ['workloads', 'other-workloads']],
 ] as const)('the tables of %s are those of the registry', (file, names) => {
   const path = join(ROOT, file);
   const page = readFileSync(path, 'utf8');
@@ -124,7 +124,7 @@ test.each([
   else expect(page, `${file} is made anew by UPDATE_DOCS=1 npm run unit -- src/kinds.test.ts`).toBe(made);
 });
 
-test('the fault of its own that docs/faults.md shows works', async () => {
+test('the fault of its own that docs/guides/faults.md shows works', async () => {
   const [, source = ''] = /```ts\n(import[^]*?)```/.exec(readFileSync(FAULTS, 'utf8')) ?? [];
   const folder = mkdtempSync(join(tmpdir(), 'windtunnel-own-fault-'));
   try {

@@ -89,7 +89,7 @@ test('no page, workflow or message gives a command that asks a registry for Wind
       .filter((line) => FETCHES.some((pattern) => pattern.test(line)))
       .map((line) => `${file}: ${line}`),
   );
-  expect(lines, 'write npx --no-install windtunnel, and see docs/installing.md').toEqual([]);
+  expect(lines, 'write npx --no-install windtunnel, and see docs/guides/installing.md').toEqual([]);
 });
 
 test.each(FILES)('the links of %s lead somewhere', (file) => {
@@ -99,7 +99,7 @@ test.each(FILES)('the links of %s lead somewhere', (file) => {
 
 test('the subpaths of the building blocks are exported', () => {
   const { exports } = JSON.parse(textOf('package.json')) as { exports: Record<string, unknown> };
-  const subpaths = [...textOf('docs/building-blocks.md').matchAll(/`(?:@windtunnel\/harness)?(\/[a-z/]+)`/g)].map(
+  const subpaths = [...textOf('docs/libraries/README.md').matchAll(/`(?:@windtunnel\/harness)?(\/[a-z/]+)`/g)].map(
     ([, path = '']) => `.${path}`,
   );
   expect(subpaths.length).toBeGreaterThan(10);

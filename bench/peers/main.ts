@@ -28,7 +28,7 @@ Options:
   --values N,N       stores: further sizes of values for the reference cluster, in bytes (default: 256,4096,32768)
   --nodes N,N        stores: further sizes of the reference cluster (default: 1,5)
   --warm-up N        stores: seconds of each load before the first round (default: 5)
-  --docs             stores: also writes docs/speed.md and its plot from this result
+  --docs             stores: also writes docs/performance.md and its plot from this result
   --results DIR      where the result is written (default: results/peers)
 
 The machine should do nothing else meanwhile. Each of the two takes some ten minutes.

@@ -71,12 +71,12 @@ test('people read medians and spreads, and whose numbers must not be used', () =
   expect(text).toMatch(/64 +– +– +– +3,350 \/ 3,350 +x1.0 +19.0ms \/ 19.0ms/);
 });
 
-test('docs/speed.md and its plot are made from the result that the page names', () => {
+test('docs/performance.md and its plot are made from the result that the page names', () => {
   const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
-  const [file = 'no result'] = /results\/peers\/\w+\.json/.exec(read('docs/speed.md')) ?? [];
+  const [file = 'no result'] = /results\/peers\/\w+\.json/.exec(read('docs/performance.md')) ?? [];
   const result = peersSchema.parse(JSON.parse(read(file)));
-  expect(read('docs/speed.md')).toBe(speedPage(result, file));
-  expect(read('docs/speed.svg')).toBe(speedPlot(result));
+  expect(read('docs/performance.md')).toBe(speedPage(result, file));
+  expect(read('docs/performance.svg')).toBe(speedPlot(result));
   expect(speedPlot(result)).not.toMatch(/NaN|undefined/);
 });
 

@@ -1,4 +1,4 @@
-// Makes docs/speed.md from a result.
+// Makes docs/performance.md from a result.
 
 import { formatRate } from '../../src/harness/report/numbers.ts';
 import { besideEtcd, type Contest, type Measurement, medianIn, type PeersResult, titleOf } from './result.ts';

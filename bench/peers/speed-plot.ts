@@ -1,4 +1,4 @@
-// Draws docs/speed.svg from a result: a column for each thing that varies, a row for each figure.
+// Draws docs/performance.svg from a result: a column for each thing that varies, a row for each figure.
 
 import { type Contest, medianIn, type PeersResult } from './result.ts';
 

@@ -145,7 +145,7 @@ test('--html draws the violations, and shows what the system answered as text', 
   expect(html).not.toMatch(/(src|href)=/);
 });
 
-test('docs/histories.md names every model as the help does', () => {
-  const docs = readFileSync(resolve(import.meta.dirname, '../../../docs/histories.md'), 'utf8');
+test('docs/reference/histories.md names every model as the help does', () => {
+  const docs = readFileSync(resolve(import.meta.dirname, '../../../docs/reference/histories.md'), 'utf8');
   for (const [model, functions] of Object.entries(MODELS)) expect(docs).toContain(`| \`${model}\` | ${functions} |`);
 });

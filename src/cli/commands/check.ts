@@ -68,7 +68,7 @@ export const check: Command = {
   },
   notes: `HISTORY is a file, a folder such as Jepsen's store/, or - for standard input; each may be compressed with gzip. Supported formats are
 Windtunnel's own format (results/*/*/history-*.jsonl), Jepsen's history.edn and its logs, and operations as JSON.
-docs/histories.md describes them, and how to write one.
+docs/reference/histories.md describes them, and how to write one.
 
 Models, and their functions:
 ${HISTORY_MODELS.map((model) => `  ${model.padEnd(NAMES)}${MODELS[model]}`).join('\n')}

@@ -116,7 +116,8 @@ function formatOf(
   if (/^[[({#;]/.test(text) && !/^\[\d+[-:]\d/.test(text)) return ['edn', readEdnHistory];
   if (isEtcdLog) return ['etcd-log', readLog];
   if (start !== undefined) return ['log', readLog];
-  const known = "Windtunnel's and other JSON lines, JSON arrays, Jepsen's EDN and its logs; docs/histories.md describes them";
+  const known =
+    "Windtunnel's and other JSON lines, JSON arrays, Jepsen's EDN and its logs; docs/reference/histories.md describes them";
   throw new HistoryFormatError(source.name, number, text, `not a history; supported formats are ${known}`);
 }
 

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent } from './event.ts';
 import { openHistory } from './open.ts';
 
-const docs = readFileSync(resolve(import.meta.dirname, '../../../docs/histories.md'), 'utf8');
+const docs = readFileSync(resolve(import.meta.dirname, '../../../docs/reference/histories.md'), 'utf8');
 const blockOf = (language: string) => new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(docs)?.[1] as string;
 const HEADER = '{\\"windtunnel\\":\\"history\\",\\"version\\":1,\\"model\\":\\"register\\"}';
 

@@ -115,7 +115,7 @@ test('what the API server refuses, with its reason', async () => {
     'jobs.batch is forbidden: User "dev" cannot create resource "jobs" in API group "batch" in the namespace "load"';
   api.refuse = (request) => (request === 'create jobs' ? { code: 403, message: forbidden } : undefined);
   await expect(startPods()).rejects.toThrow(
-    `cannot create the job of the agents: ${forbidden}. docs/agents.md lists the permissions`,
+    `cannot create the job of the agents: ${forbidden}. docs/guides/agents.md lists the permissions`,
   );
   api.refuse = () => ({ code: 404, message: 'namespaces "load" not found' });
   await expect(startPods()).rejects.toThrow('namespaces "load" not found: kubectl create namespace load');

@@ -67,7 +67,7 @@ function reasonOf(error: unknown, { config, context, namespace }: ApiAccess): st
   if (typeof code === 'number') {
     const said = messageIn(body) ?? `the API server answered ${code}`;
     if (code === 401) return `the cluster does not accept the credentials of the context '${context}': sign in again`;
-    if (code === 403) return `${said}. docs/agents.md lists the permissions that a run needs`;
+    if (code === 403) return `${said}. docs/guides/agents.md lists the permissions that a run needs`;
     return said.startsWith('namespaces "') ? `${said}: kubectl create namespace ${namespace}` : said;
   }
   if (message !== 'fetch failed') return message;

@@ -58,7 +58,7 @@ export type InputOf<Descriptor> =
     ? { readonly kind: Kind } & { readonly [Option in keyof Shape]?: z.input<Shape[Option]> } & {
         /**
          * Makes the client, an object with an async function for each operation. Default:
-         * Windtunnel's own, for systems that it knows. See docs/workloads.md.
+         * Windtunnel's own, for systems that it knows. See docs/guides/correctness.md.
          */
         readonly client?: ClientFactory<Client>;
       }

@@ -1,4 +1,4 @@
-# For your repository: copy this file to .github/workflows/, and install Windtunnel as its docs/installing.md says.
+# For your repository: copy this file to .github/workflows/, and install Windtunnel as its docs/guides/installing.md says.
 # It measures a pull request beside the branch that it goes into, on one machine, and comments when something changed.
 name: benchmarks
 
