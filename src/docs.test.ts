@@ -1,56 +1,206 @@
-// Checks that docs/reference-cluster/containers.md names all dashboards, flags and spans, and no others.
+// Holds every page, and every @example of the source, to the product. The marks of a code block:
+//
+//   ts             a whole module. It compiles. A scenario also loads, and a program with comments
+//                  `// prints: TEXT` runs and prints exactly these lines.
+//   ts fragment    does not compile alone. There are few.
+//   ts file=NAME   other blocks of the page may import it by that name.
+//   sh run         its commands run beside the page's files and results/baseline, and exit with 0.
+//
+// All other commands are only parsed. package.long.test.ts follows the tutorial.
 
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { expect, test } from 'vitest';
-import { bench } from './cli/commands/bench.ts';
-import { query } from './cli/commands/query.ts';
-import { run } from './cli/commands/run.ts';
+import { execFile } from 'node:child_process';
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { API } from 'typescript/unstable/sync';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parseInvocation } from './cli/command.ts';
+import { publicCommands } from './cli/main.ts';
+import { anchorsOf, type Block, blocksOf, commandsIn, linksOf, PAGES, ROOT, textOf } from './cli/testing/pages.ts';
+import { windtunnelHere } from './cli/testing/windtunnel.ts';
 import { listScenarios, loadScenarios } from './harness/scenario/discover.ts';
 import { SPANS } from './telemetry/catalogue.ts';
 
-const ROOT = resolve(import.meta.dirname, '..');
-const DASHBOARDS = join(ROOT, 'dashboards/grafana/dashboards');
-const page = readFileSync(join(ROOT, 'docs/reference-cluster/containers.md'), 'utf8');
+const SOURCES = globSync('src/**/*.ts', { cwd: ROOT }).filter((file) => /^ *(\/\*)?\* @example/m.test(textOf(file)));
+const BLOCKS = [...PAGES, ...SOURCES].flatMap(blocksOf);
+const TYPESCRIPT = BLOCKS.filter(({ language }) => language === 'ts');
+const MODULES = TYPESCRIPT.filter(({ marks }) => !marks.includes('fragment'));
+const { exports } = JSON.parse(textOf('package.json')) as { exports: Record<string, { source?: string }> };
 
-function section(heading: string): string {
-  const [, rest] = page.split(`\n${heading}\n`);
-  if (rest === undefined) throw new Error(`docs/reference-cluster/containers.md has no heading '${heading}'`);
-  return rest.split(/^#/m)[0] ?? '';
+/** A project with a folder for each page. */
+let project: string;
+const pathOf = ({ file, name, place }: Block) => join(project, file, name ?? `line-${place.split(':')[1]}.ts`);
+
+beforeAll(() => {
+  project = mkdtempSync(join(tmpdir(), 'windtunnel-docs-'));
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+  symlinkSync(join(ROOT, 'node_modules'), join(project, 'node_modules'));
+  const toSource = (whole: string, subpath: string) => {
+    const source = exports[`.${subpath}`]?.source;
+    return source === undefined ? whole : join(ROOT, source);
+  };
+  for (const block of [...MODULES, ...BLOCKS.filter(({ name, language }) => name !== undefined && language !== 'diff')]) {
+    mkdirSync(dirname(pathOf(block)), { recursive: true });
+    writeFileSync(pathOf(block), block.text.replaceAll(/@windtunnel\/harness([a-z/]+)/g, toSource));
+  }
+});
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+/** Runs `work` as a reader of the page would: in the folder with its files. */
+async function inFolderOf<T>({ file }: Block, work: () => Promise<T>): Promise<T> {
+  const before = process.cwd();
+  mkdirSync(join(project, file), { recursive: true });
+  process.chdir(join(project, file));
+  try {
+    return await work();
+  } finally {
+    process.chdir(before);
+  }
 }
 
-test('every dashboard is in its table, and nothing else', () => {
-  const titles = readdirSync(DASHBOARDS).map((file) => {
-    const { title } = JSON.parse(readFileSync(join(DASHBOARDS, file), 'utf8')) as { title: string };
-    return title.replace('Windtunnel / ', '');
+describe('links', () => {
+  test.each(PAGES)('of %s lead to a file and a heading', (file) => {
+    const broken = linksOf(file).filter((link) => {
+      const [path = '', anchor] = link.split('#');
+      const target = path === '' ? file : join(dirname(file), path);
+      return !existsSync(join(ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+    });
+    expect(broken).toEqual([]);
   });
-  const [, ...rows] = [...section('## What to look at').matchAll(/^\| ([A-Z][^|]+) \|/gm)].map(([, name]) => name);
-  expect(titles.length).toBe(5);
-  expect(new Set(rows)).toEqual(new Set(titles));
 });
 
-test('the flags it gives to commands exist', async () => {
-  const lines = [...page.matchAll(/windtunnel (run|bench|query)([^`\n]*)/g)];
-  expect(lines.length).toBeGreaterThan(1);
-  for (const [, name, rest = ''] of lines) {
-    const command = [run, bench, query].find((each) => each.name === name);
-    for (const [, flag = ''] of rest.matchAll(/ --([a-z-]+)/g))
-      expect(command?.options, `${name} --${flag}`).toHaveProperty([flag]);
-  }
-  for (const [, flag = ''] of page.matchAll(/`--(target|traces|metrics-port)\b/g)) {
-    expect(run.options).toHaveProperty([flag]);
-    expect(bench.options).toHaveProperty([flag]);
-  }
-  const scenarios = await listScenarios(join(ROOT, 'scenarios'));
-  for (const [, name] of page.matchAll(/WINDTUNNEL_SCENARIO=([a-z-]+)/g)) {
-    expect(scenarios).toContain(name);
-    const [scenario] = await loadScenarios([name as string], join(ROOT, 'scenarios'));
-    expect([...(scenario?.faults ?? []), ...(scenario?.nemesis?.mix ?? [])]).toEqual([]);
-  }
+describe('examples', () => {
+  test('compile', () => {
+    const config = join(project, 'tsconfig.json');
+    const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false };
+    writeFileSync(config, JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), compilerOptions, include: ['**/*.ts'] }));
+    // Unlike tsc, this does not check the sources that the examples import.
+    const api = new API({ cwd: project });
+    try {
+      const program = api.updateSnapshot({ openProject: config }).getProjects()[0]?.program;
+      const errors = MODULES.flatMap((block) => {
+        const path = pathOf(block);
+        if (program === undefined) return ['the compiler opened no project'];
+        const found = [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)];
+        return found.map(({ text }) => `${block.place}: ${text}`);
+      });
+      expect(errors).toEqual([]);
+    } finally {
+      api.close();
+    }
+  });
+
+  test('are whole modules, but for one in five', () => {
+    expect(MODULES.length).toBeGreaterThanOrEqual(0.5 * TYPESCRIPT.length);
+  });
+
+  test.each(SOURCES)('of %s are fenced, so that they are compiled', (file) => {
+    expect(textOf(file).match(/\* @example.*\n(?! *\* ```ts\n).*/g)).toBeNull();
+  });
+
+  test.each(MODULES.filter(({ text }) => text.includes('export default defineScenario(')))(
+    '$place is a valid scenario',
+    async (block) => {
+      expect(await inFolderOf(block, () => loadScenarios([pathOf(block)], project))).toHaveLength(1);
+    },
+  );
+
+  const printsOf = ({ text }: Block) => [...text.matchAll(/\/\/ prints: (.*)/g)].map(([, line = '']) => line);
+  const programs = MODULES.filter((block) => printsOf(block).length > 0);
+
+  test.each(programs)('$place prints what its comments say', async (block) => {
+    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined };
+    const { stdout } = await promisify(execFile)(process.execPath, [pathOf(block)], { cwd: project, env, timeout: 100_000 });
+    expect(stdout.trimEnd().split('\n')).toEqual(printsOf(block));
+  });
+
+  test('that run are on the page of every building block', () => {
+    const pages = PAGES.filter((file) => /^docs\/libraries\/[a-z]/.test(file));
+    expect(pages.filter((page) => !programs.some(({ file }) => file === page))).toEqual([]);
+  });
 });
 
-test('the spans it names are made', () => {
-  const named = [...section('## What to look at').matchAll(/`((?:client|retry|rpc|raft)\.[a-z]+)`/g)].map(([, name]) => name);
-  expect(named.length).toBeGreaterThan(3);
-  for (const name of named) expect(SPANS).toHaveProperty([name as string]);
+const commands = new Map((await publicCommands()).map((command) => [command.name, command]));
+
+describe('commands', () => {
+  const lines = [...PAGES, ...globSync('docs/**/*.yml', { cwd: ROOT })].flatMap((file) =>
+    commandsIn(textOf(file)).map(([name = '', ...words]) => ({ file, name, words, line: [name, ...words].join(' ') })),
+  );
+
+  test.each(lines.filter(({ name }) => !/^(help|--help|--version)$/.test(name)))('$file: $line', async ({ name, words }) => {
+    const command = commands.get(name);
+    if (command === undefined) throw new Error(`there is no command '${name}'`);
+    const { positionals, options } = parseInvocation(
+      command,
+      words.filter((word) => word !== '--help'),
+    );
+    const shipped = await listScenarios(join(ROOT, 'scenarios'));
+    if (name === 'run') expect(shipped).toEqual(expect.arrayContaining(positionals.filter((word) => /^[a-z-]+$/.test(word))));
+    // `latest` is a word for some commands, and no folder.
+    const results = [...positionals, ...Object.values(options)].map(String).filter((word) => /^results\/[\w./-]+$/.test(word));
+    expect(results.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+  });
+
+  test('are all shown', () => {
+    expect([...commands.keys()].filter((name) => !lines.some((line) => line.name === name))).toEqual([]);
+  });
+
+  test.each(BLOCKS.filter(({ marks }) => marks.includes('run')))('of $place succeed', async (block) => {
+    cpSync(join(ROOT, 'results/baseline'), join(project, block.file, 'results/baseline'), { recursive: true });
+    expect(commandsIn(block.text)).not.toEqual([]);
+    for (const words of commandsIn(block.text)) {
+      const { code, out, err } = await inFolderOf(block, () => windtunnelHere(...words));
+      expect(code, `${words.join(' ')}\n${out}${err}`).toBe(0);
+    }
+  });
+});
+
+/** No registry has the package, so these commands fail or fetch a stranger's. */
+const FETCHES = [
+  /\b(npx|npm exec|pnpx|bunx|dlx) +(?!--no-install )(-\S* +)*@?windtunnel/,
+  /\b(npm|pnpm|yarn|bun) +(install|i|add) +(-\S* +)*(windtunnel|@windtunnel\/harness)(?![\w@-])/,
+];
+
+test('no page, workflow or message gives a command that asks a registry for Windtunnel', () => {
+  const patterns = [
+    '{src,bench,scenarios,dashboards,bin,tools}/**/*.{ts,js,json,txt}',
+    '{docs/guides,.github/workflows}/*.yml',
+    'examples/*/*.ts',
+  ];
+  const lines = [...PAGES, ...globSync(patterns, { cwd: ROOT })].flatMap((file) =>
+    textOf(file)
+      .split('\n')
+      .filter((line) => FETCHES.some((pattern) => pattern.test(line)))
+      .map((line) => `${file}: ${line}`),
+  );
+  expect(lines, 'write npx --no-install windtunnel, and see docs/guides/installing.md').toEqual([]);
+});
+
+describe('the page of the containers', () => {
+  const page = textOf('docs/reference-cluster/containers.md');
+  const toLookAt = page.split('\n## What to look at\n')[1]?.split(/^#/m)[0] ?? '';
+
+  test('has every dashboard in its table, and nothing else', () => {
+    const titles = globSync('dashboards/grafana/dashboards/*', { cwd: ROOT }).map((file) =>
+      (JSON.parse(textOf(file)) as { title: string }).title.replace('Windtunnel / ', ''),
+    );
+    const [, ...rows] = [...toLookAt.matchAll(/^\| ([A-Z][^|]+) \|/gm)].map(([, name]) => name);
+    expect(titles.length).toBe(5);
+    expect(new Set(rows)).toEqual(new Set(titles));
+  });
+
+  test('gives the stack only scenarios without faults', async () => {
+    const names = [...page.matchAll(/WINDTUNNEL_SCENARIO=([a-z-]+)/g)].map(([, name = '']) => name);
+    for (const name of names) {
+      const [scenario] = await loadScenarios([name], join(ROOT, 'scenarios'));
+      expect([...(scenario?.faults ?? []), ...(scenario?.nemesis?.mix ?? [])]).toEqual([]);
+    }
+  });
+
+  test('names spans that are made', () => {
+    const named = [...toLookAt.matchAll(/`((?:client|retry|rpc|raft)\.[a-z]+)`/g)].map(([, name = '']) => name);
+    expect(named.length).toBeGreaterThan(3);
+    for (const name of named) expect(SPANS).toHaveProperty([name]);
+  });
 });
