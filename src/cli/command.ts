@@ -1,6 +1,7 @@
 // Defines commands. One table of options serves both the parser and the help text.
 
 import { parseArgs } from 'node:util';
+import { ExpectedError } from '../runtime/exit-code.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 
@@ -50,7 +51,7 @@ export interface Command {
 }
 
 /** The command line is wrong. Exit code 1. */
-export class UsageError extends Error {
+export class UsageError extends ExpectedError {
   override readonly name = 'UsageError';
 }
 

@@ -9,7 +9,7 @@ import { parseDuration } from '../runtime/duration.ts';
 import { freshSeed } from '../runtime/random.ts';
 import { RULE, summariseValidation } from '../harness/compare/gate-validation.ts';
 import { readValidations, validateGate } from '../harness/gate/validation.ts';
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT } from '../runtime/exit-code.ts';
 import { renderValidation } from '../harness/report/validation-text.ts';
 import { git } from '../harness/result/environment.ts';
 import { resultId } from '../harness/result/files.ts';

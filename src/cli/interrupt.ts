@@ -1,6 +1,6 @@
 // Ctrl-C: the first one ends the work and keeps its results, the second one ends the process.
 
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT } from '../runtime/exit-code.ts';
 import { type Clock, systemClock } from '../runtime/clock.ts';
 import { exitWithoutThreads } from '../runtime/exit-at-once.ts';
 

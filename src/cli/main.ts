@@ -1,7 +1,7 @@
 // The command line: finds the command, parses its flags, prints errors and sets the exit code.
 
 import '../runtime/node-22.ts';
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import { type Command, parseInvocation, UsageError } from './command.ts';
 import { helpOf } from './help.ts';
@@ -46,7 +46,7 @@ export async function execute(argv: readonly string[]): Promise<number> {
     return await dispatch(argv);
   } catch (error) {
     process.stderr.write(`windtunnel: ${describe(error)}\n`);
-    return exitCodeOf(error);
+    return error instanceof ExpectedError ? error.exitCode : EXIT.error;
   }
 }
 
@@ -106,44 +106,9 @@ async function overview(): Promise<string> {
   ].join('\n');
 }
 
-/** Errors that users can fix. Their messages are enough, without a stack. */
-const EXPECTED: Readonly<Record<string, number>> = {
-  UsageError: EXIT.error,
-  ScenarioError: EXIT.configuration,
-  DurationError: EXIT.configuration,
-  ResultError: EXIT.error,
-  HistoryFormatError: EXIT.error,
-  ListenError: EXIT.error,
-  DataFolderError: EXIT.error,
-  DamagedDataError: EXIT.error,
-  SecretError: EXIT.error,
-  AccessFileError: EXIT.error,
-  LaunchError: EXIT.error,
-  KubernetesError: EXIT.error,
-  MissingPackageError: EXIT.error,
-  TraceDestinationError: EXIT.error,
-  TreeError: EXIT.error,
-  DuetError: EXIT.error,
-  AcceptanceError: EXIT.error,
-  LinkError: EXIT.error,
-  RpcError: EXIT.error,
-  LivePageError: EXIT.error,
-  MetricsServerError: EXIT.error,
-  MetricsRecordError: EXIT.error,
-  RequestLogError: EXIT.error,
-  MutantError: EXIT.error,
-  MaelstromError: EXIT.error,
-};
-
 function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if (error.name in EXPECTED || process.env['WINDTUNNEL_DEBUG'] === undefined) {
-    const expected = error.name in EXPECTED;
-    return expected ? error.message : `unexpected error: ${error.message} (set WINDTUNNEL_DEBUG=1 for the stack)`;
-  }
-  return error.stack ?? error.message;
-}
-
-function exitCodeOf(error: unknown): number {
-  return (error instanceof Error ? EXPECTED[error.name] : undefined) ?? EXIT.error;
+  if (error instanceof ExpectedError) return error.message;
+  if (process.env['WINDTUNNEL_DEBUG'] !== undefined) return error.stack ?? error.message;
+  return `unexpected error: ${error.message} (set WINDTUNNEL_DEBUG=1 for the stack)`;
 }

@@ -10,7 +10,7 @@ import { type MicroOptions, runSuites } from '../harness/micro/runner.ts';
 import { type ListenAddress, type MetricsServer, serveMetrics } from '../harness/metrics/metrics-server.ts';
 import { formatCount } from '../harness/report/numbers.ts';
 import { createProgress } from '../harness/report/progress.ts';
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT } from '../runtime/exit-code.ts';
 import { renderSummary } from '../harness/report/summary.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../harness/result/schema.ts';
 import type { AgentsOptions, AgentsSource } from '../harness/generators/agents/agents.ts';

@@ -1,6 +1,6 @@
 // Handles readers that stop reading standard output or error.
 
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT } from '../runtime/exit-code.ts';
 
 /** The reader has closed the pipe (`windtunnel run steady | head -1`), or the terminal is gone. */
 const READER_IS_GONE = new Set(['EPIPE', 'EIO']);

@@ -2,7 +2,7 @@
 
 import { formatDuration, parseDuration } from '../runtime/duration.ts';
 import { freshSeed } from '../runtime/random.ts';
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT } from '../runtime/exit-code.ts';
 import type { External, GrpcWorkload, HttpWorkload, Load, ThresholdInput } from '../harness/scenario/scenario.ts';
 import { checkMethods } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';

@@ -3,7 +3,7 @@
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT } from '../runtime/exit-code.ts';
 import { scenarioFolder } from './testing/scenario-folder.ts';
 
 const folder = scenarioFolder('secrets');

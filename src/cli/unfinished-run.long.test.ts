@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { EXIT } from '../harness/report/exit.ts';
+import { EXIT } from '../runtime/exit-code.ts';
 import { readRun } from '../harness/result/files.ts';
 import { sleep, systemClock } from '../runtime/clock.ts';
 import { scenarioFolder } from './testing/scenario-folder.ts';

@@ -1,5 +1,6 @@
 // Tests nodes that speak Maelstrom's protocol, with a workload, a faulty network and a history.
 
+import { ExpectedError } from '../runtime/exit-code.ts';
 import { type Cancel, type Clock, every, sleep } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
 import { HistoryWriter } from '../harness/history/writer.ts';
@@ -48,7 +49,7 @@ export interface TestOutcome {
 }
 
 /** A node violated the protocol. */
-export class MaelstromError extends Error {
+export class MaelstromError extends ExpectedError {
   override readonly name = 'MaelstromError';
 }
 

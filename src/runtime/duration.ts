@@ -1,6 +1,8 @@
+import { ConfigurationError } from './exit-code.ts';
+
 const UNITS_MS: Record<string, number> = { us: 0.001, ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
-export class DurationError extends Error {
+export class DurationError extends ConfigurationError {
   override readonly name = 'DurationError';
 }
 

@@ -1,5 +1,7 @@
+import { ExpectedError } from './exit-code.ts';
+
 /** An optional peer dependency is not installed. The message says how to install it. */
-export class MissingPackageError extends Error {
+export class MissingPackageError extends ExpectedError {
   override readonly name = 'MissingPackageError';
 }
 

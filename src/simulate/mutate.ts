@@ -1,10 +1,11 @@
 // Plants a known defect by changing source text while Node loads it. The files stay unchanged.
 
 import { registerHooks } from 'node:module';
+import { ExpectedError } from '../runtime/exit-code.ts';
 import type { Mutant } from './mutants.ts';
 
 /** Thrown when a mutant no longer fits the source. */
-export class MutantError extends Error {
+export class MutantError extends ExpectedError {
   override readonly name = 'MutantError';
 }
 

@@ -2,6 +2,7 @@
 
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { ExpectedError } from '../runtime/exit-code.ts';
 import { shownUrl } from '../runtime/hidden-values.ts';
 import { withPackage } from '../runtime/optional-package.ts';
 import { OtelVariables, otlpSettingsOf, type Warn } from './otel-variables.ts';
@@ -17,7 +18,7 @@ export type TraceDestination =
   | { readonly kind: 'file'; readonly path: string };
 
 /** The destination is invalid. The message begins with the offending words. */
-export class TraceDestinationError extends Error {
+export class TraceDestinationError extends ExpectedError {
   override readonly name = 'TraceDestinationError';
   readonly code = 'bad-trace-destination';
 }

@@ -1,7 +1,7 @@
 // `windtunnel agent`: issues load for runs that another machine controls.
 
 import { AgentServer } from '../../harness/generators/agents/agent-server.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';

@@ -19,7 +19,7 @@ import { HISTORY_MODELS, MODELS } from '../../harness/history/event.ts';
 import { findHistories } from '../../harness/history/find.ts';
 import { parseJson } from '../../harness/history/json.ts';
 import { STANDARD_INPUT } from '../../harness/history/source.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import type { CheckedHistory } from '../../harness/result/checked-history.ts';
 import type { ConsistencyModel } from '../../harness/check/transactions/consistency.ts';
 import { choice, type Command, flag, type Invocation, text, UsageError } from '../command.ts';

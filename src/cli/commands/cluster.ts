@@ -1,6 +1,6 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { formatBytes } from '../../harness/report/numbers.ts';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';

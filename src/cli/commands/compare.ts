@@ -8,7 +8,7 @@ import { writePageFile } from '../../harness/page/write-page.ts';
 import { renderComparisonMarkdown } from '../../harness/report/comparison-markdown.ts';
 import { renderComparison } from '../../harness/report/comparison-text.ts';
 import { renderSideBySide } from '../../harness/report/comparison-side-by-side.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import type { Comparison } from '../../harness/result/comparison.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { findRun } from '../../harness/result/find.ts';

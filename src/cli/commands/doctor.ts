@@ -12,7 +12,7 @@ import { freshSeed, Random } from '../../runtime/random.ts';
 import { abandonedFolders, makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { freePorts } from '../../harness/systems/members/free-ports.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
 import { type Command, flag } from '../command.ts';
 

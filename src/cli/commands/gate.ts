@@ -8,7 +8,7 @@ import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/gate/play-rounds.ts';
 import { writeGate } from '../../harness/gate/gate-files.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/injection.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';

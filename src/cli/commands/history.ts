@@ -5,7 +5,7 @@ import { type Recorded, trendsOf } from '../../harness/compare/trends.ts';
 import { listGates, readGate } from '../../harness/gate/gate-files.ts';
 import { renderTrendsPage } from '../../harness/page/trends-page.ts';
 import { writePageFile } from '../../harness/page/write-page.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { renderTrends } from '../../harness/report/trends-text.ts';
 import { ResultError } from '../../harness/result/error.ts';
 import { readRun } from '../../harness/result/files.ts';

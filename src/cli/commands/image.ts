@@ -1,7 +1,7 @@
 // `windtunnel image`: builds the container image of this checkout.
 
 import { withPackage } from '../../runtime/optional-package.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { type Command, UsageError } from '../command.ts';
 
 export const image: Command = {

@@ -1,6 +1,6 @@
 // `windtunnel init`: writes a scenario to start from, with comments on its options.
 
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { type Command, flag, type Invocation, text, UsageError } from '../command.ts';
 import { grpcRequest } from './grpc.ts';
 import { httpRequest } from './http.ts';

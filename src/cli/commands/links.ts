@@ -1,7 +1,7 @@
 // `windtunnel links`: carries the traffic between a cluster's nodes and to its clients. A separate
 // process, so that this costs neither the nodes nor the generator any time.
 
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { LinkTable } from '../../harness/links/link-table.ts';
 import { serveLinks } from '../../harness/links/serve-links.ts';
 import { systemClock } from '../../runtime/clock.ts';

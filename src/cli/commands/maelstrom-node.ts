@@ -3,7 +3,7 @@
 import { createInterface } from 'node:readline';
 import { packetOf } from '../../maelstrom/protocol.ts';
 import { RaftNode, TICK_MS } from '../../maelstrom/raft-node.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { every, systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import type { Command } from '../command.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { judge } from '../../harness/check/judge.ts';
 import { NodeProcess } from '../../maelstrom/node-process.ts';
 import { testNodes, type TestOutcome } from '../../maelstrom/test-run.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { Guard } from '../../harness/systems/members/guard.ts';
 import { windtunnelProgram } from '../../harness/systems/members/windtunnel-program.ts';
 import { systemClock } from '../../runtime/clock.ts';

@@ -1,7 +1,7 @@
 // `windtunnel node`: runs one node of a cluster. Launchers and the container image start it.
 
 import { createInterface } from 'node:readline';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';

@@ -1,6 +1,6 @@
 // `windtunnel query 'SQL'`: runs SQL on a running cluster and prints a table or JSON.
 
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { createClient } from '../../reference/rpc/client.ts';
 import type { SqlValue } from '../../reference/store/bytes.ts';

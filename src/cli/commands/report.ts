@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
 import { OPENMETRICS_FILE, writeOpenMetrics } from '../../harness/metrics/write-openmetrics.ts';
 import { PAGE_FILE, writePage } from '../../harness/page/write-page.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { renderSummary } from '../../harness/report/summary.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { findRun } from '../../harness/result/find.ts';

@@ -2,7 +2,7 @@
 
 import { parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { listScenarios, loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';

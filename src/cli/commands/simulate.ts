@@ -3,7 +3,7 @@
 import { MUTANTS, type Mutant } from '../../simulate/mutants.ts';
 import { search, type SearchResult } from '../../simulate/search.ts';
 import { INVARIANTS } from '../../simulate/violation.ts';
-import { EXIT } from '../../harness/report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';

@@ -1,8 +1,9 @@
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Examination, Question } from './checkers/checker.ts';
 import { CHECKERS } from './checkers/registry.ts';
 
 /** Thrown when operations of a model cannot be checked for a consistency model. */
-class UnsupportedConsistencyError extends Error {
+class UnsupportedConsistencyError extends ExpectedError {
   override readonly name = 'UnsupportedConsistencyError';
 }
 

@@ -1,5 +1,6 @@
 // Produces the printed verdict on one history, even if the file turns out not to be one.
 
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import type { CheckedHistory } from '../result/checked-history.ts';
 import type { CheckedFile, CheckFileOptions } from './check-file.ts';
@@ -27,14 +28,11 @@ export async function judge(path: string, options: Omit<CheckFileOptions, 'clock
   }
 }
 
-/** Errors whose message explains what is wrong with a file or an option. */
-const EXPECTED: ReadonlySet<string> = new Set(['HistoryFormatError', 'HistoryStructureError', 'UnsupportedConsistencyError']);
-
 function messageOf(path: string, error: unknown): string {
   const { name, message, code, stack } = error as NodeJS.ErrnoException;
   if (code === 'ENOENT') return `no such file: ${path}`;
   if (name === 'HistoryFormatError') return message;
-  if (EXPECTED.has(name) || code !== undefined) return `${path}: ${message}`;
+  if (error instanceof ExpectedError || code !== undefined) return `${path}: ${message}`;
   return `${path}: unexpected error: ${process.env['WINDTUNNEL_DEBUG'] === undefined ? message : stack}`;
 }
 

@@ -1,12 +1,13 @@
 // Pairs the events of a history into operations.
 
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { Operation, Outcome } from '../history/operation.ts';
 
 export type { Operation, Outcome };
 
 /** Thrown when events do not fit together. The history then shows nothing about the system. */
-export class HistoryStructureError extends Error {
+export class HistoryStructureError extends ExpectedError {
   override readonly name = 'HistoryStructureError';
   readonly code = 'history_structure';
   /** Index of the event that does not fit. */

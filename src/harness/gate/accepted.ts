@@ -2,6 +2,7 @@
 // whose HEAD contains the commit that it names and whose BASE does not.
 
 import { z } from 'zod';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { LEAST_CHANGE } from '../compare/gate-rule.ts';
 import { readChecked } from '../result/checked-json.ts';
@@ -11,7 +12,7 @@ import { type Acceptance, acceptanceSchema, type GateSubject } from '../result/g
 import type { Tree } from './trees.ts';
 
 /** The gate cannot find out whether an acceptance holds. */
-class AcceptanceError extends Error {
+class AcceptanceError extends ExpectedError {
   override readonly name = 'AcceptanceError';
 }
 

@@ -1,5 +1,6 @@
 // What the gate measures on both sides, round by round: a microbenchmark, or a scenario.
 
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { GateSubject } from '../result/gate.ts';
@@ -49,7 +50,7 @@ export interface Surroundings {
 export type RoundKind = 'first' | 'rerun';
 
 /** One side cannot be measured. The message says which, and why. */
-export class ContestError extends Error {
+export class ContestError extends ExpectedError {
   override readonly name: string = 'ContestError';
 }
 

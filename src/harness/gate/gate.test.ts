@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EXIT } from '../report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import type { GateSubject } from '../result/gate.ts';
 import type { Contest } from './contest.ts';
 import { budgetFor, gateExit, subjectsOf } from './gate.ts';

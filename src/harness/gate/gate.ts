@@ -8,7 +8,8 @@ import { conclude, type CutShort, isHarmless, type Judgement, LOOKS } from '../c
 import { known } from '../../runtime/assert.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { ContestError, isMemory, type Metric, type Surroundings } from './contest.ts';
-import { EXIT, exitFor, type Reason } from '../report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { exitFor, type Reason } from '../report/exit.ts';
 import { perOperation } from '../result/comparison.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/files.ts';

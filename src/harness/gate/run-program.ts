@@ -2,9 +2,10 @@
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 
 /** A commit that cannot be prepared. The message says what to do. */
-export class TreeError extends Error {
+export class TreeError extends ExpectedError {
   override readonly name = 'TreeError';
 }
 

@@ -1,6 +1,7 @@
 // The controlling end of one generator. A crash, an exit or a long silence also counts as an
 // answer.
 
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { assert } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
@@ -9,7 +10,7 @@ import type { OperationIds } from '../load/operation-ids.ts';
 import type { FromGenerator, GeneratorBatch, ToGenerator } from './protocol.ts';
 
 /** A generator could not connect, crashed, or did not answer. Its earlier reports still count. */
-export class GeneratorError extends Error {
+export class GeneratorError extends ExpectedError {
   override readonly name = 'GeneratorError';
   readonly code = 'generator';
 }

@@ -1,6 +1,8 @@
 // An event of an operation, as in Jepsen's model. An operation is an `invoke` followed by `ok` (it
 // happened), `fail` (it did not) or `info` (nobody knows), or by nothing if the run ended first.
 
+import { ExpectedError } from '../../runtime/exit-code.ts';
+
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
 /**
@@ -86,7 +88,7 @@ export interface HistoryHeader {
 }
 
 /** A history file that cannot be read. The message contains the path and the line. */
-export class HistoryFormatError extends Error {
+export class HistoryFormatError extends ExpectedError {
   override readonly name = 'HistoryFormatError';
   readonly code = 'history_format';
   readonly path: string;

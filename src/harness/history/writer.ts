@@ -2,6 +2,7 @@
 // recording one costs a microsecond and never a system call.
 
 import { open } from 'node:fs/promises';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -32,7 +33,7 @@ async function createOnDisk(path: string): Promise<HistoryFile> {
 }
 
 /** The history could not be written. Earlier events may or may not be in the file. */
-export class HistoryWriteError extends Error {
+export class HistoryWriteError extends ExpectedError {
   override readonly name = 'HistoryWriteError';
   readonly code = 'history_write';
 }

@@ -1,11 +1,12 @@
 // Access to a Kubernetes cluster, with errors that say what to do.
 
 import { type ApiException, KubeConfig } from '@kubernetes/client-node';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 
 /** The cluster cannot be reached, refuses a request, or cannot fulfil it. */
-export class KubernetesError extends Error {
+export class KubernetesError extends ExpectedError {
   override readonly name = 'KubernetesError';
 }
 

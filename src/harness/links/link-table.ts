@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Random } from '../../runtime/random.ts';
@@ -36,7 +37,7 @@ export interface SocksPlan {
 }
 
 /** A command failed. The message says why. */
-export class LinkError extends Error {
+export class LinkError extends ExpectedError {
   override readonly name = 'LinkError';
 }
 

@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
 
@@ -21,7 +22,7 @@ export interface ListenAddress {
   readonly port: number;
 }
 
-export class MetricsServerError extends Error {
+export class MetricsServerError extends ExpectedError {
   override readonly name = 'MetricsServerError';
 }
 

@@ -2,6 +2,7 @@
 // value changed. Most of a thousand series do not, so the record of an hour stays small.
 
 import { createReadStream, createWriteStream, type WriteStream } from 'node:fs';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Family } from './exposition.ts';
@@ -57,7 +58,7 @@ export interface ScrapeLine {
 }
 
 /** A damaged metrics record, or another file. */
-export class MetricsRecordError extends Error {
+export class MetricsRecordError extends ExpectedError {
   override readonly name = 'MetricsRecordError';
 }
 

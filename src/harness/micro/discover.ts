@@ -3,6 +3,7 @@
 
 import { glob, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, sep } from 'node:path';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { importUserModule } from '../../runtime/user-modules.ts';
 import type { Suite } from './benchmark.ts';
@@ -10,7 +11,7 @@ import { collect, isEmpty, prepareCollected, slugOf } from './collector.ts';
 import { hookModules, usesTinybench } from './module-hooks.ts';
 import * as vitest from './vitest-stand-in.ts';
 
-export class SuiteError extends Error {
+export class SuiteError extends ExpectedError {
   override readonly name = 'SuiteError';
   /** Relative to the project. */
   readonly file: string;

@@ -2,13 +2,14 @@
 
 import { inspect } from 'node:util';
 import { z } from 'zod';
+import { ConfigurationError } from '../../runtime/exit-code.ts';
 import { known } from '../../runtime/assert.ts';
 import { DurationError, parseDuration } from '../../runtime/duration.ts';
 import type { Duration } from '../../runtime/duration.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 
 /** A scenario that cannot run. The message lists all problems, one a line. */
-export class ScenarioError extends Error {
+export class ScenarioError extends ConfigurationError {
   override readonly name = 'ScenarioError';
   readonly code = 'invalid-scenario';
   /** Each has the origin, the path of the option and its value. */

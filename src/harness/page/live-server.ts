@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Run } from '../result/schema.ts';
@@ -31,7 +32,7 @@ const HEADERS = {
 };
 
 /** Thrown if the server cannot listen, usually because another program uses the port. */
-export class LivePageError extends Error {
+export class LivePageError extends ExpectedError {
   override readonly name = 'LivePageError';
 }
 

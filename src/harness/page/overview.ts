@@ -1,7 +1,7 @@
 // The top of the page: the outcome of the run, and each scenario's verdicts.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { EXIT } from '../report/exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { formatBytes } from '../report/numbers.ts';
 import { outcomeOf } from '../report/outcome.ts';
 import { reasonsOf } from '../report/reasons.ts';

@@ -1,22 +1,12 @@
 // Decides the exit code of a run.
 
+import { EXIT } from '../../runtime/exit-code.ts';
 import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../result/evidence.ts';
 import { mostFrequentFailure } from './failures.ts';
 import { noSuccessWords } from './loads-table.ts';
 import { observedText } from './threshold-table.ts';
 import { checkedWords } from './verdict-lines.ts';
 import type { ObserverCost, Run, ScenarioResult } from '../result/schema.ts';
-
-export const EXIT = {
-  passed: 0,
-  error: 1,
-  regression: 94,
-  violated: 95,
-  invalid: 96,
-  thresholds: 99,
-  configuration: 104,
-  interrupted: 105,
-} as const;
 
 /** Codes by seriousness. In an interrupted run, only a violation is certain. */
 const SERIOUSNESS: readonly number[] = [

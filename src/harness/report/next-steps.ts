@@ -2,7 +2,7 @@
 
 import type { Run, ScenarioResult } from '../result/schema.ts';
 import { hasHiddenValues } from '../result/secrets.ts';
-import { EXIT } from './exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 
 export interface NextStep {
   readonly command: string;

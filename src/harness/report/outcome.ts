@@ -2,7 +2,7 @@
 
 import { hasNoSuccess } from '../result/evidence.ts';
 import type { Run } from '../result/schema.ts';
-import { EXIT } from './exit.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 
 const OUTCOMES: ReadonlyMap<number, string> = new Map([
   [EXIT.error, 'failed'],

@@ -1,3 +1,5 @@
+import { ExpectedError } from '../../runtime/exit-code.ts';
+
 export type ResultErrorCode =
   | 'missing'
   | 'unreadable'
@@ -12,7 +14,7 @@ export type ResultErrorCode =
   | 'not-written';
 
 /** A result that cannot be found, read or written. The message says which, why and what to do. */
-export class ResultError extends Error {
+export class ResultError extends ExpectedError {
   override readonly name = 'ResultError';
   readonly code: ResultErrorCode;
 

@@ -1,11 +1,12 @@
 // Thresholds in k6's grammar: `response_time{phase:recovery}` is a metric, `p(99)<500` its limit.
 
+import { ConfigurationError } from '../../runtime/exit-code.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { PHASE_NAMES } from './phases.ts';
 import type { PhaseName } from './phases.ts';
 
 /** The text is not a valid threshold for its metric. The message has the text. */
-export class ThresholdError extends Error {
+export class ThresholdError extends ConfigurationError {
   override readonly name = 'ThresholdError';
   readonly code = 'invalid-threshold';
 }

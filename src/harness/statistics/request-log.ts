@@ -3,12 +3,13 @@
 
 import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { extname } from 'node:path';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
 
-export class RequestLogError extends Error {
+export class RequestLogError extends ExpectedError {
   override readonly name = 'RequestLogError';
 }
 

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Role } from '../../reference/raft/protocol.ts';
 import type { Injection, InjectionReport } from '../../reference/rpc/injection.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
@@ -105,6 +106,6 @@ export interface Cluster {
 }
 
 /** The cluster did not start, or an action on it failed. The message has the node's last output. */
-export class LaunchError extends Error {
+export class LaunchError extends ExpectedError {
   override readonly name = 'LaunchError';
 }

@@ -5,11 +5,12 @@ import { randomBytes } from 'node:crypto';
 import { link, lstat, mkdir, readFile, unlink, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
 
 /** The secret cannot be read or made. The message says which file. */
-export class SecretError extends Error {
+export class SecretError extends ExpectedError {
   override readonly name = 'SecretError';
 }
 

@@ -4,6 +4,7 @@ import { mkdir, open, readdir, readFile, realpath, rename, rm, writeFile } from 
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { isRunning } from '../../runtime/process-identity.ts';
@@ -11,7 +12,7 @@ import { syncFolder } from '../../runtime/sync-folder.ts';
 import { syncNames } from './log-files.ts';
 
 /** The folder cannot be used. Nothing in it was changed, but it may have been made. */
-export class DataFolderError extends Error {
+export class DataFolderError extends ExpectedError {
   override readonly name = 'DataFolderError';
   readonly code:
     | 'other-cluster'

@@ -2,6 +2,7 @@
 // depends on them is sent. Segments only grow, and are deleted when nobody needs their entries.
 
 import { randomBytes } from 'node:crypto';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { assert, AssertionError } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -21,7 +22,7 @@ import type { CutTail, LogSegment, ReplayedLog } from './log-replay.ts';
  * A write or fsync failed. Whether the append reached the disk is unknown until the log is
  * opened again.
  */
-export class LogWriteError extends Error {
+export class LogWriteError extends ExpectedError {
   override readonly name = 'LogWriteError';
   /** `disk-full`: no space, or beyond the quota. */
   readonly code: 'log-write-failed' | 'disk-full';

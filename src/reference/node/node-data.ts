@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { membersOf } from '../raft/configuration.ts';
@@ -32,7 +33,7 @@ const LARGEST_DIGESTED_BYTES = 64 << 20;
  * The data folder has lost votes or entries, so the node must not start. The message says what to
  * do.
  */
-export class DamagedDataError extends Error {
+export class DamagedDataError extends ExpectedError {
   override readonly name = 'DamagedDataError';
 
   constructor(problem: string, folder: string, isAlone: boolean, options?: ErrorOptions) {

@@ -1,5 +1,6 @@
 // Reads the files that a client needs for nodes with TLS or a token.
 
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
 import type { ClientAccess } from './access.ts';
 
@@ -12,7 +13,7 @@ export interface AccessFiles {
 }
 
 /** A file cannot be read. The message names it. */
-export class AccessFileError extends Error {
+export class AccessFileError extends ExpectedError {
   override readonly name = 'AccessFileError';
 }
 

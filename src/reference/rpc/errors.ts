@@ -2,6 +2,7 @@
 // been applied and whether a retry can help.
 
 import { status } from '@grpc/grpc-js';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 
 interface ErrorKind {
@@ -82,7 +83,7 @@ export interface Leader {
 }
 
 /** `maybeApplied` comes from the registry, unless an earlier attempt knows better. */
-export class RpcError extends Error {
+export class RpcError extends ExpectedError {
   override readonly name = 'RpcError';
   readonly code: ErrorCode;
   readonly maybeApplied: boolean;

@@ -13,6 +13,7 @@ import {
   type ServerWritableStream,
 } from '@grpc/grpc-js';
 import { HealthImplementation } from 'grpc-health-check';
+import { ExpectedError } from '../../runtime/exit-code.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { machineTime } from '../../runtime/machine-time.ts';
@@ -79,7 +80,7 @@ export interface RpcServer {
 }
 
 /** The server cannot listen on the address, which the message names. */
-export class ListenError extends Error {
+export class ListenError extends ExpectedError {
   override readonly name = 'ListenError';
 }
 
