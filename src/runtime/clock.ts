@@ -47,6 +47,11 @@ export const systemClock: Clock = {
 /**
  * Milliseconds to add to this thread's `systemClock.now()` to get `machineTimeMs()`, with an error
  * below a microsecond. The wall clock would not do, because it may be set meanwhile.
+ * @example
+ * ```ts
+ * import { sharedTimeOffsetMs, systemClock } from '@windtunnel/harness/clock';
+ * const machineMs = systemClock.now() + sharedTimeOffsetMs();
+ * ```
  */
 export function sharedTimeOffsetMs(): number {
   let [shortestMs, offsetMs] = [Infinity, 0];
@@ -61,13 +66,27 @@ export function sharedTimeOffsetMs(): number {
   return offsetMs;
 }
 
-/** Monotonic time in milliseconds, shared by all processes of the machine. */
+/**
+ * Monotonic time in milliseconds, shared by all processes of the machine.
+ * @example
+ * ```ts
+ * import { machineTimeMs } from '@windtunnel/harness/clock';
+ * process.send?.({ sentMs: machineTimeMs() });
+ * ```
+ */
 export function machineTimeMs(): number {
   const [seconds, nanoseconds] = process.hrtime();
   return seconds * 1_000 + nanoseconds / 1e6;
 }
 
-/** Resolves after `delayMs`, or rejects with the signal's reason as soon as it is aborted. */
+/**
+ * Resolves after `delayMs`, or rejects with the signal's reason as soon as it is aborted.
+ * @example
+ * ```ts
+ * import { sleep, systemClock } from '@windtunnel/harness/clock';
+ * await sleep(systemClock, 100);
+ * ```
+ */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
@@ -86,7 +105,14 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
-/** Calls `callback` `periodMs` after each call ended. Does not keep the process alive. */
+/**
+ * Calls `callback` `periodMs` after each call ended. Does not keep the process alive.
+ * @example
+ * ```ts
+ * import { every, systemClock } from '@windtunnel/harness/clock';
+ * const cancel = every(systemClock, 1_000, () => console.log('still here'));
+ * ```
+ */
 export function every(clock: Clock, periodMs: number, callback: () => void): Cancel {
   let cancel = clock.scheduleBackground(periodMs, fire);
   let cancelled = false;

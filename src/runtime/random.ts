@@ -3,7 +3,14 @@
 import { randomBytes } from 'node:crypto';
 import { assert } from './assert.ts';
 
-/** sfc32 (Chris Doty-Humphrey, PractRand): 128 bits of state, passes BigCrush. Not for secrets. */
+/**
+ * sfc32 (Chris Doty-Humphrey, PractRand): 128 bits of state, passes BigCrush. Not for secrets.
+ * @example
+ * ```ts
+ * import { Random } from '@windtunnel/harness/random';
+ * const die = new Random(42).integer(1, 6); // the same in every run
+ * ```
+ */
 export class Random {
   #a: number;
   #b: number;
@@ -85,7 +92,14 @@ export class Random {
   }
 }
 
-/** Returns a seed for a run whose user gave none. Print it, so that the run can be repeated. */
+/**
+ * Returns a seed for a run whose user gave none. Print it, so that the run can be repeated.
+ * @example
+ * ```ts
+ * import { freshSeed, Random } from '@windtunnel/harness/random';
+ * const random = new Random(freshSeed());
+ * ```
+ */
 export function freshSeed(): number {
   return randomBytes(6).readUIntBE(0, 6);
 }

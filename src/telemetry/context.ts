@@ -26,7 +26,14 @@ export interface RootOptions {
   readonly baggage?: Baggage;
 }
 
-/** Immutable: every change makes a new context. */
+/**
+ * Immutable: every change makes a new context.
+ * @example
+ * ```ts
+ * import { DistributedContext } from '@windtunnel/harness/telemetry/context';
+ * const call = DistributedContext.root().withBaggage('tenant', 'acme').child();
+ * ```
+ */
 export class DistributedContext {
   readonly traceId: string;
   readonly spanId: string;

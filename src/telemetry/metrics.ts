@@ -51,6 +51,11 @@ type Reader = () => void;
 /**
  * Only names and labels from the catalogue compile. Label values beyond their bound count as
  * 'other'. Throws for values that are not finite, and for negative increments of a counter.
+ * @example
+ * ```ts
+ * import { DistributedMetrics } from '@windtunnel/harness/telemetry';
+ * const metrics = new DistributedMetrics({ labels: { node: 'n1' }, processMetrics: true });
+ * ```
  */
 export class DistributedMetrics {
   // Writing OpenMetrics makes prom-client rename counters for good. So the metrics live in the

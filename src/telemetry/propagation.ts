@@ -30,7 +30,17 @@ const TRACESTATE = 'tracestate';
 const BAGGAGE = 'baggage';
 const BAGGAGE_PREFIX = 'baggage-';
 
-/** Replaces any existing context. Returns the number of baggage members beyond the W3C limits. */
+/**
+ * Replaces any existing context. Returns the number of baggage members beyond the W3C limits.
+ * @example
+ * ```ts
+ * import { Metadata } from '@grpc/grpc-js';
+ * import { DistributedContext } from '@windtunnel/harness/telemetry/context';
+ * import { injectIntoMetadata } from '@windtunnel/harness/telemetry/propagation';
+ * const metadata = new Metadata();
+ * injectIntoMetadata(DistributedContext.root(), metadata);
+ * ```
+ */
 export function injectIntoMetadata(context: DistributedContext, metadata: MetadataCarrier): number {
   const { text, leftOut } = formatBaggage(context.baggage);
   metadata.set(TRACEPARENT, formatTraceparent(context));
@@ -41,7 +51,16 @@ export function injectIntoMetadata(context: DistributedContext, metadata: Metada
   return leftOut;
 }
 
-/** Like `injectIntoMetadata`, for a plain object of headers. */
+/**
+ * Like `injectIntoMetadata`, for a plain object of headers.
+ * @example
+ * ```ts
+ * import { DistributedContext } from '@windtunnel/harness/telemetry/context';
+ * import { injectIntoHeaders } from '@windtunnel/harness/telemetry/propagation';
+ * const headers = { accept: 'application/json' };
+ * injectIntoHeaders(DistributedContext.root(), headers);
+ * ```
+ */
 export function injectIntoHeaders(context: DistributedContext, headers: Record<string, string | string[] | undefined>): number {
   const { text, leftOut } = formatBaggage(context.baggage);
   headers[TRACEPARENT] = formatTraceparent(context);
@@ -52,7 +71,15 @@ export function injectIntoHeaders(context: DistributedContext, headers: Record<s
   return leftOut;
 }
 
-/** Reads the caller's context. Never throws for malformed input. `options` are for a new root. */
+/**
+ * Reads the caller's context. Never throws for malformed input. `options` are for a new root.
+ * @example
+ * ```ts
+ * import type { Metadata } from '@grpc/grpc-js';
+ * import { extractFromMetadata } from '@windtunnel/harness/telemetry/propagation';
+ * const contextOf = (call: { metadata: Metadata }) => extractFromMetadata(call.metadata).context.child();
+ * ```
+ */
 export function extractFromMetadata(metadata: MetadataCarrier, options: RootOptions = {}): ExtractedContext {
   const reader = new BaggageReader();
   for (const header of textsOf(metadata.get(BAGGAGE))) reader.readHeader(header);
@@ -61,7 +88,15 @@ export function extractFromMetadata(metadata: MetadataCarrier, options: RootOpti
   return assemble(textsOf(metadata.get(TRACEPARENT)), () => textsOf(metadata.get(TRACESTATE)), reader, options);
 }
 
-/** Like `extractFromMetadata`, for HTTP headers. */
+/**
+ * Like `extractFromMetadata`, for HTTP headers.
+ * @example
+ * ```ts
+ * import { createServer } from 'node:http';
+ * import { extractFromHeaders } from '@windtunnel/harness/telemetry/propagation';
+ * createServer((request, response) => response.end(extractFromHeaders(request.headers).context.traceId));
+ * ```
+ */
 export function extractFromHeaders(headers: HeaderCarrier, options: RootOptions = {}): ExtractedContext {
   const found: Record<'traceparent' | 'tracestate' | 'baggage', string[]> = { traceparent: [], tracestate: [], baggage: [] };
   const singles: [key: string, value: string][] = [];

@@ -66,6 +66,12 @@ const DEFAULT_MESSAGES_PER_TURN = 256;
 /**
  * Actors in this thread. Each handles one message at a time and fails in isolation. Based on
  * Hewitt's model, with the supervision of Erlang/OTP and the asks of Akka Typed.
+ * @example
+ * ```ts
+ * import { ActorSystem } from '@windtunnel/harness/actor';
+ * const greeter = new ActorSystem().spawn<string>(() => ({ receive: (name) => console.log(`hello, ${name}`) }));
+ * greeter.tell('Ada');
+ * ```
  */
 export class ActorSystem {
   readonly name: string;

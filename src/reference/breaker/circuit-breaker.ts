@@ -23,6 +23,12 @@ export interface ExecuteOptions {
  * Guards calls to one service (M. Nygard, "Release It!"). While open, it refuses every call. While
  * half-open, it admits a few probes, and closes when enough of them succeed. A result from before
  * the last change of state does not count.
+ * @example
+ * ```ts
+ * import { CircuitBreaker } from '@windtunnel/harness/breaker';
+ * const breaker = new CircuitBreaker({ failureThreshold: 5, resetTimeoutMs: 1_000 });
+ * await breaker.execute((signal) => fetch('http://localhost:3000/items', { signal }));
+ * ```
  */
 export class CircuitBreaker {
   readonly #settings: BreakerSettings;

@@ -109,6 +109,16 @@ const SLOW_FOUNDING_MS = 3_000;
 /**
  * Recovers from the data folder and begins to listen.
  * @throws DataFolderError, DamagedDataError, ListenError. Nothing is left open then
+ * @example
+ * ```ts
+ * import { systemClock as clock } from '@windtunnel/harness/clock';
+ * import { startNode } from '@windtunnel/harness/node';
+ * import { freshSeed, Random } from '@windtunnel/harness/random';
+ * const node = await startNode({
+ *   id: 'n1', clusterId: 'shop', listen: '127.0.0.1:7401', http: '127.0.0.1:7404', dataFolder: 'n1', peers: new Map(),
+ *   clock, random: new Random(freshSeed()), onEvent: console.log, onFatal: () => process.exit(1),
+ * });
+ * ```
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const cleanup = new AsyncDisposableStack();

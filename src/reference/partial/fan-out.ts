@@ -27,6 +27,12 @@ export type NodeCall<T, Node extends string> = (node: Node, signal: AbortSignal)
  * Calls all nodes at once. A node fails with what its call throws, with NodeTimeoutError (maybe
  * applied) or with NodeCancelledError, all of which are in the result. Rejects only with
  * AssertionError, before any call, for wrong options and missing or repeated nodes.
+ * @example
+ * ```ts
+ * import { fanOut } from '@windtunnel/harness/partial';
+ * const urls = ['http://localhost:3001', 'http://localhost:3002', 'http://localhost:3003'];
+ * const { kind } = await fanOut(urls, (url, signal) => fetch(url, { signal }), { quorum: 2, timeoutMs: 200 });
+ * ```
  */
 export async function fanOut<T, Node extends string>(
   nodes: readonly Node[],

@@ -27,6 +27,12 @@ export interface AcquireOptions {
  * 1. There are never more than `max` resources, including those being made or destroyed.
  * 2. Callers get resources in the order in which they began to wait.
  * 3. Every resource that `create` made is destroyed once, at the latest by `close`.
+ * @example
+ * ```ts
+ * import { Pool } from '@windtunnel/harness/pool';
+ * const buffers = new Pool({ create: async () => Buffer.alloc(1024), recycle() {}, destroy() {} }, { max: 4 });
+ * await buffers.with((buffer) => buffer.write('hello'));
+ * ```
  */
 export class Pool<T> {
   readonly #options: CheckedPoolOptions;

@@ -37,6 +37,12 @@ const KEEP_ALIVE_AFTER_MS = 30_000;
  * answer. So whoever reads with 'data' must `pause()` the socket before the lease ends.
  *
  * Throws PoolOptionError for a bad endpoint or timeout.
+ * @example
+ * ```ts
+ * import { Pool } from '@windtunnel/harness/pool';
+ * import { tcpManager } from '@windtunnel/harness/pool/tcp';
+ * const sockets = new Pool(tcpManager({ endpoints: ['127.0.0.1:6379'] }));
+ * ```
  */
 export function tcpManager({ endpoints, connectTimeoutMs = 3_000, clock = systemClock }: TcpManagerOptions): Manager<Socket> {
   if (endpoints.length === 0) throw new PoolOptionError('endpoints is a list of at least one host:port, not an empty one');

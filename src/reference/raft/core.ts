@@ -96,6 +96,14 @@ export interface OwnStatus {
  *
  * `step` throws AssertionError when an invariant is broken. The node must then stop, because
  * nothing it says can be trusted.
+ * @example
+ * ```ts
+ * import { RaftCore } from '@windtunnel/harness/raft';
+ * import { freshSeed, Random } from '@windtunnel/harness/random';
+ * const disk = { hardState: { term: 0, votedFor: undefined }, entries: [], appliedIndex: 0 };
+ * const core = new RaftCore({ id: 'a', peers: ['a', 'b', 'c'], random: new Random(freshSeed()), ...disk });
+ * const effects = core.step({ type: 'tick' });
+ * ```
  */
 export class RaftCore {
   readonly #state: State;

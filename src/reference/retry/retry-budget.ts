@@ -16,6 +16,11 @@ export interface RetryBudgetOptions {
  * A token bucket that limits the retries of all callers of a service, as in Finagle's RetryBudget
  * and gRPC's throttling (gRFC A6). Over any period, retries <= capacity + ratio * operations +
  * refillPerSecond * seconds.
+ * @example
+ * ```ts
+ * import { RetryBudget } from '@windtunnel/harness/retry/budget';
+ * const budget = new RetryBudget({ ratio: 0.1, capacity: 10 }); // the option `budget` of a RetryPolicy
+ * ```
  */
 export class RetryBudget {
   readonly #ratio: number;

@@ -66,7 +66,16 @@ export interface RetryCallOptions {
 
 export type RetryOptions = RetryPolicyOptions & RetryCallOptions;
 
-/** Repeats failed operations with backoff, a deadline and a budget. Has no state of its own. */
+/**
+ * Repeats failed operations with backoff, a deadline and a budget. Has no state of its own.
+ * @example
+ * ```ts
+ * import { Random } from '@windtunnel/harness/random';
+ * import { RetryPolicy } from '@windtunnel/harness/retry';
+ * const policy = new RetryPolicy({ attempts: 3, baseMs: 50, capMs: 1_000, random: new Random(1) });
+ * await policy.execute(({ signal }) => fetch('http://localhost:3000/items', { signal }), { idempotent: true });
+ * ```
+ */
 export class RetryPolicy {
   readonly #backoff: Required<BackoffOptions>;
   readonly #attempts: number;
@@ -164,7 +173,16 @@ export class RetryPolicy {
   }
 }
 
-/** Runs one operation, for code that keeps no policy. */
+/**
+ * Runs one operation, for code that keeps no policy.
+ * @example
+ * ```ts
+ * import { Random } from '@windtunnel/harness/random';
+ * import { retry } from '@windtunnel/harness/retry';
+ * const options = { attempts: 3, baseMs: 50, capMs: 1_000, random: new Random(1), idempotent: true };
+ * await retry(({ signal }) => fetch('http://localhost:3000/items', { signal }), options);
+ * ```
+ */
 export async function retry<T>(operation: (attempt: Attempt) => Promise<T>, options: RetryOptions): Promise<T> {
   return new RetryPolicy(options).execute(operation, options);
 }

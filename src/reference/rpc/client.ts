@@ -84,7 +84,15 @@ export interface DisconnectedClient {
   connect(): Promise<ConnectedClient>;
 }
 
-/** @throws RangeError that names an option out of its range */
+/**
+ * @throws RangeError that names an option out of its range
+ * @example
+ * ```ts
+ * import { createClient } from '@windtunnel/harness/client';
+ * const client = await createClient({ endpoints: ['127.0.0.1:7401'] }).connect();
+ * const { results } = await client.execute('select v from t where k = ?', ['answer']);
+ * ```
+ */
 export function createClient(options: ClientOptions): UninitializedClient {
   if (options.endpoints.length === 0) throw new RangeError('endpoints: at least one host:port is needed');
   for (const endpoint of options.endpoints) {

@@ -100,6 +100,13 @@ const COPIED_PAGES = 1_000;
  * Upgrades a file of an earlier format in place. Its `applied` then has term 0, and a checksum that
  * begins there. Rejects with StoreFailedError if the file cannot be used. Then nothing is left
  * running.
+ * @example
+ * ```ts
+ * import { openStore } from '@windtunnel/harness/store';
+ * const store = await openStore({ path: 'replica.db' });
+ * console.log(store.appliedIndex, await store.digest());
+ * await store.close();
+ * ```
  */
 export async function openStore({ path, clock = systemClock, forgetsWrites = false }: StoreOptions): Promise<Store> {
   const file = resolve(path);
