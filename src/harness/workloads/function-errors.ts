@@ -75,7 +75,7 @@ const INTERNAL = [
   'node:',
   '/node_modules/@opentelemetry/',
   '/telemetry/user-spans.',
-  ...['driver.', 'flow-times.', 'fetched-answer.'].map((file) => join(import.meta.dirname, 'function', file)),
+  ...['driver.ts', 'driver.js', 'flow-times.', 'fetched-answer.'].map((file) => join(import.meta.dirname, 'function', file)),
 ];
 
 function stackOf({ stack = '' }: Error): string | undefined {

@@ -10,7 +10,7 @@ import { attachExternal } from './system.ts';
 import { freePorts } from '../members/free-ports.ts';
 import { killFamily } from '../members/process-family.ts';
 
-const PROGRAM = join(import.meta.dirname, 'testing', 'member-program.ts');
+const PROGRAM = join(import.meta.dirname, '../testing/member-program.ts');
 const PATIENCE = { timeout: 30_000, interval: 20 };
 
 let folder: string;

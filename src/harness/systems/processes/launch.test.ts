@@ -12,7 +12,7 @@ import { launchSystem } from './launch.ts';
 import { systemContract } from '../testing/system-contract.ts';
 
 const PATIENCE = { timeout: 30_000, interval: 20 };
-const PROGRAM = join(import.meta.dirname, 'testing', 'member-program.ts');
+const PROGRAM = join(import.meta.dirname, '../testing/member-program.ts');
 const command = [process.execPath, PROGRAM];
 
 function systemOf(services: Readonly<Record<string, Service>>) {

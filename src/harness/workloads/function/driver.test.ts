@@ -68,7 +68,7 @@ test("the first error of a kind has a stack trace of the lines that are the user
   const answers = [];
   for (const iteration of [0, 1, 2]) answers.push(await target.invoke(operation(iteration), signal));
   expect(answers.map((answer) => 'stack' in answer)).toEqual([true, false, true]);
-  expect(answers[0]).toMatchObject({ stack: expect.stringMatching(/^at .*function\.test\.ts:\d+:\d+/) as string });
+  expect(answers[0]).toMatchObject({ stack: expect.stringMatching(/^at .*driver\.test\.ts:\d+:\d+/) as string });
   expect(answers[0]).not.toMatchObject({ stack: expect.stringMatching(/invoke|node:/) as string });
 });
 
