@@ -108,7 +108,7 @@ interface Database extends Target {
 }
 
 function connectDatabase(options: ConnectOptions): Promise<Database> {
-  return factsOf(options.scenario.system).speaks === 'etcd' ? connectEtcd(options) : connectSql(options);
+  return factsOf(options.scenario.system).store?.protocol === 'etcd' ? connectEtcd(options) : connectSql(options);
 }
 
 async function connectSql(options: ConnectOptions): Promise<Database> {

@@ -57,6 +57,10 @@ function limitOf({ loads, warmupMs, warmupLimitMs, totalDurationMs }: ValidScena
 /** Faults and steps of a ramp have scheduled times, and need a `baseline` of fixed length. */
 function isFlexible({ system, faults, nemesis, saturation, warmupMs }: ValidScenario): boolean {
   return (
-    !factsOf(system).hasTablesToWarmUp && faults.length === 0 && nemesis === undefined && saturation === undefined && warmupMs > 0
+    factsOf(system).store?.warmUp !== true &&
+    faults.length === 0 &&
+    nemesis === undefined &&
+    saturation === undefined &&
+    warmupMs > 0
   );
 }

@@ -42,7 +42,7 @@ export function codeProblems({ name, thresholds, loads, system }: ScenarioData):
       return [`${name}: thresholds['${metric}'] names a code of more than ${LONGEST.code} characters`];
     const isMeant = codesMeantBy(code);
     const ofLoads = Object.entries(loads).filter(([load]) => tags.load === undefined || load === tags.load);
-    const all = ofLoads.map(([, { workload }]) => codesOf(workload, tags, factsOf(system).speaks === 'etcd'));
+    const all = ofLoads.map(([, { workload }]) => codesOf(workload, tags, factsOf(system).store?.protocol === 'etcd'));
     const has = ({ listed, unlisted = [], pattern }: Codes) =>
       [...listed, ...unlisted].some(isMeant) || [code, code.toUpperCase()].some((spelled) => pattern?.test(spelled) === true);
     if (all.some((codes) => codes === undefined || has(codes))) return [];

@@ -58,11 +58,11 @@ export class NodeSpans implements SpanSource {
 
 /** Returns a source for each node of ours, whoever started them. @throws AccessFileError */
 export async function nodeSpansOf(
-  { speaks, hasOurNodes }: SystemFacts,
+  { store, hasOurNodes }: SystemFacts,
   cluster: Cluster,
   addresses: SystemAddresses,
 ): Promise<readonly NodeSpans[]> {
-  if (speaks !== 'sql') return [];
+  if (store?.protocol !== 'sql') return [];
   const endpoints = hasOurNodes ? cluster.nodes.map(({ directEndpoint }) => directEndpoint) : addresses.endpoints;
   const access = await readAccess(addresses.access ?? {});
   return endpoints.map((endpoint) => new NodeSpans(endpoint, access));

@@ -82,7 +82,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
 
   // Without a warm-up, a cold start is measured. A running system gets no extra tables.
   const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
-  const isWarmedUp = system.hasTablesToWarmUp && wantsWarmUp && scenario.warmupLimitMs > 0;
+  const isWarmedUp = system.store?.warmUp === true && wantsWarmUp && scenario.warmupLimitMs > 0;
   if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
   const warmUp = isWarmedUp ? await generators.warmUp(signal) : undefined;
   await options.beforeLoad?.();

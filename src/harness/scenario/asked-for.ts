@@ -6,10 +6,10 @@ import { factsOf } from '../systems/registry.ts';
 import type { AskedFor } from '../systems/system-kind.ts';
 
 export function askedFor({ system, loads, thresholds }: ValidScenario): AskedFor {
-  const { speaks, isProtocolAssumed = false } = factsOf(system);
+  const { store } = factsOf(system);
   const isUsed = Object.values(loads).some(({ workload }) => keepsData(workload));
   return {
-    protocol: speaks !== undefined && (isUsed || !isProtocolAssumed),
+    protocol: store !== undefined && (isUsed || store.isAssumed !== true),
     metrics: thresholds.some(({ selector }) => selector.name === 'metric'),
   };
 }

@@ -30,6 +30,18 @@ export function lacksOfLocalProcesses(): Lacks {
   };
 }
 
+/** Where workloads without a client of their own keep their data. */
+export interface Store {
+  readonly protocol: 'sql' | 'etcd';
+  /** Whether the protocol is only a default, so that the servers may as well be others. */
+  readonly isAssumed?: boolean;
+  /**
+   * Offers separate tables for a warm-up before the load. Other systems get only the scheduled
+   * requests, because each may matter to them.
+   */
+  readonly warmUp?: boolean;
+}
+
 /** What is known before the system runs. */
 export interface SystemFacts {
   /** Name in results and messages. */
@@ -41,10 +53,7 @@ export interface SystemFacts {
   /** Services that requests can address. Empty if all nodes are alike. */
   readonly services: readonly string[];
   readonly lacks: Lacks;
-  /** Protocol of its gRPC servers, if workloads have a client for it. */
-  readonly speaks?: 'sql' | 'etcd' | undefined;
-  /** Whether `speaks` is only a default, so that the servers may as well be others. */
-  readonly isProtocolAssumed?: boolean;
+  readonly store?: Store | undefined;
   /** Whether it runs Windtunnel's own nodes, which report what they apply and when they lead. */
   readonly hasOurNodes: boolean;
   /**
@@ -52,11 +61,6 @@ export interface SystemFacts {
    * of Windtunnel.
    */
   readonly comesFrom?: 'folder' | 'windtunnel' | undefined;
-  /**
-   * Whether to warm up on separate tables before the load. Other systems get only the scheduled
-   * requests, because each may matter to them.
-   */
-  readonly hasTablesToWarmUp: boolean;
   /** Requirements besides this program, such as 'a Docker engine'. */
   readonly needs: readonly string[];
   /** host:port, if known. */

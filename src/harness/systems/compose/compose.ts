@@ -27,7 +27,6 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     },
     hasOurNodes: false,
     comesFrom: 'folder',
-    hasTablesToWarmUp: false,
     needs: ['Docker Compose'],
   }),
   async launch(system, context) {

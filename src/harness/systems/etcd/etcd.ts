@@ -51,9 +51,8 @@ export const etcdKind: SystemKind<ValidEtcd> = {
       'packet-filter': NO_CONTAINERS,
       'packet-delay': NO_PACKET_DELAY,
     },
-    speaks: 'etcd',
+    store: { protocol: 'etcd', warmUp: true },
     hasOurNodes: false,
-    hasTablesToWarmUp: true,
     needs: [`etcd (${system.binary})`],
   }),
   async launch(system, context) {

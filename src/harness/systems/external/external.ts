@@ -39,10 +39,11 @@ export const externalKind: SystemKind<ValidExternal> = {
             'needs a system that is launched, or one whose processes or containers are named: external({ services, processes })',
         }),
       },
-      speaks: endpoints.length === 0 || said?.protocol === 'unknown' ? undefined : protocol === 'etcd' ? 'etcd' : 'sql',
-      isProtocolAssumed: said?.protocol !== 'named',
+      store:
+        endpoints.length === 0 || said?.protocol === 'unknown'
+          ? undefined
+          : { protocol: protocol === 'etcd' ? 'etcd' : 'sql', isAssumed: said?.protocol !== 'named' },
       hasOurNodes: false,
-      hasTablesToWarmUp: false,
       needs: ['a running system'],
       endpoints,
       httpEndpoints,

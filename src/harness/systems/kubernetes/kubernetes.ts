@@ -30,7 +30,6 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
         ...(!chaosMesh && { containers: CHAOS_MESH, 'packet-delay': CHAOS_MESH }),
       },
       hasOurNodes: false,
-      hasTablesToWarmUp: false,
       needs: ['a Kubernetes cluster'],
       endpoints: address === undefined ? [] : [address],
       httpEndpoints: address === undefined ? [] : [address],

@@ -147,10 +147,9 @@ export const referenceKind: SystemKind<ValidReference> = {
       name: place,
       isLaunched: place !== 'compose',
       lacks: lacksOf(system, place),
-      speaks: 'sql',
+      store: { protocol: 'sql', warmUp: place !== 'compose' },
       hasOurNodes: true,
       comesFrom: place === 'process' ? 'windtunnel' : undefined,
-      hasTablesToWarmUp: place !== 'compose',
       needs: NEEDS[place],
     };
   },

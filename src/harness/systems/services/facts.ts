@@ -27,7 +27,6 @@ export function serviceFacts({ kind, services }: ValidSystem): Omit<SystemFacts,
       'packet-delay': NO_PACKET_DELAY,
     },
     hasOurNodes: false,
-    hasTablesToWarmUp: false,
   };
 }
 

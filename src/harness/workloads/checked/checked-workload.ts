@@ -83,10 +83,10 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     valid: ({ client: made, ...same }) => ({ ...same, ...(made !== undefined && { hasClient: true }) }) as unknown as Valid,
     operationNames: definition.operationNames ?? (() => Object.keys(operations)),
     hasFunctions: ({ hasClient }) => hasClient === true,
-    problems(path, workload, { speaks }) {
+    problems(path, workload, { store }) {
       const isIdle =
         'mix' in workload && Object.values<number>(workload['mix'] as object as never).every((weight) => weight === 0);
-      const hasClient = workload.hasClient === true || (speaks !== undefined && definition[speaks] !== undefined);
+      const hasClient = workload.hasClient === true || (store !== undefined && definition[store.protocol] !== undefined);
       return [...(isIdle ? [`${path}.mix must have a weight > 0, not all 0`] : []), ...(hasClient ? [] : [withoutClient(path)])];
     },
     plan(workload, context) {

@@ -34,8 +34,8 @@ export const sql: WorkloadKind<z.output<typeof schema>, ValidSql> = {
   }),
   operationNames: ({ statements }) => statements.map(({ name }) => name),
   hasFunctions: () => false,
-  problems: (path, _workload, { speaks }) =>
-    speaks === 'sql'
+  problems: (path, _workload, { store }) =>
+    store?.protocol === 'sql'
       ? []
       : [
           `${path} of the kind 'sql' needs Windtunnel's own nodes (--endpoint host:port, or external({ protocol: 'windtunnel' })): nothing else speaks its SQL`,
