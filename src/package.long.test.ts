@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BLOCKS, PROJECT, USE } from './cli/testing/users-project.ts';
 import { start } from './cli/testing/windtunnel.ts';
 import { gateSchema } from './harness/result/gate.ts';
+import { nightly } from './runtime/testing/nightly.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
@@ -160,7 +161,7 @@ test.each(VERSIONS)('the building blocks work on Node %s', (version) => {
   expect(execFileSync(nodeOf(version), ['use.mjs'], { cwd: project, encoding: 'utf8' })).toBe('complete 42 2');
 });
 
-describe.each(VERSIONS)('on Node %s', (version) => {
+describe.each(['22.19.0', ...nightly(...VERSIONS.slice(1))])('on Node %s', (version) => {
   test('http and init find a service, and run takes a scenario with enums and imports of ./x.js', async () => {
     const http = await windtunnel(version, 'http', url, '--duration', '1s');
     expect(RAN, http.out + http.err).toContain(http.code);

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { vi } from 'vitest';
 import { execute } from '../main.ts';
+import { isNightly } from '../../runtime/testing/nightly.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../../../bin/windtunnel.js');
 
@@ -18,11 +19,19 @@ export interface Running {
   readonly printed: (pattern: RegExp) => Promise<void>;
 }
 
+/** Commands that draw a fresh seed unless they get one. */
+const SEEDED = new Set(['run', 'bench', 'http', 'grpc', 'gate', 'maelstrom']);
+
+function seeded(words: readonly string[]): readonly string[] {
+  if (isNightly || !SEEDED.has(words[0] ?? '') || words.some((word) => word.startsWith('--seed'))) return words;
+  return words.toSpliced(1, 0, '--seed=1');
+}
+
 export function start(
   words: readonly string[],
   options: { cwd?: string; env?: Record<string, string>; program?: string; node?: string } = {},
 ): Running {
-  const child = spawn(options.node ?? process.execPath, [options.program ?? PROGRAM, ...words], {
+  const child = spawn(options.node ?? process.execPath, [options.program ?? PROGRAM, ...seeded(words)], {
     cwd: options.cwd,
     env: { ...process.env, NO_COLOR: '1', ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
