@@ -3,7 +3,7 @@
 // autocannon 9 does not count lost requests, and keeps its parser's state when a connection breaks.
 // The rest of a cut-off answer then swallows the next one, and all later answers are taken for
 // those of earlier requests. So we replace two of its methods, `_connect` and `_doRequest`. The
-// version is pinned, and the tests would show a change.
+// version is pinned, and autocannon-internals.test.ts holds each private part that we use.
 
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
