@@ -1,13 +1,13 @@
 // `npm run bench:peers`: compares Windtunnel with others on this machine.
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { captureEnvironment } from '../../src/harness/result/environment.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { compareGenerators, versionsOfGenerators } from './generators.ts';
 import { peersSchema, peersText } from './result.ts';
-import { speedPage } from './speed-page.ts';
+import { withResult } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
 import { compareStores, versionsOfStores } from './stores.ts';
 
@@ -28,7 +28,7 @@ Options:
   --values N,N       stores: further sizes of values for the reference cluster, in bytes (default: 256,4096,32768)
   --nodes N,N        stores: further sizes of the reference cluster (default: 1,5)
   --warm-up N        stores: seconds of each load before the first round (default: 5)
-  --docs             stores: also writes docs/performance.md and its plot from this result
+  --docs             also writes the figures into docs/performance.md
   --results DIR      where the result is written (default: results/peers)
 
 The machine should do nothing else meanwhile. Each of the two takes some ten minutes.
@@ -77,7 +77,6 @@ async function compare() {
   const clients = wholeNumbers('clients', values.clients);
   const growth = { values: wholeNumbers('values', values.values), nodes: wholeNumbers('nodes', values.nodes) };
   const warmUpSeconds = wholeNumber('warm-up', values['warm-up']);
-  if (values.docs === true && !subjects.includes('stores')) refuse('--docs needs the measurement of stores');
   const { cpuModel, cores, platform, nodeVersion, git } = await captureEnvironment(systemClock);
   const startedAt = new Date(systemClock.wallTime()).toISOString();
   const [generators, stores] = SUBJECTS.map((subject) => subjects.includes(subject));
@@ -104,7 +103,9 @@ else {
   writeFileSync(file, `${JSON.stringify(result, null, 2)}\n`);
   process.stdout.write(`${peersText(result)}\nresult  ${file}\n`);
   if (values.docs === true) {
-    writeFileSync(join('docs', 'speed.md'), speedPage(result, file));
-    writeFileSync(join('docs', 'speed.svg'), speedPlot(result));
+    const page = join('docs', 'performance.md');
+    writeFileSync(page, withResult(readFileSync(page, 'utf8'), result, file));
+    if (result.contests.some(({ operation }) => operation !== undefined))
+      writeFileSync(join('docs', 'performance.svg'), speedPlot(result));
   }
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ofAutocannon, ofVegeta, ofWrk } from './peers.ts';
 import { lowerMedianOf, peersSchema, type PeersResult, peersText } from './result.ts';
-import { limitOf, speedPage } from './speed-page.ts';
+import { limitOf, withResult } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
 
 test('what wrk prints is read in milliseconds, whatever its units', () => {
@@ -71,13 +71,15 @@ test('people read medians and spreads, and whose numbers must not be used', () =
   expect(text).toMatch(/64 +– +– +– +3,350 \/ 3,350 +x1.0 +19.0ms \/ 19.0ms/);
 });
 
-test('docs/performance.md and its plot are made from the result that the page names', () => {
+test.each(['generators', 'stores'])('the part on %s in docs/performance.md is made from the result that it names', (subject) => {
   const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
-  const [file = 'no result'] = /results\/peers\/\w+\.json/.exec(read('docs/performance.md')) ?? [];
+  const page = read('docs/performance.md');
+  const part = page.split(new RegExp(`<!-- /?${subject} -->\n`))[1] ?? '';
+  const [file = 'no result'] = /results\/peers\/\w+\.json/.exec(part) ?? [];
   const result = peersSchema.parse(JSON.parse(read(file)));
-  expect(read('docs/performance.md')).toBe(speedPage(result, file));
-  expect(read('docs/performance.svg')).toBe(speedPlot(result));
-  expect(speedPlot(result)).not.toMatch(/NaN|undefined/);
+  expect(withResult(page.replace(part, ''), result, file)).toBe(page);
+  expect(part + read('docs/performance.svg')).not.toMatch(/NaN|undefined/);
+  if (subject === 'stores') expect(read('docs/performance.svg')).toBe(speedPlot(result));
 });
 
 test('the limit is the resource that is used most, if it is nearly used up', () => {

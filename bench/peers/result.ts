@@ -151,7 +151,7 @@ function lines(rows: readonly (readonly string[])[], align: string): string[] {
   return table(rows, { align, indent: 0, width: 200 }).map((line) => line.trimEnd());
 }
 
-function problems(rounds: readonly Measurement[]): string {
+export function problems(rounds: readonly Measurement[]): string {
   const count = rounds.filter(({ problem }) => problem !== undefined).length;
   return count === 0 ? '' : `INVALID in ${count}`;
 }

@@ -1,7 +1,17 @@
-// Makes docs/performance.md from a result.
+// Makes the parts of docs/performance.md that come from a result.
 
 import { formatRate } from '../../src/harness/report/numbers.ts';
-import { besideEtcd, type Contest, type Measurement, medianIn, type PeersResult, titleOf } from './result.ts';
+import { formatDuration } from '../../src/runtime/duration.ts';
+import {
+  besideEtcd,
+  type Contest,
+  lowerMedianOf,
+  type Measurement,
+  medianIn,
+  type PeersResult,
+  problems,
+  titleOf,
+} from './result.ts';
 
 type Cores = NonNullable<Measurement['cores']>;
 
@@ -16,15 +26,45 @@ export function limitOf({ nodes, generator, nodeThread, generatorThread }: Cores
   return most === generatorThread ? "the generator's thread" : "the machine's cores";
 }
 
-/** @param file path of the result, from the root of the repository */
-export function speedPage({ contests, machine, versions, seconds }: PeersResult, file: string): string {
-  const stores = contests.filter(({ operation }) => operation !== undefined);
+/**
+ * Replaces the page's part for each subject that the result has.
+ * @param file path of the result, from the root of the repository
+ */
+export function withResult(page: string, result: PeersResult, file: string): string {
+  const { machine, seconds } = result;
+  for (const [subject, partOf] of Object.entries({ generators: generatorsPart, stores: storesPart })) {
+    const contests = result.contests.filter(({ operation }) => (operation === undefined) === (subject === 'generators'));
+    if (contests.length === 0) continue;
+    const method = `\`npm run bench:peers -- ${subject} --seconds ${seconds} --docs\` wrote this part from [this result](../${file}). All programs share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${contests[0]?.peers[0]?.rounds.length} rounds.`;
+    const marked = new RegExp(`(?<=<!-- ${subject} -->\n)[^]*(?=<!-- /${subject} -->)`);
+    page = page.replace(marked, () => `${method}\n\n${partOf({ ...result, contests })}`);
+  }
+  return page;
+}
+
+/** Has INVALID rounds too: a closed loop that saturates the generator is what is measured here. */
+function generatorsPart({ contests }: PeersResult): string {
+  const rows = contests.flatMap(({ loop, n, peers }) => {
+    const medianOf = (name: string, figure: 'perSecond' | 'p50Ms' | 'p99Ms' | 'responseP99Ms'): number =>
+      lowerMedianOf(peers.find(({ peer }) => peer === name)?.rounds.flatMap((one) => one[figure] ?? []) ?? []);
+    const load = loop === 'closed' ? `closed loop, ${n} connections` : `open loop, ${formatRate(n)}/s`;
+    return peers.map(({ peer, rounds }, at) => [
+      at === 0 ? load : '',
+      peer,
+      formatRate(medianOf(peer, 'perSecond')),
+      `x${(medianOf('windtunnel', 'perSecond') / medianOf(peer, 'perSecond')).toFixed(2)}`,
+      ...[medianOf(peer, 'p50Ms'), medianOf(peer, 'p99Ms'), medianOf(peer, 'responseP99Ms')].map((ms) =>
+        Number.isNaN(ms) ? '–' : formatDuration(ms),
+      ),
+      problems(rounds),
+    ]);
+  });
+  return `${markdown([['load', 'generator', 'requests/s', 'ours / this', 'p50', 'p99', 'p99 from the schedule', 'rounds'], ...rows])}\n`;
+}
+
+function storesPart({ contests: stores, machine, versions }: PeersResult): string {
   const heading = ['load', 'operations/s', 'cores: all nodes', 'busiest main thread of a node', 'generator', 'limit'];
-  return `# The speed of the reference cluster
-
-\`npm run bench:peers -- stores --docs\` wrote this page from [this result](../${file}). The nodes and the generator of the load share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${stores[0]?.peers[0]?.rounds.length} rounds of ${seconds} s.
-
-## Beside etcd ${versions['etcd'] ?? '(not installed)'}
+  return `### Beside etcd ${versions['etcd'] ?? '(not installed)'}
 
 Both have three nodes, sync each write before they acknowledge it, and serve linearizable reads on every node, without leases. Each client sends its next request when it has the answer. A request reads or writes one small integer, under one of 100 keys.
 
@@ -34,13 +74,13 @@ The clients differ. Ours puts waiting requests into one message, while etcd gets
 
 ${markdown([['load', 'processor time of the nodes: ours / etcd', 'ratio of the rates, round by round'], ...stores.flatMap(detailsOf)])}
 
-## How the cost grows
+### How the cost grows
 
-![Operations per second and processor time per operation, by clients, size of the values and nodes](speed.svg)
+![Operations per second and processor time per operation, by clients, size of the values and nodes](performance.svg)
 
 More clients make an operation cheaper, because they share messages, syncs and transactions. Every node stores every write, so a write costs more with each node. Only one node runs a read.
 
-## What saturates first
+### What saturates first
 
 The limit is the resource that is used most, if that is ${SATURATED * 100} % or more. A thread can use one core, and nodes and generator together can use all. If nothing reaches that share, the processes also wait for the disk or for each other.
 
