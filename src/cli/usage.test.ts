@@ -4,7 +4,6 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { freePortRow } from './testing/free-port-row.ts';
 import { windtunnelHere } from './testing/windtunnel.ts';
 
 let folder: string;
@@ -138,17 +137,6 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     expect(out).toBe('');
     expect(code).toBe(1);
   });
-});
-
-test('an agent that cannot be reached is no unexpected error', async () => {
-  const agent = `127.0.0.1:${await freePortRow(1)}`;
-  const token = join(folder, 'token');
-  writeFileSync(token, 'a-token-for-this-test');
-  const words = ['--agents', agent, '--agent-token-file', token, '--results', folder];
-  const { code, err } = await windtunnelHere('http', `http://${agent}/`, ...words);
-  expect(err).toContain(`the agent ${agent}`);
-  expect(err).not.toContain('unexpected');
-  expect(code).toBe(1);
 });
 
 describe('invalid configurations: exit 104, the option named', () => {

@@ -12,7 +12,7 @@ export const EXIT = {
 } as const;
 
 /** A failure that users can fix. The command line prints its message, and ends with its code. */
-export abstract class ExpectedError extends Error {
+export class ExpectedError extends Error {
   /** A getter, so that it is no field of an error that a program logs or compares. */
   get exitCode(): number {
     return EXIT.error;
@@ -20,7 +20,7 @@ export abstract class ExpectedError extends Error {
 }
 
 /** An expected error in what a scenario says. */
-export abstract class ConfigurationError extends ExpectedError {
+export class ConfigurationError extends ExpectedError {
   override get exitCode(): number {
     return EXIT.configuration;
   }
