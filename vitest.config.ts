@@ -27,6 +27,10 @@ const TESTS = ['src/**/*.test.ts', 'bench/**/*.test.ts', 'scenarios/**/*.test.ts
 const LONG = '**/*.long.test.ts';
 /** Need registries to which no other test has added kinds of its own. */
 const ALONE = ['src/kinds.test.ts', 'src/harness/run/run.test.ts'];
+/** Long tests that compare times. They run last, when the others no longer disturb them. */
+const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/generators/http-load.long.test.ts'];
+/** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. */
+const retry = { count: 2, condition: /^(?![^]*violated)[^]*INVALID/ };
 
 export default defineConfig({
   test: {
@@ -34,7 +38,12 @@ export default defineConfig({
       // A process of its own for each file would take a fifth of the time.
       { extends: true, test: { name: 'unit', include: TESTS, exclude: [LONG, ...ALONE], isolate: false } },
       { extends: true, test: { name: 'alone', include: ALONE } },
-      { extends: true, test: { name: 'long', include: [LONG] } },
+      // Most long tests wait for the schedule of a run, so four keep two cores busy.
+      {
+        extends: true,
+        test: { name: 'long', include: [LONG], exclude: QUIET, retry, maxWorkers: 4, sequence: { groupOrder: 1 } },
+      },
+      { extends: true, test: { name: 'long-quiet', include: QUIET, sequence: { groupOrder: 2 } } },
     ],
     reporters: ['default', closingLine],
     // Simulations and process clusters share the machine; two at a time keep a 2-core machine responsive.
