@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { type Command, type Invocation, parseInvocation } from './cli/command.ts';
+import { type CommandDefinition, type Invocation, parseInvocation } from './cli/command.ts';
 import { metricsAddressOf } from './cli/options/metrics-option.ts';
 import { node } from './cli/commands/node.ts';
 import { run } from './cli/commands/run.ts';
@@ -49,9 +49,9 @@ function service(name: string): Service {
   return found;
 }
 
-function invocationOf(name: string, command: Command): Invocation {
+function invocationOf(name: string, command: CommandDefinition): Invocation {
   const [word, ...words] = service(name).command?.map((each) => withDefaults(each)) ?? [];
-  expect(word).toBe(command.name);
+  expect({ node, run }[String(word)]).toBe(command);
   return parseInvocation(command, words);
 }
 

@@ -4,18 +4,14 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { bench } from './cli/commands/bench.ts';
-import { type Command, parseInvocation } from './cli/command.ts';
+import { parseInvocation } from './cli/command.ts';
+import { publicCommands } from './cli/main.ts';
 import { gate } from './cli/commands/gate.ts';
-import { history } from './cli/commands/history.ts';
-import { http } from './cli/commands/http.ts';
-import { image } from './cli/commands/image.ts';
 import { metricsAddressOf } from './cli/options/metrics-option.ts';
 import { run } from './cli/commands/run.ts';
-import { simulate } from './cli/commands/simulate.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
-const COMMANDS: readonly Command[] = [bench, gate, history, http, image, run, simulate];
+const COMMANDS = await publicCommands();
 
 interface Step {
   readonly uses?: string;

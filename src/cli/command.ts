@@ -35,20 +35,27 @@ export interface Invocation {
   readonly typed?: readonly { readonly name: string; readonly rawName: string; readonly value: string | undefined }[];
 }
 
-export interface Command {
+/** What the list of commands says about one. */
+export interface Synopsis {
   readonly name: string;
   readonly summary: string;
   /** Follows the command's name in the help text: '[PATTERN]'. */
   readonly arguments: string;
+  /** Hides the command from the list, because only the harness uses it. */
+  readonly internal?: boolean;
+}
+
+/** What a command's file exports. */
+export interface CommandDefinition {
   readonly options: Readonly<Record<string, OptionSpec>>;
   /** Maps other tools' option names to ours: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
   /** Shown below the options in the help text. */
   readonly notes?: string;
-  /** Hides the command from the list, because only the harness uses it. */
-  readonly internal?: boolean;
   run(invocation: Invocation): Promise<number>;
 }
+
+export type Command = Synopsis & CommandDefinition;
 
 /** The command line is wrong. Exit code 1. */
 export class UsageError extends ExpectedError {
@@ -56,7 +63,7 @@ export class UsageError extends ExpectedError {
 }
 
 /** @throws UsageError that names the wrong flag and perhaps the intended one */
-export function parseInvocation(command: Command, argv: readonly string[]): Invocation {
+export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, argv: readonly string[]): Invocation {
   const options = Object.fromEntries(
     Object.entries(command.options).map(([name, spec]) => [
       name,
@@ -78,7 +85,9 @@ export function parseInvocation(command: Command, argv: readonly string[]): Invo
     const flags = Object.keys(command.options).map((name) => `--${name}`);
     const instead = command.elsewhere?.[unknown];
     const hint = instead === undefined ? didYouMean(unknown, flags) : `; write ${instead}`;
-    throw new UsageError(`unknown option '${unknown}'${hint || `; windtunnel ${command.name} --help lists the options`}`);
+    throw new UsageError(
+      `unknown option '${unknown}'${hint || `; windtunnel ${command.name ?? 'COMMAND'} --help lists the options`}`,
+    );
   }
 }
 
@@ -88,7 +97,7 @@ function beforeDashes(argv: readonly string[]): readonly string[] {
 }
 
 /** Writes an omitted value as an empty one, which `parseArgs` can read. */
-function withValues(command: Command, argv: readonly string[]): string[] {
+function withValues(command: CommandDefinition, argv: readonly string[]): string[] {
   const end = argv.indexOf('--');
   return argv.map((word, at) => {
     const pattern = word.startsWith('--') ? command.options[word.slice(2)]?.valueIfMatches : undefined;

@@ -4,36 +4,12 @@ import '../runtime/node-22.ts';
 import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import { type Command, parseInvocation, UsageError } from './command.ts';
+import { COMMANDS } from './commands/registry.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
 import { guardTerminal } from './terminal-guard.ts';
 import { widthOf } from './terminal.ts';
 import { version } from './version.ts';
-
-/** In the order of the help text. Loaded when needed, to keep the harness out of node processes. */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
-  bench: async () => (await import('./commands/bench.ts')).bench,
-  micro: async () => (await import('./commands/micro.ts')).micro,
-  run: async () => (await import('./commands/run.ts')).run,
-  http: async () => (await import('./commands/http.ts')).http,
-  grpc: async () => (await import('./commands/grpc.ts')).grpc,
-  init: async () => (await import('./commands/init.ts')).init,
-  cluster: async () => (await import('./commands/cluster.ts')).cluster,
-  query: async () => (await import('./commands/query.ts')).query,
-  check: async () => (await import('./commands/check.ts')).check,
-  agent: async () => (await import('./commands/agent.ts')).agent,
-  simulate: async () => (await import('./commands/simulate.ts')).simulate,
-  maelstrom: async () => (await import('./commands/maelstrom.ts')).maelstrom,
-  report: async () => (await import('./commands/report.ts')).report,
-  compare: async () => (await import('./commands/compare.ts')).compare,
-  gate: async () => (await import('./commands/gate.ts')).gate,
-  history: async () => (await import('./commands/history.ts')).history,
-  image: async () => (await import('./commands/image.ts')).image,
-  doctor: async () => (await import('./commands/doctor.ts')).doctor,
-  node: async () => (await import('./commands/node.ts')).node,
-  links: async () => (await import('./commands/links.ts')).links,
-  'maelstrom-node': async () => (await import('./commands/maelstrom-node.ts')).maelstromNode,
-};
 
 export async function main(argv: readonly string[]): Promise<void> {
   outliveReaders();
@@ -54,7 +30,7 @@ async function dispatch(argv: readonly string[]): Promise<number> {
   const [name, ...rest] = argv;
   if (name === undefined || name === '--help' || name === '-h' || name === 'help') {
     const topic = name === 'help' ? rest[0] : undefined;
-    process.stdout.write(topic === undefined ? await overview() : helpOf(await load(topic), widthOf(process.stdout)));
+    process.stdout.write(topic === undefined ? overview() : helpOf(await load(topic), widthOf(process.stdout)));
     return EXIT.passed;
   }
   if (name === '--version' || name === '-v') {
@@ -71,15 +47,14 @@ async function dispatch(argv: readonly string[]): Promise<number> {
 }
 
 async function load(name: string): Promise<Command> {
-  const loader = COMMANDS[name];
-  if (loader !== undefined && Object.hasOwn(COMMANDS, name)) return loader();
-  throw new UsageError(
-    `unknown command '${name}'${didYouMean(name, Object.keys(COMMANDS))} (windtunnel --help lists the commands)`,
-  );
+  const entry = COMMANDS.find((each) => each.name === name);
+  if (entry !== undefined) return { ...entry, ...(await entry.load()) };
+  const names = COMMANDS.map((each) => each.name);
+  throw new UsageError(`unknown command '${name}'${didYouMean(name, names)} (windtunnel --help lists the commands)`);
 }
 
 export function allCommands(): Promise<Command[]> {
-  return Promise.all(Object.values(COMMANDS).map((load) => load()));
+  return Promise.all(COMMANDS.map(({ name }) => load(name)));
 }
 
 /** Returns the commands for users, in the order of the help text. */
@@ -87,8 +62,8 @@ export async function publicCommands(): Promise<Command[]> {
   return (await allCommands()).filter((command) => !command.internal);
 }
 
-async function overview(): Promise<string> {
-  const rows = (await publicCommands()).map(
+function overview(): string {
+  const rows = COMMANDS.filter(({ internal }) => !internal).map(
     (command) => [`${command.name} ${command.arguments}`.trim(), command.summary] as const,
   );
   const width = Math.max(...rows.map(([left]) => left.length));

@@ -6,16 +6,13 @@ import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
 import { readSecret, userSecret } from '../../reference/node/cluster-secret.ts';
-import { type Command, flag, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
 import { version } from '../version.ts';
 
 const LISTEN = '127.0.0.1:7480';
 
-export const agent: Command = {
-  name: 'agent',
-  summary: 'Issue load for runs that another machine controls',
-  arguments: '',
+export const agent: CommandDefinition = {
   options: {
     listen: { type: 'string', placeholder: 'HOST:PORT', description: 'address to listen on', defaultText: LISTEN },
     'token-file': {

@@ -3,7 +3,7 @@
 import { freshSeed } from '../../runtime/random.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
-import { choice, type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder, resultsFolder } from '../folders.ts';
 import type { Plan } from '../measure.ts';
 import {
@@ -32,10 +32,7 @@ const STANDARD_SCENARIOS = ['steady', 'leader-crash'] as const;
 /** Six rounds give 96.9 % confidence intervals. */
 const OBSERVER_ROUNDS = 6;
 
-export const bench: Command = {
-  name: 'bench',
-  summary: 'Run the microbenchmarks and the standard scenarios',
-  arguments: '',
+export const bench: CommandDefinition = {
   options: {
     profile: {
       type: 'string',

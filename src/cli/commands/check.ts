@@ -22,15 +22,12 @@ import { STANDARD_INPUT } from '../../harness/history/source.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { CheckedHistory } from '../../harness/result/checked-history.ts';
 import type { ConsistencyModel } from '../../harness/check/transactions/consistency.ts';
-import { choice, type Command, flag, type Invocation, text, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
 
 const NAMES = Math.max(...HISTORY_MODELS.map((model) => model.length)) + 2;
 
-export const check: Command = {
-  name: 'check',
-  summary: 'Check recorded histories',
-  arguments: 'HISTORY...',
+export const check: CommandDefinition = {
   options: {
     model: {
       type: 'string',

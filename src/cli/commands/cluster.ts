@@ -13,16 +13,13 @@ import type { MemberChange } from '../../reference/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
 import { prepareTls } from '../cluster-access.ts';
 import { bringBack } from '../cluster-restart.ts';
-import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER, ENDPOINTS_FILE, type RunningCluster } from '../running-cluster.ts';
 
 const DEFAULT_PORT = 7_401;
 
-export const cluster: Command = {
-  name: 'cluster',
-  summary: 'Run a local cluster until Ctrl-C, or change its leader and members',
-  arguments: 'up | transfer [NODE] | add NODE | promote NODE | remove NODE',
+export const cluster: CommandDefinition = {
   options: {
     nodes: { type: 'string', short: 'n', placeholder: 'N', description: 'how many nodes, 1 to 9', defaultText: '3' },
     voters: {

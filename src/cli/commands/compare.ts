@@ -12,17 +12,14 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import type { Comparison } from '../../harness/result/comparison.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { findRun } from '../../harness/result/find.ts';
-import { choice, type Command, flag, text, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 
 const COMPARISON_PAGE = 'comparison.html';
 const FORMATS = ['text', 'json', 'markdown'] as const;
 
-export const compare: Command = {
-  name: 'compare',
-  summary: 'Compare two recorded results',
-  arguments: 'BASE HEAD [HEAD...]',
+export const compare: CommandDefinition = {
   options: {
     format: {
       type: 'string',

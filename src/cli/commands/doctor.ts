@@ -14,7 +14,7 @@ import { freePorts } from '../../harness/systems/members/free-ports.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
-import { type Command, flag } from '../command.ts';
+import { type CommandDefinition, flag } from '../command.ts';
 
 interface Finding {
   readonly what: string;
@@ -23,10 +23,7 @@ interface Finding {
   readonly warning?: string;
 }
 
-export const doctor: Command = {
-  name: 'doctor',
-  summary: 'Say what this machine can do, and what would spoil a measurement on it',
-  arguments: '',
+export const doctor: CommandDefinition = {
   options: {
     json: { type: 'boolean', description: 'print JSON' },
     clean: {

@@ -16,7 +16,7 @@ import { renderGateMarkdown } from '../../harness/report/gate-markdown.ts';
 import { renderGate } from '../../harness/report/gate-text.ts';
 import { createProgress } from '../../harness/report/progress.ts';
 import { canaryEnvironment } from '../canaries.ts';
-import { choice, type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder, resultsFolder, shortPath } from '../folders.ts';
 import { runValidation } from '../gate-validation.ts';
 import { catchInterrupts } from '../interrupt.ts';
@@ -28,10 +28,7 @@ const FORMATS = ['text', 'json', 'markdown'] as const;
 /** Time between progress lines in a log. */
 const LOG_EVERY_MS = 10_000;
 
-export const gate: Command = {
-  name: 'gate',
-  summary: 'Measure two commits side by side, and say whether anything got slower',
-  arguments: '--base REF',
+export const gate: CommandDefinition = {
   options: {
     base: { type: 'string', placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
     head: {

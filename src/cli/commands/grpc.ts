@@ -5,15 +5,12 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { decodeSavedText, readSavedText } from '../../runtime/saved-text.ts';
 import { external } from '../../harness/systems/external/options.ts';
 import type { GrpcMessage, GrpcWorkload } from '../../harness/scenario/scenario.ts';
-import { type Command, flag, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, runRequests } from '../request-scenario.ts';
 import { asScenarioName } from '../scenario-file.ts';
 
-export const grpc: Command = {
-  name: 'grpc',
-  summary: 'Load a gRPC service, without a scenario file',
-  arguments: 'HOST:PORT package.Service/Method',
+export const grpc: CommandDefinition = {
   options: {
     proto: {
       type: 'string',

@@ -10,7 +10,7 @@ import { renderTrends } from '../../harness/report/trends-text.ts';
 import { ResultError } from '../../harness/result/error.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { listRuns } from '../../harness/result/find.ts';
-import { choice, type Command, flag, text, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { openPage } from '../open-page.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
@@ -18,10 +18,7 @@ import { wantsColour, widthOf } from '../terminal.ts';
 const HISTORY_PAGE = 'history.html';
 const FORMATS = ['text', 'json'] as const;
 
-export const history: Command = {
-  name: 'history',
-  summary: 'Show how results moved over time, and where they seem to have changed',
-  arguments: '',
+export const history: CommandDefinition = {
   options: {
     metric: {
       type: 'string',

@@ -4,17 +4,14 @@ import { shownUrl } from '../../runtime/hidden-values.ts';
 import { external } from '../../harness/systems/external/options.ts';
 import { METHODS } from '../../harness/workloads/http/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
-import { type Command, flag, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { refuseAmbiguousFlags } from '../options/http-ambiguous-flags.ts';
 import { contentOf } from '../options/http-content.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, runRequests } from '../request-scenario.ts';
 import { asScenarioName } from '../scenario-file.ts';
 
-export const http: Command = {
-  name: 'http',
-  summary: 'Load an HTTP service, without a scenario file',
-  arguments: 'URL',
+export const http: CommandDefinition = {
   options: {
     request: {
       type: 'string',

@@ -2,12 +2,9 @@
 
 import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { type Command, UsageError } from '../command.ts';
+import { type CommandDefinition, UsageError } from '../command.ts';
 
-export const image: Command = {
-  name: 'image',
-  summary: 'Build the container image of this checkout when it is not there, and print its name',
-  arguments: '',
+export const image: CommandDefinition = {
   options: {},
   notes: `WINDTUNNEL_BASE_IMAGE overrides the base image of the Dockerfile. --target docker builds the image automatically.
 

@@ -1,7 +1,7 @@
 // `windtunnel init`: writes a scenario to start from, with comments on its options.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { type Command, flag, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { grpcRequest } from './grpc.ts';
 import { httpRequest } from './http.ts';
 import { type Request, requestScenario, requestSource } from '../request-scenario.ts';
@@ -9,10 +9,7 @@ import { asArgument, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../s
 import type { PlainScenario } from '../scenario-source.ts';
 import { referenceTemplate, serviceTemplate } from '../scenario-template.ts';
 
-export const init: Command = {
-  name: 'init',
-  summary: 'Write a commented scenario to begin with',
-  arguments: '[FILE]',
+export const init: CommandDefinition = {
   options: {
     http: { type: 'string', placeholder: 'URL', description: 'load a running HTTP service' },
     grpc: {

@@ -6,13 +6,9 @@ import { LinkTable } from '../../harness/links/link-table.ts';
 import { serveLinks } from '../../harness/links/serve-links.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
-import { type Command, wholeNumber } from '../command.ts';
+import { type CommandDefinition, wholeNumber } from '../command.ts';
 
-export const links: Command = {
-  name: 'links',
-  summary: 'Carry the traffic of a cluster, and disturb it as told on standard input',
-  arguments: '',
-  internal: true,
+export const links: CommandDefinition = {
   options: {
     cluster: { type: 'string', placeholder: 'ID', description: 'name of the cluster, shown in the process list' },
     seed: { type: 'string', placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },

@@ -6,13 +6,9 @@ import { RaftNode, TICK_MS } from '../../maelstrom/raft-node.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { every, systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
-import type { Command } from '../command.ts';
+import type { CommandDefinition } from '../command.ts';
 
-export const maelstromNode: Command = {
-  name: 'maelstrom-node',
-  summary: "Be one node of a Maelstrom test (workload lin-kv), with Windtunnel's Raft",
-  arguments: '',
-  internal: true,
+export const maelstromNode: CommandDefinition = {
   options: {},
   async run() {
     const node = new RaftNode(new Random(freshSeed()), (packet) => process.stdout.write(`${JSON.stringify(packet)}\n`));

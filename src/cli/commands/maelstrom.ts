@@ -12,14 +12,11 @@ import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { exitOf } from './check.ts';
-import { type Command, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';
 
-export const maelstrom: Command = {
-  name: 'maelstrom',
-  summary: "Test programs that speak Maelstrom's protocol",
-  arguments: '[-- PROGRAM...]',
+export const maelstrom: CommandDefinition = {
   options: {
     nodes: {
       type: 'string',

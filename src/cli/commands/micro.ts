@@ -1,14 +1,11 @@
 // `windtunnel micro [PATTERN]`: runs only the microbenchmarks.
 
 import { parseDuration } from '../../runtime/duration.ts';
-import { type Command, text, UsageError } from '../command.ts';
+import { type CommandDefinition, text, UsageError } from '../command.ts';
 import { resultsFolder } from '../folders.ts';
 import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION, UI_OPTION, uiPortOf } from '../options/measure-options.ts';
 
-export const micro: Command = {
-  name: 'micro',
-  summary: 'Run microbenchmarks only',
-  arguments: '[PATTERN]',
+export const micro: CommandDefinition = {
   options: {
     time: { type: 'string', short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: '1s' },
     benchmarks: BENCHMARKS_OPTION,

@@ -16,14 +16,10 @@ import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import { NODE_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
 import { parseTraceDestination } from '../../telemetry/trace-destination.ts';
 import { type TraceCounts, Tracing } from '../../telemetry/tracing.ts';
-import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../node-trace-receiver.ts';
 
-export const node: Command = {
-  name: 'node',
-  summary: 'Run one node of a cluster',
-  arguments: '',
-  internal: true,
+export const node: CommandDefinition = {
   options: {
     id: { type: 'string', placeholder: 'ID', description: 'name of this node' },
     cluster: { type: 'string', placeholder: 'ID', description: 'name of the cluster; nodes of another one are refused' },

@@ -5,13 +5,10 @@ import { parseDuration } from '../../runtime/duration.ts';
 import { createClient } from '../../reference/rpc/client.ts';
 import type { SqlValue } from '../../reference/store/bytes.ts';
 import type { ResultSet } from '../../reference/store/outcome.ts';
-import { type Command, flag, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from '../running-cluster.ts';
 
-export const query: Command = {
-  name: 'query',
-  summary: 'Run SQL on a cluster',
-  arguments: "'SQL' [PARAMETER...]",
+export const query: CommandDefinition = {
   options: {
     ...ACCESS_OPTIONS,
     data: {

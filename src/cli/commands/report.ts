@@ -9,15 +9,12 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { renderSummary } from '../../harness/report/summary.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { findRun } from '../../harness/result/find.ts';
-import { type Command, flag, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { openPage } from '../open-page.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 
-export const report: Command = {
-  name: 'report',
-  summary: 'Print the summary of a recorded run, make its HTML page again, or export its metrics',
-  arguments: '[RESULT]',
+export const report: CommandDefinition = {
   options: {
     html: {
       type: 'string',

@@ -6,7 +6,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { listScenarios, loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
-import { choice, type Command, flag, grouped, text, UsageError, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, grouped, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder, resultsFolder } from '../folders.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
@@ -25,10 +25,7 @@ import { TARGET_OPTIONS, targetOf } from '../options/target-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 
-export const run: Command = {
-  name: 'run',
-  summary: 'Run load scenarios',
-  arguments: 'SCENARIO...',
+export const run: CommandDefinition = {
   options: {
     list: {
       type: 'boolean',

@@ -6,16 +6,13 @@ import { INVARIANTS } from '../../simulate/violation.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { type Command, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
 
 const DEFAULT_SEEDS = 300;
 const MOST_NODES = 9;
 
-export const simulate: Command = {
-  name: 'simulate',
-  summary: 'Run the reference cluster in virtual time, with faults, from many seeds',
-  arguments: '',
+export const simulate: CommandDefinition = {
   options: {
     seeds: { type: 'string', short: 'n', placeholder: 'N', description: 'how many seeds', defaultText: String(DEFAULT_SEEDS) },
     from: {
