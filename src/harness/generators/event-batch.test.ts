@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { type LoadRecorder, runLoads } from '../load/run-loads.ts';
-import type { RequestLine } from '../../telemetry/request-span.ts';
+import type { RequestLine } from '../workloads/request-span.ts';
 import type { Ended } from '../statistics/ended.ts';
 import type { Exchange, Invoke, Step } from '../workloads/operation.ts';
 import { Recorder } from '../statistics/recorder.ts';

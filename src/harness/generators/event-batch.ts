@@ -3,7 +3,7 @@
 // and end.
 
 import { assert, known } from '../../runtime/assert.ts';
-import type { RequestLine } from '../../telemetry/request-span.ts';
+import type { RequestLine } from '../workloads/request-span.ts';
 import type { LoadRecorder } from '../load/run-loads.ts';
 import { type EndEvent, type Exchange, type LoadEvent, type PlannedOperation, type Step } from '../workloads/operation.ts';
 import { countedAs, type Ended } from '../statistics/ended.ts';

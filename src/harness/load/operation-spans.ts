@@ -1,7 +1,7 @@
 // Makes the spans that the harness knows itself: the operation, and its request if it consists of
 // one. Others are measured where they happen.
 
-import { type EndedRequest, drawRequest } from '../../telemetry/request-span.ts';
+import { type EndedRequest, drawRequest } from '../workloads/request-span.ts';
 import type { Span, SpanEvent } from '../../telemetry/span.ts';
 import { Drawing } from '../../telemetry/tracer.ts';
 import type { Phase } from '../result/schema.ts';

@@ -7,7 +7,7 @@ import type { User, Users } from '../executors/executor.ts';
 import { isRefusal } from '../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Answer, Caller, Invoke, LoadEvent, PlannedOperation, Send, Step, Target } from '../workloads/operation.ts';
-import { cut, cutIfAny } from '../statistics/text-limits.ts';
+import { cut, cutIfAny } from '../result/text-limits.ts';
 import type { OperationPlan } from './plan.ts';
 
 export interface UserContext {

@@ -3,7 +3,7 @@
 import { constants } from 'node:os';
 import { ERRORS } from '../../reference/rpc/errors.ts';
 import { ETCD_CODES } from '../etcd/etcd-errors.ts';
-import { LONGEST } from '../statistics/text-limits.ts';
+import { LONGEST } from '../result/text-limits.ts';
 import { CUT_OFF } from '../load/virtual-users.ts';
 import { CHECK_FAILED } from '../result/evidence.ts';
 import { factsOf } from '../systems/registry.ts';

@@ -1,6 +1,6 @@
 // Limits how many different names a load may have, because each costs memory and a row in results.
 
-import { cut } from './text-limits.ts';
+import { cut } from '../result/text-limits.ts';
 
 /** Stands for all names and codes beyond the limit. */
 export const OTHER = '(other)';

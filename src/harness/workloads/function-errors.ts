@@ -3,7 +3,7 @@
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { cut } from '../statistics/text-limits.ts';
+import { cut } from '../result/text-limits.ts';
 
 export interface Failure {
   readonly outcome: 'fail' | 'info';

@@ -1,6 +1,6 @@
 // An operation, from plan to answer: the interface between load generator and target.
 
-import type { RequestLine } from '../../telemetry/request-span.ts';
+import type { RequestLine } from './request-span.ts';
 import type { Outcome } from '../result/schema.ts';
 import type { ValidLoad, ValidScenario } from '../scenario/valid-scenario.ts';
 import type { Action } from './action.ts';

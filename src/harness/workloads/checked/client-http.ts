@@ -4,7 +4,7 @@ import { known } from '../../../runtime/assert.ts';
 import { type Clock, LONGEST_TIMER_MS } from '../../../runtime/clock.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
-import { drawRequest } from '../../../telemetry/request-span.ts';
+import { drawRequest } from '../request-span.ts';
 import { formatTraceparent } from '../../../telemetry/trace-context.ts';
 import { Drawing, type Tracer } from '../../../telemetry/tracer.ts';
 import { belowUserSpan } from '../../../telemetry/user-spans.ts';

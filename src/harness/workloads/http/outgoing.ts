@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
-import type { RequestLine } from '../../../telemetry/request-span.ts';
+import type { RequestLine } from '../request-span.ts';
 import { type HttpBody, httpBodyOf, isStream } from './body.ts';
 import { METHODS, withHeaders, withType } from './options.ts';
 import type { ValidHttp } from '../../scenario/valid-scenario.ts';

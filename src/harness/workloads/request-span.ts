@@ -1,6 +1,6 @@
 // Builds the span of one HTTP or gRPC request to any system.
 
-import type { Drawing } from './tracer.ts';
+import type { Drawing } from '../../telemetry/tracer.ts';
 
 export interface RequestLine {
   readonly protocol: 'http' | 'grpc';
