@@ -1,5 +1,5 @@
-// A histogram for prom-client's registry. prom-client's own turns the labels and the bucket's bound
-// into text for every sample, and a write records about ten samples.
+// A Prometheus histogram that is written tens of thousands of times a second. prom-client's own
+// turns the labels and the bucket's bound into text for every sample.
 
 import { systemClock } from '../runtime/clock.ts';
 import { sampledTraceId } from './current-context.ts';
@@ -14,18 +14,48 @@ interface Exemplar {
   readonly timestamp: number;
 }
 
-interface Series {
+export class Series {
   readonly labels: Readonly<Record<string, string>>;
-  /** By bucket, not cumulative. The last bucket has no upper bound. */
-  readonly counts: number[];
-  readonly exemplars: (Exemplar | undefined)[];
-  sum: number;
+  /** By bucket. */
+  readonly exemplars: (Exemplar | undefined)[] = [];
+  readonly #bounds: Float64Array;
+  /** By bucket, not cumulative. */
+  readonly #counts: Float64Array;
+  #sum = 0;
+
+  /** @param bounds ascending, and the last is Infinity */
+  constructor(labels: Readonly<Record<string, string>>, bounds: Float64Array) {
+    this.labels = labels;
+    this.#counts = new Float64Array(bounds.length);
+    this.#bounds = bounds;
+  }
+
+  /** Counts a finite value, without an exemplar. Returns its bucket. */
+  observe(value: number): number {
+    const bounds = this.#bounds;
+    let bucket = 0;
+    while (value > (bounds[bucket] as number)) bucket++;
+    (this.#counts[bucket] as number)++;
+    this.#sum += value;
+    return bucket;
+  }
+
+  /** In the order of `Histogram.lines`. Buckets are cumulative, as in Prometheus. */
+  values(): number[] {
+    const values: number[] = [];
+    let count = 0;
+    for (const own of this.#counts) values.push((count += own));
+    values.push(this.#sum, count);
+    return values;
+  }
 }
 
 export class Histogram {
   readonly type = 'histogram';
   readonly name: string;
   readonly help: string;
+  /** What each series shows: its buckets, its sum and its count. */
+  readonly lines: readonly { readonly metricName: string; readonly labels: Readonly<Record<string, string>> }[];
   readonly #bounds: Float64Array;
   readonly #hasExemplars: boolean;
   readonly #guard: LabelGuard;
@@ -34,24 +64,28 @@ export class Histogram {
   constructor(name: string, { help, labels, buckets, exemplars }: HistogramDefinition) {
     this.name = name;
     this.help = help;
-    this.#bounds = Float64Array.from(buckets);
+    this.#bounds = Float64Array.from([...buckets, Number.POSITIVE_INFINITY]);
+    this.lines = [
+      ...[...buckets, '+Inf'].map((le) => ({ metricName: `${name}_bucket`, labels: { le: String(le) } })),
+      ...['sum', 'count'].map((suffix) => ({ metricName: `${name}_${suffix}`, labels: {} })),
+    ];
     this.#hasExemplars = exemplars === true;
     this.#guard = new LabelGuard(labels);
   }
 
-  /** Shows a series even if it has no samples. */
-  show(labels: GivenLabels): void {
-    this.#seriesOf(labels);
+  /** Shows a series even if it has no samples. Keep it if you write it often. */
+  series(labels: GivenLabels): Series {
+    const key = this.#guard.keyOf(labels);
+    let series = this.#series.get(key);
+    if (series === undefined) this.#series.set(key, (series = new Series(this.#guard.fold(labels), this.#bounds)));
+    return series;
   }
 
   /** @throws TypeError if the value is not finite */
   observe(labels: GivenLabels, value: number): void {
     if (!Number.isFinite(value)) throw new TypeError(`${this.name} is a finite number, not ${value}`);
-    const series = this.#seriesOf(labels);
-    let bucket = 0;
-    while (bucket < this.#bounds.length && value > (this.#bounds[bucket] as number)) bucket++;
-    (series.counts[bucket] as number)++;
-    series.sum += value;
+    const series = this.series(labels);
+    const bucket = series.observe(value);
     // Only sampled traces can be looked up by id.
     const traceId = this.#hasExemplars ? sampledTraceId() : undefined;
     if (traceId === undefined) return;
@@ -59,34 +93,16 @@ export class Histogram {
     series.exemplars[bucket] = { labelSet: { trace_id: traceId }, value, timestamp };
   }
 
-  /** The registry calls this at each scrape. */
-  async get() {
-    const { name, help, type } = this;
-    const values = [...this.#series.values()].flatMap(({ labels: sharedLabels, counts, exemplars, sum }) => {
-      let count = 0;
-      const buckets = counts.map((own, bucket) => ({
-        metricName: `${name}_bucket`,
-        labels: { le: this.#bounds[bucket] ?? '+Inf' },
-        sharedLabels,
-        value: (count += own),
-        exemplar: exemplars[bucket],
-      }));
-      return [
-        ...buckets,
-        { metricName: `${name}_sum`, labels: {}, sharedLabels, value: sum },
-        { metricName: `${name}_count`, labels: {}, sharedLabels, value: count },
-      ];
-    });
-    return { name, help, type, values };
+  all(): Series[] {
+    return [...this.#series.values()];
   }
 
-  #seriesOf(labels: GivenLabels): Series {
-    const key = this.#guard.keyOf(labels);
-    let series = this.#series.get(key);
-    if (series === undefined) {
-      const counts = Array.from({ length: this.#bounds.length + 1 }, () => 0);
-      this.#series.set(key, (series = { labels: this.#guard.fold(labels), counts, exemplars: [], sum: 0 }));
-    }
-    return series;
+  /** prom-client's registry calls this at each scrape. */
+  async get(): Promise<object> {
+    const { name, help, type, lines } = this;
+    const values = this.all().flatMap((series) =>
+      series.values().map((value, at) => ({ ...lines[at], sharedLabels: series.labels, value, exemplar: series.exemplars[at] })),
+    );
+    return { name, help, type, values };
   }
 }

@@ -87,7 +87,7 @@ export class DistributedMetrics {
   show<Name extends CounterName | HistogramName>(name: Name, labels: OpenLabelsOf<Name>): void {
     const counter = this.#counters.get(name);
     for (const series of seriesOf(METRICS[name].labels, labels)) {
-      if (counter === undefined) this.#histogram(name as HistogramName).show(series);
+      if (counter === undefined) this.#histogram(name as HistogramName).series(series);
       else counter.metric.inc(counter.guard.fold(series), 0);
     }
   }

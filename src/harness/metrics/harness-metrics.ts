@@ -5,6 +5,7 @@ import { Registry } from 'prom-client';
 import { known } from '../../runtime/assert.ts';
 import { watchEventLoop } from '../../telemetry/event-loop.ts';
 import { HARNESS_METRICS } from '../../telemetry/harness-metrics.ts';
+import type { Series } from '../../telemetry/histogram.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
 import { prefersOpenMetrics } from '../../telemetry/negotiation.ts';
 import { directionKey, type DirectionCounters } from '../links/rule.ts';
@@ -12,7 +13,6 @@ import type { Ended } from '../statistics/ended.ts';
 import type { Listener } from '../statistics/recorder.ts';
 import type { Outcome, Phase } from '../result/schema.ts';
 import { ExpositionReader, type Family, formatFamilies, mergeFamilies } from './exposition.ts';
-import { type Series, SeriesHistogram } from './series-histogram.ts';
 import { SeriesReaders } from './series-readers.ts';
 
 export interface HarnessMetricsOptions {
@@ -44,10 +44,9 @@ interface OperationMeter {
 export class HarnessMetrics implements Listener {
   readonly #options: HarnessMetricsOptions;
   readonly #registry = new SeriesReaders();
-  readonly #responseTime = new SeriesHistogram('distributed_load_response_time_seconds');
-  readonly #serviceTime = new SeriesHistogram('distributed_load_service_time_seconds');
-  readonly #lag = new SeriesHistogram('distributed_load_lag_seconds');
-  readonly #allLag = this.#lag.series({});
+  readonly #responseTime = this.#registry.histogram('distributed_load_response_time_seconds');
+  readonly #serviceTime = this.#registry.histogram('distributed_load_service_time_seconds');
+  readonly #lag = this.#registry.histogram('distributed_load_lag_seconds').series({});
   readonly #operations = new Map<string, Map<string, OperationMeter>>();
   readonly #stops: (() => void)[] = [];
   readonly #lasting = new Map<string, number>();
@@ -87,7 +86,7 @@ export class HarnessMetrics implements Listener {
 
   started(scheduledMs: number, sentMs: number): void {
     this.#started++;
-    this.#allLag.observe(Math.max(0, sentMs - scheduledMs) / 1_000);
+    this.#lag.observe(Math.max(0, sentMs - scheduledMs) / 1_000);
   }
 
   ended({ load, operation, outcome, scheduledMs, sentMs, atMs }: Ended, phase: Phase): void {
@@ -119,11 +118,7 @@ export class HarnessMetrics implements Listener {
   async families(): Promise<readonly Family[]> {
     if (!this.#isClosed) await this.#readLinks();
     const readerOf = (at: number) => (this.#generatorReaders[at] ??= new ExpositionReader('generator', String(at + 1)));
-    return [
-      ...this.#registry.families(),
-      ...[this.#responseTime, this.#serviceTime, this.#lag].map((histogram) => histogram.family()),
-      ...this.#options.generators().flatMap((text, at) => readerOf(at).read(text)),
-    ];
+    return [...this.#registry.families(), ...this.#options.generators().flatMap((text, at) => readerOf(at).read(text))];
   }
 
   /** Stops reading sources, and keeps the counts. */

@@ -1,7 +1,8 @@
-// Counters and gauges that are read at every scrape. The harness scrapes itself once a second. The
-// detour through prom-client's text took half a millisecond, which shows in the p99 on two cores.
+// Metrics that are read at every scrape. The harness scrapes itself once a second. The detour
+// through prom-client's text took half a millisecond, which shows in the p99 on two cores.
 
-import { type CounterName, type GaugeName, type LabelsOf, METRICS } from '../../telemetry/catalogue.ts';
+import { type CounterName, type GaugeName, type HistogramName, type LabelsOf, METRICS } from '../../telemetry/catalogue.ts';
+import { Histogram, type Series } from '../../telemetry/histogram.ts';
 import { LabelGuard } from '../../telemetry/label-guard.ts';
 import { type Family, labelsText } from './exposition.ts';
 import type { Sample } from './sample-line.ts';
@@ -16,6 +17,15 @@ interface Metric extends Omit<Family, 'samples'> {
 
 export class SeriesReaders {
   readonly #metrics = new Map<Name, Metric>();
+  readonly #histograms: Histogram[] = [];
+  /** The lines of a histogram's series. Making them anew would take ten times as long as the rest. */
+  readonly #heads = new Map<Series, Pick<Sample, 'name' | 'labels'>[]>();
+
+  histogram(name: HistogramName): Histogram {
+    const histogram = new Histogram(name, METRICS[name]);
+    this.#histograms.push(histogram);
+    return histogram;
+  }
 
   /** Returns a function that removes a gauge's series. A counter stays. */
   collect<N extends Name>(name: N, labels: LabelsOf<N>, read: () => number): () => void {
@@ -37,7 +47,22 @@ export class SeriesReaders {
       });
       if (samples.length > 0) families.push({ name: metric.name, type: metric.type, help: metric.help, samples });
     });
+    for (const histogram of this.#histograms) {
+      const samples: Sample[] = [];
+      for (const series of histogram.all()) samples.push(...this.#samplesOf(histogram, series));
+      families.push({ name: histogram.name, type: histogram.type, help: histogram.help, samples });
+    }
     return families;
+  }
+
+  #samplesOf({ lines }: Histogram, series: Series): Sample[] {
+    let heads = this.#heads.get(series);
+    if (heads === undefined) {
+      heads = lines.map(({ metricName: name, labels }) => ({ name, labels: labelsText({ ...labels, ...series.labels }) }));
+      this.#heads.set(series, heads);
+    }
+    const values = series.values();
+    return heads.map(({ name, labels }, at) => ({ name, labels, value: String(values[at]), exemplar: undefined }));
   }
 
   #metricOf(name: Name): Metric {
