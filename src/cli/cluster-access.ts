@@ -10,7 +10,10 @@ import { makeCertificates } from '../reference/rpc/certificates.ts';
 
 const DAY_MS = 86_400_000;
 
-/** Makes missing and expiring files. Returns the clients' files and the nodes' arguments. */
+/**
+ * Makes missing and expiring files. Returns the clients' files and the nodes' arguments.
+ * @throws MissingPackageError before anything is written, and only if certificates must be made
+ */
 export async function prepareTls(
   data: string,
   clock: Clock,
@@ -19,9 +22,10 @@ export async function prepareTls(
   const [ca, cert, key, secret, token] = ['ca.pem', 'node.pem', 'node.key', 'secret', 'token'].map((name) =>
     join(folder, name),
   ) as [string, string, string, string, string];
-  await mkdir(folder, { recursive: true, mode: 0o700 });
   if (!(await isValid(cert, clock))) {
-    const made = makeCertificates(['127.0.0.1', 'localhost'], clock.wallTime());
+    const made = await makeCertificates(['127.0.0.1', 'localhost'], clock.wallTime());
+    await mkdir(data, { recursive: true });
+    await mkdir(folder, { recursive: true, mode: 0o700 });
     await writeFile(ca, made.ca);
     await writeFile(key, made.key, { mode: 0o600 });
     await writeFile(cert, made.cert);

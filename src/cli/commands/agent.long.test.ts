@@ -41,7 +41,7 @@ async function startAgent() {
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-two-agents-'));
-  const { ca, cert, key } = makeCertificates(['127.0.0.1'], systemClock.wallTime());
+  const { ca, cert, key } = await makeCertificates(['127.0.0.1'], systemClock.wallTime());
   const files = {
     ca,
     cert,

@@ -51,7 +51,7 @@ export const cluster: CommandDefinition = {
   promote NODE     NODE votes from now on; waits until it has caught up
   remove NODE      NODE leaves the cluster, even if it leads; its process keeps running and can be added again
 
---tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them.
+--tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them. Making certificates needs the packages @peculiar/x509 and reflect-metadata.
 
 Examples:
   windtunnel cluster up
@@ -94,10 +94,10 @@ async function up(invocation: Invocation): Promise<number> {
   const voters = wholeNumber(invocation, 'voters', 1, nodes) ?? nodes;
   const firstPort = wholeNumber(invocation, 'port', 1, 65_535 - 2 * nodes + 1) ?? DEFAULT_PORT;
   const data = resolve(text(invocation, 'data') ?? DEFAULT_DATA_FOLDER);
+  const tls = flag(invocation, 'tls') ? await prepareTls(data, systemClock) : undefined;
   await mkdir(data, { recursive: true });
   const isNew = await refuseOtherSize(data, nodes);
   const print = (line: string) => process.stdout.write(`${line}\n`);
-  const tls = flag(invocation, 'tls') ? await prepareTls(data, systemClock) : undefined;
   const interruption = catchInterrupts(() => print('\nstopping the nodes'));
   try {
     const running = await launchProcesses({

@@ -109,7 +109,7 @@ test('an agent that goes away ends the load, and is named', async () => {
 });
 
 test('TLS, another token, another version, and nobody there', async () => {
-  const { ca, cert, key } = makeCertificates(['127.0.0.1'], systemClock.wallTime());
+  const { ca, cert, key } = await makeCertificates(['127.0.0.1'], systemClock.wallTime());
   const { endpoint } = await serve({ tls: { cert, key } });
   const [agent] = await connect([endpoint], { token: TOKEN, tls: { ca } });
   expect(agent?.result.cores).toBeGreaterThan(0);

@@ -10,7 +10,7 @@ import type { Duplex } from 'node:stream';
 import type { V1ObjectMeta } from '@kubernetes/client-node';
 import { WebSocketServer } from 'ws';
 import { systemClock } from '../../../runtime/clock.ts';
-import { makeCertificates } from '../../../reference/rpc/certificates.ts';
+import { type MadeCertificates, makeCertificates } from '../../../reference/rpc/certificates.ts';
 import { schemaProblems, VERSIONS } from './schemas.ts';
 
 type Metadata = Pick<V1ObjectMeta, keyof V1ObjectMeta>;
@@ -54,20 +54,21 @@ export class FakeApiServer implements AsyncDisposable {
   portOf: (pod: string, port: number) => number | undefined = () => undefined;
   /** Ends a pod that is being deleted, and then removes it. Default: removed at once. */
   endPod: ((pod: Stored, graceSeconds: number) => void) | undefined;
-  readonly #certificates = makeCertificates(['127.0.0.1'], systemClock.wallTime());
+  readonly #certificates: MadeCertificates;
   readonly #server: Server;
   readonly #sockets = new WebSocketServer({ noServer: true, handleProtocols: () => 'v4.channel.k8s.io' });
   readonly #listeners = new Set<(change: Change, resource: Resource, object: Stored) => void>();
   /** Every change in order. An object's resource version is the number of its last change. */
   readonly #changes: { readonly change: Change; readonly resource: Resource; readonly object: Stored }[] = [];
 
-  private constructor() {
+  private constructor(certificates: MadeCertificates) {
+    this.#certificates = certificates;
     this.#server = createServer(this.#certificates, (request, response) => void this.#answer(request, response));
     this.#server.on('upgrade', (request, socket, head) => this.#forward(request, socket, head));
   }
 
   static async start(): Promise<FakeApiServer> {
-    const server = new FakeApiServer();
+    const server = new FakeApiServer(await makeCertificates(['127.0.0.1'], systemClock.wallTime()));
     await new Promise<void>((listening) => void server.#server.listen(0, '127.0.0.1', listening));
     return server;
   }
