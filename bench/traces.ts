@@ -5,7 +5,7 @@ import { TraceCollection } from '../src/harness/traces/collection.ts';
 import { criticalPath } from '../src/harness/traces/critical-path.ts';
 import { decodeJson, encodeJson } from '../src/harness/traces/otlp-json.ts';
 import { spansOf } from '../src/harness/traces/otlp-spans.ts';
-import { addWrite, TraceBuilder } from '../src/harness/traces/testing/trace-builder.ts';
+import { addWrite, TraceBuilder } from './traces/trace-builder.ts';
 import { systemClock } from '../src/runtime/clock.ts';
 import { Random } from '../src/runtime/random.ts';
 import { seededIds } from '../src/telemetry/trace-ids.ts';

@@ -5,7 +5,7 @@ import type { Clock } from '../runtime/clock.ts';
 import { sleep } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
 import type { TripReader } from '../reference/node/local-reads.ts';
-import type { SimulatedLogFolder } from '../reference/node/testing/simulated-log-folder.ts';
+import type { SimulatedLogFolder } from './simulated-log-folder.ts';
 import type { Applied, AppliedEntry } from '../reference/store/applied.ts';
 import { decodeCommand } from '../reference/store/command.ts';
 import type { StatementOutcome } from '../reference/store/outcome.ts';

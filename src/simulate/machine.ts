@@ -12,7 +12,7 @@ import { NodeService } from '../reference/node/node-service.ts';
 import { ProgressWatch } from '../reference/node/progress-watch.ts';
 import { type PeerLinks, Replica, type Said } from '../reference/node/replica.ts';
 import type { SnapshotFiles } from '../reference/node/snapshot-files.ts';
-import { SimulatedLogFolder } from '../reference/node/testing/simulated-log-folder.ts';
+import { SimulatedLogFolder } from './simulated-log-folder.ts';
 import { Pool } from '../reference/pool/pool.ts';
 import type { OwnStatus } from '../reference/raft/core.ts';
 import type { Message, NodeId, Recovery } from '../reference/raft/protocol.ts';

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Run, ScenarioTraces } from '../result/schema.ts';
 import { assemble } from '../traces/assembly.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
-import { addWrite, TraceBuilder } from '../traces/testing/trace-builder.ts';
+import { addWrite, TraceBuilder } from '../../../bench/traces/trace-builder.ts';
 import { tracedRun } from '../traces/testing/traced-run.ts';
 import { writeTraces } from '../traces/trace-file.ts';
 import { renderPage } from './page.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { SpanName } from '../../telemetry/catalogue.ts';
 import { kindOf } from './received-span.ts';
-import { addRead, addWrite, TraceBuilder } from './testing/trace-builder.ts';
+import { addRead, addWrite, TraceBuilder } from '../../../bench/traces/trace-builder.ts';
 
 /** What is reported as missing from a write without these spans. */
 function missingWithout(...lost: readonly (SpanName | `${SpanName} of ${string}`)[]): readonly string[] {

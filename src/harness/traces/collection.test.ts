@@ -12,7 +12,7 @@ import { explainedBy, TraceCollection } from './collection.ts';
 import { encodeJson } from './otlp-json.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import type { EndedOperation } from './selection.ts';
-import { addWrite, TraceBuilder } from './testing/trace-builder.ts';
+import { addWrite, TraceBuilder } from '../../../bench/traces/trace-builder.ts';
 import { assembleAll, readTraces } from './trace-file.ts';
 
 let folder: string;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { PATH_PARTS } from '../result/schema.ts';
 import { criticalPath } from './critical-path.ts';
-import { addRead, addWrite, EPOCH_MS, TraceBuilder, type WriteTimes } from './testing/trace-builder.ts';
+import { addRead, addWrite, EPOCH_MS, TraceBuilder, type WriteTimes } from '../../../bench/traces/trace-builder.ts';
 
 /** Milliseconds by part. */
 function pathOf(builder: TraceBuilder, root: { traceId: string; spanId: string }): Record<string, number> {

@@ -3,7 +3,7 @@ import type { SpanContext } from '../../telemetry/span.ts';
 import type { CriticalPath } from '../result/schema.ts';
 import type { AssembledTrace } from './assembly.ts';
 import { type PathOfTrace, pathShares } from './path-shares.ts';
-import { addWrite, TraceBuilder, type WriteTimes } from './testing/trace-builder.ts';
+import { addWrite, TraceBuilder, type WriteTimes } from '../../../bench/traces/trace-builder.ts';
 
 function traced(times: WriteTimes, more: Partial<PathOfTrace> = {}): PathOfTrace {
   const builder = new TraceBuilder();

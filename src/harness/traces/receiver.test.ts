@@ -11,7 +11,7 @@ import { Random } from '../../runtime/random.ts';
 import { encodeJson } from './otlp-json.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import { type ReceiverLimits, startTraceReceiver, type TraceReceiver } from './receiver.ts';
-import { addWrite, TraceBuilder } from './testing/trace-builder.ts';
+import { addWrite, TraceBuilder } from '../../../bench/traces/trace-builder.ts';
 
 const definitions = loadSync(new URL('./otlp.proto', import.meta.url).pathname, { longs: String });
 const message = (name: string) =>

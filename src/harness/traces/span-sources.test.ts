@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReceivedSpan } from './received-span.ts';
 import { type SpanSource, SpanSources } from './span-sources.ts';
-import { TraceBuilder } from './testing/trace-builder.ts';
+import { TraceBuilder } from '../../../bench/traces/trace-builder.ts';
 
 function heldSource() {
   const asked: (readonly string[])[] = [];

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { spanOf, traceIdOf } from '../../telemetry/testing/spans.ts';
 import { type ReceivedSpan, receivedSpans } from './received-span.ts';
 import { TraceStore } from './trace-store.ts';
-import { addWrite, TraceBuilder } from './testing/trace-builder.ts';
+import { addWrite, TraceBuilder } from '../../../bench/traces/trace-builder.ts';
 
 function write(seed: number) {
   const builder = new TraceBuilder(seed);

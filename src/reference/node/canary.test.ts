@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { canariesOf, FORGETFUL_MS, forgetfulFolder } from './canary.ts';
 import { openLogIn } from './log.ts';
-import { SimulatedLogFolder } from './testing/simulated-log-folder.ts';
+import { SimulatedLogFolder } from '../../simulate/simulated-log-folder.ts';
 
 const record = (index: number) => [
   { hardState: undefined, entries: [{ index, term: 1, kind: 'command' as const, data: Buffer.alloc(200, index) }] },

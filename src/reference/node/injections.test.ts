@@ -5,7 +5,7 @@ import { FaultyDisk } from './faulty-disk.ts';
 import { Injections, obey } from './injections.ts';
 import { LogWriteError, openLogIn } from './log.ts';
 import { SkewedClock } from './skewed-clock.ts';
-import { SimulatedLogFolder } from './testing/simulated-log-folder.ts';
+import { SimulatedLogFolder } from '../../simulate/simulated-log-folder.ts';
 
 const record = (index: number) => [
   {

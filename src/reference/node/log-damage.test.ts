@@ -9,7 +9,7 @@ import { segmentName } from './log-replay.ts';
 import { openLogIn } from './log.ts';
 import { contentOf, type LogModel } from './testing/log-contract.ts';
 import { fill, frameStarts, names, openDamaged } from './testing/log-damage.ts';
-import { SimulatedLogFolder } from './testing/simulated-log-folder.ts';
+import { SimulatedLogFolder } from '../../simulate/simulated-log-folder.ts';
 
 describe('a torn tail', () => {
   test('cut anywhere, the last segment opens with the whole frames before the cut', async () => {

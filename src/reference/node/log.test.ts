@@ -9,8 +9,8 @@ import { MARK_FILE } from './log-mark.ts';
 import { segmentName } from './log-replay.ts';
 import { contentOf, describeLogContract, LogModel, randomBatch } from './testing/log-contract.ts';
 import { fill, names, openDamaged } from './testing/log-damage.ts';
-import { SimulatedLogFolder } from './testing/simulated-log-folder.ts';
-import type { DiskOperation } from './testing/simulated-log-folder.ts';
+import { SimulatedLogFolder } from '../../simulate/simulated-log-folder.ts';
+import type { DiskOperation } from '../../simulate/simulated-log-folder.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'windtunnel-log-'));
 afterAll(() => rmSync(base, { recursive: true }));

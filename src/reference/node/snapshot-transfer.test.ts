@@ -7,7 +7,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import type { Snapshot } from '../raft/protocol.ts';
 import type { SnapshotMessage } from '../rpc/snapshot-wire.ts';
 import type { RecordFiles } from './membership-record.ts';
-import { SimulatedLogFolder } from './testing/simulated-log-folder.ts';
+import { SimulatedLogFolder } from '../../simulate/simulated-log-folder.ts';
 import { type FetchProgress, SnapshotFetch } from './snapshot-fetch.ts';
 import type { SnapshotFiles } from './snapshot-files.ts';
 import { SnapshotSource } from './snapshot-source.ts';

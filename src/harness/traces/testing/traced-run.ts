@@ -5,7 +5,7 @@ import type { KeptTrace, Phase, Run, ScenarioResult } from '../../result/schema.
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { pathShares } from '../path-shares.ts';
 import type { ReceivedSpan } from '../received-span.ts';
-import { addRead, addWrite, TraceBuilder } from './trace-builder.ts';
+import { addRead, addWrite, TraceBuilder } from '../../../../bench/traces/trace-builder.ts';
 
 export interface TracedRun {
   readonly run: Run;

@@ -3,7 +3,7 @@ import { FRAME_HEADER_BYTES, HEADER_BYTES } from '../log-format.ts';
 import { LogDamagedError } from '../log-replay.ts';
 import { openLogIn } from '../log.ts';
 import { contentOf, LogModel, randomBatch } from './log-contract.ts';
-import type { SimulatedLogFolder } from './simulated-log-folder.ts';
+import type { SimulatedLogFolder } from '../../../simulate/simulated-log-folder.ts';
 
 /**
  * Appends random batches. Returns what the log held after each frame, beginning with the empty log.

@@ -1,8 +1,8 @@
 // A disk in memory that is as bad as a real one. A crash loses unsynced bytes or keeps pieces of
 // them, and writes and syncs fail on demand.
 
-import type { Random } from '../../../runtime/random.ts';
-import type { LogFile, LogFolder } from '../log-files.ts';
+import type { Random } from '../runtime/random.ts';
+import type { LogFile, LogFolder } from '../reference/node/log-files.ts';
 
 /** Unsynced bytes survive a crash in pieces of this size. */
 const SECTOR_BYTES = 64;

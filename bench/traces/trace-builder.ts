@@ -1,14 +1,15 @@
-// Builds traces for tests from the duration of each part, like those of our client and nodes.
+// Builds traces from the duration of each part, like those of our client and nodes. They are the
+// input of the benchmarks in ../traces.ts, and of tests.
 
-import type { AttributeValue, SpanContext } from '../../../telemetry/span.ts';
-import type { SpanName } from '../../../telemetry/catalogue.ts';
-import { SPANS } from '../../../telemetry/catalogue.ts';
-import { OWN_SCOPE } from '../../../telemetry/readable-span.ts';
-import { HARNESS_SERVICE, NODE_SERVICE } from '../../../telemetry/resource.ts';
-import { seededIds } from '../../../telemetry/trace-ids.ts';
-import { Random } from '../../../runtime/random.ts';
-import { assemble, type AssembledTrace } from '../assembly.ts';
-import type { ReceivedSpan } from '../received-span.ts';
+import type { AttributeValue, SpanContext } from '../../src/telemetry/span.ts';
+import type { SpanName } from '../../src/telemetry/catalogue.ts';
+import { SPANS } from '../../src/telemetry/catalogue.ts';
+import { OWN_SCOPE } from '../../src/telemetry/readable-span.ts';
+import { HARNESS_SERVICE, NODE_SERVICE } from '../../src/telemetry/resource.ts';
+import { seededIds } from '../../src/telemetry/trace-ids.ts';
+import { Random } from '../../src/runtime/random.ts';
+import { assemble, type AssembledTrace } from '../../src/harness/traces/assembly.ts';
+import type { ReceivedSpan } from '../../src/harness/traces/received-span.ts';
 
 export const EPOCH_MS = Date.UTC(2026, 10, 28);
 
