@@ -77,7 +77,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
       defaultText: 'fewer than 1 % of the requests fail',
     },
   }),
-  generators: { ...GENERATORS_OPTION, defaultText: '1' },
+  generators: { ...GENERATORS_OPTION, defaultText: 'as many as the load can use, on fewer than half of the cores' },
   seed: SEED_OPTION,
   ...AGENT_OPTIONS,
   ...TRACE_OPTIONS,

@@ -17,7 +17,7 @@ export const http: CommandDefinition = {
       type: 'string',
       short: 'X',
       placeholder: 'METHOD',
-      description: METHODS.join(', '),
+      description: `the method: ${METHODS.join(', ')}`,
       defaultText: 'GET, or POST with -d',
     },
     header: {

@@ -30,7 +30,7 @@ export const run: CommandDefinition = {
     list: {
       type: 'boolean',
       short: 'l',
-      description: 'list the scenarios, executors and faults that come with windtunnel, and run nothing',
+      description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
     },
     ...TARGET_OPTIONS,
     ...grouped('System', {

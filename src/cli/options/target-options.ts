@@ -16,7 +16,7 @@ export const TARGET_OPTIONS = grouped('System', {
     short: 't',
     placeholder: 'KIND',
     description:
-      "the system under test: 'process' (our nodes), 'docker' (our nodes in containers), 'compose' or 'compose=PROJECT' (what docker compose up has started), 'etcd' or 'etcd=PATH', 'external'",
+      "the system under test: 'process' (our nodes), 'docker' (our nodes in containers), 'compose' or 'compose=PROJECT' (our nodes, as docker compose up has started them), 'etcd' or 'etcd=PATH', 'external'",
     defaultText: "the scenario's",
   },
   image: {

@@ -9,13 +9,13 @@ import { arrivalsOfShare, partOf, type Share } from './share.ts';
 export const MAX_VIRTUAL_USERS = 100_000;
 
 export const ARRIVAL_OPTIONS = {
-  /** Default '1s'. */
+  /** The period that rates refer to. Default '1s'. */
   timeUnit: duration({ zero: 'refused' }).default(1_000),
-  /** Concurrent operations at the start, >= 1. */
+  /** Virtual users that are ready at the start. Each does one operation at a time. */
   preAllocatedVUs: integer(1, MAX_VIRTUAL_USERS),
-  /** Maximum concurrent operations. Further arrivals are dropped. Default preAllocatedVUs. */
+  /** Most virtual users. An arrival that finds none free is dropped. Default `preAllocatedVUs`. */
   maxVUs: integer(1, MAX_VIRTUAL_USERS).optional(),
-  /** Default 'even'. */
+  /** Whether gaps between arrivals are equal, or random with that mean. Default 'even'. */
   arrivals: oneOf('even', 'poisson').default('even'),
 };
 

@@ -22,10 +22,11 @@ export const autocannon = defineExecutor({
   kind: 'autocannon',
   summary: 'closed loop over HTTP as fast as it goes, to find out what a server can do at most',
   options: {
-    /** 1 to 10,000. */
+    /** Number of connections, of all generators together. */
     connections: integer(1, 10_000),
     /** Concurrent requests on each connection, 1 to 1,000. Default 1. */
     pipelining: integer(1, 1_000).default(1),
+    /** How long the load lasts. */
     duration: duration({ zero: 'refused' }),
     /** Ends the load early after this many requests, at least `connections`. Default: no limit. */
     amount: integer(1, MAX_ITERATIONS).optional(),

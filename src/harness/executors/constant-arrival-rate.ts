@@ -13,6 +13,7 @@ export const constantArrivalRate = defineExecutor({
   options: {
     /** Operations per `timeUnit`, > 0. */
     rate: positive(),
+    /** How long the load lasts. */
     duration: duration({ zero: 'refused' }),
     ...ARRIVAL_OPTIONS,
   },

@@ -8,8 +8,9 @@ export const constantVus = defineExecutor({
   kind: 'constant-vus',
   summary: 'closed loop: each of a number of users starts its next operation when its last one has ended',
   options: {
-    /** >= 1. */
+    /** Number of virtual users. Each does one operation at a time. */
     vus: integer(1, MAX_VIRTUAL_USERS),
+    /** How long the load lasts. */
     duration: duration({ zero: 'refused' }),
   },
   data: ({ vus, duration: durationMs }) => ({ vus, durationMs }),

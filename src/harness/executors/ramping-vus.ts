@@ -18,7 +18,7 @@ export const rampingVus = defineExecutor({
   kind: 'ramping-vus',
   summary: 'closed loop, with a number of users that follows its stages',
   options: {
-    /** >= 0. Default 1. */
+    /** Number of virtual users at the beginning. Default 1. */
     startVUs: integer(0, MAX_VIRTUAL_USERS).default(1),
     /** One or more stages, whose targets are whole numbers of users. */
     stages: stages(integer(0, MAX_VIRTUAL_USERS), 20),

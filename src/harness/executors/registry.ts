@@ -17,7 +17,10 @@ export type BuiltInExecutor = BuiltIn['kind'];
 
 /** The options of a load that depend on its executor. `Work` is the union of all workloads. */
 export type ExecutorLoad<Work extends { readonly kind: string }, Descriptor = BuiltIn> = Descriptor extends BuiltIn
-  ? ExecutorInput<Descriptor> & { readonly workload: Extract<Work, { readonly kind: WorkOf<Descriptor> }> }
+  ? ExecutorInput<Descriptor> & {
+      /** What the operations do. See docs/reference/workloads.md. */
+      readonly workload: Extract<Work, { readonly kind: WorkOf<Descriptor> }>;
+    }
   : never;
 
 export const executors = new Kinds<ExecutorKind>('executor', BUILT_IN);

@@ -11,7 +11,7 @@ export const sharedIterations = defineExecutor({
   kind: 'shared-iterations',
   summary: 'closed loop: users share a number of operations, and the load ends with the last one',
   options: {
-    /** >= 1. */
+    /** Number of virtual users. Each does one operation at a time. */
     vus: integer(1, MAX_VIRTUAL_USERS),
     /** Number of operations, at least `vus`. */
     iterations: integer(1, MAX_ITERATIONS),

@@ -4,8 +4,9 @@ import { duration, options } from '../options/options.ts';
 
 /** Part of a ramp: a straight line from the previous target to this one. */
 export interface Stage {
+  /** The rate or number of users at the end of the stage. It is reached in a straight line. */
   readonly target: number;
-  /** 0 for a jump. */
+  /** How long the stage lasts. 0 makes a jump. */
   readonly duration: Duration;
 }
 

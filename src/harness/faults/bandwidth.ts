@@ -12,7 +12,7 @@ export const bandwidth = defineFault({
   needs: ['links'],
   impact: 'slower',
   options: {
-    /** In each direction between the target and each other end, > 0. */
+    /** Bytes per second that pass in each direction, between the target and each other end, > 0. */
     bytesPerSecond: positive(),
   },
   async begin({ options: { bytesPerSecond }, system, directions }) {

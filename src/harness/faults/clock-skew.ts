@@ -28,9 +28,9 @@ export const clockSkew = defineFault({
   befalls: 'members',
   needs: ['clock'],
   options: {
-    /** Milliseconds, or text with a sign: '+500ms', '-2s'. Up to a day. Default 0. */
+    /** How far the clock jumps: '+500ms', '-2s'. Give this, `drift` or both. Default 0. */
     offset: signedDuration(MAX_OFFSET_MS).default(0),
-    /** 0.01 to 2. Default 1. */
+    /** Speed of the clock, as a multiple of the right one, 0.01 to 2. Default 1. */
     drift: between(0.01, 2).default(1),
   },
   problems: (path, { offset, drift }) =>

@@ -13,9 +13,9 @@ export const delayPackets = defineFault({
   needs: ['containers', 'packet-delay'],
   impact: 'slower',
   options: {
-    /** > 0. */
+    /** Time that is added to each packet. */
     delay: duration({ zero: 'refused' }),
-    /** Default 0. */
+    /** Random variation of `delay`, passed to Chaos Mesh as its `jitter`. Default 0. */
     jitter: duration({ zero: 'allowed' }).default(0),
   },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, members, system }) {

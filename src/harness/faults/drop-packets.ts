@@ -13,7 +13,7 @@ export const dropPackets = defineFault({
   befalls: 'members',
   needs: ['containers', 'packet-filter'],
   options: {
-    /** Share of the packets, 0 < p <= 1. Default 1: nothing passes. */
+    /** Share of the packets that are dropped. With 1, nothing passes. Default 1. */
     probability: share().default(1),
   },
   async begin({ options: { probability }, members, system, leaders }) {

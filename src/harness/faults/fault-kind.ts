@@ -108,12 +108,15 @@ interface OnTarget {
 
 type OnLinks =
   | (OnTarget & {
-      /** Links to other members, to the load, or both. Default 'peers', for `hold` 'all'. */
+      /**
+       * The target's traffic to disturb: with other members ('peers'), with the load ('clients'),
+       * or 'all'. Default 'peers', for `hold` 'all'.
+       */
       readonly links?: LinkScope;
       readonly between?: undefined;
     })
   | {
-      /** Both ends of the traffic, each as in `target` or 'load': ['api-1', 'postgres']. */
+      /** Replaces `target`: two ends, each as in `target` or 'load': ['api-1', 'postgres']. */
       readonly between: readonly [Side, Side];
       readonly target?: undefined;
       readonly links?: undefined;
@@ -132,9 +135,9 @@ export type FaultInput<Descriptor> =
     : never;
 
 export interface Times {
-  /** From the start of the scenario. */
+  /** When the fault begins, from the start of the scenario. */
   readonly at: Duration;
-  /** > 0. */
+  /** Time until the fault is undone. */
   readonly duration: Duration;
 }
 

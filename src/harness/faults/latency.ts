@@ -18,9 +18,9 @@ export const latency = defineFault({
   needs: ['links'],
   impact: 'slower',
   options: {
-    /** In each direction, > 0. */
+    /** Time that is added in each direction, > 0. */
     delay: duration({ zero: 'refused' }),
-    /** Up to this much more, uniformly distributed. Default 0. */
+    /** Most random time that is added to `delay`, uniformly distributed. Default 0. */
     jitter: duration({ zero: 'allowed' }).default(0),
   },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, system, directions }) {

@@ -12,7 +12,7 @@ export const loss = defineFault({
   needs: ['links'],
   impact: 'slower',
   options: {
-    /** Share of the packets, 0 < p < 1. */
+    /** Share of the packets that are lost. */
     probability: fraction(),
     /** Time until a lost packet is sent again, doubled for each further loss. Default '200ms'. */
     retransmit: duration({ zero: 'refused' }).default(200),

@@ -16,7 +16,7 @@ export const partition = defineFault({
   provenBy: 'traffic before, and not one byte through the links during it',
   needs: ['links'],
   options: {
-    /** Sides cut off from each other: members, services or 'load', as in ['api-1', 'postgres']. */
+    /** Two sides to part, instead of `shape`: members, services or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),
     /**
      * Divides the members of one service, as in Jepsen. `halves`: at random, with a bare majority

@@ -53,7 +53,7 @@ type Own<Kind extends string> =
 export type Fault<Kind extends string = never> = (BuiltIn | Own<Kind>) & Times;
 
 export type FaultTemplate<Kind extends string = never> = (BuiltIn | Own<Kind>) & {
-  /** Relative frequency, > 0. Default 1. */
+  /** How often the nemesis draws this fault, relative to the others, > 0. Default 1. */
   readonly weight?: number;
 };
 

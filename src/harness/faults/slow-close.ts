@@ -12,7 +12,7 @@ export const slowClose = defineFault({
   befalls: 'links',
   needs: ['links'],
   options: {
-    /** > 0. */
+    /** Time until the accepting side sees that a connection has ended. */
     delay: duration({ zero: 'refused' }),
   },
   async begin({ options: { delay: closeDelayMs }, system, directions }) {

@@ -14,7 +14,7 @@ export const slowDisk = defineFault({
   befalls: 'members',
   needs: ['disk'],
   options: {
-    /** Up to 30 s. */
+    /** Time that is added to each fdatasync, at most '30s'. */
     delay: duration({ zero: 'refused' }),
   },
   problems: (path, { delay }) =>

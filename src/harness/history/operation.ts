@@ -7,15 +7,21 @@ export type Outcome = 'ok' | 'fail' | 'unknown';
 export interface Operation {
   /** Index of the event that invoked it. */
   readonly index: number;
+  /** Number of the client. */
   readonly process: number;
+  /** The function, such as 'read'. */
   readonly f: string;
   /** Names one of several independent objects; undefined if there is only one. */
   readonly key: string | undefined;
+  /** The argument, such as the value of a write. */
   readonly input: unknown;
   /** The result, if the outcome is `ok`. */
   readonly output: unknown;
+  /** Whether it happened ('ok'), did not ('fail'), or may have ('unknown'). */
   readonly outcome: Outcome;
+  /** Error code, if it failed or its outcome is unknown. */
   readonly error: string | undefined;
+  /** The member that was asked, if known. */
   readonly node: string | undefined;
   /** Positions of its events. An operation that returns before another is called precedes it. */
   readonly calledAt: number;

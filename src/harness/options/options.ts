@@ -243,7 +243,9 @@ export class Kinds<T extends Descriptor> {
       schemas.set(kind, schema);
       return schema;
     };
-    return z.unknown().transform((input, context): Readonly<Record<string, unknown>> => {
+    // The generator of docs/reference reads `schemaOf`.
+    const anyKind = z.unknown().meta({ schemaOf: (name: string) => cached(this.named(name)) });
+    return anyKind.transform((input, context): Readonly<Record<string, unknown>> => {
       const name = (input as Readonly<Record<string, unknown>> | null | undefined)?.[option];
       const meant = typeof name === 'string' ? this.#kinds.get(name) : undefined;
       const all = this.all();

@@ -22,7 +22,7 @@ export function pathBars(paths: readonly CriticalPath[]): Part {
 <details class="numbers"><summary>What the parts are</summary><dl class="meanings">${partsOf(paths).map((part) => markup`<dt>${part}</dt><dd>${isKnownPart(part) ? MEANINGS[part] : 'a span of the system itself, without those below it'}</dd>`)}</dl></details>`;
 }
 
-const MEANINGS: Record<KnownPart, string> = {
+export const MEANINGS: Record<KnownPart, string> = {
   'generator wait': 'from the instant the schedule wanted the request until it was sent: nobody was free to send it',
   'retry pause': 'between a failed attempt and the next one',
   'failed attempts': 'the full duration of failed attempts',

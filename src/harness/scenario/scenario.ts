@@ -59,17 +59,24 @@ export interface Saturation {
 
 export type ThresholdInput =
   | string
-  | { readonly threshold: string; readonly abortOnFail?: boolean; readonly delayAbortEval?: Duration };
+  | {
+      /** The expression, such as 'p(99)<500'. */
+      readonly threshold: string;
+      /** Ends the run as soon as the threshold is crossed. Default false. */
+      readonly abortOnFail?: boolean;
+      /** Time from the start during which `abortOnFail` has no effect. Default 0. */
+      readonly delayAbortEval?: Duration;
+    };
 
 /** The compiler infers `Kind` and `Executor`, the names of users' own faults and executors. */
 export interface Scenario<Kind extends string = never, Executor extends string = never> {
-  /** Lower case letters, digits and '-'. */
+  /** Name in results, and of its folder there: lower case letters, digits and '-'. */
   readonly name: string;
   /** A sentence or two: what the scenario teaches, and what one should see. */
   readonly description: string;
   /**
    * The system under test, from `processes`, `containers`, `compose`, `external`, `kubernetes`,
-   * `reference` or `etcd`. The command line may replace it with --target. Default: reference().
+   * `reference` or `etcd`. The command line may replace it with --target. Default `reference()`.
    */
   readonly system?: System;
   /** @deprecated Use `system`. A run prints what to write instead. */
@@ -77,10 +84,10 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** @deprecated Use `system: reference({ nodes, reads, links })`. */
   readonly cluster?: { readonly nodes: number; readonly reads?: 'leader' | 'any'; readonly links?: boolean };
   /**
-   * Number of threads that issue the load, 1 to 16, for rates that one thread cannot reach. Each
+   * Number of threads that issue the load, for rates that one thread cannot reach, 1 to 16. Each
    * has a part of all users and arrivals. To repeat a run, use the same seed and number. Default: 1
-   * for loads on Windtunnel's own tables, otherwise as many as the loads can use on half of the
-   * cores.
+   * with SQL or a checked workload without `client`, otherwise as many as the loads can use: from 1
+   * to 8, on fewer than half of the cores.
    */
   readonly generators?: number;
   /** Deadline of an operation with all its retries. Default '2s'. */
@@ -100,24 +107,20 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly warmupLimit?: Duration;
   /** Duration of the phase `recovery` after a fault. Default '3s'. */
   readonly recovery?: Duration;
-  /** One or more loads by name, like k6's `scenarios`. */
+  /** One or more loads by name, like k6's `scenarios`. See docs/reference/executors.md. */
   readonly loads: Readonly<Record<string, Load<Executor>>>;
+  /** Faults at fixed times. See docs/reference/faults.md. */
   readonly faults?: readonly Fault<Kind>[];
+  /** Faults at random times. */
   readonly nemesis?: Nemesis<Kind>;
+  /** Looks for the highest rate that the system sustains. */
   readonly saturation?: Saturation;
   /**
    * Limits in k6's grammar: { 'response_time{phase:recovery}': ['p(99)<500'] }. Times are in
-   * milliseconds, shares from 0 to 1. A threshold without measurements fails. Operations have
-   * `response_time`, `service_time`, `operations`, `operations_failed`, `errors` (also by `code`)
-   * and `dropped_iterations`. Faults have `election`, `first_write`, `write_gap` and `unavailable`
-   * from their start and `recovered` from their end, as max, min, avg or med, also by the tag
-   * `fault`. Checks have `operations_lost`. With `saturation`: { knee: ['>=500'] }.
+   * milliseconds, shares from 0 to 1. docs/reference/thresholds.md lists the metrics and tags.
    */
   readonly thresholds?: Readonly<Record<string, readonly ThresholdInput[]>>;
-  /**
-   * Further checks of the histories, by name: functions of all operations, or sequential models. {
-   * noDebt: (history) => history.filter(({ output }) => Number(output) < 0) }
-   */
+  /** Further checks of the histories, by name: functions of all operations, or sequential models. */
   readonly checks?: Readonly<Record<string, Check>>;
 }
 

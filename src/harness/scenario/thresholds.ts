@@ -40,18 +40,23 @@ type Tag = keyof typeof TAG_VALUES;
 
 /** All tags must match. Without `phase`, times and rates per second leave out the warm-up. */
 export interface ThresholdTags {
+  /** The phase in which an operation was due, or a member's metric was read. */
   readonly phase?: PhaseName;
   /** Leaves out the warm-up from counts too. Only default thresholds have it. */
   readonly afterWarmup?: true;
+  /** Name of an operation, such as `read` or `GET`, or of a step of a user flow. */
   readonly operation?: string;
+  /** Whether the operation happened (`ok`), did not (`fail`), or may have (`info`). */
   readonly outcome?: (typeof TAG_VALUES.outcome)[number];
+  /** Name of a load, as in `loads`. */
   readonly load?: string;
   /** Kind of fault. */
   readonly fault?: string;
-  /** Error code, in any spelling that `codesMeantBy` understands. */
+  /** Error code, or a class of HTTP statuses such as `5xx`. */
   readonly code?: string;
   /** Name of a metric that members of the system report. */
   readonly name?: string;
+  /** Name of the member that reports it, such as `api-1`. */
   readonly member?: string;
   /** Labels of such a metric. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -61,7 +66,7 @@ export interface ThresholdTags {
 const OF_FAULTS = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['fault'] } as const;
 
 /** Aggregations and tags of each metric. */
-const METRICS = {
+export const METRICS = {
   /** Milliseconds from the due time to the answer. Successes only, unless `outcome` is given. */
   response_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load', 'outcome'] },
   /** Milliseconds from sending to the answer. Successes only, unless `outcome` is given. */
@@ -118,9 +123,7 @@ export interface Threshold {
   readonly threshold: string;
   readonly selector: MetricSelector;
   readonly expression: ThresholdExpression;
-  /** Ends the run as soon as the threshold is crossed. */
   readonly abortOnFail: boolean;
-  /** Time from the start during which `abortOnFail` has no effect. */
   readonly delayAbortEvalMs: number;
 }
 

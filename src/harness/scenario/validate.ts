@@ -71,7 +71,7 @@ const thresholds = z
     return parsed;
   });
 
-const scenario = options(
+export const scenario = options(
   {
     name: matching(/^[a-z0-9-]+$/, "a name of lower case letters, digits and '-'"),
     description: text('a sentence or two'),

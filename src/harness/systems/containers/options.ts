@@ -39,6 +39,7 @@ export interface ContainerService extends CommonService {
 
 export interface Containers {
   readonly kind: 'containers';
+  /** The containers, by the names of their services. */
   readonly services: Readonly<Record<string, ContainerService>>;
 }
 

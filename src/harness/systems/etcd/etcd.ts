@@ -4,7 +4,7 @@ import { lacksOfLocalProcesses, launchedNodes, NO_PACKET_DELAY, type SystemKind 
 import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-nodes.ts';
 
 export interface EtcdOptions {
-  /** 1 to 9. Default 3. */
+  /** Number of members, 1 to 9. Default 3. */
   readonly nodes?: number;
   /** Whether traffic goes through links, which network faults need. Default true. */
   readonly links?: boolean;

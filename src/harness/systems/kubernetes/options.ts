@@ -19,7 +19,7 @@ export interface KubernetesService {
 export interface KubernetesOptions {
   /** Context in the kubeconfig. Default: the current one. */
   readonly context?: string;
-  /** Default: the namespace of the context. */
+  /** Namespace of the pods. Default: that of the context, or else 'default'. */
   readonly namespace?: string;
   /** Services by name. Requests by path go to the last one. */
   readonly services: Readonly<Record<string, KubernetesService>>;

@@ -33,7 +33,7 @@ export interface Service extends CommonService<ProcessMember> {
   readonly cwd?: ForMember<string, ProcessMember>;
   /** User to run as, since PostgreSQL for one refuses root. Ignored unless the harness is root. */
   readonly user?: string;
-  /** For programs with a fixed port, in services with one member. Default: a free port. */
+  /** Port of a program that has a fixed one, in services with one member. Default: a free port. */
   readonly port?: number;
   /** Names of further ports that each member needs. */
   readonly ports?: readonly string[];
@@ -41,6 +41,7 @@ export interface Service extends CommonService<ProcessMember> {
 
 export interface Processes {
   readonly kind: 'processes';
+  /** The programs, by the names of their services. */
   readonly services: Readonly<Record<string, Service>>;
 }
 

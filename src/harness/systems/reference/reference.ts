@@ -14,13 +14,13 @@ import { nodeEnvironment } from '../members/tracing-environment.ts';
 import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-nodes.ts';
 
 export interface ReferenceOptions {
-  /** 1 to 9. Default 3. */
+  /** Number of nodes, 1 to 9. Default 3. */
   readonly nodes?: number;
   /** Number of initial voters, counting from n1. The others have no data yet. Default: all. */
   readonly voters?: number;
   /** Where reads go: to the leader, or to every node in turn, using a read index. Default 'any'. */
   readonly reads?: 'leader' | 'any';
-  /** Whether traffic goes through links, which network faults need. Adds 0.1 ms. Default true. */
+  /** Whether traffic goes through links, which network faults need. Default true. */
   readonly links?: boolean;
   /**
    * Size of the log kept for slow followers: '64KiB', or bytes. A follower further behind gets a
@@ -42,7 +42,7 @@ export interface ReferenceOptions {
 }
 
 export interface ContainerOptions {
-  /** Default: the image of this checkout, rebuilt when the sources change. */
+  /** Image of the nodes. Default: that of this checkout, rebuilt when the sources change. */
   readonly image?: string;
   /** Cores for each node, > 0. Default: no limit. */
   readonly cpus?: number;

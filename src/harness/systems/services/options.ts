@@ -30,15 +30,18 @@ export interface Member {
 export type ForMember<T, M = Member> = T | ((member: M) => T);
 
 export type Readiness<M = Member> =
-  /** The member accepts connections on its port. */
   | 'tcp'
-  /** The process has started. For programs that listen on no port. */
   | 'started'
-  /** The member answers a GET request for this path. */
-  | { readonly http: string; /** Default: 200 to 299. */ readonly status?: number }
-  /** The member has printed a line that contains or matches this. */
-  | { readonly output: string | RegExp }
-  /** Called until it neither throws nor returns false. */
+  | {
+      /** Path of a GET request that the member must answer. */
+      readonly http: string;
+      /** Status of that answer. Default: 200 to 299. */
+      readonly status?: number;
+    }
+  | {
+      /** A line that the member prints must contain or match this. */
+      readonly output: string | RegExp;
+    }
   | ((member: M) => unknown);
 
 export interface CommonService<M = Member> {
@@ -48,12 +51,20 @@ export interface CommonService<M = Member> {
   readonly env?: ForMember<Readonly<Record<string, string | number | undefined>>, M>;
   /** Services that must be ready first, besides those whose addresses `command` or `env` use. */
   readonly after?: readonly string[];
-  /** Default 'tcp'. */
+  /**
+   * When a member counts as started. 'tcp': it accepts connections on its port. 'started': it runs.
+   * A function is called until it neither throws nor returns false. Default 'tcp'.
+   */
   readonly ready?: Readiness<M>;
-  /** Default '30s'. */
+  /** Time that a member has to become ready. Default '30s'. */
   readonly readyWithin?: Duration;
-  /** How to ask a member to end, and when to kill it. Default SIGTERM and '10s'. */
-  readonly stop?: { readonly signal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT'; readonly grace?: Duration };
+  /** How to ask a member to end, and when to kill it. */
+  readonly stop?: {
+    /** Signal that asks it to end. Default 'SIGTERM'. */
+    readonly signal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
+    /** Time from that signal until it is killed. Default '10s'. */
+    readonly grace?: Duration;
+  };
   /** A member's role, for leader faults. Polled several times a second; errors are ignored. */
   readonly role?: (member: M) => Promise<'leader' | 'follower' | undefined>;
   /** Path of Prometheus metrics for the result, such as '/metrics'. */

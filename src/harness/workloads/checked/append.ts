@@ -4,6 +4,7 @@ import { defineWorkload, firstColumn, numbersFrom } from './checked-workload.ts'
 import { chooser, distribution } from './choose-key.ts';
 
 export interface AppendClient {
+  /** Puts the value at the end of the list `key`. */
   append(key: string, value: number): Promise<unknown>;
   /** Resolves with the elements in order, or with null, undefined or [] if there are none. */
   read(key: string): Promise<unknown>;

@@ -2,6 +2,7 @@ import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 
 export interface CounterClient {
+  /** Adds `delta` to the total. */
   add?(delta: number): Promise<unknown>;
   /** Adds 1. A client needs `add` or this. */
   increment?(): Promise<unknown>;

@@ -2,6 +2,7 @@ import { notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 
 export interface QueueClient {
+  /** Puts the value into the queue. */
   enqueue(value: number): Promise<unknown>;
   /** Removes an element and resolves with it, or with null or undefined if the queue is empty. */
   dequeue(): Promise<unknown>;

@@ -5,6 +5,7 @@ import { chooser, distribution } from './choose-key.ts';
 export interface RegistersClient {
   /** Resolves with the value, or with null or undefined if there is none. */
   read(key: string): Promise<unknown>;
+  /** Stores the value under the key. */
   write(key: string, value: number): Promise<unknown>;
   /** Writes `to` if the value is `from`, and otherwise resolves with false. */
   cas?(key: string, from: number, to: number): Promise<boolean>;

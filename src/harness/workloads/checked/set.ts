@@ -2,6 +2,7 @@ import { defineWorkload, firstColumn, numbersFrom } from './checked-workload.ts'
 import { ordered, type SqlDatabase } from './databases.ts';
 
 export interface SetClient {
+  /** Puts the value into the set. */
   add(value: number): Promise<unknown>;
   /** Resolves with all elements, in any order. */
   readAll(): Promise<unknown>;
