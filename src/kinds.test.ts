@@ -1,140 +1,73 @@
-// Generates the tables of kinds in docs/ from the registries. UPDATE_DOCS=1 writes them.
+// Holds docs/reference to the product. UPDATE_DOCS=1 writes the generated parts of its pages.
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { expect, test } from 'vitest';
-import type { z } from 'zod';
-import { executors } from './harness/executors/registry.ts';
-import { faultKinds } from './harness/faults/registry.ts';
-import { loadScenarios } from './harness/scenario/discover.ts';
-import { compose, containers, etcd, external, kubernetes, processes, reference } from './harness/scenario/scenario.ts';
-import { impossibleOn } from './harness/scenario/system-consistency.ts';
-import type { AnyWorkloadKind } from './harness/workloads/workload-kind.ts';
-import { workloadKinds } from './harness/workloads/registry.ts';
-import { factsOf, systemKinds, systemSchema } from './harness/systems/registry.ts';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { allCommands } from './cli/main.ts';
+import { EXIT } from './runtime/exit-code.ts';
+import { commandParts } from './testing/manual/commands.ts';
+import { Declarations, ROOT } from './testing/manual/declarations.ts';
+import { withParts } from './testing/manual/markdown.ts';
+import { Pages } from './testing/manual/pages.ts';
 
-const ROOT = resolve(import.meta.dirname, '..');
-const FAULTS = join(ROOT, 'docs/guides/faults.md');
+const PAGES = ['scenario', 'systems', 'workloads', 'executors', 'faults', 'thresholds', 'glossary'] as const;
 
-const service = { count: 1, role: async () => 'leader' as const };
-/** Systems that together have every feature, such as roles and process ids. */
-const SYSTEMS = [
-  reference(),
-  reference({ containers: { netAdmin: true } }),
-  reference({ compose: true }),
-  etcd(),
-  processes({ api: { ...service, command: ['api'] } }),
-  containers({ api: { ...service, image: 'api', port: 80 } }),
-  compose('compose.yml', { api: 80 }),
-  external({ services: { api: ['127.0.0.1:80'] }, processes: { api: 4711 } }),
-  kubernetes({ services: { api: { labels: { app: 'api' } } }, chaosMesh: true }),
-].map((system) => systemSchema.parse(system));
+const pathOf = (page: string): string => join(ROOT, 'docs/reference', `${page}.md`);
+const read = (page: string): string => readFileSync(pathOf(page), 'utf8');
 
-const SUBJECTS = { members: 'members', member: 'one member', links: 'links' };
+let source: Declarations | undefined;
+let generated: Record<string, Record<string, string>>;
 
-function tableOf(heads: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
-  return [line(heads), `|${heads.map(() => '---').join('|')}|`, ...rows.map(line)].join('\n');
-}
+beforeAll(async () => {
+  source = new Declarations();
+  const pages = new Pages(source);
+  generated = { cli: commandParts(await allCommands()), ...Object.fromEntries(PAGES.map((page) => [page, pages[page]()])) };
+}, 120_000);
 
-function optionsOf(shape: z.ZodRawShape): string {
-  const names = Object.entries(shape).map(([name, schema]) => ({ name, isRequired: !isOptional(schema) }));
-  const sorted = [...names.filter(({ isRequired }) => isRequired), ...names.filter(({ isRequired }) => !isRequired)];
-  return sorted.map(({ name, isRequired }) => (isRequired ? `**\`${name}\`**` : `\`${name}\``)).join(', ');
-}
+afterAll(() => source?.close());
 
-/** Lists the functions that a client must have, then the optional ones. */
-function functionsOf({ checked }: AnyWorkloadKind): string {
-  const operations = Object.values(checked?.operations ?? {});
-  return [
-    ...operations.map(
-      ({ usage, isOptional: may }) => `\`${(may === true ? usage.replace('(', '?(') : usage).replace(' or ', '` or `')}\``,
-    ),
-    ...Object.keys(checked?.preparations ?? {}).map((name) => `\`${name}?\``),
-  ].join(', ');
-}
-
-function workloadOptions({ schema }: AnyWorkloadKind): string {
-  const { kind: _kind, client: _client, ...own } = schema.shape as Record<string, z.ZodType>;
-  return optionsOf(own);
-}
-
-const isOptional = (schema: z.core.$ZodType) => (schema as z.ZodType).safeParse(undefined).success;
-
-const TABLES = {
-  faults: () =>
-    tableOf(
-      ['fault', 'on', 'what happens', 'options', 'proven by'],
-      faultKinds.all().map(({ kind, befalls, needs, summary, options, provenBy }) => {
-        const subject = befalls === undefined ? (needs.includes('links') ? 'links' : 'the system') : SUBJECTS[befalls];
-        return [`\`${kind}\``, subject, summary, optionsOf(options), provenBy];
-      }),
-    ),
-  systems: () =>
-    tableOf(
-      ['fault', ...SYSTEMS.map((system) => `\`${factsOf(system).name}\``)],
-      faultKinds
-        .all()
-        .map(({ kind }) => [
-          `\`${kind}\``,
-          ...SYSTEMS.map((system) => (impossibleOn(system, kind) === undefined ? 'yes' : 'no')),
-        ]),
-    ),
-  kinds: () =>
-    tableOf(
-      ['system', 'what it is'],
-      systemKinds.all().map(({ kind, summary }) => [`\`${kind}\``, summary]),
-    ),
-  executors: () =>
-    tableOf(
-      ['executor', 'when operations start', 'options'],
-      executors.all().map(({ kind, summary, options }) => [`\`${kind}\``, summary, optionsOf(options)]),
-    ),
-  workloads: () =>
-    tableOf(
-      ['workload', 'what it does', 'functions of a client', 'options'],
-      workloadKinds
-        .all()
-        .flatMap((each) => (each.checked ? [[`\`${each.kind}\``, each.summary, functionsOf(each), workloadOptions(each)]] : [])),
-    ),
-  'other-workloads': () =>
-    tableOf(
-      ['workload', 'what it does', 'options'],
-      workloadKinds.all().flatMap((each) => (each.checked ? [] : [[`\`${each.kind}\``, each.summary, workloadOptions(each)]])),
-    ),
-};
-
-test.each([
-  ['docs/guides/faults.md', ['faults', 'systems']],
-  ['docs/guides/your-own-system.md', ['kinds']],
-  ['docs/reference/executors.md', ['executors']],
-  ['docs/guides/correctness.md', ['workloads', 'other-workloads']],
-] as const)('the tables of %s are those of the registry', (file, names) => {
-  const path = join(ROOT, file);
-  const page = readFileSync(path, 'utf8');
-  const made = names.reduce((text, name) => {
-    const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
-    const [before, after] = [text.indexOf(begin), text.indexOf(end)];
-    expect(before, `${begin} in ${file}`).toBeGreaterThan(-1);
-    expect(after, `${end} in ${file}`).toBeGreaterThan(before);
-    return `${text.slice(0, before + begin.length)}\n${TABLES[name]()}\n${text.slice(after)}`;
-  }, page);
-  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(path, made);
-  else expect(page, `${file} is made anew by UPDATE_DOCS=1 npm run unit -- src/kinds.test.ts`).toBe(made);
+test.each(['cli', ...PAGES])('docs/reference/%s.md is up to date', (page) => {
+  const made = withParts(read(page), generated[page] ?? {});
+  if (process.env['UPDATE_DOCS'] === '1') writeFileSync(pathOf(page), made);
+  expect(read(page), 'run UPDATE_DOCS=1 npm run unit -- src/kinds.test.ts').toBe(made);
 });
 
-test('the fault of its own that docs/guides/faults.md shows works', async () => {
-  const [, source = ''] = /```ts\n(import[^]*?)```/.exec(readFileSync(FAULTS, 'utf8')) ?? [];
-  const folder = mkdtempSync(join(tmpdir(), 'windtunnel-own-fault-'));
-  try {
-    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-    const path = join(folder, 'cold-cache.ts');
-    writeFileSync(path, source.replace('@windtunnel/harness/scenario', join(ROOT, 'src/harness/scenario/scenario.ts')));
-    const [scenario] = await loadScenarios([path], folder);
-    expect(scenario?.faults).toEqual([{ kind: 'evict-cache', target: 'all', atMs: 10_000, durationMs: 1_000 }]);
-    expect(faultKinds.named('evict-cache').summary).toBe('the cache of a member is emptied');
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+test('every flag has a meaning', async () => {
+  const flags = (await allCommands()).flatMap(({ name, options }) =>
+    Object.entries(options).map(([flag, { description }]) => ({ flag: `${name} --${flag}`, description })),
+  );
+  expect(flags.filter(({ description }) => !/[a-z]{3}/.test(description))).toEqual([]);
+});
+
+test('exit-codes.md has every exit code, and no other', () => {
+  const listed = [...read('exit-codes').matchAll(/^\| (\d+) \|/gm)].map(([, code]) => Number(code));
+  expect(listed).toEqual(Object.values(EXIT));
+});
+
+/** Ways in which the source names an environment variable. */
+const VARIABLES = [
+  /\b(?:env|environment|variables)(?:\[|\.\w+\()'([A-Z][A-Z\d_]+)'/g,
+  /\b(?:env|environment|variables)\.([A-Z][A-Z\d_]+)\b/g,
+  /\b((?:WINDTUNNEL|OTEL)_[A-Z_]*[A-Z])\b/g,
+];
+
+function variablesIn(text: string): string[] {
+  const constants = [...text.matchAll(/\b(?:env|environment)\[([A-Z_]+)\]/g)].map(
+    ([, name]) => new RegExp(`\\b${name} = '(\\w+)'`, 'g'),
+  );
+  const named = [...VARIABLES, ...constants].flatMap((pattern) => [...text.matchAll(pattern)].map(([, name = '']) => name));
+  const ofOtlp = text.includes('OTEL_EXPORTER_OTLP_${') ? [...text.matchAll(/\beither\('(\w+)'/g)] : [];
+  const unpacked = [...text.matchAll(/\{([^{}]*)\} = process\.env\b/g)].flatMap(
+    ([, names = '']) => names.match(/\b[A-Z][A-Z\d_]+/g) ?? [],
+  );
+  return [...named, ...unpacked, ...ofOtlp.map(([, option]) => `OTEL_EXPORTER_OTLP_${option}`)];
+}
+
+test('environment.md has every environment variable that the product reads', () => {
+  const files = globSync(['src/**/*.ts', 'bin/*.js'], { cwd: ROOT }).filter((file) => !/\.test(-d)?\.ts$|\/testing\//.test(file));
+  const used = new Set(files.flatMap((file) => variablesIn(readFileSync(join(ROOT, file), 'utf8'))));
+  const listed = new Set(read('environment').match(/(?<=`)[A-Z][A-Z\d_]+(?=`)/g));
+  expect([...used]).toEqual(expect.arrayContaining(['NO_COLOR', 'CI', 'NODE_COMPILE_CACHE', 'OTEL_EXPORTER_OTLP_TIMEOUT']));
+  expect([...used].filter((name) => !listed.has(name))).toEqual([]);
+  expect([...listed].filter((name) => name.startsWith('WINDTUNNEL_') && !used.has(name))).toEqual([]);
 });

@@ -1,0 +1,234 @@
+// Makes tables of options. Names, types and meanings come from the types that users write against.
+// Ranges and defaults come from the schemas. Where both say something, they must agree.
+
+import { inspect, isDeepStrictEqual } from 'node:util';
+import { runInThisContext } from 'node:vm';
+import { type Type, TypeFlags } from 'typescript/unstable/sync';
+import type { z } from 'zod';
+import type { Declarations, Field } from './declarations.ts';
+import { blocks, code, linkTo, prose, table } from './markdown.ts';
+import { demandOf, innerOf, kindsOf, shapeOf } from './schemas.ts';
+
+export interface Row {
+  /** With the options that contain it: 'tls.ca', 'stages[].target', 'services.*.command'. */
+  readonly path: string;
+  readonly type: string;
+  readonly byDefault: string;
+  readonly meaning: string;
+  /** Interfaces that its functions receive or return. */
+  readonly uses: readonly Type[];
+}
+
+/** 'Default 3.' or 'Default: all.', up to the end of that sentence. */
+const STATED_DEFAULT = /(?:^|\s)Default:?\s(.*?)\.(?=\s|$)/s;
+const LITERAL = /^('[^']*'|-?[\d.]+|true|false|\{.*\}|\[.*\])$/;
+/** A range at the end of a sentence. The column of types has the schema's. */
+const STATED_RANGE = /(?:,|(?<!\d)\.) (?:an integer )?(?:>=? \d+|[\d,]+ to [\d,]+)(?=\.( |$))/;
+
+export class OptionTables {
+  /** Missing meanings, and comments or types that contradict their schema. */
+  readonly problems = new Set<string>();
+  readonly #source: Declarations;
+
+  constructor(source: Declarations) {
+    this.#source = source;
+  }
+
+  /**
+   * Returns a row for each option, followed by those inside it.
+   * @param owner names the options in problems
+   */
+  rows(owner: string, fields: readonly Field[], schema: z.ZodType | undefined, prefix = ''): Row[] {
+    const shape = shapeOf(schema);
+    for (const name of Object.keys(shape ?? {}))
+      if (!fields.some((field) => field.name === name)) this.problems.add(`${owner}: ${prefix}${name} is missing from the type`);
+    const options = fields.filter(
+      ({ name, types }) => types.length > 0 && (prefix !== '' || !['kind', 'executor'].includes(name)),
+    );
+    const place = ({ name }: Field): number => Object.keys(shape ?? {}).indexOf(name) >>> 0;
+    return options
+      .toSorted((a, b) => Number(a.isOptional) - Number(b.isOptional) || place(a) - place(b))
+      .flatMap((field) => {
+        const [path, own] = [prefix + field.name, shape?.[field.name]];
+        if (field.deprecation !== undefined)
+          return [{ path, type: '', byDefault: '', meaning: `Deprecated. ${prose(field.deprecation)}`, uses: [] }];
+        if (shape !== undefined && own === undefined) this.problems.add(`${owner}: ${path} is missing from the schema`);
+        if (prefix === 'mix.') return [weightRow(field.name, own)];
+        const row: Row = {
+          path,
+          type: this.#words(field.types, own),
+          byDefault: this.#defaultOf(`${owner}: ${path}`, field, own),
+          meaning: this.#meaningOf(`${owner}: ${path}`, field.comment.replace(STATED_DEFAULT, ''), own),
+          uses: field.types
+            .flatMap((type) => this.#source.alternatives(this.#source.valueOf(type) ?? type))
+            .flatMap((type) => (this.#source.signatureOf(type) ? this.#interfacesIn(type) : [])),
+        };
+        return [row, ...this.#inside(owner, field.types, own, path)];
+      });
+  }
+
+  /** Returns a heading and a table of fields for an interface that a function receives or returns. */
+  interfaceSection(type: Type, level: string): string {
+    const source = this.#source;
+    const bases = this.#basesOf(type);
+    const inherited = new Set(source.fieldsOf(bases).map(({ name }) => name));
+    const own = source.fieldsOf([type]).filter(({ name }) => !inherited.has(name));
+    const rows = own.map(({ name, types, isOptional, comment }) => {
+      const links = this.#linksTo(types);
+      const isFunction = types.some((each) => source.signatureOf(each));
+      const shown = !isFunction && links !== '' ? links : this.#words(types, undefined);
+      return [
+        code(isOptional ? `${name}?` : name),
+        isFunction || shown === 'object' ? code(types.map((each) => source.textOf(each)).join(' | ')) : shown,
+        `${prose(comment)}${isFunction && links !== '' ? ` See ${links}.` : ''}`.trim(),
+      ];
+    });
+    return blocks(
+      `${level} ${code(source.interfaceOf(type) ?? '')}`,
+      prose(source.commentOf(type.getSymbol())),
+      bases.length === 0 ? '' : `It has the fields of ${this.#linksTo(bases)}${rows.length === 0 ? '.' : ', and these:'}`,
+      rows.length === 0 ? '' : table(['field', 'type', 'meaning'], rows),
+    );
+  }
+
+  /** The interfaces that rows use, and those that these use, by name. */
+  usedBy(rows: readonly Row[]): Map<string, Type> {
+    const found = new Map<string, Type>();
+    const visit = (type: Type): void => {
+      const name = this.#source.interfaceOf(type) ?? '';
+      if (found.has(name)) return;
+      found.set(name, type);
+      this.#basesOf(type).forEach(visit);
+      for (const { types } of this.#source.fieldsOf([type])) types.flatMap((each) => this.#interfacesIn(each)).forEach(visit);
+    };
+    rows.flatMap(({ uses }) => uses).forEach(visit);
+    return found;
+  }
+
+  #basesOf(type: Type): Type[] {
+    return type.isClassOrInterface() ? this.#source.checker.getBaseTypes(type).flatMap((base) => this.#interfacesIn(base)) : [];
+  }
+
+  #linksTo(types: readonly (Type | undefined)[]): string {
+    const names = types.flatMap((each) => this.#interfacesIn(each)).map((each) => this.#source.interfaceOf(each) ?? '');
+    return [...new Set(names)].map(linkTo).join(' and ');
+  }
+
+  #inside(owner: string, types: readonly Type[], schema: z.ZodType | undefined, path: string): Row[] {
+    // Systems, loads, workloads and faults have pages of their own.
+    if (kindsOf(schema) !== undefined || types.length === 0) return [];
+    const source = this.#source;
+    const objects = types.filter((type) => source.hasOwnFields(type));
+    const elements = types.flatMap((type) => source.alternatives(source.elementOf(type)));
+    const values = types.flatMap((type) => source.alternatives(source.valueOf(type)));
+    return [
+      ...(objects.length === 0 ? [] : this.rows(owner, source.fieldsOf(objects), schema, `${path}.`)),
+      ...this.#inside(owner, elements, innerOf(schema), `${path}[]`),
+      ...this.#inside(owner, values, innerOf(schema), `${path}.*`),
+    ];
+  }
+
+  #meaningOf(what: string, comment: string, schema: z.ZodType | undefined): string {
+    const whole = prose(comment).replaceAll('\n\n', ' ');
+    if (!/[a-z]{3}/.test(whole.replace(/^[\d,]+ to [\d,]+\./, '')))
+      this.problems.add(`${what} has no meaning: give it a doc comment`);
+    return /\d/.test(demandOf(schema) ?? '') ? whole.replace(STATED_RANGE, '$1') : whole;
+  }
+
+  #defaultOf(what: string, { comment, isOptional }: Field, schema: z.ZodType | undefined): string {
+    if (!isOptional) return '**required**';
+    const stated = STATED_DEFAULT.exec(comment)?.[1]?.replaceAll(/\s+/g, ' ');
+    const actual = schema?.safeParse(undefined).data;
+    if (stated !== undefined && LITERAL.test(stated)) {
+      const written = schema?.safeParse(runInThisContext(`(${stated})`));
+      if (written?.success === false || (actual !== undefined && !isDeepStrictEqual(written?.data, actual)))
+        this.problems.add(`${what}: the comment says that the default is ${stated}, but the schema has ${inspect(actual)}`);
+      return code(stated);
+    }
+    if (actual === undefined || typeof actual === 'object') return prose(stated ?? '');
+    const isDuration = typeof actual === 'number' && actual > 0 && demandOf(schema)?.startsWith('duration') === true;
+    return code(inspect(isDuration ? `${actual}ms` : actual));
+  }
+
+  /** Describes a type in words, with the range of a number. */
+  #words(types: readonly Type[], schema: z.ZodType | undefined): string {
+    const source = this.#source;
+    const demand = demandOf(schema) ?? '';
+    if (kindsOf(schema) !== undefined) return demand || 'object';
+    const isNumber = types.length === 1 && types.every(({ flags }) => flags & TypeFlags.Number);
+    if (/^(duration|size)/.test(demand) || (isNumber && demand !== '')) return demand;
+    const isAnyText = types.some((type) => type.flags & (TypeFlags.String | TypeFlags.TemplateLiteral) || isOpenText(type));
+    const several = (type: Type): string => plural(this.#words(source.alternatives(type), innerOf(schema)));
+    const wordsOf = (type: Type): string => {
+      if (type.flags & TypeFlags.StringLike || isOpenText(type)) return isAnyText ? 'string' : code(source.textOf(type));
+      if (type.flags & (TypeFlags.Unknown | TypeFlags.Any)) return 'anything';
+      if (type.flags & TypeFlags.Number) return 'number';
+      const [element, value, signature] = [source.elementOf(type), source.valueOf(type), source.signatureOf(type)];
+      if (element !== undefined) return `list of ${several(element)}`;
+      if (value !== undefined) return value.flags & TypeFlags.Unknown ? 'object' : `map of ${several(value)}`;
+      if (type.isTypeReference() && source.checker.isTupleType(type)) {
+        const all = source.checker.getTypeArguments(type);
+        return `list of ${all.length} ${plural(
+          this.#words(
+            all.flatMap((each) => source.alternatives(each)),
+            undefined,
+          ),
+        )}`;
+      }
+      if (signature === undefined) return source.hasOwnFields(type) ? 'object' : code(source.textOf(type));
+      const takes = this.#linksTo(signature.getParameters().map((parameter) => source.typeOf(parameter)));
+      const gives = this.#linksTo([source.checker.getReturnTypeOfSignature(signature)]);
+      return `function${takes && ` of ${takes}`}${gives && ` that returns ${gives}`}`;
+    };
+    const all = [...new Set(types.map(wordsOf))]
+      .join(', ')
+      .replace('`false`, `true`', 'boolean')
+      .split(/, (?!or )/);
+    return all.some((each) => each.includes(' or '))
+      ? all.join(', or ')
+      : new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(all);
+  }
+
+  /** Finds our interfaces in a type: in its alternatives, arguments, parameters and results. */
+  #interfacesIn(type: Type | undefined): Type[] {
+    const source = this.#source;
+    if (type === undefined) return [];
+    if (type.isUnionType() || type.isIntersectionType()) return type.getTypes().flatMap((each) => this.#interfacesIn(each));
+    if (source.interfaceOf(type) !== undefined) return [type];
+    const signature = source.signatureOf(type);
+    const parts =
+      signature === undefined
+        ? type.isTypeReference()
+          ? source.checker.getTypeArguments(type)
+          : []
+        : [...signature.getParameters().map((each) => source.typeOf(each)), source.checker.getReturnTypeOfSignature(signature)];
+    return parts.flatMap((each) => this.#interfacesIn(each));
+  }
+}
+
+/** The comment of `mix` covers its weights. */
+function weightRow(operation: string, schema: z.ZodType | undefined): Row {
+  const byDefault = `${code(inspect(schema?.safeParse(undefined).data))} if you give ${code('mix')}`;
+  return {
+    path: `mix.${operation}`,
+    type: demandOf(schema) ?? '',
+    byDefault,
+    meaning: `Weight of ${code(operation)}.`,
+    uses: [],
+  };
+}
+
+function plural(words: string): string {
+  const short = words.replaceAll(/(?<=function)( (of|that returns|and) \[.*?\))+/g, '');
+  return short.replaceAll(/(?<=^|, | or )(whole number|[a-z]+)(?<!s|anything)\b/g, '$1s');
+}
+
+/** `string & {}`, which lets editors suggest some texts and allows all. */
+function isOpenText(type: Type): boolean {
+  return type.isIntersectionType() && type.getTypes().some(({ flags }) => flags & TypeFlags.String);
+}
+
+export function optionTable(rows: readonly Row[]): string {
+  const cells = rows.map(({ path, type, byDefault, meaning }) => [code(path), type, byDefault, meaning]);
+  return rows.length === 0 ? '' : table(['option', 'type', 'default', 'meaning'], cells);
+}
