@@ -37,7 +37,7 @@ export const LOOKS: readonly Look[] = [
 
 /**
  * A change is huge if each of the first four rounds is beyond a factor of 1.5, in the same
- * direction. Of 4,420 recorded rounds of the same code (results/gate-validation, some beside a busy
+ * direction. Of 4,420 recorded rounds of the same code (by `gate --validate`, some beside a busy
  * neighbour), 12 were beyond it, in either direction. Even with seven times as many, 2 % in one
  * direction, four in a row have a probability of 1.6e-7, far below the level for a thousand
  * benchmarks.
