@@ -1,16 +1,30 @@
 // Installs the package into an empty TypeScript project and runs it on every Node version.
 
 import { execFile, execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { prepareTls } from './cli/cluster-access.ts';
+import { freePortRow } from './cli/testing/free-port-row.ts';
 import { BLOCKS, PROJECT, USE } from './cli/testing/users-project.ts';
 import { start } from './cli/testing/windtunnel.ts';
 import { gateSchema } from './harness/result/gate.ts';
+import { systemClock } from './runtime/clock.ts';
 import { nightly } from './runtime/testing/nightly.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
@@ -101,8 +115,37 @@ test('an install is small, has nothing that only some need, and npm finds no con
   const files = readdirSync(modules, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
   expect(bytes).toBeLessThan(100e6);
-  expect(readdirSync(modules).filter((name) => /^(testcontainers|node-linux-.*|pinned-node)$/.test(name))).toEqual([]);
+  expect(
+    readdirSync(modules).filter((name) => /^(testcontainers|node-linux-.*|pinned-node|@peculiar|reflect-metadata)$/.test(name)),
+  ).toEqual([]);
   expect(warnings).not.toMatch(/ERESOLVE|EBADENGINE|deprecated/);
+});
+
+/** Paths of the installed package's own files. */
+function shipped(pattern: string): string[] {
+  return globSync(pattern, { cwd: join(project, INSTALLED) }).filter((file) => !file.startsWith('node_modules'));
+}
+
+test('the package has no test, no test helper, no benchmark of peers and no packages of the examples', () => {
+  const files = shipped('**');
+  expect(files).toContain('dist/bench/raft.js');
+  const unwanted = /\.test(-d)?\.|\/(testing|testdata|node_modules)(\/|$)|bench\/(peers|agents)(\/|$)/;
+  expect(files.filter((file) => unwanted.test(file))).toEqual([]);
+});
+
+test('the package has every .proto and .css file of the sources', () => {
+  const sources = globSync('src/**/*.{proto,css}', { cwd: ROOT }).filter((file) => !/\/(testing|testdata)\//.test(file));
+  expect(sources).toContain('src/reference/rpc/query.proto');
+  expect(shipped('dist/**/*.{proto,css}').sort()).toEqual(sources.map((file) => `dist/${file}`).sort());
+});
+
+test('every relative link of the README, the docs and the examples works in the package', () => {
+  const links = shipped('{README.md,docs/**/*.md,examples/**/*.md}').flatMap((page) => {
+    const prose = readFileSync(join(project, INSTALLED, page), 'utf8').replaceAll(/^```[^]*?^```|`[^`\n]*`/gm, '');
+    return [...prose.matchAll(/\]\((?!\w+:)([^)#]+)/g)].map(([, path = '']) => ({ page, target: join(dirname(page), path) }));
+  });
+  expect(links.map(({ target }) => target)).toContain('docs/guides/faults.md');
+  expect(links.filter(({ target }) => !existsSync(join(project, INSTALLED, target)))).toEqual([]);
 });
 
 test('a strict project has the types of every subpath, their errors and options among them', () => {
@@ -131,7 +174,7 @@ test('an install from a git URL has the same files as the tarball, and runs', as
   execFileSync('git', ['init', '--quiet', '--bare', repository]);
   const ofRoot = (...words: string[]) =>
     execFileSync('git', ['--git-dir', repository, '--work-tree', ROOT, ...words], { cwd: ROOT });
-  ofRoot('add', '--all', '.', ':!results/*/*');
+  ofRoot('add', '--all', '.');
   ofRoot('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'all');
   const other = join(folder, 'other');
   mkdirSync(other);
@@ -207,6 +250,27 @@ test('what is missing is named, and how to get it', async () => {
     out: '',
     err: 'windtunnel: containers need the package testcontainers: npm install --save-dev testcontainers\n',
   });
+}, 120_000);
+
+test('cluster up --tls names the packages that make certificates, and needs none when they exist', async () => {
+  const data = join(folder, 'cluster');
+  const words = ['cluster', 'up', '--tls', '--nodes', '1', '--data', data, '--port', String(await freePortRow(2))];
+  expect(await windtunnel('24.15.0', ...words)).toEqual({
+    code: 1,
+    out: '',
+    err: 'windtunnel: making certificates needs the packages @peculiar/x509 and reflect-metadata: npm install --save-dev @peculiar/x509 reflect-metadata\n',
+  });
+  expect(existsSync(data)).toBe(false);
+
+  await prepareTls(data, systemClock);
+  const cluster = start(words, { program: join(project, INSTALLED, 'bin', 'windtunnel.js'), cwd: project });
+  try {
+    await cluster.printed(/Ctrl-C stops the cluster/);
+    expect(await windtunnel('24.15.0', 'query', '--data', data, 'select 42')).toMatchObject({ code: 0, err: '' });
+  } finally {
+    cluster.child.kill('SIGINT');
+    await cluster.ended;
+  }
 }, 120_000);
 
 test('the lock file carries no download addresses', () => {

@@ -1,0 +1,7 @@
+// Part of the script `build`: copies the files that the sources read, and that tsc leaves behind.
+import { cpSync, globSync } from 'node:fs';
+import { join } from 'node:path';
+
+for (const file of globSync('src/**/*.{proto,css}')) {
+  if (!/\/(testing|testdata)\//.test(file)) cpSync(file, join('dist', file));
+}
