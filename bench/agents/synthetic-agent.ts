@@ -21,6 +21,7 @@ import {
 } from '../../src/harness/generators/agents/agent-protocol.ts';
 import { EventBatchWriter } from '../../src/harness/generators/event-batch.ts';
 import type { FromGenerator, GeneratorData, ToGenerator } from '../../src/harness/generators/protocol.ts';
+import { onlyReads } from '../../src/harness/workloads/http/options.ts';
 
 const BATCH_EVERY_MS = 20;
 /** Limit for the duration of an operation. Any operation due longer ago has ended. */
@@ -129,7 +130,7 @@ class MadeUpGenerator {
     const { ratePerSecond } = executorOf(load).demand(load);
     const { workload } = load;
     assert(ratePerSecond !== undefined && workload.kind === 'http', 'only HTTP requests at a rate can be made up');
-    const operation = { kind: 'http', operation: workload.method, request: workload, iteration: 0, user: 0, load: name } as const;
+    const operation = { load: name, operation: workload.method, isRead: onlyReads(workload.method) };
     const next = madeUpOperations(ratePerSecond, this.#share, this.#seed);
     let due = next();
     const process = this.#share.index;

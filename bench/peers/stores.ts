@@ -15,7 +15,7 @@ import { launchEtcd } from '../../src/harness/systems/etcd/launch.ts';
 import { findProgram } from '../../src/harness/systems/members/find-program.ts';
 import { childrenOf } from '../../src/harness/systems/members/process-family.ts';
 import { launchProcesses } from '../../src/harness/systems/reference/as-processes.ts';
-import { connectTarget } from '../../src/harness/generators/connect.ts';
+import { connectDrivers } from '../../src/harness/generators/connect.ts';
 import { sleep, systemClock } from '../../src/runtime/clock.ts';
 import { Random } from '../../src/runtime/random.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
@@ -177,7 +177,7 @@ async function measure(
   );
   const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
   const random = new Random(1);
-  const target = await connectTarget({ endpoints, httpEndpoints: [], scenario, clock: systemClock, random });
+  const target = await connectDrivers({ endpoints, httpEndpoints: [], scenario, clock: systemClock, random });
   const times = new LatencyHistogram();
   const failures = new Map<string, number>();
   const lead = sleep(systemClock, LEAD_SECONDS * 1_000).then(() => watchCores(processes));

@@ -69,7 +69,7 @@ export interface Plan {
  *   page or the metrics cannot be served; RequestLogError if requests cannot be written
  */
 export async function measure(plan: Plan): Promise<number> {
-  const problems = plan.scenarios.flatMap(codeProblems);
+  const problems = (await Promise.all(plan.scenarios.map(codeProblems))).flat();
   if (problems.length > 0) throw new ScenarioError(problems);
   const traces = await readyForTraces(plan.traces);
   const ui = plan.uiPort === undefined ? undefined : await LiveUi.open(plan.uiPort);

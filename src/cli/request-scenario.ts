@@ -4,7 +4,7 @@ import { formatDuration, parseDuration } from '../runtime/duration.ts';
 import { freshSeed } from '../runtime/random.ts';
 import { EXIT } from '../runtime/exit-code.ts';
 import type { External, GrpcWorkload, HttpWorkload, Load, ThresholdInput } from '../harness/scenario/scenario.ts';
-import { checkMethods } from '../harness/scenario/discover.ts';
+import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
 import { flag, grouped, type Invocation, type OptionSpec, text, UsageError, wholeNumber } from './command.ts';
@@ -119,7 +119,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
   const file = text(invocation, 'write');
   const scenario = requestScenario(request, invocation, file);
   const valid = validateScenario(scenario, request.name);
-  await checkMethods(valid, request.name);
+  await checkFiles(valid, request.name);
   if (flag(invocation, 'dry-run')) {
     process.stdout.write(await manifestsOf(invocation, valid.totalDurationMs));
     return EXIT.passed;
@@ -278,7 +278,7 @@ const IDEAS = {
 /** Returns a module that defines the scenario, with comments on what users may want to change. */
 export function requestSource(scenario: PlainScenario, file: string): string {
   const { operationTimeout = DEFAULT_TIMEOUT } = scenario;
-  const workload = scenario.loads['requests']?.workload;
+  const workload = scenario.loads['requests']?.workload as Request['workload'];
   const endsEarly = scenario.thresholds?.['operations_failed'] === FAILURES;
   return scenarioSource(scenario, {
     file,
@@ -301,7 +301,7 @@ export function requestSource(scenario: PlainScenario, file: string): string {
       'loads.requests.vus': ['Users. Each sends its next request after the last answer.'],
       'loads.requests.preAllocatedVUs': ['Most requests at a time. One that finds no free user is counted and not sent.'],
       'loads.requests.gracefulStop': ['How long the last answers may take after the load has ended.'],
-      'loads.requests.workload.': IDEAS[workload?.kind === 'grpc' ? 'grpc' : 'http'],
+      'loads.requests.workload.': IDEAS[workload.kind],
       thresholds: ['What must hold, or the exit code is 99. Times are milliseconds, shares go from 0 to 1.'],
       ...(endsEarly && { 'thresholds.operations_failed[1]': ['Ends a run in which nothing succeeds.'] }),
     },

@@ -4,6 +4,7 @@ import { formatDuration } from '../runtime/duration.ts';
 import { listScenarios, loadScenarios } from '../harness/scenario/discover.ts';
 import { ScenarioError } from '../harness/options/options.ts';
 import { needsFaultControl, needsLinks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import { workloadKind } from '../harness/workloads/registry.ts';
 import { factsOf as systemFacts } from '../harness/systems/registry.ts';
 import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text.ts';
 
@@ -53,12 +54,11 @@ function factsOf(entry: Entry): { readonly columns: readonly [string, string, st
 /** Requirements beyond this program. */
 function needsOf({ faults, nemesis, system, loads }: ValidScenario): string[] {
   const all = [...faults, ...(nemesis?.mix ?? [])];
-  const readsProto = Object.values(loads).some(({ workload }) => workload.kind === 'grpc' && workload.proto !== undefined);
   return [
     ...systemFacts(system).needs,
     ...(all.some(needsLinks) ? ['links'] : []),
     ...(all.some(needsFaultControl) ? ['fault control'] : []),
-    ...(readsProto ? ['a .proto file'] : []),
+    ...new Set(Object.values(loads).flatMap(({ workload }) => workloadKind(workload.kind).needs?.(workload) ?? [])),
   ];
 }
 

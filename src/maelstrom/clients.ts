@@ -6,10 +6,9 @@ import type { Random } from '../runtime/random.ts';
 import { MISMATCH, type NewHistoryEvent } from '../harness/history/event.ts';
 import type { HistoryWriter } from '../harness/history/writer.ts';
 import { type OperationPlan, planOf } from '../harness/load/plan.ts';
-import type { ValidWorkload } from '../harness/scenario/valid-scenario.ts';
+import { type ValidWorkload, workloadKind } from '../harness/workloads/registry.ts';
 import type { Call } from '../harness/workloads/action.ts';
 import { registers } from '../harness/workloads/checked/registers.ts';
-import { workloadKind } from '../harness/workloads/registry.ts';
 import { type Body, ERRORS, errorOf } from './protocol.ts';
 import type { Router } from './router.ts';
 

@@ -62,7 +62,6 @@ const UNKNOWN_TO_IT = {
 
 /** autocannon only repeats one request over TCP and looks at the status. */
 function requestProblems(path: string, workload: { readonly kind: string }): string[] {
-  if (workload.kind !== 'http') return [];
   const given = new Map(Object.entries(workload));
   if (given.get('method') === 'HEAD') return [`${path}.method must not be 'HEAD': autocannon would wait for a body`];
   return Object.entries(UNKNOWN_TO_IT)

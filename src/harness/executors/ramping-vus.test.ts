@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import type { Invoke, LoadEvent } from '../workloads/operation.ts';
+import type { Invoke } from '../workloads/driver.ts';
+import type { LoadEvent } from '../workloads/operation.ts';
 import { userSteps } from './ramping-vus.ts';
 import { deafServer, fakeServer, rampingUsers, registerServer, scenarioOf } from '../load/testing/fake-server.ts';
 import { run } from '../load/testing/virtual-run.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Carried } from '../load/testing/fake-server.ts';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import type { Invoke } from '../workloads/operation.ts';
+import type { Invoke } from '../workloads/driver.ts';
 import { arrivals, fakeServer, scenarioOf, shared } from '../load/testing/fake-server.ts';
 import { run } from '../load/testing/virtual-run.ts';
 import { CUT_OFF } from '../load/virtual-users.ts';

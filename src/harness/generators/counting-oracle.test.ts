@@ -5,7 +5,6 @@ import { deserialize, serialize } from 'node:v8';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { NetworkRecorder } from '../statistics/network-recorder.ts';
-import type { PlannedOperation } from '../workloads/operation.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { HarnessMetrics } from '../metrics/harness-metrics.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
@@ -65,7 +64,7 @@ beforeAll(() => {
 
 function write(writer: EventBatchWriter, each: Operation): void {
   const { load, operation: method, scheduledMs, sentMs } = each;
-  const operation = { kind: 'http', load, operation: method, request: { method } } as PlannedOperation;
+  const operation = { load, operation: method, isRead: method === 'GET' };
   writer.scheduled(scheduledMs);
   writer.record({ type: 'invoke', process: 0, scheduledMs, atMs: sentMs, operation });
   writer.record({ ...each, type: each.outcome, process: 0, operation, value: undefined });

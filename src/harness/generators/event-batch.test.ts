@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { type LoadRecorder, runLoads } from '../load/run-loads.ts';
-import type { RequestLine } from '../workloads/request-span.ts';
+import type { Exchange, RequestLine, Step } from '../workloads/operation.ts';
 import type { Ended } from '../statistics/ended.ts';
-import type { Exchange, Invoke, Step } from '../workloads/operation.ts';
+import type { Invoke } from '../workloads/driver.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { arrivals, closedLoop, fakeServer, recorderOf, scenarioOf } from '../load/testing/fake-server.ts';
 import { EventBatchReader, EventBatchWriter } from './event-batch.ts';
@@ -87,7 +87,7 @@ test('five different messages of a kind are kept, and the others are counted wit
       ...times,
       type: 'fail',
       process: 0,
-      operation: { load, kind: 'function', operation: 'call', iteration: 0 },
+      operation: { load, operation: 'call' },
       value: undefined,
       code: 'Error',
       message,
@@ -122,7 +122,7 @@ test('what the trace of an operation is made of arrives as it was, each request 
       stepEnded: (event) => recorder.stepEnded(event),
     }),
   ];
-  const lineOf = (path: string): RequestLine => ({ protocol: 'http', method: 'GET', url: `http://127.0.0.1:80/${path}` });
+  const lineOf = (path: string): RequestLine => ({ method: 'GET', url: `http://127.0.0.1:80/${path}` });
   const [cart, order] = [lineOf('cart'), lineOf('order')];
   const end = (trace: number | undefined, line: RequestLine, more: Exchange = {}) =>
     writer.record({
@@ -131,7 +131,7 @@ test('what the trace of an operation is made of arrives as it was, each request 
       atMs: 9,
       type: 'ok',
       process: 0,
-      operation: { load: 'shop', kind: 'function', operation: 'call', iteration: 0 },
+      operation: { load: 'shop', operation: 'call' },
       value: undefined,
       code: undefined,
       trace,
@@ -167,7 +167,7 @@ test('with ever new names, codes and messages, listeners get them all, and nothi
   let remembered = 0;
   for (let at = 0; at < 3_000; at++) {
     const [name, code, message] = at % 2 === 0 ? [`op${at}`, `E${at}`, `no ${at}`] : ['buy', 'E1', `no ${at}`];
-    const operation = { load: 'a', kind: 'function', operation: name, iteration: 0 } as const;
+    const operation = { load: 'a', operation: name } as const;
     writer.record({ scheduledMs: 1, sentMs: 1, atMs: 2, type: 'fail', process: 0, operation, value: undefined, code, message });
     sent.push(`${name} ${code} ${message}`);
     if (at % 100 !== 99) continue;

@@ -3,9 +3,8 @@
 // and end.
 
 import { assert, known } from '../../runtime/assert.ts';
-import type { RequestLine } from '../workloads/request-span.ts';
+import type { EndEvent, Exchange, LoadEvent, PlannedOperation, RequestLine, Step } from '../workloads/operation.ts';
 import type { LoadRecorder } from '../load/run-loads.ts';
-import { type EndEvent, type Exchange, type LoadEvent, type PlannedOperation, type Step } from '../workloads/operation.ts';
 import { countedAs, type Ended } from '../statistics/ended.ts';
 import { MOST_MESSAGES } from '../statistics/failure-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';

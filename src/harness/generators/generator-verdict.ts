@@ -6,7 +6,7 @@ import type { LatencyHistogram } from '../result/histogram.ts';
 import type { GeneratorInstrument, Instrument } from '../result/schema.ts';
 import type { Measured } from '../statistics/ended.ts';
 import { defaultLimits, instrumentProblems, lagOf } from '../load/instrument.ts';
-import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { isFlow, type ValidScenario } from '../scenario/valid-scenario.ts';
 
 /** @param lag of all operations, in microseconds; several percentiles cannot be combined */
 export function instrumentOf(lag: LatencyHistogram, generators: readonly GeneratorInstrument[]): Instrument {
@@ -70,9 +70,7 @@ export function generatorProblems(
   names: readonly string[],
   wholeP99Ms = Number.POSITIVE_INFINITY,
 ): string[] {
-  const functions = Object.entries(scenario.loads).flatMap(([name, { workload }]) =>
-    workload.kind === 'function' ? [name] : [],
-  );
+  const functions = Object.entries(scenario.loads).flatMap(([name, { workload }]) => (isFlow(workload) ? [name] : []));
   return generators.flatMap((each, at) => {
     const who = known(names[at], 'every generator has a name');
     const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);

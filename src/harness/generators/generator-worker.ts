@@ -19,15 +19,16 @@ import { executorOf } from '../executors/registry.ts';
 import { runLoads } from '../load/run-loads.ts';
 import { HistorySink } from '../load/history-sink.ts';
 import { InstrumentProbe } from '../load/instrument.ts';
-import { isRead, type PlannedOperation, type Target } from '../workloads/operation.ts';
+import { isRead } from '../workloads/registry.ts';
+import type { PlannedOperation } from '../workloads/operation.ts';
 import { OperationIds } from '../load/operation-ids.ts';
 import type { WarmUp } from '../result/schema.ts';
 import { loadOwnKinds } from '../scenario/discover.ts';
 import { runsUserCode } from '../scenario/valid-scenario.ts';
 import type { Call } from '../workloads/action.ts';
-import { connectTarget, type ConnectOptions } from './connect.ts';
+import { connectDrivers, type ConnectOptions, type Drivers } from './connect.ts';
 import { EventBatchWriter } from './event-batch.ts';
-import type { FromGenerator, GeneratorData, TargetModule, ToGenerator } from './protocol.ts';
+import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
 import { warmUp } from './warm-up.ts';
 
 /** In short runs at 5,000 requests/s, the p99 was lower than with 100 ms. The cause is unknown. */
@@ -43,8 +44,8 @@ class GeneratorHost {
   readonly #data: GeneratorData;
   readonly #post: Post;
   readonly #random: Random;
-  readonly #connect: typeof connectTarget;
-  readonly #target: Target;
+  readonly #connect: typeof connectDrivers;
+  readonly #drivers: Drivers;
   readonly #history: HistorySink;
   readonly #tracing: Tracing | undefined;
   readonly #metrics: DistributedMetrics;
@@ -62,8 +63,8 @@ class GeneratorHost {
     data: GeneratorData,
     post: Post,
     random: Random,
-    connect: typeof connectTarget,
-    target: Target,
+    connect: typeof connectDrivers,
+    drivers: Drivers,
     history: HistorySink,
     metrics: DistributedMetrics,
     tracing: Tracing | undefined,
@@ -73,7 +74,7 @@ class GeneratorHost {
     this.#post = post;
     this.#random = random;
     this.#connect = connect;
-    this.#target = target;
+    this.#drivers = drivers;
     this.#history = history;
     this.#tracing = tracing;
     this.#metrics = metrics;
@@ -81,13 +82,13 @@ class GeneratorHost {
   }
 
   static async connect(data: GeneratorData, post: Post): Promise<GeneratorHost> {
-    const { scenario, addresses, seed, share, target, folder, historyPart } = data;
+    const { scenario, addresses, seed, share, drivers, folder, historyPart } = data;
     await loadOwnKinds(scenario);
     const random = new Random(seed);
     // With a shared stream, the retries of all generators would run in lockstep.
     const clientRandom = random.fork(share.of === 1 ? 'client' : `client/${share.index}`);
     const functionRandom = random.fork('client');
-    const connect = target === undefined ? connectTarget : await importTarget(target);
+    const connect = drivers === undefined ? connectDrivers : await importDrivers(drivers);
     const tracing =
       data.tracing && (await Tracing.start({ ...data.tracing, resource: generatorResource(data.tracing.resource, share.index) }));
     const tracer = tracing?.tracer;
@@ -144,7 +145,7 @@ class GeneratorHost {
   async #run(originMs: number): Promise<void> {
     this.#originMs = originMs;
     const { share, tracing } = this.#data;
-    const scenario = { ...this.#data.scenario, loads: this.#target.loads ?? this.#data.scenario.loads };
+    const scenario = { ...this.#data.scenario, loads: this.#drivers.loads ?? this.#data.scenario.loads };
     const probe = new InstrumentProbe(systemClock);
     this.#probe = probe;
     const warmupEndsMs = originMs + scenario.warmupMs - systemClock.now();
@@ -156,10 +157,8 @@ class GeneratorHost {
       setAlarm: this.#alarms?.set,
       random: this.#random,
       recorder: this.#writer,
-      invoke: this.#target.invoke,
-      send: this.#target.send,
-      answerOfPausing: this.#target.answerOfPausing,
-      saturate: this.#target.saturate,
+      invoke: this.#drivers.invoke,
+      drivers: this.#drivers.byLoad,
       ids: tracing && new OperationIds(tracing.seed, tracing.sample),
       sink: this.#history.record,
       signal: this.#stop.signal,
@@ -190,7 +189,7 @@ class GeneratorHost {
       const answer = await this.#history.final(
         operation,
         () => this.#elapsedMs(),
-        () => this.#target.invoke(operation, signal, Math.max(1, deadlineMs - systemClock.now())),
+        () => this.#drivers.invoke(operation, signal, Math.max(1, deadlineMs - systemClock.now())),
       );
       if (answer.outcome === 'ok' && (isRead(operation) || answer.value === null)) return undefined;
       if (answer.outcome !== 'ok' && systemClock.now() + READ_AGAIN_AFTER_MS >= deadlineMs) return answer.code;
@@ -200,7 +199,7 @@ class GeneratorHost {
 
   async #close(): Promise<void> {
     await this.#history.close();
-    await this.#target.close();
+    await this.#drivers.close();
     await this.#alarms?.close();
     await this.#tracing?.close(TRACES_TIMEOUT_MS);
     this.#cancelBatch();
@@ -255,8 +254,8 @@ function generatorMetrics(tracing: Tracing | undefined): DistributedMetrics {
   return metrics;
 }
 
-async function importTarget({ module, export: name }: TargetModule) {
-  const exports = (await import(module)) as Record<string, (options: ConnectOptions) => Promise<Target>>;
+async function importDrivers({ module, export: name }: DriversModule) {
+  const exports = (await import(module)) as Record<string, (options: ConnectOptions) => Promise<Drivers>>;
   return known(exports[name], `${module} exports ${name}`);
 }
 

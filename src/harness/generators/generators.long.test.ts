@@ -61,7 +61,7 @@ async function generate(
     folder,
     seed: 5,
     clock: systemClock,
-    target: { module: TARGETS, export: target },
+    drivers: { module: TARGETS, export: target },
     ...rest,
   });
   const phases = new PhaseTracker(scenario);
@@ -314,8 +314,8 @@ test.each([
 test('what counts the seconds may throw: the run is over', async () => {
   const scenario = scenarioOf({ a: arrivals(10, '10m') });
   const addresses = { endpoints: [], httpEndpoints: [] };
-  const target = { module: TARGETS, export: 'constantDelay' };
-  started = await Generators.start({ scenario, addresses, folder, seed: 1, clock: systemClock, target });
+  const drivers = { module: TARGETS, export: 'constantDelay' };
+  started = await Generators.start({ scenario, addresses, folder, seed: 1, clock: systemClock, drivers });
   const onSecond = () => {
     throw new Error('a bug in a threshold');
   };

@@ -16,7 +16,7 @@ import type { Ended } from '../statistics/ended.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import type { GeneratorInstrument, Second, WarmUp } from '../result/schema.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { TargetAddresses } from './connect.ts';
+import type { RunAddresses } from './connect.ts';
 import { receivedSpans } from '../traces/received-span.ts';
 import type { SpanSource } from '../traces/span-sources.ts';
 import { EventBatchReader } from './event-batch.ts';
@@ -25,12 +25,12 @@ import { shipmentOf } from './agents/agent-files.ts';
 import { Generator } from './generator.ts';
 import { generatorThread } from './generator-thread.ts';
 import { GeneratorWatch } from './generator-watch.ts';
-import type { GeneratorBatch, GeneratorTracing, TargetModule } from './protocol.ts';
+import type { GeneratorBatch, GeneratorTracing, DriversModule } from './protocol.ts';
 import { joinWarmUps } from './warm-up.ts';
 
 export interface GeneratorsOptions {
   readonly scenario: ValidScenario;
-  readonly addresses: TargetAddresses;
+  readonly addresses: RunAddresses;
   /** Folder for the histories. */
   readonly folder: string;
   readonly seed: number;
@@ -41,7 +41,7 @@ export interface GeneratorsOptions {
   /** Each runs as many generators as the scenario says. Default: threads of this process. */
   readonly agents?: readonly Agent[] | undefined;
   /** Replaces the system at `addresses` in tests. */
-  readonly target?: TargetModule;
+  readonly drivers?: DriversModule;
   /** Time for a generator to connect. Default 90 s, as the system may take 30 s to become ready. */
   readonly startLimitMs?: number;
   /** Silence after which a generator counts as stuck. Default 30 s, to spare slow ones. */
@@ -100,7 +100,7 @@ export class Generators {
       folder,
       seed,
       clock,
-      target,
+      drivers,
       tracing,
       agents = [],
       startLimitMs = 90_000,
@@ -115,7 +115,7 @@ export class Generators {
       const number = of === 1 ? 'the generator' : `generator ${index + 1}`;
       const historyPart = of === 1 ? '' : `.g${index + 1}`;
       const own = tracing && { ...tracing, seed: cryptoIds.traceId() };
-      const data = { scenario, addresses, seed, share: { index, of }, folder, historyPart, target, tracing: own };
+      const data = { scenario, addresses, seed, share: { index, of }, folder, historyPart, drivers, tracing: own };
       return new Generator({
         name: agent === undefined ? number : `${number} (${agent.name})`,
         wire: agent === undefined ? generatorThread(data) : agent.generator(index, data, folder),

@@ -9,11 +9,11 @@ import type { Share } from '../executors/share.ts';
 import type { ThreadLoad } from '../load/instrument.ts';
 import type { WarmUp } from '../result/schema.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { TargetAddresses } from './connect.ts';
+import type { RunAddresses } from './connect.ts';
 import type { EventBatch } from './event-batch.ts';
 
-/** A module for tests, with an export that connects like `connectTarget`. */
-export interface TargetModule {
+/** A module for tests, with an export that connects like `connectDrivers`. */
+export interface DriversModule {
   /** URL of the module. */
   readonly module: string;
   readonly export: string;
@@ -21,13 +21,13 @@ export interface TargetModule {
 
 export interface GeneratorData {
   readonly scenario: ValidScenario;
-  readonly addresses: TargetAddresses;
+  readonly addresses: RunAddresses;
   readonly seed: number;
   readonly share: Share;
   /** Folder for the histories, and a part of their names. */
   readonly folder: string;
   readonly historyPart: string;
-  readonly target: TargetModule | undefined;
+  readonly drivers: DriversModule | undefined;
   /** Undefined: nothing is traced. */
   readonly tracing: GeneratorTracing | undefined;
 }

@@ -4,7 +4,7 @@ import { sleep } from '../../runtime/clock.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { runLoads } from '../load/run-loads.ts';
 import { defaultLimits } from '../load/instrument.ts';
-import type { Invoke } from '../workloads/operation.ts';
+import type { Invoke } from '../workloads/driver.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { type MeasuredStep, StepRecorder } from '../statistics/step-recorder.ts';
 import { ramp, scenarioOf } from '../load/testing/fake-server.ts';

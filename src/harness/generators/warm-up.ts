@@ -14,7 +14,7 @@ import type { Share } from '../executors/share.ts';
 import type { WarmUp } from '../result/schema.ts';
 import { validateScenario } from '../scenario/validate.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { connectTarget, TargetAddresses } from './connect.ts';
+import type { connectDrivers, RunAddresses } from './connect.ts';
 import { isFalling, WindowedMedian } from './settling.ts';
 
 /** Suffix of the tables and keys, so that the load finds none of them. */
@@ -44,10 +44,10 @@ function loadsFor(durationMs: number): ValidScenario['loads'] {
 
 export interface WarmUpOptions {
   readonly scenario: ValidScenario;
-  readonly addresses: TargetAddresses;
+  readonly addresses: RunAddresses;
   readonly share: Share;
   readonly random: Random;
-  readonly connect: typeof connectTarget;
+  readonly connect: typeof connectDrivers;
   /** The tracer of the load, because tracing must be compiled too, here and in the nodes. */
   readonly tracer: Tracer | undefined;
   readonly signal: AbortSignal;
@@ -60,7 +60,7 @@ export interface WarmUpOptions {
 export async function warmUp({ scenario, addresses, share, random, connect, tracer, signal }: WarmUpOptions): Promise<WarmUp> {
   const before = { ...scenario, loads: loadsFor(scenario.warmupLimitMs) };
   const namespace = `${addresses.namespace ?? ''}${WARM_UP_NAMESPACE}`;
-  const target = await connect({ ...addresses, namespace, scenario: before, clock: systemClock, random, tracer });
+  const drivers = await connect({ ...addresses, namespace, scenario: before, clock: systemClock, random, tracer });
   const settled = new AbortController();
   const medians: number[] = [];
   const counts = { ended: 0, failed: 0 };
@@ -83,7 +83,7 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
         scheduled() {},
         dropped() {},
       },
-      invoke: target.invoke,
+      invoke: drivers.invoke,
       // None of these traces is sampled, and nobody asks for their spans.
       ids: tracer && new OperationIds(cryptoIds.traceId(), 0),
       signal: AbortSignal.any([signal, settled.signal]),
@@ -97,7 +97,7 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
       ...(firstP50Ms !== undefined && lastP50Ms !== undefined && { firstP50Ms, lastP50Ms }),
     };
   } finally {
-    await target.close();
+    await drivers.close();
   }
 }
 

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { operationSpans, type OperationSurroundings, type TracedOperation } from './operation-spans.ts';
+import { grpc } from '../workloads/grpc/grpc.ts';
+import { http } from '../workloads/http/http.ts';
 import { requestSpanIdOf, rootSpanIdOf } from './operation-ids.ts';
 
 const TRACE = '0123456789abcdef00112233445566ff';
@@ -11,7 +13,6 @@ const surroundings: OperationSurroundings = {
   startedWallMs: STARTED_MS,
   phase: 'fault',
   faults: [],
-  isRequest: false,
 };
 
 const operation: TracedOperation = {
@@ -65,10 +66,10 @@ test('think time is no latency, but what was done before it is a part of the tra
 });
 
 test('an operation that is one HTTP request has it below, with the wait for a connection', () => {
-  const line = { protocol: 'http', method: 'GET', url: 'https://shop.example/cart?user=7' } as const;
+  const line = { method: 'GET', url: 'https://shop.example/cart?user=7' } as const;
   const exchange = { waitMs: 3, line, status: 503, resent: 1, loopMs: 0.5 };
   const failed: TracedOperation = { ...operation, operation: 'GET', outcome: 'info', code: 'HTTP_503', exchange };
-  const [root, request, wait] = operationSpans(TRACE, failed, { ...surroundings, isRequest: true });
+  const [root, request, wait] = operationSpans(TRACE, failed, { ...surroundings, requestSpan: http.requestSpan });
   expect(root).toMatchObject({ name: 'GET orders', error: 'HTTP_503' });
   expect(request).toMatchObject({
     name: 'GET',
@@ -95,9 +96,9 @@ test('an operation that is one HTTP request has it below, with the wait for a co
 });
 
 test('one that is a gRPC call has that; one that was given up has a request of which nothing is known', () => {
-  const line = { protocol: 'grpc', method: 'shop.Cart/Add', url: '[::1]:7401' } as const;
+  const line = { method: 'shop.Cart/Add', url: '[::1]:7401' } as const;
   const of = (exchange: TracedOperation['exchange'], outcome: TracedOperation['outcome'] = 'ok') =>
-    operationSpans(TRACE, { ...operation, exchange, outcome }, { ...surroundings, isRequest: true })[1];
+    operationSpans(TRACE, { ...operation, exchange, outcome }, { ...surroundings, requestSpan: grpc.requestSpan })[1];
   expect(of({ line })).toMatchObject({
     name: 'shop.Cart/Add',
     attributes: {

@@ -1,12 +1,11 @@
 // Makes the spans that the harness knows itself: the operation, and its request if it consists of
 // one. Others are measured where they happen.
 
-import { type EndedRequest, drawRequest } from '../workloads/request-span.ts';
+import { drawRequest, type RequestSpan } from '../workloads/request-span.ts';
 import type { Span, SpanEvent } from '../../telemetry/span.ts';
 import { Drawing } from '../../telemetry/tracer.ts';
 import type { Phase } from '../result/schema.ts';
 import type { Ended } from '../statistics/ended.ts';
-import type { Exchange } from '../workloads/operation.ts';
 import { requestSpanIdOf, rootSpanIdOf } from './operation-ids.ts';
 
 export interface MetFault {
@@ -25,8 +24,8 @@ export interface OperationSurroundings {
   readonly phase: Phase;
   /** Faults that began before the operation ended, in order. */
   readonly faults: readonly MetFault[];
-  /** Whether the operation is a single request to the system. */
-  readonly isRequest: boolean;
+  /** Only if the operation is a single request to the system. */
+  readonly requestSpan?: RequestSpan | undefined;
 }
 
 export type TracedOperation = Pick<
@@ -40,7 +39,7 @@ export function operationSpans(
   surroundings: OperationSurroundings,
 ): readonly Span[] {
   const { load, operation: name, outcome, code, scheduledMs, sentMs, atMs, pausedMs = 0, exchange } = operation;
-  const { run, scenario, startedWallMs, phase, faults, isRequest } = surroundings;
+  const { run, scenario, startedWallMs, phase, faults, requestSpan } = surroundings;
   const fromMs = scheduledMs - pausedMs;
   const met = faults.filter(({ startMs, endMs = Infinity }) => startMs < atMs && endMs > fromMs);
   const error = outcome === 'ok' ? undefined : (code ?? 'unknown');
@@ -63,9 +62,9 @@ export function operationSpans(
     error,
   });
   // A failure without an exchange was never sent.
-  if (isRequest && (exchange !== undefined || outcome === 'info')) {
+  if (requestSpan !== undefined && (exchange !== undefined || outcome === 'info')) {
     const [startMs, endMs] = [startedWallMs + sentMs - (exchange?.waitMs ?? 0), startedWallMs + atMs];
-    drawRequest(drawing, root, requestSpanIdOf(traceId), endedRequest(exchange, startMs, endMs, error));
+    drawRequest(drawing, root, requestSpan, { spanId: requestSpanIdOf(traceId), startMs, endMs, error, exchange });
   }
   return drawing.spans;
 }
@@ -78,15 +77,4 @@ function eventsOf({ kind, target, startMs, endMs }: MetFault, fromMs: number, to
   ]
     .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
     .map(({ name, atMs }) => ({ name, timeMs: startedWallMs + atMs, attributes }));
-}
-
-/** In milliseconds since the Unix epoch. @param exchange undefined if the request was given up */
-export function endedRequest(
-  exchange: Exchange | undefined,
-  startMs: number,
-  endMs: number,
-  error: string | undefined,
-): EndedRequest {
-  const { line, waitMs = 0, status, resent = 0, loopMs } = exchange ?? {};
-  return { line, startMs, endMs, waitMs, status, resent, loopMs, error };
 }

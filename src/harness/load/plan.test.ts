@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
-import type { ValidWorkload } from '../scenario/valid-scenario.ts';
+import type { ValidWorkload } from '../workloads/registry.ts';
 import { Zipfian } from '../workloads/checked/zipfian.ts';
 import type { Answer, PlannedOperation } from '../workloads/operation.ts';
+import type { SqlAction } from '../workloads/sql/sql.ts';
 import type { Carried } from './testing/fake-server.ts';
 import { planOf } from './plan.ts';
 
@@ -139,7 +140,7 @@ test('sql statements come by their weights, with fresh parameters', () => {
     { name: 'add', sql: 'insert', params: [{ unique: true as const }], weight: 1 },
   ];
   const plan = planOf('a', { kind: 'sql', setup: [], statements }, new Random(1), ALONE);
-  const operations = Array.from({ length: 1_000 }, () => plan.next()).filter((operation) => operation.kind === 'sql');
+  const operations = Array.from({ length: 1_000 }, () => plan.next() as PlannedOperation & SqlAction);
   const [looks, adds] = ['look', 'add'].map((name) => operations.filter(({ operation }) => operation === name));
   expect((looks?.length ?? 0) / 1_000).toBeCloseTo(0.75, 1);
   expect(new Set(looks?.map(({ params }) => params[0]))).toEqual(new Set([5, 6, 7]));

@@ -4,8 +4,9 @@
 import { assert } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
 import { type Share, WHOLE } from '../executors/share.ts';
-import type { ValidWorkload } from '../scenario/valid-scenario.ts';
-import { workloadKind } from '../workloads/registry.ts';
+import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
+import type { Action } from '../workloads/action.ts';
+import type { Plan } from '../workloads/workload-kind.ts';
 import type { Answer, PlannedOperation } from '../workloads/operation.ts';
 
 export interface OperationPlan {
@@ -35,7 +36,7 @@ export function planOf(
 ): OperationPlan {
   assert(unique.index >= 0 && unique.index < unique.of, `plan ${unique.index} of ${unique.of}`);
   let taken = 0;
-  const plan = workloadKind(workload.kind).plan(workload, {
+  const plan: Plan<Action> = workloadKind(workload.kind).plan(workload, {
     random,
     freshValue: () => taken++ * unique.of + unique.index + 1,
     ownKey: (at) => at * unique.of + unique.index,

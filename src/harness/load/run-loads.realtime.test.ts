@@ -5,7 +5,8 @@ import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { runLoads } from './run-loads.ts';
-import type { EndEvent, Invoke } from '../workloads/operation.ts';
+import type { EndEvent } from '../workloads/operation.ts';
+import type { Invoke } from '../workloads/driver.ts';
 import { arrivals, closedLoop, fakeServer, recorderOf, scenarioOf } from './testing/fake-server.ts';
 
 async function run(scenario: ValidScenario, invoke: Invoke) {

@@ -4,7 +4,7 @@ import { sleep } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { runLoads } from './run-loads.ts';
-import type { Invoke } from '../workloads/operation.ts';
+import type { Driver, Invoke } from '../workloads/driver.ts';
 import { arrivals, closedLoop, deafServer, fakeServer, recorderOf, registerServer, scenarioOf } from './testing/fake-server.ts';
 import { run } from './testing/virtual-run.ts';
 import type { Outcome } from './testing/virtual-run.ts';
@@ -276,9 +276,16 @@ describe('think time', () => {
 
   test('that outlasts the load is no failure', async () => {
     const clock = new VirtualClock();
-    const outcome = await run(clock, scenarioOf({ a: closedLoop(2, '1s', { gracefulStop: '1s' }) }), thinking(clock, 10_000), {
+    const invoke = thinking(clock, 10_000);
+    const endedMs: number[] = [];
+    const driver: Driver = {
+      invoke,
       answerOfPausing: () => ({ outcome: 'ok', pausedMs: clock.now() - 20 }),
-    });
+      loadEnded: () => void endedMs.push(clock.now()),
+    };
+    const scenario = scenarioOf({ a: closedLoop(2, '1s', { gracefulStop: '1s' }) });
+    const outcome = await run(clock, scenario, invoke, { drivers: new Map([['a', driver]]) });
+    expect(endedMs).toEqual([2_000]);
     expect(outcome.ends).toMatchObject([{ type: 'ok' }, { type: 'ok' }]);
     for (const { atMs, scheduledMs } of outcome.ends) expect(atMs - scheduledMs).toBeCloseTo(20, 3);
   });

@@ -8,7 +8,8 @@ import type { Random } from '../../runtime/random.ts';
 import { type Share, WHOLE } from '../executors/share.ts';
 import type { Second } from '../result/schema.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { Invoke, LoadEvent, PlannedOperation, Saturate, Send, Target } from '../workloads/operation.ts';
+import type { Invoke, Driver } from '../workloads/driver.ts';
+import type { LoadEvent, PlannedOperation } from '../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import { RunningLoad } from './running-load.ts';
@@ -28,10 +29,9 @@ export interface RunLoadsOptions {
   readonly originMs?: number;
   /** Only its seed matters, not how many numbers were drawn before. */
   readonly random: Random;
+  /** Carries out the operations of loads that are not in `drivers`. */
   readonly invoke: Invoke;
-  readonly send?: Send | undefined;
-  readonly answerOfPausing?: Target['answerOfPausing'];
-  readonly saturate?: Saturate | undefined;
+  readonly drivers?: ReadonlyMap<string, Driver> | undefined;
   readonly ids?: OperationIds | undefined;
   readonly recorder: LoadRecorder;
   /** Part of every load that this generator issues; see `shareOfLoad`. Default: all. */
@@ -105,7 +105,7 @@ class LoadRun {
   }
 
   #createContext(): RunContext {
-    const { recorder, sink, invoke, send, saturate, ids, random } = this.#options;
+    const { recorder, sink, invoke, drivers, ids, random } = this.#options;
     return {
       clock: this.#clock,
       originMs: this.#originMs,
@@ -113,10 +113,7 @@ class LoadRun {
       random,
       setAlarm: this.#options.setAlarm ?? timersOf(this.#clock),
       nextProcess: () => this.#processes++ * this.#share.of + this.#share.index,
-      invoke,
-      send,
-      answerOfPausing: this.#options.answerOfPausing,
-      saturate,
+      driverOf: (load) => drivers?.get(load) ?? { invoke },
       ids,
       emit: (event) => {
         if (this.#failure !== undefined) return;

@@ -9,7 +9,9 @@ import type { Engine, Executor } from '../executors/executor.ts';
 import { executorOf } from '../executors/registry.ts';
 import type { Share } from '../executors/share.ts';
 import type { ValidLoad } from '../scenario/valid-scenario.ts';
-import type { PlannedOperation, Saturate } from '../workloads/operation.ts';
+import type { PlannedOperation } from '../workloads/operation.ts';
+import type { Driver } from '../workloads/driver.ts';
+import { workloadKind } from '../workloads/registry.ts';
 import { type VirtualUser, VirtualUsers } from './virtual-users.ts';
 import type { UserContext } from './virtual-users.ts';
 import { planOf } from './plan.ts';
@@ -32,7 +34,7 @@ export interface RunContext extends UserContext {
   readonly originMs: number;
   readonly random: Random;
   readonly setAlarm: SetAlarm;
-  readonly saturate: Saturate | undefined;
+  driverOf(load: string): Driver;
   scheduled(atMs: number): void;
   dropped(load: string, atMs: number): void;
 }
@@ -44,6 +46,7 @@ export class RunningLoad {
   readonly #share: Share;
   readonly #context: RunContext;
   readonly #onEnded: () => void;
+  readonly #driver: Driver;
   readonly #plan: OperationPlan;
   readonly #users: VirtualUsers;
   readonly #executor: Executor;
@@ -63,7 +66,9 @@ export class RunningLoad {
     setMaxListeners(0, this.#abort.signal);
     const stream = share.of === 1 ? name : `${name}/${share.index}`;
     this.#plan = planOf(name, load.workload, context.random.fork(`operations/${stream}`), unique, share);
-    this.#users = new VirtualUsers(context, this.#plan, this.#abort.signal, (user) => {
+    this.#driver = context.driverOf(name);
+    const isRequest = workloadKind(load.workload.kind).requestSpan !== undefined;
+    this.#users = new VirtualUsers(context, { plan: this.#plan, driver: this.#driver, isRequest }, this.#abort.signal, (user) => {
       if (this.#state === 'running') this.#executor.freed(user);
       else this.#maybeEnd();
     });
@@ -94,10 +99,10 @@ export class RunningLoad {
   }
 
   #startEngine(begin: Parameters<Engine>[0]): Promise<void> {
-    const saturate = known(this.#context.saturate, `the target has no engine for the load ${this.#name}`);
+    const saturate = known(this.#driver.saturate, `the driver of the load ${this.#name} has an engine`);
     // All users of an executor come from `users`.
     const next = () => (begin() as VirtualUser | undefined)?.onAnswer;
-    return saturate(this.#name, this.#load, next, this.#abort.signal);
+    return saturate(this.#load, next, this.#abort.signal);
   }
 
   get ended(): boolean {
@@ -148,6 +153,7 @@ export class RunningLoad {
     this.#cancelGrace();
     // Nobody waits any more for operations that were cut off.
     if (this.#users.cutOffs > 0) this.#abort.abort(new Error(`load '${this.#name}': the graceful stop is over`));
+    this.#driver.loadEnded?.();
     this.#onEnded();
   }
 }

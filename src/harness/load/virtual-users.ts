@@ -4,9 +4,9 @@ import { assert, known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { withContext } from '../../telemetry/current-context.ts';
 import type { User, Users } from '../executors/executor.ts';
-import { isRefusal } from '../workloads/operation.ts';
+import { type Answer, isRefusal, type LoadEvent, type PlannedOperation, type Step } from '../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
-import type { Answer, Caller, Invoke, LoadEvent, PlannedOperation, Send, Step, Target } from '../workloads/operation.ts';
+import type { Caller, Driver } from '../workloads/driver.ts';
 import { cut, cutIfAny } from '../result/text-limits.ts';
 import type { OperationPlan } from './plan.ts';
 
@@ -14,12 +14,17 @@ export interface UserContext {
   /** Milliseconds from the start of the scenario. */
   elapsedMs(): number;
   nextProcess(): number;
-  readonly invoke: Invoke;
-  readonly send?: Send | undefined;
-  readonly answerOfPausing?: Target['answerOfPausing'];
   readonly ids?: OperationIds | undefined;
   /** Must not throw. */
   emit(event: LoadEvent): void;
+}
+
+/** What the users of a load do. */
+interface Work {
+  readonly plan: OperationPlan;
+  readonly driver: Driver;
+  /** Whether an operation is a single request to the system. */
+  readonly isRequest: boolean;
 }
 
 /** Code of an operation that was still under way after its graceful stop. */
@@ -32,6 +37,8 @@ export const CUT_OFF = 'cut-off';
 export class VirtualUsers implements Users {
   readonly #context: UserContext;
   readonly #plan: OperationPlan;
+  readonly #driver: Driver;
+  readonly #isRequest: boolean;
   readonly #signal: AbortSignal;
   readonly #onFree: (user: VirtualUser) => void;
   readonly #users: VirtualUser[] = [];
@@ -39,9 +46,11 @@ export class VirtualUsers implements Users {
   #cutOffs = 0;
 
   /** @param onFree called after a user's operation, never inside `begin`, and not after `cutOff` */
-  constructor(context: UserContext, plan: OperationPlan, signal: AbortSignal, onFree: (user: VirtualUser) => void) {
+  constructor(context: UserContext, { plan, driver, isRequest }: Work, signal: AbortSignal, onFree: (user: VirtualUser) => void) {
     this.#context = context;
     this.#plan = plan;
+    this.#driver = driver;
+    this.#isRequest = isRequest;
     this.#signal = signal;
     this.#onFree = onFree;
   }
@@ -88,19 +97,19 @@ export class VirtualUsers implements Users {
   }
 
   #carryOut(operation: PlannedOperation, user: VirtualUser): void {
-    const { send, invoke, ids } = this.#context;
+    const { ids } = this.#context;
+    const driver = this.#driver;
     const { trace } = user;
-    if (operation.kind === 'http' && send !== undefined) {
+    if (driver.send !== undefined) {
       user.traceparent = trace === undefined ? undefined : ids?.traceparentOf(trace);
-      send(operation, user);
+      driver.send(operation, user);
       return;
     }
     let answer: Promise<Answer>;
     try {
-      const call = () => invoke(operation, this.#signal);
+      const call = () => driver.invoke(operation, this.#signal);
       // A request passes its own span on. Otherwise, each call makes one below the operation's.
-      const isRequest = operation.kind === 'http' || operation.kind === 'grpc';
-      answer = trace === undefined || ids === undefined ? call() : withContext(ids.contextOf(trace, isRequest), call);
+      answer = trace === undefined || ids === undefined ? call() : withContext(ids.contextOf(trace, this.#isRequest), call);
     } catch (error) {
       answer = Promise.reject(error);
     }
@@ -122,7 +131,7 @@ export class VirtualUsers implements Users {
 
   #cutOff(user: VirtualUser): void {
     const operation = known(user.operation, 'only an operation is cut off');
-    this.#record(user, this.#context.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF });
+    this.#record(user, this.#driver.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF });
     this.#cutOffs++;
   }
 

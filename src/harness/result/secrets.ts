@@ -18,9 +18,10 @@ const ignore: OnSecret = () => {};
  * Hides the values that a scenario sends: queries, headers, bodies, messages and parameters. Hiding
  * twice changes nothing more, so results of any version can be compared after it.
  * @param configuration plain JSON
+ * @param sent names of further options whose values are sent
  */
-export function withoutSecrets<T>(configuration: T): T {
-  return mapTexts(shownConfiguration(configuration, ignore), (text) => hideSecrets(text)) as T;
+export function withoutSecrets<T>(configuration: T, sent: readonly string[] = []): T {
+  return mapTexts(shownConfiguration(configuration, ignore, sent), (text) => hideSecrets(text)) as T;
 }
 
 /**
@@ -28,26 +29,26 @@ export function withoutSecrets<T>(configuration: T): T {
  * server repeats them.
  * @param variables names of the environment variables that the scenario reads
  */
-export function rememberSecretsOf(configuration: unknown, variables: readonly string[] = []): void {
+export function rememberSecretsOf(configuration: unknown, variables: readonly string[] = [], sent: readonly string[] = []): void {
   const found = secretsOfEnvironment(process.env, variables);
-  shownConfiguration(JSON.parse(JSON.stringify(configuration)), (secret) => found.push(secret));
+  shownConfiguration(JSON.parse(JSON.stringify(configuration)), (secret) => found.push(secret), sent);
   rememberSecrets(found);
 }
 
-function shownConfiguration(value: unknown, onSecret: OnSecret, name = ''): unknown {
+function shownConfiguration(value: unknown, onSecret: OnSecret, sent: readonly string[], name = ''): unknown {
   if (name === 'body' && typeof value === 'string') return shownBody(value, onSecret);
-  if (['body', 'request', 'params', 'env'].includes(name)) return shownData(value, onSecret);
+  if (['body', 'request', 'params', 'env', ...sent].includes(name)) return shownData(value, onSecret);
   if (typeof value === 'string') return name === 'url' || /^[a-z\d+.-]+:\/\//i.test(value) ? shownUrl(value, onSecret) : value;
-  if (Array.isArray(value)) return value.map((each) => shownConfiguration(each, onSecret));
+  if (Array.isArray(value)) return value.map((each) => shownConfiguration(each, onSecret, sent));
   if (typeof value !== 'object' || value === null) return value;
   const shownEntry = (key: string, each: unknown): unknown => {
     // Users name loads, services and checks as they like, 'request' included.
-    if (['loads', 'services', 'checks'].includes(name)) return shownConfiguration(each, onSecret);
-    if (typeof each !== 'string') return shownConfiguration(each, onSecret, key);
+    if (['loads', 'services', 'checks'].includes(name)) return shownConfiguration(each, onSecret, sent);
+    if (typeof each !== 'string') return shownConfiguration(each, onSecret, sent, key);
     if (name === 'headers' || name === 'metadata') return shownHeader(key, each, onSecret);
     // Options of the user's own kinds.
     if (/(password|secret|token|api_?key)$/i.test(key)) return shownData(each, onSecret, key);
-    return shownConfiguration(each, onSecret, key);
+    return shownConfiguration(each, onSecret, sent, key);
   };
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, shownEntry(key, each)]));
 }

@@ -1,5 +1,6 @@
 // Collects the traces of one scenario while it runs, and exports them to the user's destination.
 
+import { known } from '../../runtime/assert.ts';
 import { basename } from 'node:path';
 import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
@@ -16,7 +17,8 @@ import type { OperationTrace } from '../generators/generators.ts';
 import type { Ended } from '../statistics/ended.ts';
 import { type MetFault, operationSpans } from '../load/operation-spans.ts';
 import type { FaultWindow, Phase, ScenarioTraces, Statistic } from '../result/schema.ts';
-import { runsUserCode, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { runsUserCode, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { workloadKind } from '../workloads/registry.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { LaunchContext } from '../systems/system-kind.ts';
 import { TraceCollection } from '../traces/collection.ts';
@@ -108,8 +110,6 @@ export class RunTraces {
   /** Exports this thread's spans of sampled operations, and the kept traces. */
   readonly #export: SpanExport | undefined;
   readonly #dropsBefore: number;
-  /** Loads whose operations are single requests. */
-  readonly #requestLoads: ReadonlySet<string>;
   /** By the number of the generator. */
   readonly #resources: Resource[] = [];
   #surroundings: TraceSurroundings | undefined;
@@ -127,9 +127,6 @@ export class RunTraces {
     this.#collection = collection;
     this.#export = spanExport;
     this.#dropsBefore = dropsBefore;
-    const isRequest = ({ workload }: ValidLoad) => workload.kind === 'http' || workload.kind === 'grpc';
-    const loads = Object.entries(options.scenario.loads);
-    this.#requestLoads = new Set(loads.filter(([, load]) => isRequest(load)).map(([name]) => name));
   }
 
   static async start(options: RunTracesOptions): Promise<RunTraces> {
@@ -225,7 +222,7 @@ export class RunTraces {
       startedWallMs,
       phase,
       faults: faults?.() ?? [],
-      isRequest: this.#requestLoads.has(event.load),
+      requestSpan: workloadKind(known(scenario.loads[event.load], 'a load').workload.kind).requestSpan,
     });
   }
 }

@@ -19,7 +19,7 @@ import { rememberSecretsOf } from '../result/secrets.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
 import { askedFor } from '../scenario/asked-for.ts';
-import { folderOf, isChecked, needsFaultControl, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { secretOptions, folderOf, isChecked, needsFaultControl, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesReadBy } from '../scenario/variables.ts';
 import { LaunchError } from '../systems/running-system.ts';
 import { ClusterWatch } from '../systems/watch.ts';
@@ -60,7 +60,11 @@ const CHECK_TIME_LIMIT_MS = 60_000;
  */
 export async function runScenario(scenario: ValidScenario, options: RunScenarioOptions): Promise<ScenarioResult> {
   const { clock, signal, onStep } = options;
-  rememberSecretsOf(scenario, scenario.module === undefined ? [] : variablesReadBy(scenario.module, process.env));
+  rememberSecretsOf(
+    scenario,
+    scenario.module === undefined ? [] : variablesReadBy(scenario.module, process.env),
+    secretOptions(scenario),
+  );
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using cleanup = new AsyncDisposableStack();

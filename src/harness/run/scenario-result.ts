@@ -33,7 +33,7 @@ import { type ResponseMedians, steadinessOf } from '../generators/steadiness.ts'
 import { type DefaultThreshold, defaultThresholds, NO_SUCCESS } from '../scenario/default-thresholds.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
 import { explainedBy } from '../traces/collection.ts';
-import { isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesReadBy } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 
@@ -278,7 +278,7 @@ function windowOf(fault: FaultRecord, { figures: all, recorder }: ResultParts): 
 
 /** Removes secrets, and the file's path, which means nothing on another machine. */
 function configurationOf({ module: _module, ...scenario }: ValidScenario): Record<string, unknown> {
-  return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>);
+  return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>, secretOptions(scenario));
 }
 
 export interface KnownSoFar {

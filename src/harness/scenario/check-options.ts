@@ -33,7 +33,7 @@ export function checkProblems({ checks: all, loads }: Pick<ScenarioData, 'checks
     if (!/^[A-Za-z][\w-]*$/.test(name))
       return [`checks must be named with letters, digits, '-' and '_', beginning with a letter, not '${name}'`];
     if (known.length === 0) return [`${path} needs a history, and only checked workloads such as 'registers' have one`];
-    if (check.kind === 'function') return [];
+    if (check.kind !== 'model') return [];
     if (check.workload === undefined)
       return known.length === 1 ? [] : [`${path}.workload must say whose operations are meant: ${known.join(' or ')}`];
     if (known.includes(check.workload)) return [];

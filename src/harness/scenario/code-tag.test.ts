@@ -1,6 +1,7 @@
 import { status } from '@grpc/grpc-js';
 import { expect, test } from 'vitest';
-import { codesMeantBy, GRPC_STATUSES } from './code-tag.ts';
+import { codesMeantBy } from './code-tag.ts';
+import { GRPC_STATUSES } from '../workloads/grpc/status-names.ts';
 
 const CODES = [
   'HTTP_500',

@@ -1,26 +1,7 @@
 // Decides which error codes the tag `code` of a threshold means. People write a status as their own
 // tools show it: 500, 5xx, 14, Unavailable, DeadlineExceeded.
 
-/** Names of gRPC's statuses, by their number. */
-export const GRPC_STATUSES: readonly string[] = [
-  'OK',
-  'CANCELLED',
-  'UNKNOWN',
-  'INVALID_ARGUMENT',
-  'DEADLINE_EXCEEDED',
-  'NOT_FOUND',
-  'ALREADY_EXISTS',
-  'PERMISSION_DENIED',
-  'RESOURCE_EXHAUSTED',
-  'FAILED_PRECONDITION',
-  'ABORTED',
-  'OUT_OF_RANGE',
-  'UNIMPLEMENTED',
-  'INTERNAL',
-  'UNAVAILABLE',
-  'DATA_LOSS',
-  'UNAUTHENTICATED',
-];
+import { GRPC_STATUSES } from '../workloads/grpc/status-names.ts';
 
 /** Returns a test for the codes that `tag` means. Case, '-', '_' and blanks do not matter. */
 export function codesMeantBy(tag: string): (code: string) => boolean {

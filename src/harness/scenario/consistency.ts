@@ -12,10 +12,9 @@ import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { hoursOf } from './nemesis.ts';
 import { saturationProblems } from './saturation-consistency.ts';
 import { impossibleOn, systemProblems } from './system-consistency.ts';
-import type { ScenarioData, ValidLoad, ValidWorkload } from './valid-scenario.ts';
+import { isFlow, operationNames, type ScenarioData, type ValidLoad } from './valid-scenario.ts';
+import { type ValidCheckedWorkload, type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 import { isFaultMetric } from './thresholds.ts';
-import { operationNames } from './valid-scenario.ts';
-import { type ValidCheckedWorkload, workloadKind } from '../workloads/registry.ts';
 
 /** A run keeps some data for every second and millisecond, which must stay small. */
 const MAX_DURATION_MS = 24 * 3_600_000;
@@ -182,7 +181,7 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
     return [
       ...unknownName(option, 'load', tags.load, Object.keys(loads)),
       // A function's step names are only known at run time.
-      ...(ofLoads.length === 0 || ofLoads.some(([, { workload }]) => workload.kind === 'function')
+      ...(ofLoads.length === 0 || ofLoads.some(([, { workload }]) => isFlow(workload))
         ? []
         : unknownName(option, 'operation', tags.operation, operations)),
       ...unknownName(option, 'fault', tags.fault, kinds),

@@ -13,8 +13,7 @@ import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { problemsOf, ScenarioError } from '../options/options.ts';
 import { modernised } from './old-options.ts';
 import type { Scenario } from './scenario.ts';
-import type { Workload } from '../workloads/inputs.ts';
-import { workloadKinds } from '../workloads/registry.ts';
+import { type Workload, workloadKind, workloadKinds } from '../workloads/registry.ts';
 import { validateScenario } from './validate.ts';
 import { hasFunctions, type ValidScenario } from './valid-scenario.ts';
 
@@ -63,21 +62,20 @@ async function loadFile(path: string, origin: string): Promise<ValidScenario> {
   const scenario = validateScenario(exported, origin, path);
   const { advice } = modernised(exported);
   if (advice !== undefined) process.stderr.write(`windtunnel: ${origin}: ${advice}\n`);
-  await checkMethods(scenario, origin);
+  await checkFiles(scenario, origin);
   return scenario;
 }
 
-/** Checks gRPC methods and requests against their .proto files. Throws ScenarioError. */
-export async function checkMethods(scenario: ValidScenario, origin: string): Promise<void> {
+/** Checks workloads against the files that they name. Throws ScenarioError. */
+export async function checkFiles(scenario: ValidScenario, origin: string): Promise<void> {
   const problems: string[] = [];
   for (const [name, { workload }] of Object.entries(scenario.loads)) {
-    if (workload.kind !== 'grpc' || workload.proto === undefined) continue;
-    // Imported only if needed, because the codec loads slowly.
-    const { checkGrpcWorkload } = await import('../workloads/grpc/method.ts');
-    await checkGrpcWorkload(name, { ...workload, proto: workload.proto }).catch((error: unknown) => {
-      if (!(error instanceof ScenarioError)) throw error;
-      problems.push(...error.problems.map((problem) => `${origin}: ${problem}`));
-    });
+    await workloadKind(workload.kind)
+      .checkFiles?.(name, workload)
+      .catch((error: unknown) => {
+        if (!(error instanceof ScenarioError)) throw error;
+        problems.push(...error.problems.map((problem) => `${origin}: ${problem}`));
+      });
   }
   if (problems.length > 0) throw new ScenarioError(problems);
 }

@@ -1,7 +1,7 @@
 import type { Duration } from '../../runtime/duration.ts';
 import type { BuiltInExecutor, ExecutorLoad } from '../executors/registry.ts';
 import type { Stage } from '../executors/stages.ts';
-import type { Workload } from '../workloads/inputs.ts';
+import type { Workload } from '../workloads/registry.ts';
 
 export type { Stage };
 

@@ -2,12 +2,11 @@
 
 import type { Fault } from '../faults/registry.ts';
 import type { Load } from './loads.ts';
-import type { Workload } from '../workloads/inputs.ts';
+import type { WorkloadOf } from '../workloads/registry.ts';
 
 type OnTarget<Kind> = Extract<Fault, { readonly kind: Kind; readonly target: string }>;
 type Partition = Extract<Fault, { readonly kind: 'partition' }>;
 type LoadWith<Executor> = Extract<Load, { readonly executor: Executor }>;
-type WorkloadOf<Kind> = Extract<Workload, { readonly kind: Kind }>;
 
 /** @deprecated Use `Fault`. */
 export type CrashFault = OnTarget<'crash'>;

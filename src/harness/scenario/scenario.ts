@@ -38,8 +38,12 @@ export { reference, type ReferenceOptions, type ContainerOptions } from '../syst
 export type { System } from '../systems/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';
-export type { SqlParameter } from '../workloads/valid-requests.ts';
+export type { OwnWorkload, Workload, WorkloadOf } from '../workloads/registry.ts';
 export type * from '../workloads/inputs.ts';
+export type * from '../workloads/function/inputs.ts';
+export type * from '../workloads/grpc/inputs.ts';
+export type * from '../workloads/http/inputs.ts';
+export type * from '../workloads/sql/inputs.ts';
 export { defineWorkload, type InputOf, numberFrom, numbersFrom } from '../workloads/checked/checked-workload.ts';
 export type * from '../workloads/checked/client.ts';
 

@@ -7,10 +7,7 @@ import { faultKind } from '../faults/registry.ts';
 import type { ValidCheck } from '../workloads/checks.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { Threshold } from './thresholds.ts';
-import type { ValidFunction, ValidGrpc, ValidHttp, ValidSql } from '../workloads/valid-requests.ts';
-import { type ValidCheckedWorkload, workloadKind } from '../workloads/registry.ts';
-
-export type * from '../workloads/valid-requests.ts';
+import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 
 declare const checked: unique symbol;
 
@@ -18,8 +15,6 @@ declare const checked: unique symbol;
 export function folderOf(module: string | undefined): string {
   return module === undefined ? process.cwd() : dirname(module);
 }
-
-export type ValidWorkload = ValidSql | ValidHttp | ValidGrpc | ValidFunction | ValidCheckedWorkload;
 
 /** Whether it has functions. They are not data, so their callers load the scenario's module. */
 export function hasFunctions(workload: ValidWorkload): boolean {
@@ -37,7 +32,17 @@ export function isChecked({ kind }: ValidWorkload): boolean {
 
 /** Whether the system stores the workload's data through a built-in client. */
 export function keepsData(workload: ValidWorkload): boolean {
-  return workload.kind === 'sql' || (isChecked(workload) && !hasFunctions(workload));
+  return workloadKind(workload.kind).keepsData?.(workload) === true;
+}
+
+/** Whether each operation is a user's function, which names its own steps and has no timeout. */
+export function isFlow(workload: ValidWorkload): boolean {
+  return workloadKind(workload.kind).isFlow?.(workload) === true;
+}
+
+/** Names of the options of a scenario's workloads whose values results hide. */
+export function secretOptions({ loads }: Pick<ScenarioData, 'loads'>): string[] {
+  return Object.values(loads).flatMap(({ workload }) => workloadKind(workload.kind).secretOptions);
 }
 
 /** Only its executor knows the other options. */
@@ -118,5 +123,5 @@ export type ValidScenario = ScenarioData & { readonly [checked]: true };
 
 /** Whether a load calls the user's function or client. */
 export function runsUserCode({ loads }: Pick<ValidScenario, 'loads'>): boolean {
-  return Object.values(loads).some(({ workload }) => workload.kind === 'function' || 'hasClient' in workload);
+  return Object.values(loads).some(({ workload }) => isFlow(workload) || 'hasClient' in workload);
 }

@@ -14,10 +14,9 @@ import { modernised } from './old-options.ts';
 import { phaseProblems } from './threshold-phases.ts';
 import { liveProblem, parseExpression, parseMetric, ThresholdError } from './thresholds.ts';
 import type { Threshold } from './thresholds.ts';
-import { folderOf } from './valid-scenario.ts';
-import type { ScenarioData, ValidLoad, ValidSaturation, ValidScenario, ValidWorkload } from './valid-scenario.ts';
+import { folderOf, type ScenarioData, type ValidLoad, type ValidSaturation, type ValidScenario } from './valid-scenario.ts';
+import { type ValidWorkload, workloadKind, workloadKinds } from '../workloads/registry.ts';
 import { latestWarmupEndMs, middleMs } from './warm-up-length.ts';
-import { workloadKind, workloadKinds } from '../workloads/registry.ts';
 
 export const MAX_GENERATORS = 16;
 const DEFAULT_WARMUP_MS = 2_000;

@@ -5,7 +5,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import type { Load } from '../scenario/loads.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { droppedProblems, unfinishedProblems } from './dropped-arrivals.ts';
-import type { Invoke } from '../workloads/operation.ts';
+import type { Invoke } from '../workloads/driver.ts';
 import { arrivals, closedLoop, fakeServer, ramp, scenarioOf } from '../load/testing/fake-server.ts';
 import { run } from '../load/testing/virtual-run.ts';
 

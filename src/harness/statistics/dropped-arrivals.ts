@@ -5,7 +5,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import { executorOf } from '../executors/registry.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { Phase } from '../result/schema.ts';
-import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { isFlow, type ValidScenario } from '../scenario/valid-scenario.ts';
 import type { ArrivalCounts } from './arrival-counts.ts';
 import type { Measured } from './ended.ts';
 import type { Dropped } from './recorder.ts';
@@ -33,7 +33,7 @@ export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord):
       .reduce((sum, { count }) => sum + count, 0);
     // A function has no timeout.
     const { timeoutMs: ownMs } = load.workload as { readonly timeoutMs?: number | undefined };
-    const timeoutMs = load.workload.kind === 'function' ? Number.POSITIVE_INFINITY : (ownMs ?? scenario.operationTimeoutMs);
+    const timeoutMs = isFlow(load.workload) ? Number.POSITIVE_INFINITY : (ownMs ?? scenario.operationTimeoutMs);
     const enough = enoughUsers(name, users, timeoutMs, record);
     return [
       `${dropped} of ${sent + dropped} arrivals of the load ${name} were never sent, because all ${users} virtual users were waiting: true response times are longer. ${enough} would have been enough (maxVUs, or --vus on the command line); a threshold on dropped_iterations allows drops`,

@@ -2,7 +2,8 @@
 
 import type { LatencyHistogram } from '../result/histogram.ts';
 import type { Outcome, Phase } from '../result/schema.ts';
-import { type EndEvent, type Exchange, isRead, isRefusal } from '../workloads/operation.ts';
+import { type EndEvent, type Exchange, isRefusal } from '../workloads/operation.ts';
+import { isRead } from '../workloads/registry.ts';
 
 /** An ended operation, with fields as in EndEvent. */
 export interface Ended {
@@ -24,7 +25,7 @@ export interface Ended {
   readonly exchange?: Exchange | undefined;
 }
 
-/** A refusal counts as a read: it does not show that the target takes writes. */
+/** A refusal counts as a read: it does not show that the system takes writes. */
 export function countedAs({
   operation,
   type,

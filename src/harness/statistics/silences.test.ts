@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { sleep } from '../../runtime/clock.ts';
 import type { Load } from '../scenario/loads.ts';
-import type { Invoke } from '../workloads/operation.ts';
+import type { Invoke } from '../workloads/driver.ts';
 import { silenceProblems, Silences } from './silences.ts';
 import { arrivals, closedLoop, scenarioOf } from '../load/testing/fake-server.ts';
 import { run } from '../load/testing/virtual-run.ts';

@@ -61,7 +61,7 @@ function spansOfWrite(): Span[] {
   const root = operationSpans(
     ids.traceIdOf(number),
     { ...operation, scheduledMs: 0, sentMs: 2, atMs: 13 },
-    { run: 'r', scenario: 's', startedWallMs: START_MS, phase: 'baseline', faults: [], isRequest: false },
+    { run: 'r', scenario: 's', startedWallMs: START_MS, phase: 'baseline', faults: [] },
   );
   return [...root, ...[...client, ...follower.work].flatMap((work) => work.draw()), ...served];
 }

@@ -1,5 +1,3 @@
-import type { ValidGrpc, ValidHttp } from './valid-requests.ts';
-
 /**
  * One call of a client's function in a checked workload. Keys count from 0. Values are integers
  * that no other operation of the run has.
@@ -17,28 +15,19 @@ export interface Call {
   readonly user?: number;
 }
 
-export type Action =
-  | Call
-  | {
-      readonly kind: 'sql';
-      readonly operation: string;
-      readonly sql: string;
-      readonly params: readonly (number | string | null)[];
-    }
-  | {
-      readonly kind: 'http';
-      readonly operation: string;
-      readonly request: ValidHttp;
-      /** Number in the load, from 0. Always 0 if all requests are the same, like `user`. */
-      readonly iteration: number;
-      readonly user: number;
-    }
-  | {
-      readonly kind: 'grpc';
-      readonly operation: string;
-      readonly request: ValidGrpc;
-      /** Number in the load, from 0. */
-      readonly iteration: number;
-      readonly user: number;
-    }
-  | { readonly kind: 'function'; readonly operation: string; /** From 0, in the load. */ readonly iteration: number };
+/** An operation of a workload that is not checked. Its protocol may add what its driver needs. */
+export interface PlainAction {
+  readonly kind?: undefined;
+  /** Name in statistics. */
+  readonly operation: string;
+  /** Whether it changes nothing. Default false. */
+  readonly isRead?: boolean;
+}
+
+export interface NumberedAction extends PlainAction {
+  /** Numbers of the operation and of its virtual user in the whole load, from 0. */
+  readonly iteration: number;
+  readonly user: number;
+}
+
+export type Action = Call | PlainAction;

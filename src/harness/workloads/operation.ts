@@ -1,27 +1,10 @@
-// An operation, from plan to answer: the interface between load generator and target.
+// An operation, from plan to answer.
 
-import type { RequestLine } from './request-span.ts';
 import type { Outcome } from '../result/schema.ts';
-import type { ValidLoad, ValidScenario } from '../scenario/valid-scenario.ts';
 import type { Action } from './action.ts';
 import { REFUSALS } from './checked/client-operation.ts';
-import { workloadKind } from './registry.ts';
 
 export type PlannedOperation = Action & { readonly load: string };
-
-/** Whether it only reads, so that success does not show that the target takes writes. */
-export function isRead(action: Action): boolean {
-  switch (action.kind) {
-    case 'call':
-      return workloadKind(action.workload).checked?.operations[action.operation]?.isRead === true;
-    case 'sql':
-      return /^\s*(select|values|with|explain)\b/i.test(action.sql);
-    case 'http':
-      return action.request.method === 'GET' || action.request.method === 'HEAD';
-    default:
-      return false;
-  }
-}
 
 const REFUSAL_CODES: ReadonlySet<string | undefined> = new Set(REFUSALS);
 
@@ -31,6 +14,13 @@ const REFUSAL_CODES: ReadonlySet<string | undefined> = new Set(REFUSALS);
  */
 export function isRefusal(outcome: Outcome, code: string | undefined): boolean {
   return outcome === 'fail' && REFUSAL_CODES.has(code);
+}
+
+export interface RequestLine {
+  /** Name of the request's span: GET, or package.Service/Method. */
+  readonly method: string;
+  /** The complete URL without user and password, or host:port. */
+  readonly url: string;
 }
 
 /** An operation's use of the network, in milliseconds and bytes. Unknown parts are absent. */
@@ -88,54 +78,6 @@ export type Answer = AnswerDetails &
       }
   );
 
-/**
- * Rejects only for bugs, which are recorded as `info`. After `signal` aborts, nobody waits.
- * @param timeoutMs replaces the usual timeout
- */
-export type Invoke = (operation: PlannedOperation, signal: AbortSignal, timeoutMs?: number) => Promise<Answer>;
-
-export interface Caller {
-  /** Aborted when nobody waits for the answer any more. */
-  readonly signal: AbortSignal;
-  /** W3C trace context to send as a header; undefined without a trace. */
-  readonly traceparent: string | undefined;
-  answered(answer: Answer): void;
-}
-
-export type HttpOperation = Extract<PlannedOperation, { kind: 'http' }>;
-
-/**
- * Like `Invoke`, but without promises, whose cost would show at tens of thousands a second. Calls
- * `caller.answered` exactly once, and never from inside the call.
- */
-export type Send = (operation: HttpOperation, caller: Caller, timeoutMs?: number) => void;
-
-/**
- * Sends a load's request over and over, in a closed loop of its own. Resolves when it has closed
- * its connections, after `begin` gave undefined or `signal` aborted.
- * @param begin called before each request; gives the receiver of its answer, or undefined to stop
- */
-export type Saturate = (
-  name: string,
-  load: ValidLoad,
-  begin: () => ((answer: Answer) => void) | undefined,
-  signal: AbortSignal,
-) => Promise<void>;
-
-export interface Target {
-  readonly invoke: Invoke;
-  /** Carries out http operations; without it, `invoke` does. */
-  readonly send?: Send | undefined;
-  /** The answer so far, if the operation is currently in think time. */
-  readonly answerOfPausing?: ((operation: PlannedOperation) => Answer | undefined) | undefined;
-  /** For loads that run on an engine of their own, if the target has one. */
-  readonly saturate?: Saturate | undefined;
-  /** The scenario's loads without operations that the target lacks. Absent if it has all. */
-  readonly loads?: ValidScenario['loads'] | undefined;
-  /** Never rejects. */
-  close(): Promise<void>;
-}
-
 /** All instants are milliseconds from the start of the scenario. */
 export interface InvokeEvent {
   readonly type: 'invoke';
@@ -157,7 +99,7 @@ export interface EndEvent {
   readonly value: unknown;
   /** Error code of `fail` and `info`. */
   readonly code: string | undefined;
-  /** Error message, if the target provides one. */
+  /** Error message, if the driver provides one. */
   readonly message?: string | undefined;
   readonly stack?: string | undefined;
   /** Think time, by which `scheduledMs` and `sentMs` are later than they really were. */

@@ -1,6 +1,7 @@
 // A line here adds a kind. Lists, messages and documents follow from it.
 
 import { Kinds } from '../options/options.ts';
+import type { Action } from './action.ts';
 import { append } from './checked/append.ts';
 import { bank } from './checked/bank.ts';
 import type { CheckedData, InputOf } from './checked/checked-workload.ts';
@@ -16,12 +17,25 @@ import { uniqueIds } from './checked/unique-ids.ts';
 import type { AnyWorkloadKind } from './workload-kind.ts';
 
 const CHECKED = [registers, set, append, bank, queue, counter, uniqueIds] as const;
-const OTHERS = [sql, http, grpc, userFunction] as const;
+const PROTOCOLS = [sql, http, grpc, userFunction] as const;
+
+type Protocol = (typeof PROTOCOLS)[number];
 
 export type CheckedInput = InputOf<(typeof CHECKED)[number]>;
 
 /** Users' own kinds have a '-' in their names. */
 export type OwnKind = `${string}-${string}`;
+
+/** A workload whose descriptor the scenario's module exports. See defineWorkload. */
+export interface OwnWorkload {
+  readonly kind: OwnKind;
+  readonly [option: string]: unknown;
+}
+
+export type Workload = CheckedInput | OwnWorkload | NonNullable<Parameters<Protocol['connect']>[2]>;
+
+/** The options of one kind of workload: `WorkloadOf<'http'>`. */
+export type WorkloadOf<Kind extends Workload['kind']> = Extract<Workload, { readonly kind: Kind }>;
 
 /** A checked workload as plain data. Only its descriptor knows the options. */
 export interface ValidCheckedWorkload extends CheckedData {
@@ -29,8 +43,15 @@ export interface ValidCheckedWorkload extends CheckedData {
   readonly [option: string]: unknown;
 }
 
-export const workloadKinds = new Kinds<AnyWorkloadKind>('workload', [...CHECKED, ...OTHERS]);
+export type ValidWorkload = ReturnType<Protocol['valid']> | ValidCheckedWorkload;
+
+export const workloadKinds = new Kinds<AnyWorkloadKind>('workload', [...CHECKED, ...PROTOCOLS]);
 
 export function workloadKind(kind: string): AnyWorkloadKind {
   return workloadKinds.named(kind);
+}
+
+/** Whether it only reads, so that success does not show that the system takes writes. */
+export function isRead(action: Action): boolean {
+  return (action.kind === 'call' ? workloadKind(action.workload).checked?.operations[action.operation] : action)?.isRead === true;
 }

@@ -1,7 +1,8 @@
-// Options of http and grpc workloads.
+// Options and error codes of workloads that send requests.
 
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { aFunction, duration, integer, text } from '../options/options.ts';
+import { CHECK_FAILED } from '../result/evidence.ts';
 
 const MAX_CONNECTIONS = 10_000;
 
@@ -14,6 +15,14 @@ export const requestOptions = {
   timeout: duration({ zero: 'refused' }).optional(),
   connections: integer(1, MAX_CONNECTIONS).optional(),
 };
+
+/** Error code if the scenario's function returned no valid request. */
+export const REQUEST_FAILED = 'REQUEST_FAILED';
+
+/** Codes of the errors that the functions `check` and `request` cause. */
+export function codesOfFunctions({ isChecked }: { readonly isChecked?: boolean | undefined }): string[] {
+  return [...(isChecked === true ? [CHECK_FAILED] : []), REQUEST_FAILED];
+}
 
 /** Reports an unknown `service`. `services` are the names that the system has. */
 export function serviceProblems(path: string, given: string | undefined, services: readonly string[]): string[] {

@@ -12,3 +12,22 @@ export const tlsOptions = options(
   },
   "an object such as { ca: 'ca.pem' }",
 );
+
+/** Paths, not contents, because results contain the scenario and must not contain private keys. */
+export interface ValidTls {
+  readonly ca?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  readonly insecure: boolean;
+  readonly serverName?: string | undefined;
+}
+
+/** Returns the options with the paths that `place` gives for their files. */
+export function tlsAt(tls: ValidTls | undefined, place: (path: string) => string): ValidTls | undefined {
+  const { ca, cert, key } = tls ?? {};
+  return tls && { ...tls, ...(ca && { ca: place(ca) }), ...(cert && { cert: place(cert) }), ...(key && { key: place(key) }) };
+}
+
+export function pemFiles(tls: ValidTls | undefined): string[] {
+  return [tls?.ca, tls?.cert, tls?.key].filter((path) => path !== undefined);
+}

@@ -4,7 +4,7 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import { ScenarioError } from '../options/options.ts';
-import type { ValidTls } from '../scenario/valid-scenario.ts';
+import type { ValidTls } from './tls-options.ts';
 
 export interface TlsClientOptions {
   /** The trusted authorities and the client's certificate. */

@@ -6,8 +6,8 @@ import { findPackageJSON } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { loadedUserModules, OUR_FOLDER, usedAliases } from '../../../runtime/user-modules.ts';
-import { protoFiles } from '../../workloads/grpc/protobuf-files.ts';
-import type { ValidScenario, ValidTls, ValidWorkload } from '../../scenario/valid-scenario.ts';
+import { type ValidWorkload, workloadKind } from '../../workloads/registry.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { ShippedFile } from './agent-protocol.ts';
 
 /** Prefix of paths below the folder of the run, which only the agent knows. */
@@ -23,12 +23,15 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   const modules = scenario.module === undefined ? [] : loadedUserModules();
   // They tell ES modules from CommonJS, and define imports that begin with '#'.
   const manifests = modules.flatMap((path) => findPackageJSON(pathToFileURL(path)) ?? []);
-  const ofLoads = await Promise.all(Object.values(scenario.loads).map(({ workload }) => filesOf(workload)));
+  const ofLoads = await Promise.all(
+    Object.values(scenario.loads).map(async ({ workload }) => workloadKind(workload.kind).files?.paths(workload) ?? []),
+  );
   const paths = [...new Set([...modules, ...manifests, ...ofLoads.flat()].map((path) => resolve(path)))];
   const root = commonFolder(paths);
   const below = (path: string) => relative(root, resolve(path)).split(sep).join('/');
   const there = (path: string) => RUN_FOLDER + below(path);
-  const loads = Object.entries(scenario.loads).map(([name, load]) => [name, { ...load, workload: moved(load.workload, there) }]);
+  const moved = (workload: ValidWorkload): unknown => workloadKind(workload.kind).files?.moved(workload, there) ?? workload;
+  const loads = Object.entries(scenario.loads).map(([name, load]) => [name, { ...load, workload: moved(load.workload) }]);
   const files = [
     ...paths.map((path) => ({ path, content: readFileSync(path) })),
     ...(modules.length === 0 ? [] : [...aliasFiles(), ...linkToUs(root, paths)]),
@@ -66,33 +69,6 @@ export function located<T>(data: T, folder: string): T {
   if (Array.isArray(data)) return data.map((each: unknown) => located(each, folder)) as T;
   if (typeof data !== 'object' || data === null || Object.getPrototypeOf(data) !== Object.prototype) return data;
   return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, located(value, folder)])) as T;
-}
-
-const pemFiles = (tls: ValidTls | undefined) => [tls?.ca, tls?.cert, tls?.key].filter((path) => path !== undefined);
-
-async function filesOf(workload: ValidWorkload): Promise<readonly string[]> {
-  if (workload.kind === 'http') return pemFiles(workload.tls);
-  if (workload.kind !== 'grpc') return [];
-  const { proto, importPaths, tls } = workload;
-  return [...(proto === undefined ? [] : await protoFiles(proto, importPaths)), ...pemFiles(tls)];
-}
-
-function moved(workload: ValidWorkload, there: (path: string) => string): ValidWorkload {
-  if (workload.kind !== 'http' && workload.kind !== 'grpc') return workload;
-  const { tls } = workload;
-  const ownTls = tls && {
-    ...tls,
-    ...Object.fromEntries(
-      Object.entries({ ca: tls.ca, cert: tls.cert, key: tls.key }).flatMap(([name, path]) =>
-        path === undefined ? [] : [[name, there(path)]],
-      ),
-    ),
-  };
-  if (workload.kind === 'http') return { ...workload, tls: ownTls };
-  const { proto, importPaths } = workload;
-  if (proto === undefined) return { ...workload, tls: ownTls };
-  // Imports are also looked up in the working directory.
-  return { ...workload, tls: ownTls, proto: there(proto), importPaths: [...importPaths, process.cwd()].map(there) };
 }
 
 function commonFolder(paths: readonly string[]): string {

@@ -62,7 +62,7 @@ async function generate(agents: readonly Agent[], target: string, loads: Readonl
     folder,
     seed: 5,
     clock: systemClock,
-    target: { module: TARGETS, export: target },
+    drivers: { module: TARGETS, export: target },
     agents,
   });
   const phases = new PhaseTracker(scenario);

@@ -1,9 +1,10 @@
-// Systems under test inside the generator's thread. Each export connects like `connectTarget`.
+// Systems under test inside the generator's thread. Each export connects like `connectDrivers`.
 
 import { workerData } from 'node:worker_threads';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
-import type { Answer, Invoke, Target } from '../../workloads/operation.ts';
-import type { ConnectOptions } from '../connect.ts';
+import type { Answer } from '../../workloads/operation.ts';
+import type { Invoke } from '../../workloads/driver.ts';
+import type { ConnectOptions, Drivers } from '../connect.ts';
 import type { GeneratorData } from '../protocol.ts';
 import { WARM_UP_NAMESPACE } from '../warm-up.ts';
 
@@ -18,16 +19,16 @@ async function answerAfter(clock: Clock, delayMs: number): Promise<Answer> {
   return { outcome: 'ok', value: Math.round((clock.now() - startMs) * 1_000) };
 }
 
-function targetOf(invoke: Invoke): Promise<Target> {
+function targetOf(invoke: Invoke): Promise<Drivers> {
   return Promise.resolve({ invoke, close: () => Promise.resolve() });
 }
 
-export function constantDelay({ clock }: ConnectOptions): Promise<Target> {
+export function constantDelay({ clock }: ConnectOptions): Promise<Drivers> {
   return targetOf(() => answerAfter(clock, DELAY_MS));
 }
 
 /** Holds requests of the fifth and sixth second after the first one until that time is over. */
-export function freezing({ clock }: ConnectOptions): Promise<Target> {
+export function freezing({ clock }: ConnectOptions): Promise<Drivers> {
   let firstMs: number | undefined;
   return targetOf(() => {
     const atMs = clock.now() - (firstMs ??= clock.now());
@@ -38,7 +39,7 @@ export function freezing({ clock }: ConnectOptions): Promise<Target> {
 
 /** Works for a second, then does something to its thread, or to the first of several. */
 function workingUntil(then: () => void) {
-  return ({ clock }: ConnectOptions): Promise<Target> => {
+  return ({ clock }: ConnectOptions): Promise<Drivers> => {
     const isFirst = (workerData as GeneratorData).share.index === 0;
     let firstMs: number | undefined;
     let done = false;
@@ -67,14 +68,14 @@ export const blocked = workingUntil(() => {
 let warmUps = 0;
 
 /** The value of a read is the number of warm-up operations so far, which use other table names. */
-export function sayingWhereAndHowOften({ namespace }: ConnectOptions): Promise<Target> {
+export function sayingWhereAndHowOften({ namespace }: ConnectOptions): Promise<Drivers> {
   return targetOf(() => {
     if (namespace === WARM_UP_NAMESPACE) warmUps++;
     return Promise.resolve({ outcome: 'ok', value: warmUps });
   });
 }
 
-export function silentAtTheEnd({ clock }: ConnectOptions): Promise<Target> {
+export function silentAtTheEnd({ clock }: ConnectOptions): Promise<Drivers> {
   return targetOf(async (_, __, timeoutMs) => {
     if (timeoutMs === undefined) return answerAfter(clock, 5);
     await sleep(clock, timeoutMs);
@@ -82,11 +83,11 @@ export function silentAtTheEnd({ clock }: ConnectOptions): Promise<Target> {
   });
 }
 
-export function refusing(): Promise<Target> {
+export function refusing(): Promise<Drivers> {
   return Promise.reject(new Error('nobody is there'));
 }
 
-export async function neverConnecting({ clock }: ConnectOptions): Promise<Target> {
+export async function neverConnecting({ clock }: ConnectOptions): Promise<Drivers> {
   await sleep(clock, 3_600_000);
   return refusing();
 }

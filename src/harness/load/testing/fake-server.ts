@@ -8,7 +8,8 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
-import type { Answer, Invoke, PlannedOperation } from '../../workloads/operation.ts';
+import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
+import type { Invoke } from '../../workloads/driver.ts';
 import { Recorder } from '../../statistics/recorder.ts';
 
 /** Answers after `delayMs`, but holds what comes in [frozenFromMs, frozenToMs) until then. */

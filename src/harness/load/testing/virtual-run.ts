@@ -7,7 +7,8 @@ import type { Second } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { runLoads } from '../run-loads.ts';
 import type { LoadReport, RunLoadsOptions } from '../run-loads.ts';
-import type { EndEvent, Invoke, LoadEvent, PlannedOperation } from '../../workloads/operation.ts';
+import type { EndEvent, LoadEvent, PlannedOperation } from '../../workloads/operation.ts';
+import type { Invoke } from '../../workloads/driver.ts';
 import type { Recorder } from '../../statistics/recorder.ts';
 import { recorderOf } from './fake-server.ts';
 

@@ -6,7 +6,9 @@ import type { Check } from '../checks.ts';
 import { options as strictOptions } from '../../options/options.ts';
 import type { Call } from '../action.ts';
 import type { ClientFactory } from './client.ts';
-import type { CheckedParts, ClientOperation, Preparation } from './client-operation.ts';
+import { GRPC_STATUSES } from '../grpc/status-names.ts';
+import { sqlErrorCodes } from '../sql/sql.ts';
+import { type CheckedParts, type ClientOperation, type Preparation, REFUSALS } from './client-operation.ts';
 import type { KeyValueStore, SqlSupport } from './databases.ts';
 import type { AnyWorkloadKind, Plan, PlanContext, WorkloadKind } from '../workload-kind.ts';
 
@@ -17,6 +19,7 @@ export interface CheckedData {
   readonly without?: readonly string[];
 }
 
+type Written = { readonly kind: string; readonly client?: ClientFactory<object> };
 type PlannedCall = Pick<Call, 'operation' | 'key' | 'value'>;
 type Options<Shape extends z.ZodRawShape> = z.output<z.ZodObject<Shape>>;
 
@@ -75,7 +78,8 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     (value) => typeof value === 'function',
     'must be a function that returns a client',
   );
-  const descriptor: WorkloadKind<Valid & { readonly client?: unknown }, Valid> = {
+  const checked = { operations, preparations, sharedOptions, sql, etcd, history, checks } as unknown as CheckedParts<Valid>;
+  const descriptor: WorkloadKind<Written, Valid & { readonly client?: unknown }, Valid, Call> = {
     describes: 'workload',
     kind,
     summary,
@@ -83,12 +87,22 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     valid: ({ client: made, ...same }) => ({ ...same, ...(made !== undefined && { hasClient: true }) }) as unknown as Valid,
     operationNames: definition.operationNames ?? (() => Object.keys(operations)),
     hasFunctions: ({ hasClient }) => hasClient === true,
+    keepsData: ({ hasClient }) => hasClient !== true,
     problems(path, workload, { store }) {
       const isIdle =
         'mix' in workload && Object.values<number>(workload['mix'] as object as never).every((weight) => weight === 0);
       const hasClient = workload.hasClient === true || (store !== undefined && definition[store.protocol] !== undefined);
       return [...(isIdle ? [`${path}.mix must have a weight > 0, not all 0`] : []), ...(hasClient ? [] : [withoutClient(path)])];
     },
+    files: undefined,
+    secretOptions: [],
+    async errorCodes({ hasClient }, { isMeant, store }) {
+      // A condition that did not hold is an answer, whichever client got it.
+      if (hasClient === true && !REFUSALS.some(isMeant)) return undefined;
+      if (store?.protocol !== 'etcd') return sqlErrorCodes();
+      return { listed: (await import('../../etcd/etcd-errors.ts')).ETCD_CODES, unlisted: GRPC_STATUSES.slice(1) };
+    },
+    requestSpan: undefined,
     plan(workload, context) {
       const plan = definition.plan(workload, context);
       return {
@@ -97,7 +111,19 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
         finalReads: () => (plan.finalReads?.() ?? []).map((planned) => ({ kind: 'call', workload: kind, ...planned })),
       };
     },
-    checked: { operations, preparations, sharedOptions, sql, etcd, history, checks } as unknown as CheckedParts<Valid>,
+    async connect(workload, context, written) {
+      const make = written?.client;
+      if (make !== undefined) return (await import('./user-clients.ts')).connectUserClients(workload, context, checked, make);
+      if (context.store?.protocol === 'etcd') {
+        const store = await context.shared((await import('./etcd-driver.ts')).connectEtcd);
+        await store.prepare(checked, workload);
+        return { invoke: store.invoke };
+      }
+      const store = await context.shared((await import('../sql/driver.ts')).connectSql);
+      await store.setUp(sql?.tables(store.table, workload) ?? []);
+      return { invoke: store.invoke };
+    },
+    checked,
   };
   const withoutClient = (path: string) => {
     const needed = Object.values(operations)

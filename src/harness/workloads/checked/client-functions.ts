@@ -3,7 +3,6 @@
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { type CheckedParts, functionsOf } from './client-operation.ts';
-import { inTurn } from '../http/request.ts';
 
 const OF_ALL = ['setup', 'close'];
 
@@ -42,18 +41,4 @@ export function missingIn(client: object, { operations, preparations }: CheckedP
   if (needed !== undefined)
     throw new ScenarioError([`${path} must return an object with the function ${needed.usage}; ${there}`]);
   return known.filter((name) => !has.includes(name));
-}
-
-/** Returns the members of a service in turn. Default: those of the last service, as for paths. */
-export function addressBook(services: Readonly<Record<string, readonly string[]>>): (service?: string) => string {
-  const names = Object.keys(services);
-  const next = new Map(names.map((name) => [name, inTurn(services[name] ?? [])]));
-  return (service = names.at(-1) ?? '') => {
-    const take = next.get(service);
-    if (take !== undefined) return take();
-    const there = names.length === 0 ? 'the system has none' : `there are ${names.join(', ')}`;
-    throw Object.assign(new Error(`no service is called '${service}'; ${there}${didYouMean(service, names)}`), {
-      maybeApplied: false,
-    });
-  };
 }

@@ -10,7 +10,7 @@ import { Drawing, type Tracer } from '../../../telemetry/tracer.ts';
 import { belowUserSpan } from '../../../telemetry/user-spans.ts';
 import { Deadlines } from '../../../runtime/deadlines.ts';
 import type { Answer } from '../operation.ts';
-import { endedRequest } from '../../load/operation-spans.ts';
+import { httpSpan } from '../http/span.ts';
 import type { HttpClient, HttpReply, RequestOptions } from './client.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import type { ReceivedAnswer } from '../http/check.ts';
@@ -18,7 +18,7 @@ import { HttpConnections } from '../http/connections.ts';
 import { textOf } from '../http/decoding.ts';
 import { HttpExchange } from '../http/exchange.ts';
 import { Outgoing } from '../http/outgoing.ts';
-import { inTurn } from '../http/request.ts';
+import { inTurn } from '../addresses.ts';
 
 class HttpRequestError extends Error {
   override readonly name = 'HttpRequestError';
@@ -116,7 +116,13 @@ export class SharedHttp {
         const error = answer.outcome === 'ok' ? undefined : answer.code;
         const draw = () => {
           const drawing = new Drawing(caller);
-          drawRequest(drawing, caller.spanId, context.spanId, endedRequest(answer.exchange, startMs, endMs, error));
+          drawRequest(drawing, caller.spanId, httpSpan, {
+            spanId: context.spanId,
+            startMs,
+            endMs,
+            error,
+            exchange: answer.exchange,
+          });
           return drawing.spans;
         };
         tracer.ended({ traceId: caller.traceId, sampled: caller.sampled, draw }, endMs);

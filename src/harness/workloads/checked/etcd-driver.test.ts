@@ -6,14 +6,14 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { type Failure, type FakeEtcd, startFakeEtcd } from '../../etcd/testing/fake-etcd.ts';
 import { arrivals, scenarioOf } from '../../load/testing/fake-server.ts';
-import type { Target } from '../operation.ts';
+import { connectDrivers, type Drivers } from '../../generators/connect.ts';
 import type { Action } from '../action.ts';
-import { connectEtcdTarget } from './etcd-driver.ts';
+import { external } from '../../systems/external/options.ts';
 
 const TIMEOUT_MS = 20_000;
 
 let etcd: FakeEtcd;
-let target: Target;
+let target: Drivers;
 beforeEach(async () => {
   etcd = await startFakeEtcd();
   target = await connectTo([etcd.address]);
@@ -23,12 +23,16 @@ afterEach(async () => {
   await etcd.close();
 });
 
-function connectTo(endpoints: readonly string[], namespace?: string): Promise<Target> {
+function connectTo(endpoints: readonly string[], namespace?: string): Promise<Drivers> {
   const bank = { kind: 'bank', accounts: 3, initialBalance: 10 } as const;
-  return connectEtcdTarget({
+  return connectDrivers({
     endpoints,
+    httpEndpoints: [],
     ...(namespace !== undefined && { namespace }),
-    scenario: scenarioOf({ a: arrivals(1, '1s', { workload: bank }) }, { operationTimeout: TIMEOUT_MS }),
+    scenario: scenarioOf(
+      { a: arrivals(1, '1s', { workload: bank }) },
+      { operationTimeout: TIMEOUT_MS, system: external({ endpoints, protocol: 'etcd' }) },
+    ),
     clock: systemClock,
     random: new Random(1),
   });

@@ -3,27 +3,19 @@
 // list. An append or a transfer reads, writes if nothing has changed since, and else tries again.
 // The checkers rely on what is reported as certain: see etcd-errors.ts.
 
-import { assert, known } from '../../../runtime/assert.ts';
+import { known } from '../../../runtime/assert.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { backoffDelays } from '../../../reference/retry/backoff.ts';
 import { type Compare, EtcdEndpoint, type EtcdCallOptions, type KeyValue, type TxnResponse } from '../../etcd/etcd-api.ts';
 import { EtcdError } from '../../etcd/etcd-errors.ts';
-import type { Answer, PlannedOperation, Target } from '../operation.ts';
-import { isChecked, type ValidScenario, type ValidWorkload } from '../../scenario/valid-scenario.ts';
+import type { Call } from '../action.ts';
+import type { SharedContext } from '../driver.ts';
+import type { Answer } from '../operation.ts';
+import type { CheckedParts } from './client-operation.ts';
 import type { KeyValueStore } from './databases.ts';
 import { workloadKind } from '../registry.ts';
 import { call } from './call.ts';
-
-export interface EtcdTargetOptions {
-  /** host:port of at least one server. */
-  readonly endpoints: readonly string[];
-  /** Suffix of the prefix of all keys. Default: none. */
-  readonly namespace?: string;
-  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
-  readonly clock: Clock;
-  readonly random: Random;
-}
 
 /** Time for the cluster to become ready before the load. */
 const SETUP_TIMEOUT_MS = 30_000;
@@ -31,19 +23,16 @@ const SETUP_TIMEOUT_MS = 30_000;
 const PAGE = 10_000;
 const BACKOFF = { baseMs: 20, capMs: 200 };
 
-/** Connects and creates what the workloads need. Safe in parallel. @throws EtcdError */
-export async function connectEtcdTarget(options: EtcdTargetOptions): Promise<Target> {
-  const target = new EtcdTarget(options);
+/** Resolves when the cluster serves. @throws EtcdError */
+export async function connectEtcd(context: SharedContext): Promise<EtcdStore> {
+  const store = new EtcdStore(context);
   try {
-    const deadlineMs = options.clock.now() + SETUP_TIMEOUT_MS;
-    await target.waitUntilItServes(deadlineMs);
-    for (const { workload } of Object.values(options.scenario.loads))
-      if (isChecked(workload)) await target.prepare(workload, deadlineMs);
+    await store.waitUntilItServes();
   } catch (error) {
-    await target.close();
+    store.close();
     throw error;
   }
-  return target;
+  return store;
 }
 
 interface Limits {
@@ -51,7 +40,7 @@ interface Limits {
   readonly signal?: AbortSignal;
 }
 
-class EtcdTarget implements Target {
+class EtcdStore {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #prefix: string;
@@ -59,31 +48,30 @@ class EtcdTarget implements Target {
   readonly #endpoints: readonly EtcdEndpoint[];
   #turn = 0;
 
-  constructor({ endpoints, namespace = '', scenario, clock, random }: EtcdTargetOptions) {
+  constructor({ endpoints, namespace, timeoutMs, clock, random }: SharedContext) {
     this.#clock = clock;
     this.#random = random;
     this.#prefix = `windtunnel${namespace}/`;
-    this.#usualTimeoutMs = scenario.operationTimeoutMs;
+    this.#usualTimeoutMs = timeoutMs;
     this.#endpoints = endpoints.map((address) => new EtcdEndpoint(address, clock));
   }
 
-  async waitUntilItServes(deadlineMs: number): Promise<void> {
-    await this.#call(true, { deadlineMs }, (endpoint, options) => endpoint.range({ key: this.#key('') }, options));
+  async waitUntilItServes(): Promise<void> {
+    await this.#call(true, this.#setupLimits(), (endpoint, options) => endpoint.range({ key: this.#key('') }, options));
   }
 
-  async prepare(workload: ValidWorkload, deadlineMs: number): Promise<void> {
-    const { checked } = workloadKind(workload.kind);
-    const client = checked?.etcd?.(this.#store({ deadlineMs }));
-    for (const prepare of Object.values(checked?.preparations ?? {})) await prepare(client, workload, String);
+  /** Creates what a workload needs. Safe in parallel. @throws EtcdError */
+  async prepare<Valid>({ etcd, preparations }: CheckedParts<Valid>, workload: Valid): Promise<void> {
+    const client = etcd?.(this.#store(this.#setupLimits()));
+    for (const prepare of Object.values(preparations)) await prepare(client, workload, String);
   }
 
-  readonly invoke = async (
-    operation: PlannedOperation,
-    signal: AbortSignal,
-    timeoutMs = this.#usualTimeoutMs,
-  ): Promise<Answer> => {
+  #setupLimits(): Limits {
+    return { deadlineMs: this.#clock.now() + SETUP_TIMEOUT_MS };
+  }
+
+  readonly invoke = async (operation: Call, signal: AbortSignal, timeoutMs = this.#usualTimeoutMs): Promise<Answer> => {
     try {
-      assert(operation.kind === 'call', `not for etcd: ${operation.kind}`);
       const makeClient = known(workloadKind(operation.workload).checked?.etcd, `${operation.workload} has a client for etcd`);
       return await call(makeClient(this.#store({ deadlineMs: this.#clock.now() + timeoutMs, signal })), operation, String);
     } catch (error) {
@@ -92,9 +80,8 @@ class EtcdTarget implements Target {
     }
   };
 
-  close(): Promise<void> {
+  close(): void {
     for (const endpoint of this.#endpoints) endpoint.close();
-    return Promise.resolve();
   }
 
   /** Each call may take until the deadline. */

@@ -1,16 +1,13 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { systemClock } from '../../../runtime/clock.ts';
-import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { scenarioOf } from '../../load/testing/fake-server.ts';
 import type { Answer } from '../operation.ts';
-import type { Load } from '../../scenario/loads.ts';
 import type { ClientContext, Workload } from '../../scenario/scenario.ts';
 import { closedPort, httpServer } from '../testing/servers.ts';
-import { UserClients } from './user-clients.ts';
+import type { Call } from '../action.ts';
+import { driverOf, type TestDriver } from '../testing/driver-of.ts';
 
 const { signal } = new AbortController();
-const cleanup: (() => Promise<void>)[] = [];
+const cleanup: (() => unknown)[] = [];
 afterEach(async () => {
   for (const close of cleanup.splice(0)) await close();
 });
@@ -22,19 +19,9 @@ interface Options {
   readonly preparesSystem?: boolean;
 }
 
-async function clientsOf(workload: Workload, options: Options = {}): Promise<UserClients> {
-  const load = { executor: 'constant-vus', vus: 1, duration: '10s', workload } as Load;
-  const clients = await UserClients.prepare({
-    workloads: new Map([['own', workload]]),
-    scenario: scenarioOf({ own: load }, { operationTimeout: '1s' }),
-    services: { api: ['a:1', 'a:2'], database: ['b:1'] },
-    httpEndpoints: [],
-    namespace: '',
-    preparesSystem: true,
-    clock: systemClock,
-    random: new Random(1),
-    ...options,
-  });
+async function clientsOf(workload: Workload, options: Options = {}): Promise<TestDriver<Call>> {
+  const services = { api: ['a:1', 'a:2'], database: ['b:1'] };
+  const clients = await driverOf<Call>(workload, { load: 'own', timeoutMs: 1_000, services, ...options });
   cleanup.push(() => clients.close());
   return clients;
 }
@@ -42,9 +29,9 @@ async function clientsOf(workload: Workload, options: Options = {}): Promise<Use
 type Registers = Extract<Workload, { kind: 'registers' }>;
 const registers = (client: Registers['client']): Workload => ({ kind: 'registers', ...(client && { client }) });
 
-function calling(clients: UserClients) {
+function calling(clients: TestDriver<Call>) {
   return (operation: string, more: { key?: number; value?: unknown; user?: number } = { key: 3 }, timeoutMs?: number) =>
-    clients.invoke({ kind: 'call', workload: 'registers', load: 'own', user: 0, operation, ...more }, signal, timeoutMs);
+    clients.invoke({ kind: 'call', workload: 'registers', user: 0, operation, ...more }, signal, timeoutMs);
 }
 
 /** Outcomes of a read, a write and a cas that all throw the same error. */
@@ -166,10 +153,7 @@ describe('a client', () => {
 
   test('without a function that it need not have is not asked for it', async () => {
     const clients = await clientsOf(registers(() => ({ read: async () => 1, write: async () => {} })));
-    const { own } = clients.fitted(
-      scenarioOf({ own: { executor: 'constant-vus', vus: 1, duration: '1s', workload: { kind: 'registers' } } }).loads,
-    );
-    expect(own?.workload).toMatchObject({ without: expect.arrayContaining(['cas']) as string[] });
+    expect(clients.without).toContain('cas');
   });
 });
 

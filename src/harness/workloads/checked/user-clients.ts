@@ -1,41 +1,21 @@
 // Manages the user's clients: one for each virtual user, replaced when it may be broken.
 
 import { setMaxListeners } from 'node:events';
-import { known } from '../../../runtime/assert.ts';
-import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import type { Random } from '../../../runtime/random.ts';
-import type { Tracer } from '../../../telemetry/tracer.ts';
 import { asParentOfUserSpans } from '../../../telemetry/user-spans.ts';
 import type { Answer } from '../operation.ts';
 import { ScenarioError } from '../../options/options.ts';
-import { hasFunctions, isChecked, type ValidLoad, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Call } from '../action.ts';
+import { addressBook, servicesOf } from '../addresses.ts';
+import type { Driver, DriverContext, SharedContext } from '../driver.ts';
+import type { CheckedParts } from './client-operation.ts';
 import type { ClientContext, ClientFactory, ClientLife } from './client.ts';
-import { workloadKind } from '../registry.ts';
-import type { Workload } from '../inputs.ts';
 import { call, definitionOf } from './call.ts';
-import { addressBook, missingIn } from './client-functions.ts';
+import { missingIn } from './client-functions.ts';
 import { ClientHttp, SharedHttp } from './client-http.ts';
 import { failureOf, isDefinite, StackTraces, wasNotSent } from '../function-errors.ts';
 import { DEADLINE_EXCEEDED } from '../http/answer.ts';
 import { OutOfTime, within } from '../within.ts';
-
-export interface UserClientsOptions {
-  /** Workloads that have functions, by load. */
-  readonly workloads: ReadonlyMap<string, Workload>;
-  readonly scenario: ValidScenario;
-  /** host:port of the members, by service. */
-  readonly services: Readonly<Record<string, readonly string[]>>;
-  readonly httpEndpoints: readonly string[];
-  /** See TargetAddresses. */
-  readonly namespace: string;
-  /** Whether this generator calls `setup`. */
-  readonly preparesSystem: boolean;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly tracer?: Tracer | undefined;
-}
 
 /** Time limit for creating a client and running its `setup`, before the load. */
 const SETUP_TIMEOUT_MS = 30_000;
@@ -46,55 +26,24 @@ const NOBODY = -1;
 /** Answer for an abandoned operation. */
 const GIVEN_UP: Answer = { outcome: 'fail', code: DEADLINE_EXCEEDED };
 
-export class UserClients {
-  readonly #loads = new Map<string, ClientsOfLoad>();
-  readonly #http: SharedHttp;
-
-  private constructor(options: UserClientsOptions) {
-    const { workloads, scenario, clock, httpEndpoints, tracer } = options;
-    this.#http = new SharedHttp(clock, httpEndpoints, tracer);
-    for (const [load, { workload }] of Object.entries(scenario.loads))
-      if (isChecked(workload) && hasFunctions(workload)) {
-        const { client } = workloads.get(load) as { readonly client: ClientFactory<object> };
-        this.#loads.set(load, new ClientsOfLoad(load, client, this.#http, options));
-      }
+/** Learns the functions of the clients, and sets up the system. @throws ScenarioError */
+export async function connectUserClients<Valid>(
+  workload: Valid,
+  context: DriverContext,
+  parts: CheckedParts<Valid>,
+  make: ClientFactory<object>,
+): Promise<Driver<Call>> {
+  const clients = new UserClients(make, await context.shared(sharedHttp), context);
+  try {
+    await clients.prepare(parts, workload);
+  } catch (error) {
+    await clients.close();
+    throw error;
   }
-
-  /** Learns the functions of each load's clients, and sets up the system. @throws ScenarioError */
-  static async prepare(options: UserClientsOptions): Promise<UserClients> {
-    const clients = new UserClients(options);
-    try {
-      for (const load of clients.#loads.values()) await load.prepare();
-    } catch (error) {
-      await clients.close();
-      throw error;
-    }
-    return clients;
-  }
-
-  /** Annotates each load with the functions that its clients lack. */
-  fitted(loads: ValidScenario['loads']): ValidScenario['loads'] {
-    return Object.fromEntries(
-      Object.entries(loads).map(([name, load]) => {
-        const without = this.#loads.get(name)?.missing ?? [];
-        return [name, without.length === 0 ? load : ({ ...load, workload: { ...load.workload, without } } as ValidLoad)];
-      }),
-    );
-  }
-
-  has(load: string): boolean {
-    return this.#loads.has(load);
-  }
-
-  invoke(operation: Call & { readonly load: string }, signal: AbortSignal, timeoutMs?: number): Promise<Answer> {
-    return known(this.#loads.get(operation.load), `the load ${operation.load} has clients`).invoke(operation, signal, timeoutMs);
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([...this.#loads.values()].map((load) => load.close()));
-    this.#http.close();
-  }
+  return clients;
 }
+
+const sharedHttp = ({ clock, httpEndpoints, tracer }: SharedContext): SharedHttp => new SharedHttp(clock, httpEndpoints, tracer);
 
 interface Live {
   readonly client: object & ClientLife;
@@ -102,11 +51,11 @@ interface Live {
   readonly discard: () => void;
 }
 
-class ClientsOfLoad {
+class UserClients implements Driver<Call> {
   readonly #load: string;
   readonly #make: ClientFactory<object>;
   readonly #http: SharedHttp;
-  readonly #options: UserClientsOptions;
+  readonly #context: DriverContext;
   readonly #usualTimeoutMs: number;
   readonly #address: (service?: string) => string;
   readonly #stacks = new StackTraces();
@@ -114,31 +63,28 @@ class ClientsOfLoad {
   readonly #idle = new Map<number, Live>();
   readonly #all = new Set<Live>();
   readonly #closing = new Set<Promise<unknown>>();
-  missing: readonly string[] = [];
+  without: readonly string[] = [];
 
-  constructor(load: string, make: ClientFactory<object>, http: SharedHttp, options: UserClientsOptions) {
-    this.#load = load;
+  constructor(make: ClientFactory<object>, http: SharedHttp, context: DriverContext) {
+    this.#load = context.load;
     this.#make = make;
     this.#http = http;
-    this.#options = options;
-    this.#usualTimeoutMs = options.scenario.operationTimeoutMs;
-    this.#address = addressBook(options.services);
+    this.#context = context;
+    this.#usualTimeoutMs = context.timeoutMs;
+    this.#address = addressBook(servicesOf(context));
   }
 
-  async prepare(): Promise<void> {
-    const { scenario, clock, preparesSystem } = this.#options;
-    const workload = known(scenario.loads[this.#load], 'a load').workload;
-    const { checked } = workloadKind(workload.kind);
-    const parts = known(checked, 'only checked workloads have clients');
+  async prepare<Valid>(parts: CheckedParts<Valid>, workload: Valid): Promise<void> {
+    const { clock, preparesSystem } = this.#context;
     const path = `loads.${this.#load}.workload.client`;
     const prepare = async () => {
       const live = await this.#connect(NOBODY);
-      this.missing = missingIn(live.client, parts, path);
+      this.without = missingIn(live.client, parts, path);
       this.#idle.set(NOBODY, live);
       if (!preparesSystem) return;
       await live.client.setup?.();
       for (const [name, prepareWith] of Object.entries(parts.preparations))
-        if (!this.missing.includes(name)) await prepareWith(live.client, workload, this.#nameOf);
+        if (!this.without.includes(name)) await prepareWith(live.client, workload, this.#nameOf);
     };
     try {
       await within({ clock, timeoutMs: SETUP_TIMEOUT_MS }, prepare);
@@ -168,7 +114,7 @@ class ClientsOfLoad {
       return isCalled ? call(live.client, operation, this.#nameOf) : GIVEN_UP;
     };
     try {
-      const limits = { clock: this.#options.clock, timeoutMs, signal, giveUp };
+      const limits = { clock: this.#context.clock, timeoutMs, signal, giveUp };
       const answer = await within(limits, () => asParentOfUserSpans(carryOut));
       this.#giveBack(user, live);
       return answer;
@@ -185,7 +131,7 @@ class ClientsOfLoad {
 
   async close(): Promise<void> {
     for (const live of this.#all) live.discard();
-    await within({ clock: this.#options.clock, timeoutMs: CLOSE_TIMEOUT_MS }, () => Promise.all(this.#closing)).catch(() => {});
+    await within({ clock: this.#context.clock, timeoutMs: CLOSE_TIMEOUT_MS }, () => Promise.all(this.#closing)).catch(() => {});
   }
 
   #giveBack(user: number, live: Live | undefined): void {
@@ -195,18 +141,18 @@ class ClientsOfLoad {
   }
 
   readonly #nameOf = (key: number): string => {
-    const { namespace } = this.#options;
+    const { namespace } = this.#context;
     return namespace === '' ? String(key) : `${namespace.slice(1)}-${key}`;
   };
 
   async #connect(user: number): Promise<Live> {
-    const { services, namespace, random } = this.#options;
+    const { namespace, functionRandom: random } = this.#context;
     const abort = new AbortController();
     setMaxListeners(0, abort.signal);
     const http = new ClientHttp(this.#http, abort.signal);
     const context: ClientContext = {
       address: this.#address,
-      addresses: services,
+      addresses: servicesOf(this.#context),
       http,
       user,
       run: namespace.slice(1),

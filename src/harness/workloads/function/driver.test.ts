@@ -4,24 +4,23 @@ import { describe, expect, test } from 'vitest';
 import { sleep } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import type { PlannedOperation } from '../operation.ts';
-import type { FunctionContext, FunctionWorkload } from '../inputs.ts';
-import { FunctionTarget } from './driver.ts';
+import type { FunctionContext, FunctionWorkload } from './inputs.ts';
+import { contextOf } from '../testing/driver-of.ts';
+import { FunctionDriver } from './driver.ts';
 
 const { signal } = new AbortController();
 
-function targetOf(run: FunctionWorkload['run'], clock = new VirtualClock()): FunctionTarget {
-  const context = {
-    endpoints: ['a:1'],
-    httpEndpoints: ['b:2'],
-    address: () => 'c:3',
-    execute: (sql: string) => Promise.resolve({ rows: [[sql]] }),
-  };
-  return new FunctionTarget({ workloads: new Map([['own', { kind: 'function', run }]]), context, clock, random: new Random(7) });
+function targetOf(run: FunctionWorkload['run'], clock = new VirtualClock()): FunctionDriver {
+  const store = { execute: (sql: string) => Promise.resolve({ rows: [[sql]] }) };
+  const addresses = { endpoints: ['a:1'], httpEndpoints: ['b:2'], services: { api: ['c:3'] } };
+  const shared = () => Promise.resolve(store as never);
+  return new FunctionDriver(
+    { kind: 'function', run },
+    contextOf({ load: 'own', ...addresses, clock, functionRandom: new Random(7), shared }),
+  );
 }
 
-const operation = (iteration = 0) =>
-  ({ load: 'own', kind: 'function', operation: 'function', iteration }) as const satisfies PlannedOperation;
+const operation = (iteration = 0) => ({ operation: 'function', iteration, user: 0 });
 
 const call = (run: FunctionWorkload['run'], iteration = 0) => targetOf(run).invoke(operation(iteration), signal);
 

@@ -1,58 +1,52 @@
 // Calls the user's functions as operations.
 
-import { known } from '../../../runtime/assert.ts';
-import type { Clock } from '../../../runtime/clock.ts';
-import type { Random } from '../../../runtime/random.ts';
 import { asParentOfUserSpans, belowUserSpan } from '../../../telemetry/user-spans.ts';
-import type { Answer, PlannedOperation } from '../operation.ts';
-import type { FunctionContext, FunctionWorkload, Workload } from '../inputs.ts';
+import type { NumberedAction } from '../action.ts';
+import { addressBook, servicesOf } from '../addresses.ts';
+import type { Driver, DriverContext } from '../driver.ts';
+import type { Answer } from '../operation.ts';
+import type { connectSql } from '../sql/driver.ts';
+import type { FunctionContext, FunctionWorkload } from './inputs.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { finishResponses } from './fetched-answer.ts';
 import { FlowTimes } from './flow-times.ts';
 import { failureOf, StackTraces } from '../function-errors.ts';
 
-export interface FunctionTargetOptions {
-  /** By load. */
-  readonly workloads: ReadonlyMap<string, Workload>;
-  readonly context: Pick<FunctionContext, 'address' | 'endpoints' | 'httpEndpoints' | 'execute'>;
-  readonly clock: Clock;
-  readonly random: Random;
-}
-
-export type FunctionOperation = Extract<PlannedOperation, { kind: 'function' }>;
-
-export class FunctionTarget {
-  readonly #options: FunctionTargetOptions;
-  readonly #flows = new Map<FunctionOperation, FlowTimes>();
+export class FunctionDriver implements Driver<NumberedAction> {
+  readonly #workload: FunctionWorkload;
+  readonly #context: DriverContext;
+  readonly #address: FunctionContext['address'];
+  readonly #flows = new Map<NumberedAction, FlowTimes>();
   readonly #stacks = new StackTraces();
-  /** Names of the steps, by load. */
-  readonly #steps = new Map<string, Set<string>>();
+  readonly #stepNames = new Set<string>();
+  #sql: Promise<{ readonly connectSql: typeof connectSql }> | undefined;
 
-  constructor(options: FunctionTargetOptions) {
-    this.#options = options;
+  constructor(workload: FunctionWorkload, context: DriverContext) {
+    this.#workload = workload;
+    this.#context = context;
+    this.#address = addressBook(servicesOf(context));
   }
 
-  answerOfPausing(operation: FunctionOperation): Answer | undefined {
+  answerOfPausing(operation: NumberedAction): Answer | undefined {
     const flow = this.#flows.get(operation);
     return flow?.isPausing === true ? { outcome: 'ok', ...flow.times } : undefined;
   }
 
   /** Every operation has its own random numbers, so that its draws do not depend on others. */
-  async invoke(operation: FunctionOperation, signal: AbortSignal): Promise<Answer> {
-    const { workloads, context, clock, random } = this.#options;
-    const { load, iteration } = operation;
-    const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = known(
-      workloads.get(load),
-      `the load ${load} has no function`,
-    ) as FunctionWorkload;
-    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes }, this.#stepsOf(load));
+  async invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
+    const { load, endpoints, httpEndpoints, clock, functionRandom: random } = this.#context;
+    const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
+    const { iteration } = operation;
+    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes }, this.#stepNames);
     this.#flows.set(operation, flow);
     try {
       const result = await asParentOfUserSpans(() =>
         run({
-          ...context,
+          address: this.#address,
+          endpoints,
+          httpEndpoints,
           // Spans that the function makes lie between those of the operation and of its calls.
-          execute: (...statement) => belowUserSpan(() => context.execute(...statement)),
+          execute: (...statement) => belowUserSpan(() => this.#execute(...statement)),
           random: random.fork(`${load}/${iteration}`),
           iteration,
           signal,
@@ -72,9 +66,14 @@ export class FunctionTarget {
     }
   }
 
-  #stepsOf(load: string): Set<string> {
-    let steps = this.#steps.get(load);
-    if (steps === undefined) this.#steps.set(load, (steps = new Set<string>()));
-    return steps;
+  /** Connects on demand, because most functions execute nothing. */
+  async #execute(...statement: Parameters<FunctionContext['execute']>): ReturnType<FunctionContext['execute']> {
+    const { store, shared } = this.#context;
+    if (store?.protocol === 'etcd') {
+      const problem = 'execute needs a system that speaks SQL, and this one is etcd: use the endpoints of the context';
+      throw Object.assign(new Error(problem), { code: 'no-sql', maybeApplied: false });
+    }
+    const { execute } = await shared((await (this.#sql ??= import('../sql/driver.ts'))).connectSql);
+    return { rows: (await execute(...statement)).rows };
   }
 }

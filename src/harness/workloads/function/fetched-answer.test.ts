@@ -2,10 +2,10 @@
 
 import { Response as OtherResponse } from 'undici';
 import { describe, expect, test } from 'vitest';
-import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import type { FunctionWorkload } from '../inputs.ts';
-import { FunctionTarget } from './driver.ts';
+import type { FunctionWorkload } from './inputs.ts';
+import { contextOf } from '../testing/driver-of.ts';
+import { FunctionDriver } from './driver.ts';
 
 /** Starts an operation whose Response has begun. The test ends the body. */
 function begin(use: (response: Response) => FunctionWorkload['run'], status = 200) {
@@ -18,15 +18,9 @@ function begin(use: (response: Response) => FunctionWorkload['run'], status = 20
   });
   body.enqueue(Buffer.from('the beginning'));
   const workload: FunctionWorkload = { kind: 'function', run: use(new Response(stream, { status })), maxAnswerBytes: 1_000 };
-  const context = { endpoints: [], httpEndpoints: [], address: () => '', execute: () => Promise.resolve({ rows: [] }) };
-  const target = new FunctionTarget({
-    workloads: new Map([['a', workload]]),
-    context,
-    clock,
-    random: new Random(1),
-  });
+  const target = new FunctionDriver(workload, contextOf({ clock }));
   const abort = new AbortController();
-  const answer = target.invoke({ load: 'a', kind: 'function', operation: 'function', iteration: 0 }, abort.signal);
+  const answer = target.invoke({ operation: 'function', iteration: 0, user: 0 }, abort.signal);
   void answer.then(() => (state.isAnswered = true));
   return { clock, body, state, answer, abort };
 }

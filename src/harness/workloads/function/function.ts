@@ -1,8 +1,10 @@
 import { z } from 'zod';
+import { known } from '../../../runtime/assert.ts';
 import { options } from '../../options/options.ts';
 import { maxAnswerBytes } from '../request-options.ts';
-import type { ValidFunction } from '../valid-requests.ts';
-import type { WorkloadKind } from '../workload-kind.ts';
+import type { NumberedAction } from '../action.ts';
+import { numbered, type WorkloadKind } from '../workload-kind.ts';
+import type { FunctionWorkload } from './inputs.ts';
 
 const schema = options({
   kind: z.literal('function'),
@@ -10,7 +12,7 @@ const schema = options({
   maxAnswerBytes,
 });
 
-export const userFunction: WorkloadKind<z.output<typeof schema>, ValidFunction> = {
+export const userFunction: WorkloadKind<FunctionWorkload, unknown, Pick<FunctionWorkload, 'kind'>, NumberedAction> = {
   describes: 'workload',
   kind: 'function',
   summary: 'a function of your own for each operation, with steps and think time; its answers are not checked',
@@ -18,8 +20,16 @@ export const userFunction: WorkloadKind<z.output<typeof schema>, ValidFunction> 
   valid: () => ({ kind: 'function' }),
   operationNames: () => ['function'],
   hasFunctions: () => true,
-  plan(_workload, { numberInLoad }) {
-    let taken = 0;
-    return { next: () => ({ kind: 'function', operation: 'function', iteration: numberInLoad(taken++) }) };
+  isFlow: () => true,
+  files: undefined,
+  secretOptions: [],
+  errorCodes: () => undefined,
+  requestSpan: undefined,
+  plan: (_workload, context) => numbered({ operation: 'function' }, context),
+  async connect(_workload, context, written) {
+    // Otherwise the first `execute` would load it, in the middle of the measurement.
+    if (context.store?.protocol === 'sql') await import('../sql/driver.ts');
+    const { FunctionDriver } = await import('./driver.ts');
+    return new FunctionDriver(known(written, `the load ${context.load} has a function`), context);
   },
 };

@@ -7,11 +7,8 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
-import type { Answer, PlannedOperation } from '../operation.ts';
-import { scenarioOf } from '../../load/testing/fake-server.ts';
-import type { Load } from '../../scenario/loads.ts';
-import type { GrpcWorkload } from '../inputs.ts';
-import type { ValidGrpc } from '../../scenario/valid-scenario.ts';
+import type { Answer } from '../operation.ts';
+import type { GrpcWorkload } from './inputs.ts';
 import { closedPort, rawServer, targetOf } from '../testing/servers.ts';
 
 const PROTO = join(import.meta.dirname, 'testing/calls.proto');
@@ -49,9 +46,7 @@ async function caller(workload: Partial<GrpcWorkload>, ...endpoints: string[]): 
   const grpc = { kind: 'grpc', proto: PROTO, method: METHOD, ...workload } as const;
   const target = await targetOf(grpc, { endpoints });
   cleanups.push(() => target.close());
-  const load = { executor: 'constant-vus', vus: 1, duration: '1s', workload: grpc } as Load;
-  const request = known(scenarioOf({ a: load }).loads['a'], 'the load').workload as ValidGrpc;
-  const operation: PlannedOperation = { load: 'a', kind: 'grpc', operation: request.method, request, iteration: 0, user: 0 };
+  const operation = { load: 'a', operation: grpc.method, iteration: 0, user: 0 };
   return ({ signal = new AbortController().signal, timeoutMs } = {}) => target.invoke(operation, signal, timeoutMs);
 }
 

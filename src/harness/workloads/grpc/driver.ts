@@ -9,40 +9,24 @@ import type { Random } from '../../../runtime/random.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { injectIntoHeaders } from '../../../telemetry/propagation.ts';
 import type { Tracer } from '../../../telemetry/tracer.ts';
-import type { Answer, PlannedOperation } from '../operation.ts';
+import type { NumberedAction } from '../action.ts';
+import type { Driver, DriverContext } from '../driver.ts';
+import type { Answer } from '../operation.ts';
+import { REQUEST_FAILED } from '../request-options.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { encodeRequest, findMethod, protoServices } from './method.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { checkMessage, decodeMessage } from './protobuf-decode.ts';
 import type { Method, Services } from './protobuf-schema.ts';
-import type { ValidGrpc, ValidScenario } from '../../scenario/valid-scenario.ts';
-import type { GrpcWorkload, Workload } from '../inputs.ts';
+import type { GrpcWorkload } from './inputs.ts';
+import type { ValidGrpc } from './options.ts';
 import { callGrpc, type GrpcResult } from './call.ts';
 import { GrpcChannel } from './channel.ts';
 import { FrameError, frameOf } from './frames.ts';
 import { describeService, listServices } from './reflection.ts';
 import { complaintOf } from '../http/check.ts';
-import { type HttpServers, inTurn, serversOf } from '../http/request.ts';
+import { inTurn, serversOf } from '../addresses.ts';
 import { tlsOptionsOf } from '../tls.ts';
-
-export interface GrpcTargetOptions {
-  /** Workloads that have functions, by load. */
-  readonly workloads: ReadonlyMap<string, Workload>;
-  /** host:port of gRPC servers. At least one if a workload needs them. */
-  readonly endpoints: readonly string[];
-  readonly services?: HttpServers['services'];
-  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly tracer?: Tracer | undefined;
-}
-
-export interface GrpcTarget {
-  invoke(operation: GrpcOperation, signal: AbortSignal, timeoutMs?: number): Promise<Answer>;
-  close(): void;
-}
-
-type GrpcOperation = Extract<PlannedOperation, { kind: 'grpc' }>;
 
 interface Prepared {
   /** Undefined: nothing is traced. */
@@ -52,12 +36,9 @@ interface Prepared {
   readonly headers: OutgoingHttpHeaders;
   readonly nextChannel: () => GrpcChannel;
   /** @throws ScenarioError if a function returned an invalid request */
-  readonly framesOf: (operation: GrpcOperation) => readonly Buffer[];
+  readonly framesOf: (operation: NumberedAction) => readonly Buffer[];
   readonly check: GrpcWorkload['check'];
 }
-
-/** Error code if the scenario's own `request` function failed. */
-const REQUEST_FAILED = 'REQUEST_FAILED';
 
 /** Limit for all replies of one call that are kept for its check. */
 const MOST_KEPT_BYTES = 16 << 20;
@@ -76,49 +57,41 @@ const REFUSALS: ReadonlySet<grpcStatus> = new Set([
   grpcStatus.UNAUTHENTICATED,
 ]);
 
-/** Finds the methods in .proto files, or asks the servers. @throws ScenarioError */
-export async function connectGrpc(options: GrpcTargetOptions): Promise<GrpcTarget> {
-  const { scenario, clock } = options;
-  const prepared = new Map<string, Prepared>();
-  const channels: GrpcChannel[] = [];
+/** Finds the method in the .proto file, or asks the servers. @throws ScenarioError */
+export async function connectGrpc(
+  workload: ValidGrpc,
+  context: DriverContext,
+  own: GrpcWorkload | undefined,
+): Promise<Driver<NumberedAction>> {
+  const { load, clock } = context;
+  const { connections, timeoutMs: usualMs = context.timeoutMs } = workload;
+  const tls = workload.tls && tlsOptionsOf(load, workload.tls);
+  const endpoints = serversOf(workload, context.endpoints, context.services);
+  const channels = endpoints.map((endpoint) => new GrpcChannel({ endpoint, tls, connections, clock }));
   const close = () => channels.forEach((channel) => channel.close());
   try {
-    for (const [load, { workload }] of Object.entries(scenario.loads)) {
-      if (workload.kind !== 'grpc') continue;
-      const tls = workload.tls && tlsOptionsOf(load, workload.tls);
-      const endpoints = serversOf(workload, options.endpoints, options.services);
-      const own = endpoints.map((endpoint) => new GrpcChannel({ endpoint, tls, connections: workload.connections, clock }));
-      channels.push(...own);
-      prepared.set(load, await prepare(load, workload, own, { ...options, endpoints }));
-    }
+    const prepared = await prepare(workload, own, channels, context);
+    return { invoke: (operation, signal, timeoutMs = usualMs) => call(prepared, operation, clock, signal, timeoutMs), close };
   } catch (error) {
     close();
     throw error;
   }
-  return {
-    invoke(operation, signal, timeoutMs) {
-      const plan = known(prepared.get(operation.load), `the load ${operation.load} has no method`);
-      return call(plan, operation, clock, signal, timeoutMs ?? plan.workload.timeoutMs ?? scenario.operationTimeoutMs);
-    },
-    close,
-  };
 }
 
 async function prepare(
-  load: string,
   workload: ValidGrpc,
+  own: GrpcWorkload | undefined,
   channels: readonly GrpcChannel[],
-  { endpoints, clock, random, workloads, tracer }: GrpcTargetOptions,
+  { load, clock, functionRandom: random, tracer }: DriverContext,
 ): Promise<Prepared> {
   const [channel] = channels;
   if (channel === undefined) throw new ScenarioError([`loads.${load}.workload is for gRPC servers, but the system has none`]);
   const { proto } = workload;
   const [services, source] =
     proto === undefined
-      ? [await servicesOfServer(load, workload, channel, clock), `the server at ${endpoints[0]}`]
+      ? [await servicesOfServer(load, workload, channel, clock), `the server at ${channel.endpoint}`]
       : [await protoServices(load, { ...workload, proto }), proto];
   const method = findMethod(load, workload, services, source);
-  const own = workloads.get(load) as GrpcWorkload | undefined;
   return {
     tracer,
     workload,
@@ -176,7 +149,7 @@ function traced(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
 
 async function call(
   { tracer, workload, method, headers, nextChannel, framesOf, check }: Prepared,
-  operation: GrpcOperation,
+  operation: NumberedAction,
   clock: Clock,
   signal: AbortSignal,
   timeoutMs: number,
@@ -215,7 +188,7 @@ async function call(
     timeoutMs,
     signal,
   });
-  const line = { protocol: 'grpc', method: workload.method, url: channel.endpoint } as const;
+  const line = { method: workload.method, url: channel.endpoint };
   const exchange = { ...result.exchange, ...(tracer && { line, loopMs: tracer.loop.look(tracer.now()) }) };
   const answer = answerOf({ ...result, exchange }, replies, method);
   if (check === undefined || answer.outcome !== 'ok') return answer;

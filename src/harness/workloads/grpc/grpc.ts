@@ -1,12 +1,13 @@
-// The options are in grpc-options.ts.
-
 import type { z } from 'zod';
-import { grpc as schema, validGrpc } from './options.ts';
-import { serviceProblems } from '../request-options.ts';
-import type { ValidGrpc } from '../valid-requests.ts';
-import type { WorkloadKind } from '../workload-kind.ts';
+import type { NumberedAction } from '../action.ts';
+import { codesOfFunctions, serviceProblems } from '../request-options.ts';
+import { pemFiles, tlsAt } from '../tls-options.ts';
+import { numbered, type WorkloadKind } from '../workload-kind.ts';
+import type { GrpcWorkload } from './inputs.ts';
+import { grpc as schema, type ValidGrpc, validGrpc } from './options.ts';
+import { GRPC_STATUSES } from './status-names.ts';
 
-export const grpc: WorkloadKind<z.output<typeof schema>, ValidGrpc> = {
+export const grpc: WorkloadKind<GrpcWorkload, z.output<typeof schema>, ValidGrpc, NumberedAction> = {
   describes: 'workload',
   kind: 'grpc',
   summary: 'calls of any gRPC service, unary or streaming; replies are judged by their status, and by a check of your own',
@@ -29,16 +30,29 @@ export const grpc: WorkloadKind<z.output<typeof schema>, ValidGrpc> = {
       problems.push(`${path} needs a gRPC server: external({ endpoints: ['host:port'] }), or --endpoint host:port`);
     return [...problems, ...serviceProblems(path, service, services)];
   },
-  plan(request, { numberInLoad }) {
-    let taken = 0;
-    return {
-      next: (user) => ({
-        kind: 'grpc',
-        operation: request.method,
-        request,
-        iteration: numberInLoad(taken++),
-        user: numberInLoad(user),
-      }),
-    };
+  async checkFiles(load, { proto, ...workload }) {
+    // Imported only if needed, because the codec loads slowly.
+    if (proto !== undefined) await (await import('./method.ts')).checkGrpcWorkload(load, { ...workload, proto });
   },
+  needs: ({ proto }) => (proto === undefined ? [] : ['a .proto file']),
+  files: {
+    paths: async ({ proto, importPaths, tls }) => [
+      ...(proto === undefined ? [] : await (await import('./protobuf-files.ts')).protoFiles(proto, importPaths)),
+      ...pemFiles(tls),
+    ],
+    moved(workload, place) {
+      const { proto, importPaths, tls } = workload;
+      // Imports are also looked up in the working directory.
+      const protos = proto !== undefined && { proto: place(proto), importPaths: [...importPaths, process.cwd()].map(place) };
+      return { ...workload, tls: tlsAt(tls, place), ...protos };
+    },
+  },
+  secretOptions: ['request'],
+  errorCodes: (workload) => ({ listed: [...GRPC_STATUSES.slice(1), ...codesOfFunctions(workload)] }),
+  requestSpan: ({ exchange, error = 'OK' }) => ({
+    kind: 'grpc.call',
+    attributes: { 'rpc.system.name': 'grpc', 'rpc.method': exchange?.line?.method, 'rpc.status_code': error },
+  }),
+  plan: ({ method }, context) => numbered({ operation: method }, context),
+  connect: async (...given) => (await import('./driver.ts')).connectGrpc(...given),
 };

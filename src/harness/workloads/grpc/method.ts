@@ -3,7 +3,7 @@ import { ScenarioError } from '../../options/options.ts';
 import { encodeMessage } from './protobuf-encode.ts';
 import { readProto } from './protobuf-files.ts';
 import type { Method, Services } from './protobuf-schema.ts';
-import type { ValidGrpc } from '../../scenario/valid-scenario.ts';
+import type { ValidGrpc } from './options.ts';
 
 const MOST_LISTED_CHARACTERS = 2_000;
 

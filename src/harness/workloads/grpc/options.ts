@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import { aFunction, integer, matching, options, text } from '../../options/options.ts';
 import { requestOptions } from '../request-options.ts';
-import { tlsOptions } from '../tls-options.ts';
-import type { ValidGrpc } from '../valid-requests.ts';
+import { tlsOptions, type ValidTls } from '../tls-options.ts';
 
 const MAX_REPLIES = 1_000_000_000;
 
@@ -21,6 +20,27 @@ export const grpc = options({
   ...requestOptions,
   tls: z.union([z.boolean(), tlsOptions], "must be true, or an object such as { ca: 'ca.pem' }").default(false),
 });
+
+export interface ValidGrpc {
+  readonly kind: 'grpc';
+  /** Undefined to ask the server. */
+  readonly proto?: string | undefined;
+  readonly importPaths: readonly string[];
+  readonly method: string;
+  /** Undefined for the system's gRPC servers. */
+  readonly service?: string | undefined;
+  /** Undefined if a function in the scenario's module makes each request. */
+  readonly request: Readonly<Record<string, unknown>> | readonly Readonly<Record<string, unknown>>[] | undefined;
+  readonly metadata: Readonly<Record<string, string>>;
+  /** Whether a function in the scenario's module judges the replies. */
+  readonly isChecked: boolean;
+  readonly replies?: number | undefined;
+  /** Undefined to use the scenario's timeout. */
+  readonly timeoutMs: number | undefined;
+  readonly connections?: number | undefined;
+  /** Undefined for no encryption. */
+  readonly tls: ValidTls | undefined;
+}
 
 /** Leaves functions out. Their callers load the scenario's module. */
 export function validGrpc({ request, check, timeout, tls, ...same }: z.output<typeof grpc>): ValidGrpc {

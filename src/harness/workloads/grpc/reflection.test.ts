@@ -9,7 +9,7 @@ import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/pr
 import { status as grpcStatus } from '@grpc/grpc-js';
 import { afterEach, expect, test, vi } from 'vitest';
 import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
-import type { GrpcWorkload } from '../inputs.ts';
+import type { GrpcWorkload } from './inputs.ts';
 import { type GrpcCaller, grpcCaller, listenGrpc, refuse, reply } from './testing/server.ts';
 import { closedPort } from '../testing/servers.ts';
 

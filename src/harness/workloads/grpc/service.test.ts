@@ -7,7 +7,7 @@ import { Random } from '../../../runtime/random.ts';
 import { closedLoop, scenarioOf } from '../../load/testing/fake-server.ts';
 import { planOf } from '../../load/plan.ts';
 import { external, type Workload } from '../../scenario/scenario.ts';
-import { connectTarget } from '../../generators/connect.ts';
+import { connectDrivers } from '../../generators/connect.ts';
 import { listenGrpc, reply } from './testing/server.ts';
 import { httpServer } from '../testing/servers.ts';
 
@@ -43,7 +43,7 @@ test.each<[Workload & { readonly kind: 'http' | 'grpc' }]>([
     const scenario = scenarioOf({ a: load }, { system: external({ services }) });
     const addresses = { services, endpoints: services.web, httpEndpoints: services.web };
     const random = new Random(1);
-    const target = await connectTarget({ ...addresses, scenario, clock: systemClock, random });
+    const target = await connectDrivers({ ...addresses, scenario, clock: systemClock, random });
     cleanup.defer(() => target.close());
     const plan = planOf('a', known(scenario.loads['a'], 'the load').workload, random, { index: 0, of: 1 });
     for (let sent = 0; sent < 2; sent++)

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
-import type { GrpcWorkload } from '../inputs.ts';
+import type { GrpcWorkload } from './inputs.ts';
 import { frameOf } from './frames.ts';
 import { type GrpcCaller, grpcCaller, listenGrpc, reply, type RunningGrpcServer } from './testing/server.ts';
 

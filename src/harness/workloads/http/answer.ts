@@ -3,8 +3,8 @@
 import { maxHeaderSize } from 'node:http';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { Answer } from '../operation.ts';
-import type { ValidHttp } from '../../scenario/valid-scenario.ts';
-import type { HttpAnswer } from '../inputs.ts';
+import type { ValidHttp } from './options.ts';
+import type { HttpAnswer } from './inputs.ts';
 import { decompressed, textOf } from './decoding.ts';
 import { plainMessage } from '../tls.ts';
 

@@ -10,8 +10,8 @@ import type { EndEvent } from '../operation.ts';
 import { recorderOf, scenarioOf } from '../../load/testing/fake-server.ts';
 import type { Load } from '../../scenario/loads.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import type { HttpWorkload } from '../inputs.ts';
-import { connectTarget } from '../../generators/connect.ts';
+import type { HttpWorkload } from './inputs.ts';
+import { connectDrivers } from '../../generators/connect.ts';
 import { closedPort, httpServer, hugeBodyServer, rawServer, type TestServer } from '../testing/servers.ts';
 
 const cleanups: (() => Promise<void>)[] = [];
@@ -37,7 +37,7 @@ async function saturate(
   const workload = { kind: 'http', url: '/', ...http } as const;
   const load = { executor: 'autocannon', connections: 4, duration: '1m', workload, ...options } as Load;
   const scenario = scenarioOf({ a: load }, { operationTimeout: '20s', ...scenarioOptions });
-  const target = await connectTarget({ endpoints: [], httpEndpoints, scenario, clock, random: new Random(1) });
+  const target = await connectDrivers({ endpoints: [], httpEndpoints, scenario, clock, random: new Random(1) });
   cleanups.push(() => target.close());
   const recorder = recorderOf(scenario);
   const ends: EndEvent[] = [];
@@ -45,7 +45,7 @@ async function saturate(
     scenario,
     random: new Random(1),
     invoke: target.invoke,
-    saturate: target.saturate,
+    drivers: target.byLoad,
     recorder,
     sink: (event) => {
       if (event.type !== 'invoke') ends.push(event);

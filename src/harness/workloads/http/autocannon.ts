@@ -2,13 +2,12 @@
 
 import { createRequire } from 'node:module';
 import { known } from '../../../runtime/assert.ts';
-import type { Clock } from '../../../runtime/clock.ts';
 import { autocannon as executor } from '../../executors/autocannon.ts';
 import { hasExecutor } from '../../executors/executor-kind.ts';
-import type { Saturate } from '../operation.ts';
-import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { DriverContext, Saturate } from '../driver.ts';
+import type { ValidHttp } from './options.ts';
 import { type AutocannonClient, AutocannonConnection } from './autocannon-connection.ts';
-import { bytesOf, type HttpServers, urlsOf } from './request.ts';
+import { bytesOf, urlsOf } from './request.ts';
 
 interface AutocannonOptions {
   readonly url: readonly string[];
@@ -32,22 +31,17 @@ interface AutocannonRun extends PromiseLike<unknown> {
 /** Near the longest possible timer. The load ends when its connections are closed. */
 const LONGEST_SECONDS = 2_000_000;
 
-export interface AutocannonEngineOptions extends HttpServers {
-  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
-  readonly clock: Clock;
-}
-
-/** Returns undefined if no load needs autocannon, which is slow to import. */
-export function prepareAutocannon({ scenario, clock, ...servers }: AutocannonEngineOptions): Saturate | undefined {
-  if (!Object.values(scenario.loads).some((load) => hasExecutor(load, executor))) return undefined;
+/** Returns undefined unless the load needs autocannon, which is slow to import. */
+export function prepareAutocannon(request: ValidHttp, context: DriverContext): Saturate | undefined {
+  if (context.executor !== executor.kind) return undefined;
+  const { load: name, timeoutMs, clock } = context;
   // autocannon has no types.
   const autocannon = createRequire(import.meta.url)('autocannon') as (options: AutocannonOptions) => AutocannonRun;
-  return async (name, load, begin, signal) => {
-    const { workload, connections, pipelining } = known(
+  return async (load, begin, signal) => {
+    const { connections, pipelining } = known(
       hasExecutor(load, executor) ? load : undefined,
       `the load ${name} is for autocannon`,
     );
-    const request = known(workload.kind === 'http' ? workload : undefined, `the load ${name} has an http workload`);
     const { method, headers } = request;
     const clients = new Set<AutocannonClient>();
     let left = connections;
@@ -60,7 +54,7 @@ export function prepareAutocannon({ scenario, clock, ...servers }: AutocannonEng
       for (const client of clients) client.destroy();
     };
     run = autocannon({
-      url: urlsOf(name, request, servers).map(({ href }) => href),
+      url: urlsOf(request, context).map(({ href }) => href),
       connections,
       pipelining,
       method,
@@ -71,7 +65,7 @@ export function prepareAutocannon({ scenario, clock, ...servers }: AutocannonEng
       skipAggregateResult: true,
       setupClient(client) {
         clients.add(client);
-        new AutocannonConnection(client, { request, timeoutMs: scenario.operationTimeoutMs, clock, begin, onClosed }).attach();
+        new AutocannonConnection(client, { request, timeoutMs, clock, begin, onClosed }).attach();
       },
     });
     // The connections closed at once, because there was nothing to send.

@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Answer } from '../operation.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
-import type { HttpWorkload } from '../inputs.ts';
+import type { HttpWorkload } from './inputs.ts';
 import { type JudgedRequest, unanswered } from './answer.ts';
 import { textOf } from './decoding.ts';
 

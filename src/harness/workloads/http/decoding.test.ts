@@ -7,7 +7,7 @@ import type { Writable } from 'node:stream';
 import { brotliCompressSync, deflateRawSync, deflateSync, gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
-import type { HttpWorkload } from '../inputs.ts';
+import type { HttpWorkload } from './inputs.ts';
 import { AnswerRoom, DEFAULT_MAX_ANSWER_BYTES, KeptBody } from './answer-limits.ts';
 import { ClientHttp, SharedHttp } from '../checked/client-http.ts';
 import { httpServer, sendOnce } from '../testing/servers.ts';

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import zlib from 'node:zlib';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { decodeSavedText, encodingOf } from '../../../runtime/saved-text.ts';
-import type { HttpAnswer } from '../inputs.ts';
+import type { HttpAnswer } from './inputs.ts';
 import { AnswerTooLarge } from './answer-limits.ts';
 
 type Headers = HttpAnswer['headers'];

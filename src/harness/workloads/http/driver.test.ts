@@ -4,13 +4,13 @@
 import type { IncomingMessage, RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { Answer, HttpOperation, PlannedOperation } from '../operation.ts';
+import type { Answer, PlannedOperation } from '../operation.ts';
 import { known } from '../../../runtime/assert.ts';
 import { Random } from '../../../runtime/random.ts';
 import { scenarioOf } from '../../load/testing/fake-server.ts';
 import { planOf } from '../../load/plan.ts';
 import type { Load } from '../../scenario/loads.ts';
-import type { HttpWorkload } from '../inputs.ts';
+import type { HttpWorkload } from './inputs.ts';
 import { closedPort, httpServer, hugeBodyServer, rawServer, targetOf, type TestServer } from '../testing/servers.ts';
 
 const cleanups: (() => Promise<void>)[] = [];
@@ -165,11 +165,11 @@ describe('what got no answer', () => {
       scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload: { kind: 'http', url } } }).loads['a'],
       'the load',
     );
-    const operation = planOf('a', workload, new Random(1), { index: 0, of: 1 }).next() as HttpOperation;
+    const operation = planOf('a', workload, new Random(1), { index: 0, of: 1 }).next();
     const codes: unknown[] = [];
     await new Promise<void>((resolve) => {
       const { signal } = new AbortController();
-      const send = () => target.send?.(operation, { signal, traceparent: undefined, answered }, undefined);
+      const send = () => target.byLoad?.get('a')?.send?.(operation, { signal, traceparent: undefined, answered });
       const answered = (answer: Answer) => {
         codes.push(answer.outcome === 'ok' ? 'ok' : answer.code);
         if (codes.length < 3) send();

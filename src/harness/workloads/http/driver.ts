@@ -1,64 +1,27 @@
 // Sends HTTP requests as operations, over persistent connections. Redirects are not followed,
 // because we measure the server's own answer.
 
-import { known } from '../../../runtime/assert.ts';
-import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { formatTraceparent } from '../../../telemetry/trace-context.ts';
-import type { Tracer } from '../../../telemetry/tracer.ts';
 import { Deadlines } from '../../../runtime/deadlines.ts';
-import type { Answer, Caller, HttpOperation, Send } from '../operation.ts';
-import type { ValidHttp, ValidScenario } from '../../scenario/valid-scenario.ts';
-import type { HttpWorkload, Workload } from '../inputs.ts';
+import type { NumberedAction } from '../action.ts';
+import { inTurn } from '../addresses.ts';
+import type { Caller, Driver, DriverContext, Invoke, Saturate } from '../driver.ts';
+import type { Answer } from '../operation.ts';
+import { REQUEST_FAILED } from '../request-options.ts';
+import { prepareAutocannon } from './autocannon.ts';
+import type { HttpWorkload } from './inputs.ts';
+import { onlyReads, type ValidHttp } from './options.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from './answer-limits.ts';
 import { CANCELLED, unanswered } from './answer.ts';
 import { httpCheck } from './check.ts';
 import { HttpConnections } from './connections.ts';
 import { type ExchangeContext, HttpExchange } from './exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './outgoing.ts';
-import { type HttpServers, inTurn, urlsOf } from './request.ts';
+import { urlsOf } from './request.ts';
 import { tlsOptionsOf } from '../tls.ts';
-
-export interface HttpTargetOptions extends HttpServers {
-  /** Workloads that have functions, by load. */
-  readonly workloads: ReadonlyMap<string, Workload>;
-  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly tracer?: Tracer | undefined;
-}
-
-export interface HttpTarget {
-  readonly send: Send;
-  /** Like `send`, but with a promise. */
-  invoke(operation: HttpOperation, signal: AbortSignal, timeoutMs?: number): Promise<Answer>;
-  close(): void;
-}
-
-/** Error code if the scenario's function returned no valid request. */
-const REQUEST_FAILED = 'REQUEST_FAILED';
-
-/** Connections are made on demand. @throws ScenarioError */
-export function prepareHttp(options: HttpTargetOptions): HttpTarget {
-  const loads = new Map<string, HttpLoad>();
-  for (const [load, { workload }] of Object.entries(options.scenario.loads))
-    if (workload.kind === 'http') loads.set(load, new HttpLoad(load, workload, options));
-  const send: Send = (operation, caller, timeoutMs) =>
-    known(loads.get(operation.load), `the load ${operation.load} has no request`).send(operation, caller, timeoutMs);
-  return {
-    send,
-    invoke: (operation, signal, timeoutMs) =>
-      new Promise((resolve) => {
-        const context = currentContext();
-        send(operation, { signal, traceparent: context && formatTraceparent(context), answered: resolve }, timeoutMs);
-      }),
-    close() {
-      for (const load of loads.values()) load.close();
-    },
-  };
-}
 
 interface Destination {
   readonly url: URL;
@@ -67,7 +30,9 @@ interface Destination {
   readonly request: Outgoing;
 }
 
-class HttpLoad {
+/** Connections are made on demand. */
+export class HttpDriver implements Driver<NumberedAction> {
+  readonly saturate: Saturate | undefined;
   readonly #name: string;
   readonly #workload: ValidHttp;
   readonly #make: HttpWorkload['request'];
@@ -80,26 +45,33 @@ class HttpLoad {
   readonly #deadlines = new Map<number, Deadlines>();
   readonly #signals = new WeakSet<AbortSignal>();
 
-  constructor(name: string, workload: ValidHttp, options: HttpTargetOptions) {
-    const { workloads, scenario, clock, random, tracer } = options;
+  /** @throws ScenarioError */
+  constructor(workload: ValidHttp, context: DriverContext, own: HttpWorkload | undefined) {
+    const { load: name, timeoutMs, clock, functionRandom: random, tracer } = context;
     const { http2 = false, socketPath, connections: most, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
-    const own = workloads.get(name) as HttpWorkload | undefined;
     const tls = workload.tls && tlsOptionsOf(name, workload.tls);
     this.#name = name;
     this.#workload = workload;
     this.#make = own?.request;
     this.#random = random;
-    this.#timeoutMs = workload.timeoutMs ?? scenario.operationTimeoutMs;
+    this.#timeoutMs = workload.timeoutMs ?? timeoutMs;
     this.#context = { clock, check: own?.check && httpCheck(own.check), maxAnswerBytes, loop: tracer?.loop };
-    this.#destinations = urlsOf(name, workload, options).map((url) => ({
+    this.#destinations = urlsOf(workload, context).map((url) => ({
       url,
       connections: new HttpConnections({ origin: url.origin, clock, http2, tls, socketPath, most }),
       request: fixedRequest(workload, url),
     }));
     this.#next = inTurn(this.#destinations);
+    this.saturate = prepareAutocannon(workload, context);
   }
 
-  send(operation: HttpOperation, caller: Caller, timeoutMs = this.#timeoutMs): void {
+  readonly invoke: Invoke<NumberedAction> = (operation, signal, timeoutMs) =>
+    new Promise((resolve) => {
+      const context = currentContext();
+      this.send(operation, { signal, traceparent: context && formatTraceparent(context), answered: resolve }, timeoutMs);
+    });
+
+  send(operation: NumberedAction, caller: Caller, timeoutMs = this.#timeoutMs): void {
     const { url, connections, request } = this.#next();
     let outgoing = request;
     try {
@@ -122,7 +94,7 @@ class HttpLoad {
     for (const deadlines of this.#deadlines.values()) deadlines.close();
   }
 
-  #contextOf({ iteration, user }: HttpOperation) {
+  #contextOf({ iteration, user }: NumberedAction) {
     return { iteration, user, random: this.#random.fork(`${this.#name}/${iteration}`) };
   }
 
@@ -148,8 +120,8 @@ class HttpLoad {
  * The plan cannot know the method that `request()` will choose. It makes an object for each such
  * operation, and that object is recorded at the end, also if the operation is cut off.
  */
-function listUnder(method: string, operation: HttpOperation): void {
-  Object.assign(operation, { operation: method, request: { ...operation.request, method } });
+function listUnder(method: string, operation: NumberedAction): void {
+  Object.assign(operation, { operation: method, isRead: onlyReads(method) });
 }
 
 function answerLater(caller: Caller, answer: Answer): void {

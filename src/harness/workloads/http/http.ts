@@ -1,14 +1,16 @@
-// The options are in http-options.ts.
-
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { z } from 'zod';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
-import { http as schema, METHODS, validHttp } from './options.ts';
+import type { NumberedAction } from '../action.ts';
 import { serviceProblems } from '../request-options.ts';
-import type { ValidHttp } from '../valid-requests.ts';
-import type { WorkloadKind } from '../workload-kind.ts';
+import { pemFiles, tlsAt } from '../tls-options.ts';
+import { numbered, type WorkloadKind } from '../workload-kind.ts';
+import { httpErrorCodes } from './error-codes.ts';
+import type { HttpWorkload } from './inputs.ts';
+import { http as schema, METHODS, onlyReads, type ValidHttp, validHttp } from './options.ts';
+import { httpSpan } from './span.ts';
 
-export const http: WorkloadKind<z.output<typeof schema>, ValidHttp> = {
+export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp, NumberedAction> = {
   describes: 'workload',
   kind: 'http',
   summary: 'HTTP requests to any endpoint; answers are judged by their status, and by a check of your own',
@@ -36,13 +38,16 @@ export const http: WorkloadKind<z.output<typeof schema>, ValidHttp> = {
       );
     return [...problems, ...serviceProblems(path, service, services)];
   },
-  plan(request, { numberInLoad }) {
-    const every = { kind: 'http', operation: request.method, request, iteration: 0, user: 0 } as const;
+  files: { paths: ({ tls }) => pemFiles(tls), moved: (workload, place) => ({ ...workload, tls: tlsAt(workload.tls, place) }) },
+  secretOptions: ['body'],
+  errorCodes: httpErrorCodes,
+  requestSpan: httpSpan,
+  plan({ method, isMade }, context) {
+    const every = { operation: method, isRead: onlyReads(method), iteration: 0, user: 0 };
     // Identical requests share one object, because there are so many.
-    if (!request.isMade) return { every, next: () => every };
-    let taken = 0;
-    return { next: (user) => ({ ...every, iteration: numberInLoad(taken++), user: numberInLoad(user) }) };
+    return isMade === true ? numbered(every, context) : { every, next: () => every };
   },
+  connect: async (...given) => new (await import('./driver.ts')).HttpDriver(...given),
 };
 
 function isHeader(name: string, value: string): boolean {

@@ -2,10 +2,13 @@ import { z } from 'zod';
 import { type HttpBody, httpBodyOf, isStream } from './body.ts';
 import { aFunction, integer, matching, oneOf, options, text, trueOrFalse } from '../../options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
-import { tlsOptions } from '../tls-options.ts';
-import type { ValidHttp } from '../valid-requests.ts';
+import { tlsOptions, type ValidTls } from '../tls-options.ts';
 
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
+
+export function onlyReads(method: string): boolean {
+  return method === 'GET' || method === 'HEAD';
+}
 
 const body = z.unknown().transform((value, context): HttpBody | undefined => {
   if (value === undefined) return undefined;
@@ -39,6 +42,32 @@ export const http = options({
   tls: tlsOptions.optional(),
   socketPath: text('the path of a unix socket').optional(),
 });
+
+export interface ValidHttp {
+  readonly kind: 'http';
+  readonly url: string;
+  /** Undefined for the system's HTTP servers. */
+  readonly service?: string | undefined;
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | { readonly base64: string } | undefined;
+  /** Undefined for 200 to 299. */
+  readonly expectStatus: readonly number[] | undefined;
+  /** Whether a function in the scenario's module makes each request. */
+  readonly isMade?: boolean | undefined;
+  /** Whether a function in the scenario's module judges the answers. */
+  readonly isChecked?: boolean | undefined;
+  /** Undefined to use the scenario's timeout. */
+  readonly timeoutMs?: number | undefined;
+  /** Maximum connections per endpoint. Undefined for as many as needed. */
+  readonly connections?: number | undefined;
+  /** Limit for a body that the check receives. Undefined for the default. */
+  readonly maxAnswerBytes?: number | undefined;
+  readonly http2?: boolean | undefined;
+  readonly tls?: ValidTls | undefined;
+  /** Path of a unix socket to connect to instead of the URL's host. */
+  readonly socketPath?: string | undefined;
+}
 
 /** Leaves functions out. Their callers load the scenario's module. */
 export function validHttp(input: z.output<typeof http>): ValidHttp {

@@ -3,11 +3,10 @@
 import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
-import type { RequestLine } from '../request-span.ts';
+import type { RequestLine } from '../operation.ts';
 import { type HttpBody, httpBodyOf, isStream } from './body.ts';
-import { METHODS, withHeaders, withType } from './options.ts';
-import type { ValidHttp } from '../../scenario/valid-scenario.ts';
-import type { HttpRequest } from '../inputs.ts';
+import { METHODS, type ValidHttp, withHeaders, withType } from './options.ts';
+import type { HttpRequest } from './inputs.ts';
 import { isThenable } from './check.ts';
 import { bytesOf } from './request.ts';
 
@@ -35,7 +34,7 @@ export class Outgoing {
   constructor({ method, expectStatus, origin, path, headers, body = null }: Parts) {
     this.method = method;
     this.expectStatus = expectStatus;
-    this.line = { protocol: 'http', method, url: origin + path };
+    this.line = { method, url: origin + path };
     const list = Object.entries(headers).flat();
     this.#headers = headers;
     this.#tracedHeaders = [...list, 'traceparent', ''];

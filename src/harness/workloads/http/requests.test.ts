@@ -10,12 +10,14 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import { type Answer, type HttpOperation, isRead } from '../operation.ts';
+import type { Answer, PlannedOperation } from '../operation.ts';
+import type { NumberedAction } from '../action.ts';
+import { isRead } from '../registry.ts';
 import { scenarioOf } from '../../load/testing/fake-server.ts';
 import { planOf } from '../../load/plan.ts';
 import { operationNames } from '../../scenario/valid-scenario.ts';
-import type { HttpRequest, HttpWorkload } from '../inputs.ts';
-import { prepareHttp } from './driver.ts';
+import type { HttpRequest, HttpWorkload } from './inputs.ts';
+import { driverOf } from '../testing/driver-of.ts';
 import { httpServer, rawServer, type TestServer } from '../testing/servers.ts';
 
 /** Offset of the targets' clock, in place of waiting for idle connections. */
@@ -33,14 +35,10 @@ type Send = (iteration?: number, user?: number) => Promise<Answer & { readonly c
 
 function sender(options: Omit<HttpWorkload, 'kind'>, seed = 1): Send {
   const workload: HttpWorkload = { kind: 'http', ...options };
-  const scenario = scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload } }, { operationTimeout: '20s' });
-  const workloads = new Map([['a', workload]]);
-  const target = prepareHttp({ workloads, httpEndpoints: [], scenario, clock, random: new Random(seed) });
-  cleanups.push(() => target.close());
-  const request = known(scenario.loads['a'], 'the load').workload as HttpOperation['request'];
-  const operation = { kind: 'http', load: 'a', operation: request.method, request } as const;
+  const driver = driverOf(workload, { timeoutMs: 20_000, clock, functionRandom: new Random(seed) });
+  cleanups.push(async () => (await driver).close());
   const { signal } = new AbortController();
-  return (iteration = 0, user = 0) => target.invoke({ ...operation, iteration, user }, signal);
+  return async (iteration = 0, user = 0) => (await driver).invoke({ operation: 'GET', iteration, user }, signal);
 }
 
 async function served(server: Promise<TestServer>): Promise<TestServer> {
@@ -186,17 +184,11 @@ describe('a function makes requests', () => {
     const requests: HttpRequest[] = [{ method: 'DELETE' }, {}, { body: 'a' }];
     const workload: HttpWorkload = { kind: 'http', url, request: ({ iteration }) => requests[iteration] ?? {} };
     const scenario = scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload } });
-    const target = prepareHttp({
-      workloads: new Map([['a', workload]]),
-      httpEndpoints: [],
-      scenario,
-      clock,
-      random: new Random(1),
-    });
+    const target = await driverOf(workload, { clock });
     cleanups.push(() => target.close());
     const valid = known(scenario.loads['a'], 'the load').workload;
     const plan = planOf('a', valid, new Random(1), { index: 0, of: 1 });
-    const operations = requests.map(() => plan.next(0) as HttpOperation);
+    const operations = requests.map(() => plan.next(0) as PlannedOperation & NumberedAction);
     for (const operation of operations) await target.invoke(operation, new AbortController().signal);
     expect(operations.map((each) => `${each.operation} ${isRead(each)}`)).toEqual(['DELETE false', 'GET true', 'POST false']);
     expect(operationNames(valid)).toContain('DELETE');

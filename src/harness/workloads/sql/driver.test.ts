@@ -1,43 +1,32 @@
 // Checkers rely on certainty. Taking "maybe" for "no" would raise a false alarm, or hide an error.
 
 import { afterEach, expect, test } from 'vitest';
-import { systemClock } from '../../../runtime/clock.ts';
-import { Random } from '../../../runtime/random.ts';
 import { type ErrorCode, RpcError } from '../../../reference/rpc/errors.ts';
 import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
 import type { Query } from '../../../reference/rpc/wire.ts';
 import type { ResultSet } from '../../../reference/store/outcome.ts';
-import { arrivals, scenarioOf } from '../../load/testing/fake-server.ts';
-import { connectSqlTarget } from './driver.ts';
+import { contextOf } from '../testing/driver-of.ts';
+import { connectSql } from './driver.ts';
 
-const cleanups: (() => Promise<void>)[] = [];
+const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-/** The node creates the tables, and then answers as the test says. */
+/** The node answers as the test says. */
 async function targetOf(answer: (query: Query) => ResultSet) {
-  const node = await startFakeNode(async (query) => (query.sql.startsWith('create table') ? {} : { results: [answer(query)] }));
+  const node = await startFakeNode(async (query) => ({ results: [answer(query)] }));
   cleanups.push(() => node.close());
-  const target = await connectSqlTarget({
-    endpoints: [node.endpoint],
-    scenario: scenarioOf(
-      { a: arrivals(1, '1s'), b: arrivals(1, '1s', { workload: { kind: 'set' } }) },
-      { operationTimeout: '30s' },
-    ),
-    clock: systemClock,
-    random: new Random(1),
-  });
+  const target = await connectSql(contextOf({ endpoints: [node.endpoint] }));
   cleanups.push(() => target.close());
   const { signal } = new AbortController();
   return {
     target,
-    read: () => target.invoke({ load: 'a', kind: 'call', workload: 'registers', operation: 'read', key: 3 }, signal),
-    write: () => target.invoke({ load: 'a', kind: 'call', workload: 'registers', operation: 'write', key: 3, value: 7 }, signal),
-    cas: () => target.invoke({ load: 'a', kind: 'call', workload: 'registers', operation: 'cas', key: 3, value: [7, 8] }, signal),
-    insert: () =>
-      target.invoke({ load: 'a', kind: 'sql', operation: 'sql1', sql: 'insert into t values (1)', params: [] }, signal),
-    add: () => target.invoke({ load: 'a', kind: 'call', workload: 'set', operation: 'add', value: 9 }, signal),
+    read: () => target.invoke({ kind: 'call', workload: 'registers', operation: 'read', key: 3 }, signal),
+    write: () => target.invoke({ kind: 'call', workload: 'registers', operation: 'write', key: 3, value: 7 }, signal),
+    cas: () => target.invoke({ kind: 'call', workload: 'registers', operation: 'cas', key: 3, value: [7, 8] }, signal),
+    insert: () => target.invoke({ operation: 'sql1', sql: 'insert into t values (1)', params: [] }, signal),
+    add: () => target.invoke({ kind: 'call', workload: 'set', operation: 'add', value: 9 }, signal),
   };
 }
 
@@ -83,7 +72,7 @@ test('the set is read in pages, to its end', async () => {
     rows(...all.filter((value) => value > Number(after)).slice(0, 10_000)),
   );
   const { signal } = new AbortController();
-  expect(await target.invoke({ load: 'a', kind: 'call', workload: 'set', operation: 'read-all' }, signal)).toEqual({
+  expect(await target.invoke({ kind: 'call', workload: 'set', operation: 'read-all' }, signal)).toEqual({
     outcome: 'ok',
     value: all,
   });

@@ -1,70 +1,45 @@
 // Translates planned operations into SQL for Windtunnel's smart client, and its answers into
 // Jepsen outcomes. The checkers rely on what is reported as certain.
 
-import { assert, known } from '../../../runtime/assert.ts';
-import type { Clock } from '../../../runtime/clock.ts';
-import type { Random } from '../../../runtime/random.ts';
-import type { Tracer } from '../../../telemetry/tracer.ts';
-import type { ClientAccess } from '../../../reference/rpc/access.ts';
+import { known } from '../../../runtime/assert.ts';
+import { readAccess } from '../../../reference/rpc/access-files.ts';
 import { type ConnectedClient, createClient, type ExecuteOptions, type QueryAnswer } from '../../../reference/rpc/client.ts';
-import type { ClientMetricsOptions } from '../../../reference/rpc/client-metrics.ts';
 import { RpcError } from '../../../reference/rpc/errors.ts';
-import { type Answer, isRead, type PlannedOperation, type Target } from '../operation.ts';
-import { keepsData, type ValidScenario, type ValidWorkload } from '../../scenario/valid-scenario.ts';
 import type { Call } from '../action.ts';
-import type { SqlDatabase } from '../checked/databases.ts';
-import { workloadKind } from '../registry.ts';
 import { call } from '../checked/call.ts';
+import type { SqlDatabase } from '../checked/databases.ts';
+import type { Closable, Invoke, SharedContext } from '../driver.ts';
+import type { Answer } from '../operation.ts';
+import { isRead, workloadKind } from '../registry.ts';
+import type { SqlAction } from './sql.ts';
 
-export interface SqlTargetOptions {
-  /** host:port of at least one node's gRPC server. */
-  readonly endpoints: readonly string[];
-  /** Default: no TLS and no token. */
-  readonly access?: ClientAccess;
-  /** Suffix of the tables' names. Default: none. */
-  readonly namespace?: string;
-  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
-  /** Who serves reads: the leader, or every node in turn. Default 'any'. */
-  readonly reads?: 'leader' | 'any';
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly tracer?: Tracer | undefined;
-  /** Receives the client's metrics. Default: none are kept. */
-  readonly metrics?: ClientMetricsOptions | undefined;
-}
-
-export interface SqlTarget extends Target {
-  readonly client: ConnectedClient;
+export interface SqlStore extends SqlDatabase, Closable {
+  /** Runs the statements that no other load has run. @throws RpcError */
+  setUp(statements: readonly string[]): Promise<void>;
+  readonly invoke: Invoke<Call | SqlAction>;
 }
 
 /** Time for the cluster to become ready before the load. */
 const SETUP_TIMEOUT_MS = 30_000;
 
-/** Connects and creates what the workloads need. @throws RpcError */
-export async function connectSqlTarget({
-  endpoints,
-  access,
-  namespace = '',
-  reads = 'any',
-  scenario,
-  clock,
-  random,
-  tracer,
-  metrics,
-}: SqlTargetOptions): Promise<SqlTarget> {
-  const timeoutMs = scenario.operationTimeoutMs;
+/** @throws RpcError */
+export async function connectSql(context: SharedContext): Promise<SqlStore> {
+  const { endpoints, names, namespace, reads = 'any', timeoutMs, clock, random, tracer, metrics: registry } = context;
+  const access = await readAccess(context.access ?? {});
+  const metrics = registry && { registry, nameOf: (endpoint: string) => names[endpoints.indexOf(endpoint)] ?? endpoint };
   const client = await createClient({ ...access, endpoints, reads, timeoutMs, clock, random, tracer, metrics }).connect();
   const table = (name: string) => `${name}${namespace}`;
-  try {
-    const statements = new Set(Object.values(scenario.loads).flatMap(({ workload }) => setupOf(workload, table)));
-    for (const statement of statements) await client.execute(statement, [], { timeoutMs: SETUP_TIMEOUT_MS });
-  } catch (error) {
-    await client.disconnect();
-    throw error;
-  }
+  const done = new Set<string>();
   let caller: Caller | undefined;
   return {
-    client,
+    table,
+    execute: (text, params = []) => client.execute(text, params).then(firstResult),
+    async setUp(statements) {
+      for (const statement of statements) {
+        if (!done.has(statement)) await client.execute(statement, [], { timeoutMs: SETUP_TIMEOUT_MS });
+        done.add(statement);
+      }
+    },
     invoke: (operation, signal, limitMs = timeoutMs) => {
       if (caller?.options.signal !== signal || caller.options.timeoutMs !== limitMs)
         caller = new Caller(client, table, { signal, timeoutMs: limitMs });
@@ -74,11 +49,6 @@ export async function connectSqlTarget({
       await client.disconnect('the scenario is over');
     },
   };
-}
-
-function setupOf(workload: ValidWorkload, table: SqlDatabase['table']): readonly string[] {
-  if (workload.kind === 'sql') return workload.setup;
-  return keepsData(workload) ? (workloadKind(workload.kind).checked?.sql?.tables(table, workload) ?? []) : [];
 }
 
 /** The database for operations with the same signal and timeout, as those of a load have. */
@@ -103,10 +73,9 @@ class Caller implements SqlDatabase {
 
 const firstResult = ({ results }: QueryAnswer) => results[0] ?? { rows: [], rowsAffected: 0 };
 
-async function invoke(database: Caller, operation: PlannedOperation): Promise<Answer> {
+async function invoke(database: Caller, operation: Call | SqlAction): Promise<Answer> {
   try {
     if (operation.kind === 'call') return await call(database.clientOf(operation.workload), operation, String);
-    assert(operation.kind === 'sql', `not for SQL: ${operation.kind}`);
     await database.execute(operation.sql, operation.params);
     return { outcome: 'ok' };
   } catch (error) {
@@ -114,7 +83,7 @@ async function invoke(database: Caller, operation: PlannedOperation): Promise<An
     // A failed read changed nothing, whatever the reason.
     const definite = isRead(operation) || !error.maybeApplied;
     // The code of a user's statement says too little: 'constraint', but not which one.
-    const message = operation.kind === 'sql' && { message: error.message };
+    const message = operation.kind !== 'call' && { message: error.message };
     return { outcome: definite ? 'fail' : 'info', code: error.code, ...message };
   }
 }

@@ -1,8 +1,18 @@
 import { z } from 'zod';
 import { known } from '../../../runtime/assert.ts';
 import { options, positive, text } from '../../options/options.ts';
-import type { SqlParameter, ValidSql, ValidSqlStatement } from '../valid-requests.ts';
-import type { WorkloadKind } from '../workload-kind.ts';
+import type { PlainAction } from '../action.ts';
+import type { ErrorCodes, WorkloadKind } from '../workload-kind.ts';
+import type { SqlParameter, SqlStatement, SqlWorkload } from './inputs.ts';
+
+interface ValidSql extends Required<SqlWorkload> {
+  readonly statements: readonly Required<SqlStatement>[];
+}
+
+export interface SqlAction extends PlainAction {
+  readonly sql: string;
+  readonly params: readonly (number | string | null)[];
+}
 
 const parameter = z.custom<SqlParameter>(
   isParameter,
@@ -23,7 +33,7 @@ const schema = options({
   statements: z.array(statement, 'must be a list of statements').min(1, 'must be a list of at least one statement'),
 });
 
-export const sql: WorkloadKind<z.output<typeof schema>, ValidSql> = {
+export const sql: WorkloadKind<SqlWorkload, z.output<typeof schema>, ValidSql, SqlAction> = {
   describes: 'workload',
   kind: 'sql',
   summary: 'SQL statements of your own; their speed is measured, their answers are not checked',
@@ -34,15 +44,20 @@ export const sql: WorkloadKind<z.output<typeof schema>, ValidSql> = {
   }),
   operationNames: ({ statements }) => statements.map(({ name }) => name),
   hasFunctions: () => false,
+  keepsData: () => true,
   problems: (path, _workload, { store }) =>
     store?.protocol === 'sql'
       ? []
       : [
           `${path} of the kind 'sql' needs Windtunnel's own nodes (--endpoint host:port, or external({ protocol: 'windtunnel' })): nothing else speaks its SQL`,
         ],
+  files: undefined,
+  secretOptions: ['params'],
+  errorCodes: sqlErrorCodes,
+  requestSpan: undefined,
   plan({ statements }, { random, freshValue }) {
     const total = statements.reduce((sum, { weight }) => sum + weight, 0);
-    const pick = (): ValidSqlStatement => {
+    const pick = (): Required<SqlStatement> => {
       let draw = random.float() * total;
       return statements.find(({ weight }) => (draw -= weight) < 0) ?? known(statements.at(-1), 'a statement');
     };
@@ -53,11 +68,25 @@ export const sql: WorkloadKind<z.output<typeof schema>, ValidSql> = {
           if (typeof given !== 'object' || given === null) return given;
           return 'unique' in given ? freshValue() : random.integer(...given.integer);
         });
-        return { kind: 'sql', operation: name, sql: statementText, params: values };
+        return {
+          operation: name,
+          isRead: /^\s*(select|values|with|explain)\b/i.test(statementText),
+          sql: statementText,
+          params: values,
+        };
       },
     };
   },
+  async connect({ setup }, { shared }) {
+    const store = await shared((await import('./driver.ts')).connectSql);
+    await store.setUp(setup);
+    return { invoke: store.invoke };
+  },
 };
+
+export async function sqlErrorCodes(): Promise<ErrorCodes> {
+  return { listed: Object.keys((await import('../../../reference/rpc/errors.ts')).ERRORS) };
+}
 
 function isParameter(value: unknown): value is SqlParameter {
   if (typeof value !== 'object' || value === null) return value === null || typeof value === 'string' || Number.isFinite(value);

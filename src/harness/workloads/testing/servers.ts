@@ -1,19 +1,18 @@
-// Servers on loopback, well-behaved and not, and a target that loads them.
+// Servers on loopback, well-behaved and not, and drivers that load them.
 
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from 'node:net';
-import { known } from '../../../runtime/assert.ts';
 import { sleep, systemClock } from '../../../runtime/clock.ts';
 import { garbageCollector } from '../../../runtime/garbage-collector.ts';
 import { Random } from '../../../runtime/random.ts';
-import type { Answer, HttpOperation, Target } from '../operation.ts';
+import type { Answer } from '../operation.ts';
+import { connectDrivers, type Drivers } from '../../generators/connect.ts';
 import { scenarioOf } from '../../load/testing/fake-server.ts';
-import { planOf } from '../../load/plan.ts';
 import type { Load } from '../../scenario/loads.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import type { HttpWorkload, Workload } from '../inputs.ts';
-import { connectTarget } from '../../generators/connect.ts';
-import { prepareHttp } from '../http/driver.ts';
+import type { HttpWorkload } from '../http/inputs.ts';
+import type { Workload } from '../registry.ts';
+import { driverOf } from './driver-of.ts';
 
 export interface TestServer {
   /** host:port */
@@ -94,14 +93,14 @@ export async function closedPort(): Promise<string> {
   return server.address;
 }
 
-/** Makes a target for a single load `a`. */
+/** Connects the drivers for a single load `a`. */
 export function targetOf(
   workload: Workload,
   addresses: { readonly endpoints?: readonly string[]; readonly httpEndpoints?: readonly string[] } = {},
   more: Partial<Scenario> = {},
-): Promise<Target> {
+): Promise<Drivers> {
   const load = { executor: 'constant-vus', vus: 1, duration: '10s', workload } as Load;
-  return connectTarget({
+  return connectDrivers({
     endpoints: [],
     httpEndpoints: [],
     ...addresses,
@@ -111,15 +110,12 @@ export function targetOf(
   });
 }
 
-/** Sends the first request of a workload, on a target of its own. */
+/** Sends the first request of a workload, with a driver of its own. */
 export async function sendOnce(workload: HttpWorkload): Promise<Answer> {
-  const scenario = scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload } }, { operationTimeout: '30s' });
-  const [clock, random] = [systemClock, new Random(1)];
-  const target = prepareHttp({ workloads: new Map([['a', workload]]), httpEndpoints: [], scenario, clock, random });
+  const driver = await driverOf(workload);
   try {
-    const plan = planOf('a', known(scenario.loads['a'], 'the load').workload, random, { index: 0, of: 1 });
-    return await target.invoke(plan.next(0) as HttpOperation, new AbortController().signal);
+    return await driver.invoke({ operation: 'GET', iteration: 0, user: 0 }, new AbortController().signal);
   } finally {
-    target.close();
+    await driver.close();
   }
 }

@@ -2,14 +2,9 @@
 
 import type { Http2SecureServer, IncomingHttpHeaders, Http2Server, ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { Random } from '../../../../runtime/random.ts';
 import type { Answer } from '../../operation.ts';
-import { external } from '../../../systems/external/options.ts';
-import { validateScenario } from '../../../scenario/validate.ts';
-import type { ValidGrpc } from '../../../scenario/valid-scenario.ts';
-import type { GrpcWorkload } from '../../inputs.ts';
-import { connectGrpc } from '../driver.ts';
+import type { GrpcWorkload } from '../inputs.ts';
+import { driverOf } from '../../testing/driver-of.ts';
 import { frameOf } from '../frames.ts';
 
 export interface RunningGrpcServer {
@@ -70,25 +65,8 @@ export interface GrpcCaller {
 }
 
 export async function grpcCaller(address: string, workload: GrpcWorkload, timeoutMs = 5_000): Promise<GrpcCaller> {
-  const scenario = validateScenario(
-    {
-      name: 'calls',
-      description: 'A test.',
-      system: external({ endpoints: [address] }),
-      loads: { a: { executor: 'constant-vus', vus: 1, duration: '9s', workload } },
-    },
-    'test',
-  );
-  const target = await connectGrpc({
-    endpoints: [address],
-    scenario,
-    clock: systemClock,
-    random: new Random(1),
-    workloads: new Map([['a', workload]]),
-  });
-  const request = scenario.loads['a']?.workload as ValidGrpc;
+  const driver = await driverOf(workload, { endpoints: [address] });
   const { signal } = new AbortController();
-  const call = (iteration = 0, user = 0) =>
-    target.invoke({ load: 'a', kind: 'grpc', operation: request.method, request, iteration, user }, signal, timeoutMs);
-  return { call, close: () => target.close() };
+  const call = (iteration = 0, user = 0) => driver.invoke({ operation: workload.method, iteration, user }, signal, timeoutMs);
+  return { call, close: () => void driver.close() };
 }

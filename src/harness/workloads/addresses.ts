@@ -1,0 +1,38 @@
+// Chooses among the members of a system. Addresses are host:port.
+
+import { known } from '../../runtime/assert.ts';
+import { didYouMean } from '../../runtime/did-you-mean.ts';
+import type { SharedContext } from './driver.ts';
+
+/** Returns a workload's servers. @param usual for workloads that name no service */
+export function serversOf(
+  { service }: { readonly service?: string | undefined },
+  usual: readonly string[],
+  services: SharedContext['services'],
+): readonly string[] {
+  return service === undefined ? usual : known(services?.[service], `the system has the service ${service}`);
+}
+
+/** Returns the members by service, for users' functions. A system without services has one. */
+export function servicesOf({ services, httpEndpoints, endpoints }: SharedContext): Readonly<Record<string, readonly string[]>> {
+  return services ?? { system: httpEndpoints.length > 0 ? httpEndpoints : endpoints };
+}
+
+/** Returns the members of a service in turn. Default: those of the last service, as for paths. */
+export function addressBook(services: Readonly<Record<string, readonly string[]>>): (service?: string) => string {
+  const names = Object.keys(services);
+  const next = new Map(names.map((name) => [name, inTurn(services[name] ?? [])]));
+  return (service = names.at(-1) ?? '') => {
+    const take = next.get(service);
+    if (take !== undefined) return take();
+    const there = names.length === 0 ? 'the system has none' : `there are ${names.join(', ')}`;
+    throw Object.assign(new Error(`no service is called '${service}'; ${there}${didYouMean(service, names)}`), {
+      maybeApplied: false,
+    });
+  };
+}
+
+export function inTurn<T>(all: readonly T[]): () => T {
+  let at = 0;
+  return () => known(all[at++ % all.length], 'at least one to take turns');
+}

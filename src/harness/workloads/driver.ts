@@ -1,0 +1,87 @@
+// A driver carries out the operations of one load in one generator.
+
+import type { Clock } from '../../runtime/clock.ts';
+import type { Random } from '../../runtime/random.ts';
+import type { DistributedMetrics } from '../../telemetry/metrics.ts';
+import type { Tracer } from '../../telemetry/tracer.ts';
+import type { AnyLoad } from '../executors/registry.ts';
+import type { Store, SystemAddresses } from '../systems/system-kind.ts';
+import type { Answer, PlannedOperation } from './operation.ts';
+
+/** Where the system is, and what the drivers of a generator have in common. */
+export interface SharedContext extends SystemAddresses {
+  /** Suffix for the names of the run's tables and keys, or ''. */
+  readonly namespace: string;
+  /** The scenario's time limit for an operation. */
+  readonly timeoutMs: number;
+  readonly clock: Clock;
+  /** Differs between generators, so that their retries do not run in lockstep. */
+  readonly random: Random;
+  readonly tracer?: Tracer | undefined;
+  /** Receives the smart client's metrics. Default: none are kept. */
+  readonly metrics?: DistributedMetrics | undefined;
+}
+
+export interface Closable {
+  /** Never rejects. */
+  close(): void | Promise<void>;
+}
+
+export interface DriverContext extends SharedContext {
+  /** Names of the load and of its executor. */
+  readonly load: string;
+  readonly executor: string;
+  readonly store: Store | undefined;
+  /** Equal in all generators. Fork it for each operation that calls a user's function. */
+  readonly functionRandom: Random;
+  /** Whether this generator sets up the system. Only one does. */
+  readonly preparesSystem: boolean;
+  /**
+   * Calls `connect` once for all drivers of the generator, and again after a failure. The result is
+   * closed after the drivers.
+   */
+  readonly shared: <T extends Closable>(connect: (context: SharedContext) => T | Promise<T>) => Promise<T>;
+}
+
+/**
+ * Rejects only for bugs, which are recorded as `info`. After `signal` aborts, nobody waits.
+ * @param timeoutMs replaces the usual timeout
+ */
+export type Invoke<Operation = PlannedOperation> = (
+  operation: Operation,
+  signal: AbortSignal,
+  timeoutMs?: number,
+) => Promise<Answer>;
+
+export interface Caller {
+  /** Aborted when nobody waits for the answer any more. */
+  readonly signal: AbortSignal;
+  /** W3C trace context to send as a header; undefined without a trace. */
+  readonly traceparent: string | undefined;
+  answered(answer: Answer): void;
+}
+
+/**
+ * Sends a load's request over and over, in a closed loop of its own. Resolves when it has closed
+ * its connections, after `begin` gave undefined or `signal` aborted.
+ * @param begin called before each request; gives the receiver of its answer, or undefined to stop
+ */
+export type Saturate = (load: AnyLoad, begin: () => ((answer: Answer) => void) | undefined, signal: AbortSignal) => Promise<void>;
+
+/** A virtual user has one operation at a time, so a driver may keep a connection for each. */
+export interface Driver<Operation = PlannedOperation> extends Partial<Closable> {
+  readonly invoke: Invoke<Operation>;
+  /**
+   * Like `invoke`, but without promises, whose cost would show at tens of thousands a second. Calls
+   * `caller.answered` exactly once, and never from inside the call.
+   */
+  send?(operation: Operation, caller: Caller): void;
+  /** The answer so far, if the operation is currently in think time. */
+  answerOfPausing?(operation: Operation): Answer | undefined;
+  /** For an executor that leaves the sending to an engine. */
+  readonly saturate?: Saturate | undefined;
+  /** Functions that the user's client lacks. Their operations are not planned. */
+  readonly without?: readonly string[];
+  /** Called when the load has ended. Other loads, the final reads and `close` may follow. */
+  loadEnded?(): void;
+}

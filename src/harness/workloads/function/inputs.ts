@@ -1,0 +1,50 @@
+import type { Duration } from '../../../runtime/duration.ts';
+
+/** An AbortSignal. That name needs the types of Node or of browsers, which some projects lack. */
+type Signal = typeof globalThis extends { readonly AbortSignal: { readonly prototype: infer Known } }
+  ? Known
+  : { readonly aborted: boolean; throwIfAborted(): void };
+
+export interface FunctionContext {
+  /** Seeded, so that a run can be repeated. */
+  readonly random: { float(): number; integer(low: number, high: number): number };
+  /** Number of the operation in this load, from 0. */
+  readonly iteration: number;
+  /** host:port of a service's members in turn. Default: the last service, as for paths. */
+  readonly address: (service?: string) => string;
+  /** host:port of the system's gRPC servers. */
+  readonly endpoints: readonly string[];
+  /** host:port of the system's HTTP servers. */
+  readonly httpEndpoints: readonly string[];
+  /** Runs a statement through Windtunnel's client, on systems with its SQL interface. */
+  execute(sql: string, params?: readonly (number | string | null)[]): Promise<{ readonly rows: readonly (readonly unknown[])[] }>;
+  /** Aborted when the operation is abandoned. */
+  readonly signal: Signal;
+  /**
+   * Runs a named part of the operation, such as 'login', and returns its result. Each step has a
+   * row in the statistics, a span, and thresholds: 'response_time{operation:login}'. At most 100
+   * names are allowed. Await every step, because an operation that ends before one of its steps has
+   * failed. If its result is a Response of `fetch`, the step ends with the body, which can still be
+   * read, and rejects for a status other than 200 to 299.
+   */
+  readonly step: <T>(name: string, carryOut: () => T | Promise<T>) => Promise<T>;
+  /**
+   * Waits for the user's think time, which counts neither for the operation nor for its steps. The
+   * virtual user stays busy. Await it alone, because concurrent work is not counted either.
+   */
+  readonly pause: (duration: Duration) => Promise<void>;
+}
+
+/**
+ * An operation of your own. It succeeds if the promise resolves, except with a Response of `fetch`
+ * with a status other than 200 to 299. If it rejects, the operation may have been applied, unless
+ * the error has `maybeApplied: false`. The report groups errors by their `code`, with the message
+ * and one stack trace. The function runs in a worker thread, which loads the scenario's module
+ * again, so it does not share variables with the run.
+ */
+export interface FunctionWorkload {
+  readonly kind: 'function';
+  readonly run: (context: FunctionContext) => Promise<unknown>;
+  /** Limit in bytes for the body of a Response that a step returns. Default 32 MiB. */
+  readonly maxAnswerBytes?: number;
+}

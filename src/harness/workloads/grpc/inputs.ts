@@ -1,0 +1,57 @@
+import type { Duration } from '../../../runtime/duration.ts';
+import type { RequestContext, TlsOptions } from '../inputs.ts';
+
+/** A message as protobuf's JSON. */
+export type GrpcMessage = Readonly<Record<string, unknown>>;
+
+/**
+ * Calls of any gRPC service, on the system's endpoints in turn. A call is made once, and only
+ * repeated if the server says that it did not process it.
+ *
+ * An operation is a whole call with all its messages, until the server's status. The time to the
+ * first reply is reported separately. Waiting for a connection, or for a free stream on one, is
+ * part of the response time but not of the service time.
+ *
+ * The code of an error is the name of its status. It is a definite failure if the call was not
+ * sent, or if the status means that the server refused it: INVALID_ARGUMENT, NOT_FOUND,
+ * ALREADY_EXISTS, PERMISSION_DENIED, FAILED_PRECONDITION, OUT_OF_RANGE, UNIMPLEMENTED,
+ * UNAUTHENTICATED. After any other status the call may have been carried out: UNAVAILABLE on a
+ * broken connection, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL, ABORTED, RESOURCE_EXHAUSTED,
+ * DATA_LOSS.
+ */
+export interface GrpcWorkload {
+  readonly kind: 'grpc';
+  /** Path of the .proto file, relative to the working directory. Default: server reflection. */
+  readonly proto?: string;
+  /** Folders for imported .proto files, before the file's own and the working directory. */
+  readonly importPaths?: readonly string[];
+  /** 'package.Service/Method', unary or streaming. */
+  readonly method: string;
+  /** Service to call, such as 'api'. Its members take turns. Default: the last service. */
+  readonly service?: string;
+  /**
+   * The request as protobuf's JSON: fields by their names in the .proto file or in camel case,
+   * enumerations by name or number, bytes in base64, 64-bit numbers beyond 2^53 as text or bigint.
+   * For a stream, a list of messages. A function that returns either is called for each operation.
+   * Default {}.
+   */
+  readonly request?: GrpcMessage | readonly GrpcMessage[] | ((context: RequestContext) => GrpcMessage | readonly GrpcMessage[]);
+  /** Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
+  readonly metadata?: Readonly<Record<string, string>>;
+  /**
+   * Judges the reply of a successful call, or the list of replies of a stream. If it throws, or
+   * returns false, null, 0, NaN or a text that says what is wrong, the call is an error with the code
+   * CHECK_FAILED. Returning nothing passes, for checks that only assert. Replies are protobuf's JSON:
+   * fields in camel case, enumerations by name, bytes in base64, 64-bit numbers as text.
+   */
+  // oxlint-disable-next-line typescript/no-explicit-any -- only the .proto file knows what it is.
+  readonly check?: (reply: any) => unknown;
+  /** Number of replies after which the call is cancelled and counts as ok, for endless streams. */
+  readonly replies?: number;
+  /** Time limit of a call. Default: the scenario's operationTimeout. */
+  readonly timeout?: Duration;
+  /** Connections from each generator to each endpoint. Default: one, or as many as calls need. */
+  readonly connections?: number;
+  /** Enables TLS. `true` trusts the default certificate authorities. Default false. */
+  readonly tls?: boolean | TlsOptions;
+}

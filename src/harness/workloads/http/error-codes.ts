@@ -1,0 +1,30 @@
+import { constants } from 'node:os';
+import { codesOfFunctions } from '../request-options.ts';
+import type { CodeQuestion, ErrorCodes } from '../workload-kind.ts';
+import { ANSWER_TOO_LARGE } from './answer-limits.ts';
+import { answered, CANCELLED, DEADLINE_EXCEEDED, INVALID_RESPONSE } from './answer.ts';
+import type { ValidHttp } from './options.ts';
+
+const OF_HTTP = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
+/** Codes of Node, its resolver, undici and OpenSSL's certificate checks, and names of errors. */
+const OF_LIBRARIES =
+  /^(ERR_|UND_ERR_|EAI_|UNABLE_TO_|INVALID_(CA|PURPOSE)$|ENOTFOUND$|HOSTNAME_MISMATCH$|PATH_LENGTH_EXCEEDED$)|(^|_)(CERT|CRL)(_|$)|Error$/;
+
+export function httpErrorCodes(workload: ValidHttp, { outcome }: CodeQuestion): ErrorCodes {
+  return {
+    listed: [...OF_HTTP, ...codesOfFunctions(workload)],
+    unlisted: [...errorStatuses(workload, outcome), ...Object.keys(constants.errno)],
+    pattern: OF_LIBRARIES,
+    others: 'those of the operating system and TLS, and statuses that are not expected, such as 503 or 5xx',
+  };
+}
+
+/** Statuses that are errors with this outcome. A request that a function makes may have any. */
+function errorStatuses(workload: ValidHttp, wanted: string | undefined): string[] {
+  const isError = (status: number) => {
+    const { outcome } = answered(workload, status);
+    return outcome !== 'ok' && outcome === (wanted ?? outcome);
+  };
+  const all = Array.from({ length: 900 }, (_, at) => 100 + at);
+  return all.filter((status) => workload.isMade === true || isError(status)).map((status) => `HTTP_${status}`);
+}

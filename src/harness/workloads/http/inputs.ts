@@ -1,0 +1,77 @@
+import type { Duration } from '../../../runtime/duration.ts';
+import type { RequestContext, TlsOptions } from '../inputs.ts';
+
+/** One request. Omitted fields come from the workload. Headers are added to the workload's. */
+export interface HttpRequest {
+  /** With the query, such as '/items?page=2'. Spaces and the like are encoded; %20 stays. */
+  readonly path?: string;
+  readonly method?: HttpWorkload['method'];
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Like `body` of the workload, but streams, files and forms with files are also allowed. */
+  readonly body?: unknown;
+}
+
+/** An answer, for `check`. */
+export interface HttpAnswer {
+  readonly status: number;
+  /** Names are in lower case. */
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  /** Decompressed, if the answer has a Content-Encoding. */
+  readonly body: Uint8Array;
+  /** The body as JSON. Throws if it is not JSON. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- only the server knows what it is.
+  readonly json: () => any;
+}
+
+/**
+ * HTTP requests to the system's endpoints in turn, or to a URL. Connections are reused.
+ * Redirects are not followed.
+ *
+ * An unexpected status is an error with a code such as HTTP_503. It is a definite failure, except
+ * for 500, 502, 504 and the like, after which the request may have been carried out. The same is
+ * true of timeouts and broken connections, but not if there was no connection. A failed GET or HEAD
+ * is always a definite failure.
+ *
+ * Requests are sent once. Only a GET or HEAD is repeated, once, if the server closed an idle
+ * connection before the request arrived.
+ */
+export interface HttpWorkload {
+  readonly kind: 'http';
+  /** A path on the system's HTTP servers ('/query'), or a whole URL. */
+  readonly url: string;
+  /** Service for a path, such as 'api'. Its members take turns. Default: the last service. */
+  readonly service?: string;
+  /** Default 'GET', or 'POST' with a body. */
+  readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  /** Content-Length follows from the body. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /**
+   * Text and bytes are sent unchanged, URLSearchParams and FormData as forms, and anything else as
+   * JSON. Forms and JSON get their content type unless `headers` has one.
+   */
+  readonly body?: unknown;
+  /** Makes each request. Results list it under its own method. */
+  readonly request?: (context: RequestContext) => HttpRequest;
+  /** Statuses that count as ok. Default: 200 to 299. */
+  readonly expectStatus?: readonly number[];
+  /**
+   * Judges an answer with an expected status. If it throws, or returns false, null, 0, NaN or a text
+   * that says what is wrong, the operation is an error with the code CHECK_FAILED. Returning nothing
+   * passes, for checks that only assert.
+   */
+  readonly check?: (answer: HttpAnswer) => unknown;
+  /** Limit in bytes for the body that `check` receives, also decompressed. Default 32 MiB. */
+  readonly maxAnswerBytes?: number;
+  /** Time limit of a request. Default: the scenario's operationTimeout. */
+  readonly timeout?: Duration;
+  /**
+   * Maximum connections from each generator to each endpoint. Requests wait for one. Default: one
+   * for each running request, or for every 100 with HTTP/2.
+   */
+  readonly connections?: number;
+  /** Uses HTTP/2, with or without TLS. Default false, for HTTP/1.1. */
+  readonly http2?: boolean;
+  readonly tls?: TlsOptions;
+  /** Path of a unix socket to connect to. The URL is then only for the request. */
+  readonly socketPath?: string;
+}

@@ -1,0 +1,27 @@
+/** A fixed parameter, or a number that is new for each operation. */
+export type SqlParameter =
+  | number
+  | string
+  | null
+  /** An integer, both bounds included. */
+  | { readonly integer: readonly [low: number, high: number] }
+  /** An integer that no other operation of the run has. */
+  | { readonly unique: true };
+
+export interface SqlStatement {
+  /** Name in statistics and thresholds. Default 'sql' and the position: 'sql1'. */
+  readonly name?: string;
+  readonly sql: string;
+  readonly params?: readonly SqlParameter[];
+  /** Relative weight, > 0. Default 1. */
+  readonly weight?: number;
+}
+
+/** SQL statements of your own. Their speed is measured. Their answers are not checked. */
+export interface SqlWorkload {
+  readonly kind: 'sql';
+  /** Statements to run once, in order, before the load. */
+  readonly setup?: readonly string[];
+  /** One or more. Each operation is one of them. */
+  readonly statements: readonly SqlStatement[];
+}
