@@ -10,11 +10,11 @@ on:
     paths:
       [
         Dockerfile,
-        'src/cli/*agent*',
-        'src/cli/kubernetes*',
+        'src/cli/**/*agent*',
+        'src/cli/**/kubernetes*',
         'src/harness/generators/**',
         'src/harness/kubernetes/**',
-        'src/harness/systems/*kubernetes*',
+        'src/harness/systems/kubernetes/**',
         .github/workflows/kubernetes.yml,
       ]
   workflow_dispatch:

@@ -54,7 +54,7 @@ jobs:
 
   search:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -62,6 +62,23 @@ jobs:
           node-version: 20
       - run: npm ci
       - name: the simulated cluster keeps its promises
-        run: npm run --silent windtunnel -- simulate --from new --seeds 5000
+        run: |
+          npm run --silent windtunnel -- simulate --seeds 1000
+          npm run --silent windtunnel -- simulate --from new --seeds 5000
+      - name: the simulation finds every known defect without being told a seed
+        run: npm run --silent windtunnel -- simulate --mutant all --seeds 1000
       - name: replicas agree on commands that nobody tried before
         run: STORE_SEEDS=1000 npm run --silent unit -- src/reference/store/determinism.test.ts
+
+  # The checks of every commit, with the tests that repeat others, and with a fresh seed for each run.
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: NIGHTLY=1 bash .ci/run
