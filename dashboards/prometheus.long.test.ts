@@ -73,7 +73,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'windtunnel-dashboards-'));
-    // The leader crashes together with a follower, so nobody can lead for three seconds. This
+    // The leader crashes together with a follower, so nobody can lead for four seconds. This
     // causes errors, retries, open breakers and new sessions. There are enough users to drop
     // nothing.
     writeFileSync(
@@ -83,7 +83,7 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
         loads: {
           registers: { executor: 'constant-arrival-rate', rate: 100, duration: '18s', preAllocatedVUs: 50, maxVUs: 500, workload: { kind: 'registers', keys: 10 } },
         },
-        faults: [{ kind: 'crash', target: 'majority', at: '3s', duration: '3s' }],
+        faults: [{ kind: 'crash', target: 'majority', at: '3s', duration: '4s' }],
       };`,
     );
     const results = join(folder, 'results');
@@ -212,8 +212,8 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
 
   test('panels show the crash: who led, who was down, and what was refused', async () => {
     const [{ startMs, endMs } = { startMs: 0, endMs: 0 }] = result.faults;
-    // Starts after the last scrape before the crash, and ends before any node restarts.
-    const during = ({ atMs }: { atMs: number }) => atMs > startMs + 1_000 && atMs < Math.min(endMs, startMs + 3_000);
+    // Starts after a scrape has seen the crash, also a late one, and ends before any node restarts.
+    const during = ({ atMs }: { atMs: number }) => atMs > startMs + 2_000 && atMs < Math.min(endMs, startMs + 4_000);
     const leaders = await shown('overview.json', 'Leaders');
     expect(leaders.filter(during).map(({ value }) => value)).toEqual(leaders.filter(during).map(() => 0));
     expect(leaders.filter(during).length).toBeGreaterThan(0);

@@ -79,7 +79,10 @@ test.for(CASES)('$title', async ({ scenario, server, environment = {}, violated 
   const { verdicts, checks, faults } = scenarios[0] as ScenarioResult;
   expect(verdicts.correct).toBe(violated === undefined ? 'valid' : 'violated');
   if (violated !== undefined) expect(checks).toContainEqual(expect.objectContaining({ checker: violated, verdict: 'violated' }));
-  expect(faults.filter(({ proof }) => !proof.proven)).toEqual([]);
+  expect(
+    faults.filter(({ proof }) => !proof.proven),
+    command.out(),
+  ).toEqual([]);
 });
 
 function missingFor(server: string): string | undefined {

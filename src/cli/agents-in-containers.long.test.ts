@@ -17,6 +17,7 @@ import { dockerEngine } from '../harness/systems/docker/docker-engine.ts';
 import { nameOfCheckout } from '../harness/systems/reference/image.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
 import { type Running, start } from './testing/windtunnel.ts';
+import { isNightly } from '../runtime/testing/nightly.ts';
 
 const TOKEN = 'a token of this test, which is long enough';
 const UNDER_LOAD = /\d+\/s .*failed \d+/;
@@ -91,7 +92,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
     expect(run.out()).toMatch(new RegExp(`FAILED[^]*generator ${numberOf(lost)} \\(${lost}\\) is gone`));
   });
 
-  test('one is killed: the same, at once', async () => {
+  test.runIf(isNightly)('one is killed: the same, at once', async () => {
     const run = load('120s');
     await run.printed(UNDER_LOAD);
     const [, , lost = ''] = agents();

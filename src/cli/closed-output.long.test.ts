@@ -5,10 +5,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { processesNaming } from '../harness/systems/testing/processes.ts';
 import { scenarioFolder } from './testing/scenario-folder.ts';
+import { nightly } from '../runtime/testing/nightly.ts';
 
 const folder = scenarioFolder('closed');
 
-test.each([[['stdout']], [['stderr']], [['stdout', 'stderr']]] as const)(
+test.each<[readonly ('stdout' | 'stderr')[]]>([
+  [['stdout', 'stderr']],
+  ...nightly<[('stdout' | 'stderr')[]]>([['stdout']], [['stderr']]),
+])(
   'a run outlives the readers of its %s',
   async (closed) => {
     const results = join(folder.path, 'results');

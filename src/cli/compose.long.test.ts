@@ -15,6 +15,7 @@ import { findRun } from '../harness/result/find.ts';
 import { readRun } from '../harness/result/files.ts';
 import { freePortRow } from './testing/free-port-row.ts';
 import { windtunnel } from './testing/windtunnel.ts';
+import { light } from './testing/scenario-folder.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PROJECT = `windtunnel-test-${process.pid}`;
@@ -124,8 +125,8 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
       recovery: '1s',
       operationTimeout: '10s',
       loads: {
-        registers: { executor: 'constant-vus', vus: 2, duration: `${seconds}s`, workload: { kind: 'registers', keys: 3 } },
-        elements: { executor: 'constant-vus', vus: 2, duration: `${seconds}s`, workload: { kind: 'set' } },
+        registers: light(`${seconds}s`, { kind: 'registers', keys: 3 }),
+        elements: light(`${seconds}s`, { kind: 'set' }),
       },
       faults,
     };
@@ -137,7 +138,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     'are killed, paused and stopped under load, and left as they were found',
     async () => {
       const before = await containers();
-      const path = scenarioFile('disturbed', 30, [
+      const path = scenarioFile('disturbed', 26, [
         { kind: 'crash', target: 'leader', at: '2s', duration: '2s' },
         { kind: 'pause', target: 'follower', at: '14s', duration: '2s' },
         { kind: 'restart', target: 'follower', at: '22s', duration: '1s' },
@@ -154,7 +155,10 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
         ['set', 'valid'],
         ['raft-invariants', 'valid'],
       ]);
-      expect(result?.faults.map(({ kind, proof }) => [kind, proof.proven, proof.observations])).toEqual([
+      expect(
+        result?.faults.map(({ kind, proof }) => [kind, proof.proven, proof.observations]),
+        out,
+      ).toEqual([
         ['crash', true, expect.arrayContaining([expect.stringMatching(/^the process of n\d, the leader, ended by SIGKILL$/)])],
         ['pause', true, expect.arrayContaining([expect.stringMatching(/was stopped at the beginning and at the end/)])],
         ['restart', true, expect.arrayContaining([expect.stringMatching(/ended in good order/)])],

@@ -53,11 +53,11 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
     'faults of containers and of links are proven, what cannot be had is skipped with its reason, and nothing is left',
     async () => {
       const path = folder.write({
-        duration: '36s',
+        duration: '28s',
         more: `system: { kind: 'reference', containers: { netAdmin: true } }, faults: [
-          { kind: 'disconnect', target: 'leader', at: '6s', duration: '5s' },
-          { kind: 'partition', shape: 'isolate-leader', at: '15s', duration: '5s' },
-          { kind: 'drop-packets', target: 'leader', at: '24s', duration: '5s' },
+          { kind: 'disconnect', target: 'leader', at: '3s', duration: '5s' },
+          { kind: 'partition', shape: 'isolate-leader', at: '12s', duration: '5s' },
+          { kind: 'drop-packets', target: 'leader', at: '21s', duration: '5s' },
         ],`,
       });
       const run = launch(path, '--net-admin', '--cpus', '1', '--memory', '512MiB');
@@ -71,10 +71,10 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
       );
       const proofs = Object.fromEntries(result?.faults.map(({ kind, proof }) => [kind, proof.proven]) ?? []);
       const skipped = result?.skippedFaults ?? [];
-      expect(proofs).toMatchObject({ disconnect: true, partition: true });
+      expect(proofs, run.out()).toMatchObject({ disconnect: true, partition: true });
       // An image may lack iptables.
       if (proofs['drop-packets'] === undefined) expect(skipped).toMatchObject([{ kind: 'drop-packets', reason: /iptables/ }]);
-      else expect({ skipped, proven: proofs['drop-packets'] }).toEqual({ skipped: [], proven: true });
+      else expect({ skipped, proven: proofs['drop-packets'] }, run.out()).toEqual({ skipped: [], proven: true });
       expect(await remains(folder.scenario)).toEqual([]);
     },
     TIMEOUT_MS,

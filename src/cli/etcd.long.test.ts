@@ -15,6 +15,8 @@ import type { Fault } from '../harness/scenario/scenario.ts';
 import { freePortRow } from './testing/free-port-row.ts';
 import { processesNaming } from '../harness/systems/testing/processes.ts';
 import { type Running, start } from './testing/windtunnel.ts';
+import { light } from './testing/scenario-folder.ts';
+import { isNightly } from '../runtime/testing/nightly.ts';
 
 const TIMEOUT_MS = 240_000;
 const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -58,7 +60,7 @@ afterEach(async () => {
 
 function scenarioFile(seconds: number, faults: readonly Fault[] = []): string {
   const path = join(folder, `${NAME}.ts`);
-  const load = (workload: object) => ({ executor: 'constant-vus', vus: 2, duration: `${seconds}s`, workload });
+  const load = (workload: object) => light(`${seconds}s`, workload);
   const scenario = {
     name: NAME,
     description: 'For a test.',
@@ -105,7 +107,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
     'every fault of processes befalls its server, and all that etcd answered is right',
     async () => {
       const run = launch(
-        scenarioFile(26, [
+        scenarioFile(21, [
           { kind: 'crash', target: 'leader', at: '2s', duration: '2s' },
           { kind: 'pause', target: 'follower', at: '10s', duration: '2s' },
           { kind: 'restart', target: 'n1', at: '16s', duration: '3s' },
@@ -138,7 +140,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
     'partitions of ordered pairs and slow links are carried out, proven and undone',
     async () => {
       const run = launch(
-        scenarioFile(26, [
+        scenarioFile(23, [
           { kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' },
           { kind: 'partition', shape: 'one-way', target: 'n2', at: '12s', duration: '2s', mode: 'cut' },
           { kind: 'latency', target: 'n3', at: '18s', duration: '3s', delay: '60ms' },
@@ -158,7 +160,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
     TIMEOUT_MS,
   );
 
-  test(
+  test.runIf(isNightly)(
     'Ctrl-C, while one is paused, keeps what was measured and leaves nothing',
     async () => {
       const run = launch(scenarioFile(600, [{ kind: 'pause', target: 'leader', at: '2s', duration: '5m' }]), '--target', 'etcd');

@@ -66,7 +66,7 @@ function follow(address: string): LiveEvent[] {
 }
 
 test('the page shows the load, second by second, then the verdicts, and the process ends', async () => {
-  const { run, address } = await begin('12s', '6s');
+  const { run, address } = await begin('9s', '6s');
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
   const page = await (await fetch(address)).text();
   expect(page).toContain('"isLive":true');
@@ -110,7 +110,7 @@ test('the page shows each microbenchmark as it ends, and the next one as it begi
 }, 120_000);
 
 test('Ctrl-C ends the run as without a page, and who looks on sees that', async () => {
-  const { run, address } = await begin('10m');
+  const { run, address } = await begin('10m', '9m');
   const events = follow(address);
   await vi.waitFor(() => expect(events.at(-1)?.body).toContain('phase baseline'), PATIENCE);
   run.child.kill('SIGINT');

@@ -9,6 +9,7 @@ import { loadScenarios } from '../harness/scenario/discover.ts';
 import { faultsOf } from '../harness/scenario/nemesis.ts';
 import { processesNaming } from '../harness/systems/testing/processes.ts';
 import { type Running, start } from './testing/windtunnel.ts';
+import { light } from './testing/scenario-folder.ts';
 
 const TIMEOUT_MS = 180_000;
 const SEED = 7;
@@ -52,8 +53,8 @@ test(
   async () => {
     const { code, result, scenario, printed } = await run(`
       loads: {
-        registers: { executor: 'constant-vus', vus: 4, duration: '20s', workload: { kind: 'registers', keys: 5 } },
-        elements: { executor: 'constant-vus', vus: 2, duration: '20s', workload: { kind: 'set' } },
+        registers: ${JSON.stringify(light('20s', { kind: 'registers', keys: 5 }))},
+        elements: ${JSON.stringify(light('20s', { kind: 'set' }))},
       },
       nemesis: {
         mix: [
@@ -89,6 +90,7 @@ test(
   async () => {
     // One operation at a time, each at least 15 ms. No machine can do more than 66 a second.
     const { code, result, printed } = await run(`
+      system: { kind: 'external' },
       operationTimeout: '5s',
       loads: {
         rising: {

@@ -6,17 +6,20 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readRun } from '../harness/result/files.ts';
 import type { Fault } from '../harness/scenario/scenario.ts';
-import { scenarioFolder } from './testing/scenario-folder.ts';
+import { light, scenarioFolder } from './testing/scenario-folder.ts';
 
 const TIMEOUT_MS = 180_000;
 const folder = scenarioFolder('node-faults');
 
-async function run(faults: readonly Fault[], seconds: number, env: Record<string, string> = {}) {
+/** A defect shows only if the fault meets operations under way. */
+const busy = (duration: string, workload: object) => ({ executor: 'constant-vus', vus: 4, duration, workload });
+
+async function run(faults: readonly Fault[], seconds: number, load = light, env: Record<string, string> = {}) {
   const path = folder.writeOwn(
     `warmup: '1s', warmupLimit: '1s', recovery: '1s',
       loads: {
-        registers: { executor: 'constant-vus', vus: 4, duration: '${seconds}s', workload: { kind: 'registers', keys: 5 } },
-        elements: { executor: 'constant-vus', vus: 4, duration: '${seconds}s', workload: { kind: 'set' } },
+        registers: ${JSON.stringify(load(`${seconds}s`, { kind: 'registers', keys: 5 }))},
+        elements: ${JSON.stringify(load(`${seconds}s`, { kind: 'set' }))},
       },
       faults: ${JSON.stringify(faults)}`,
   );
@@ -71,11 +74,11 @@ test(
   'when all nodes are killed at once nothing acknowledged is lost, unless they lied about their disks: exit 95',
   async () => {
     const powerFailure: Fault[] = [{ kind: 'crash', target: 'all', at: '3s', duration: '1s' }];
-    const good = await run(powerFailure, 9);
+    const good = await run(powerFailure, 6, busy);
     expect([0, 96, 99], good.printed).toContain(good.code);
     expect(good.result?.verdicts.correct).toBe('valid');
     expect(good.result?.faults[0]?.nodes).toEqual(['n1', 'n2', 'n3']);
-    const bad = await run(powerFailure, 9, { WINDTUNNEL_CANARY_NODE: '*=ack-before-fsync' });
+    const bad = await run(powerFailure, 6, busy, { WINDTUNNEL_CANARY_NODE: '*=ack-before-fsync' });
     expect(bad.code, bad.printed).toBe(95);
     expect(bad.result?.checks.find(({ checker }) => checker === 'acknowledged-writes')).toMatchObject({ verdict: 'violated' });
     expect(bad.result?.checks[1]?.counts['lost']).toBeGreaterThan(0);
@@ -88,7 +91,7 @@ test(
   async () => {
     // The leader's disk stalls, others elect a new one, and clients retry unanswered writes.
     const stall: Fault[] = [{ kind: 'slow-disk', target: 'leader', at: '3s', duration: '5s', delay: '3s' }];
-    const bad = await run(stall, 10, { WINDTUNNEL_CANARY_NODE: '*=lost-dedup' });
+    const bad = await run(stall, 10, busy, { WINDTUNNEL_CANARY_NODE: '*=lost-dedup' });
     expect(bad.code, bad.printed).toBe(95);
   },
   TIMEOUT_MS,

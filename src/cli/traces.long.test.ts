@@ -105,7 +105,7 @@ test(
       workload: { kind: 'sql', statements: [{ sql: "select count(*) from json_each('[1, 2]')" }] } }`;
     const { code, id, result, traces, printed, kept } = await run({ env, extraLoad });
     expect([0, 96, 99], printed).toContain(code);
-    expect(traces).toMatchObject({ incomplete: 0, spansDropped: 0, spansLost: 0 });
+    expect(traces, printed).toMatchObject({ incomplete: 0, spansDropped: 0, spansLost: 0 });
     expect(result?.verdicts.explained).toBe('complete');
     const all = await kept();
     expect(all.length).toBeGreaterThan(10);
@@ -158,7 +158,7 @@ test(
   'a fault is named by the requests that it met, with when it began or ended meanwhile',
   async () => {
     const faults: Fault[] = [{ kind: 'pause', target: 'leader', at: '3s', duration: '1s' }];
-    const { code, printed, traces, kept } = await run({ seconds: 7, faults });
+    const { code, printed, traces, kept } = await run({ seconds: 5, faults });
     expect([0, 96, 99], printed).toContain(code);
     const roots = (await kept()).flatMap(({ root }) => root ?? []);
     const phases = new Map(traces?.list.map(({ traceId, phase }) => [traceId, phase]));
@@ -181,9 +181,11 @@ test(
   async () => {
     const { bodies, origin } = await openCollector(202);
     const env = { OTEL_TRACES_EXPORTER: 'jaeger', OTEL_EXPORTER_JAEGER_ENDPOINT: `${origin}/api/traces` };
-    const { code, result, traces, printed } = await run({ seconds: 3, env, flags: ['--sample', '0.2'] });
+    // The same number of requests on any machine, and far more than are kept.
+    const loads = `{ elements: { executor: 'constant-arrival-rate', rate: 200, duration: '3s', preAllocatedVUs: 600, workload: { kind: 'set' } } }`;
+    const { code, result, traces, printed } = await run({ loads, env, flags: ['--sample', '0.2'] });
     expect([0, 96, 99], printed).toContain(code);
-    expect(traces?.spansLost).toBe(0);
+    expect(traces?.spansLost, printed).toBe(0);
     const batches = bodies.map((body) => new ThriftReader(body).struct());
     const spans = batches.flatMap((batch) =>
       (batch.get(2) as readonly ThriftStruct[]).map((span) => ({
@@ -206,7 +208,7 @@ test(
     expect(new Set(spans.map(({ trace }) => trace))).toEqual(new Set(roots));
     const kept = (traces?.list ?? []).map(({ traceId }) => traceId);
     expect(roots).toEqual(expect.arrayContaining(kept));
-    const share = (roots.length - kept.length) / (result?.totals.started ?? 0);
+    const share = (roots.length - kept.length) / ((result?.totals.started ?? 0) - kept.length);
     expect(share).toBeGreaterThan(0.08);
     expect(share).toBeLessThan(0.35);
     const ids = new Set(spans.map(({ trace, id }) => `${trace} ${id}`));

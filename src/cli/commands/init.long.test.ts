@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readRun } from '../../harness/result/files.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { start } from '../testing/windtunnel.ts';
+import { isNightly } from '../../runtime/testing/nightly.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 
@@ -30,26 +31,31 @@ async function windtunnelIn(cwd: string, ...words: string[]) {
   return { code, out: running.out(), err: running.err() };
 }
 
-test('writes one file that type-checks, is a valid scenario with a fault, and runs', async () => {
-  const written = await windtunnelIn(folder, 'init', '--reference', 'My first.scenario.ts');
-  expect(written).toEqual({
-    code: 0,
-    out: 'wrote My first.scenario.ts\nrun it: npx --no-install windtunnel run ./My first.scenario.ts\n',
-    err: '',
-  });
-  expect(readdirSync(folder)).toEqual(['My first.scenario.ts']);
-  const path = join(folder, 'My first.scenario.ts');
-  typeCheck(path);
+// The package's test runs the same file for a shorter time.
+test.runIf(isNightly)(
+  'writes one file that type-checks, is a valid scenario with a fault, and runs',
+  async () => {
+    const written = await windtunnelIn(folder, 'init', '--reference', 'My first.scenario.ts');
+    expect(written).toEqual({
+      code: 0,
+      out: 'wrote My first.scenario.ts\nrun it: npx --no-install windtunnel run ./My first.scenario.ts\n',
+      err: '',
+    });
+    expect(readdirSync(folder)).toEqual(['My first.scenario.ts']);
+    const path = join(folder, 'My first.scenario.ts');
+    typeCheck(path);
 
-  const results = join(folder, 'results');
-  const { code, out, err } = await windtunnelIn(folder, 'run', './My first.scenario.ts', '--results', results);
-  // The machine may be too busy to measure. What matters here is that the run had correct answers.
-  expect([0, 96, 99], out + err).toContain(code);
-  const [only = 'no result'] = readdirSync(results);
-  const [result] = (await readRun(join(results, only))).scenarios;
-  expect(result).toMatchObject({ name: 'my-first', status: 'complete', verdicts: { correct: 'valid' } });
-  expect(result?.faults).toMatchObject([{ kind: 'crash', target: 'leader' }]);
-}, 120_000);
+    const results = join(folder, 'results');
+    const { code, out, err } = await windtunnelIn(folder, 'run', './My first.scenario.ts', '--results', results);
+    // The machine may be too busy to measure. What matters here is that the run had correct answers.
+    expect([0, 96, 99], out + err).toContain(code);
+    const [only = 'no result'] = readdirSync(results);
+    const [result] = (await readRun(join(results, only))).scenarios;
+    expect(result).toMatchObject({ name: 'my-first', status: 'complete', verdicts: { correct: 'valid' } });
+    expect(result?.faults).toMatchObject([{ kind: 'crash', target: 'leader' }]);
+  },
+  120_000,
+);
 
 test('overwrites nothing', async () => {
   writeFileSync(join(folder, 'mine.ts'), 'precious');

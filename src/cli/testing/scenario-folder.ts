@@ -37,6 +37,14 @@ interface ScenarioText {
   readonly more?: string;
 }
 
+/**
+ * A load that leaves processor time to other tests, which a closed loop does not.
+ * @param users few keep the history easy to check; arrivals that find none are dropped
+ */
+export function light(duration: string, workload: object, users = 4): object {
+  return { executor: 'constant-arrival-rate', rate: 40, duration, preAllocatedVUs: 4, maxVUs: users, workload };
+}
+
 /** Call once per file. It sets up and cleans up around each test. */
 export function scenarioFolder(prefix: string): ScenarioFolder {
   const running: Running[] = [];
@@ -75,7 +83,7 @@ export function scenarioFolder(prefix: string): ScenarioFolder {
         `warmup: '${warmup}', warmupLimit: '1s', recovery: '1s', operationTimeout: '10s',
           loads: {
             registers: { executor: 'constant-arrival-rate', rate: 60, duration: '${duration}', preAllocatedVUs: 10, maxVUs: 600, workload: { kind: 'registers', keys: 3 } },
-            elements: { executor: 'constant-vus', vus: 2, duration: '${duration}', workload: { kind: 'set' } },
+            elements: ${JSON.stringify(light(duration, { kind: 'set' }, 600))},
           },
           ${more}`,
       ),

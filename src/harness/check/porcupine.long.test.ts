@@ -14,6 +14,7 @@ import { pairOperations } from './operation.ts';
 import { registerModel } from './register.ts';
 import type { SimulationOptions } from './testing/simulated-register.ts';
 import { simulateRegisters } from './testing/simulated-register.ts';
+import { isNightly } from '../../runtime/testing/nightly.ts';
 
 const VERSION = 'v1.3.1';
 const PROGRAM = resolve(import.meta.dirname, 'testing/porcupine/main.go');
@@ -21,8 +22,8 @@ const PROGRAM = resolve(import.meta.dirname, 'testing/porcupine/main.go');
 const skipped = spawnSync('go', ['version']).status === 0 ? undefined : 'there is no go on PATH';
 if (skipped !== undefined) process.stderr.write(`\n!!! SKIPPED: our times were NOT compared with Porcupine's: ${skipped}\n\n`);
 
-/** Rounds per history. The median counts, because the first round also compiles our code. */
-const ROUNDS = 5;
+/** Rounds per history. One shows the verdicts. Times need the median, because the first round also compiles our code. */
+const ROUNDS = isNightly ? 5 : 1;
 /** A history for which Porcupine needs this long is searched only once. */
 const LONG_MS = 5_000;
 

@@ -17,6 +17,7 @@ import type { Load } from '../scenario/loads.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { GeneratorError } from './generator.ts';
 import { type GenerateReport, Generators, type GeneratorsOptions, type Histories } from './generators.ts';
+import { nightly } from '../../runtime/testing/nightly.ts';
 
 const TARGETS = new URL('./testing/targets.ts', import.meta.url).href;
 const reads = { kind: 'registers', keys: 10, mix: { read: 1 } } as const;
@@ -113,7 +114,7 @@ function merged({ recorder }: Ran, name: 'responseTime' | 'serviceTime'): Latenc
   return all;
 }
 
-test.each([1, 2])(
+test.each([...nightly(1), 2])(
   'a warm-up by %d generators is over before the load, on tables of its own, and in no statistic and no history',
   async (of) => {
     const ran = await generate(
@@ -151,9 +152,8 @@ test('a warm-up ends early when the run is to end', async () => {
 
 describe('a server that takes 50 ms', () => {
   // The server reports the delay that its timers really made. The generator must report the same.
-  test.each([
-    [10, '3s', 30, 1],
-    [1_000, '2s', 2_000, 1],
+  test.each<[number, string, number, number]>([
+    ...nightly<[number, string, number, number]>([10, '3s', 30, 1], [1_000, '2s', 2_000, 1]),
     [1_000, '2s', 2_000, 3],
   ])('at %d/s for %s is reported so, with exactly %d samples, by %d generators', async (rate, duration, count, generators) => {
     const ran = await generate('constantDelay', { a: arrivals(rate, duration, { workload: reads }) }, { generators });

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { abandonedFolders } from '../../../runtime/temporary-folder.ts';
 import { makeCertificates } from '../../../reference/rpc/certificates.ts';
@@ -74,7 +74,12 @@ async function generate(agents: readonly Agent[], target: string, loads: Readonl
 }
 
 test('two agents are one load: every arrival once, one history, and nothing is left', async () => {
-  const there = abandonedFolders();
+  // Other tests kill runs, and so leave folders in the machine's temporary folder.
+  vi.stubEnv(
+    'TMPDIR',
+    cleanup.adopt(mkdtempSync(`${folder}-`), (path) => rmSync(path, { recursive: true })),
+  );
+  cleanup.defer(() => void vi.unstubAllEnvs());
   const [one, other] = [await serve(), await serve()];
   const agents = await connect([one.endpoint, other.endpoint]);
   const workload = { kind: 'registers', keys: 10, mix: { read: 1 } } as const;
@@ -93,7 +98,7 @@ test('two agents are one load: every arrival once, one history, and nothing is l
     agent.close();
   }
   await expect.poll(() => [one.runs.length, other.runs.length], { timeout: 30_000 }).toEqual([2, 2]);
-  expect(abandonedFolders()).toEqual(there);
+  expect(abandonedFolders()).toEqual([]);
 });
 
 test('an agent that goes away ends the load, and is named', async () => {

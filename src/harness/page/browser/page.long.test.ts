@@ -9,6 +9,7 @@ import { sampleRun } from '../../result/testing/sample-run.ts';
 import { isThereChromium, WITHIN } from '../testing/chromium.ts';
 import { emptyScenario, HARM, hostileRun, longRun, troubledRun } from '../testing/runs.ts';
 import { openedPages } from '../testing/opened-page.ts';
+import { nightly } from '../../../runtime/testing/nightly.ts';
 
 const WIDTHS = [1440, 390];
 
@@ -119,7 +120,7 @@ describe.skipIf(!isThereChromium)('in a browser', { timeout: 120_000 }, () => {
     expect(await at(12.7)).not.toContain(leader);
   });
 
-  test.each(['light', 'dark'] as const)(
+  test.each(['light', ...nightly('dark')] as const)(
     'the heat map has a colour for every count, and slow answers where there were some, %s',
     async (colorScheme) => {
       await open(sampleRun(), { colorScheme });

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { tracedRun } from '../../traces/testing/traced-run.ts';
 import { isThereChromium, WITHIN } from '../testing/chromium.ts';
 import { openedPages } from '../testing/opened-page.ts';
+import { nightly } from '../../../runtime/testing/nightly.ts';
 
 describe.skipIf(!isThereChromium)('the traces of a run, in a browser', { timeout: 120_000 }, () => {
   const { open, overflow } = openedPages();
@@ -152,7 +153,7 @@ describe.skipIf(!isThereChromium)('the traces of a run, in a browser', { timeout
     expect(rows).toContain('d6: raft.append n2');
   });
 
-  test.each(['light', 'dark'] as const)('open traces fit the window, wide and narrow, %s', async (colorScheme) => {
+  test.each(['light', ...nightly('dark')] as const)('open traces fit the window, wide and narrow, %s', async (colorScheme) => {
     await openTraces({ colorScheme });
     await page.evaluate(() =>
       document

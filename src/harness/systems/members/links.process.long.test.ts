@@ -14,6 +14,7 @@ import type { Cluster } from '../running-system.ts';
 import { LinkProcess } from './link-process.ts';
 import { windtunnelBody } from './server-body.ts';
 import { launchProcesses } from '../reference/as-processes.ts';
+import { nightly } from '../../../runtime/testing/nightly.ts';
 
 const PATIENCE_MS = 60_000;
 const clock = systemClock;
@@ -65,7 +66,7 @@ async function until(holds: () => boolean | Promise<boolean>, what: string): Pro
 const isolateLeader = { kind: 'partition', shape: 'isolate-leader', mode: 'hold', clients: false };
 
 describe('a cluster behind links', () => {
-  test.each(['hold', 'cut'] as const)(
+  test.each([...nightly('hold'), 'cut'] as const)(
     'replaces a leader that is cut off (%s), which answers nobody; it heals, and nothing is lost',
     { timeout: 2 * PATIENCE_MS },
     async (mode) => {
