@@ -38,7 +38,7 @@ interface Workflow {
   readonly jobs: Readonly<Record<string, Job>>;
 }
 
-const workflows = globSync(['.github/workflows/*.yml', 'docs/*.yml'], { cwd: ROOT })
+const workflows = globSync(['.github/workflows/*.yml', 'docs/guides/*.yml'], { cwd: ROOT })
   .sort()
   .map((path) => ({ name: basename(path, '.yml'), workflow: parse(readFileSync(join(ROOT, path), 'utf8')) as Workflow }));
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { scripts: Record<string, string> };
@@ -80,7 +80,7 @@ describe.each(workflows)('$name', ({ name, workflow }) => {
       expect(command, line).toBeDefined();
       if (command) expect(() => parseInvocation(command, argv.slice(1)), line).not.toThrow();
     }
-    expect(found).toBe({ gate: 1, kubernetes: 3, nightly: 4, stack: 1, test: 0, benchmarks: 1 }[name]);
+    expect(found).toBe({ gate: 1, kubernetes: 3, nightly: 6, stack: 1, test: 0, benchmarks: 1 }[name]);
   });
 
   test('puts nothing that a contributor names into a shell', () => {
