@@ -42,6 +42,7 @@ const FLOORS: Record<string, number> = {
   'src/harness/page': 8,
   'src/simulate': 8,
   'src/harness/generators': 9,
+  'src/harness/reporters': 9,
   'src/maelstrom': 9,
   'src/harness/run': 10,
   'src/harness/observer-cost': 11,

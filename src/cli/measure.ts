@@ -11,8 +11,8 @@ import { type ListenAddress, type MetricsServer, serveMetrics } from '../harness
 import { formatCount } from '../harness/report/numbers.ts';
 import { createProgress } from '../harness/report/progress.ts';
 import { EXIT } from '../runtime/exit-code.ts';
-import { renderSummary } from '../harness/report/summary.ts';
-import type { Microbenchmark, Run, ScenarioResult } from '../harness/result/schema.ts';
+import { text } from '../harness/reporters/text.ts';
+import type { Microbenchmark, ScenarioResult } from '../harness/result/schema.ts';
 import type { AgentsOptions, AgentsSource } from '../harness/generators/agents/agents.ts';
 import { measureObserverCost } from '../harness/observer-cost/observer-cost.ts';
 import { RequestLog } from '../harness/statistics/request-log.ts';
@@ -29,8 +29,9 @@ import { UsageError } from './command.ts';
 import { shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { LiveUi } from './live-ui.ts';
-import { RunRecord } from './run-record.ts';
-import { wantsColour, widthOf } from './terminal.ts';
+import { isPrinted, makeReport, prepareFiles, type Report } from './reports.ts';
+import { attempt, RunRecord } from './run-record.ts';
+import { wantsColour } from './terminal.ts';
 
 /** Before the first second has ended, a scenario has nothing to save. */
 const FIRST_SAVE_MS = 1_200;
@@ -51,6 +52,8 @@ export interface Plan {
   readonly traces?: TraceOptions | undefined;
   /** The parent of all result folders. */
   readonly results: string;
+  /** Made at the end, besides the summary and the page. */
+  readonly reports: readonly Report[];
   /** Machines that issue the load. Absent: this one. */
   readonly agents?: AgentsSource | undefined;
   /** File that receives every request. Absent: none. */
@@ -63,14 +66,16 @@ export interface Plan {
 
 /**
  * Carries out a plan and resolves with the exit code. Prints the summary, then writes
- * results/<UTC>-<commit>/run.json and its page.
+ * results/<UTC>-<commit>/run.json, its page and the reports.
  * @throws ScenarioError before anything runs, if a threshold could never fail;
+ *   UsageError if a report cannot be written;
  *   TraceDestinationError if nobody accepts the traces; LivePageError or MetricsServerError if the
  *   page or the metrics cannot be served; RequestLogError if requests cannot be written
  */
 export async function measure(plan: Plan): Promise<number> {
   const problems = (await Promise.all(plan.scenarios.map(codeProblems))).flat();
   if (problems.length > 0) throw new ScenarioError(problems);
+  await prepareFiles(plan.reports);
   const traces = await readyForTraces(plan.traces);
   const ui = plan.uiPort === undefined ? undefined : await LiveUi.open(plan.uiPort);
   await using cleanup = new AsyncDisposableStack();
@@ -103,13 +108,18 @@ export async function measure(plan: Plan): Promise<number> {
     isOver = true;
   }
   const run = record.soFar(signal.aborted ? 'interrupted' : 'complete');
+  const context = { resultPath: shortPath(record.path), page: shortPath(record.page) };
+  const reports = plan.reports.filter((report) => !(report.reporter === text && isPrinted(report)));
   // First, because the disk may be full or stalled.
-  printSummary(run, shortPath(record.path), shortPath(record.page));
+  await makeReport({ reporter: text }, run, context, reports.some(isPrinted) ? process.stderr : process.stdout);
   const { hasResult, hasPage } = await record.save(run);
   const hasRequests = requests === undefined || closeRequests(requests);
+  let hasReports = true;
+  for (const report of reports)
+    if (!(await attempt(`--reporter ${report.reporter.name}`, () => makeReport(report, run, context)))) hasReports = false;
   interruption.dispose();
   await ui?.finish(run, hasPage ? shortPath(record.page) : undefined);
-  return run.exit.code === EXIT.passed && !(hasResult && hasRequests) ? EXIT.error : run.exit.code;
+  return run.exit.code === EXIT.passed && !(hasResult && hasRequests && hasReports) ? EXIT.error : run.exit.code;
 }
 
 /** Returns whether the file is complete. */
@@ -175,11 +185,6 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
     ui?.scenarioEnded();
     record.saveUnfinished();
   }
-}
-
-function printSummary(run: Run, path: string, page: string): void {
-  const out = process.stdout;
-  out.write(renderSummary(run, { colour: wantsColour(out), width: widthOf(out), path, page }));
 }
 
 /**

@@ -8,16 +8,14 @@ import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
 import { flag, grouped, type Invocation, type OptionSpec, text, UsageError, wholeNumber } from './command.ts';
-import { resultsFolder } from './folders.ts';
 import { manifestsOf } from './options/kubernetes-options.ts';
 import {
   GENERATORS_OPTION,
   generatorsOf,
   REQUESTS_OPTION,
-  RESULTS_OPTION,
+  OUTPUT_OPTIONS,
+  outputsOf,
   SEED_OPTION,
-  UI_OPTION,
-  uiPortOf,
 } from './options/measure-options.ts';
 import { METRICS_OPTION, metricsAddressOf } from './options/metrics-option.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from './scenario-file.ts';
@@ -82,9 +80,8 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   ...AGENT_OPTIONS,
   ...TRACE_OPTIONS,
   'metrics-port': METRICS_OPTION,
-  results: RESULTS_OPTION,
+  ...OUTPUT_OPTIONS,
   requests: REQUESTS_OPTION,
-  ui: UI_OPTION,
   ...grouped('Result', {
     write: { type: 'string', placeholder: 'FILE.ts', description: 'also save this load as a scenario, for windtunnel run' },
   }),
@@ -128,7 +125,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
     traces: tracesOf(invocation, process.env),
     metricsAddress: metricsAddressOf(invocation),
-    uiPort: uiPortOf(invocation),
+    ...outputsOf(invocation),
     requests: text(invocation, 'requests'),
     agents: await agentsOf(invocation, valid.totalDurationMs),
   };
@@ -142,7 +139,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
   if (connections !== undefined && ['vus', 'rate', 'iterations'].every((name) => invocation.options[name] === undefined))
     process.stderr.write(`--connections is only a limit; to keep ${connections} connections busy, write --vus ${connections}\n`);
   const { measure } = await import('./measure.ts');
-  return measure({ ...options, scenarios: [valid], results: text(invocation, 'results') ?? resultsFolder() });
+  return measure({ ...options, scenarios: [valid] });
 }
 
 /**

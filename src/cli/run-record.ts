@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';
-import { PAGE_FILE, writePage } from '../harness/page/write-page.ts';
 import { exitOf } from '../harness/report/exit.ts';
+import { html } from '../harness/reporters/html.ts';
 import { captureEnvironment } from '../harness/result/environment.ts';
 import { createResultFolder, resultId, RUN_FILE, writeRun } from '../harness/result/files.ts';
 import { layOut } from '../harness/result/layout.ts';
@@ -20,6 +20,7 @@ import {
   type ScenarioResult,
 } from '../harness/result/schema.ts';
 import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/secrets.ts';
+import { makeReport } from './reports.ts';
 
 /** Which files could be written. */
 export interface Saved {
@@ -75,7 +76,7 @@ export class RunRecord {
 
   /** Path of the page. */
   get page(): string {
-    return join(this.folder, PAGE_FILE);
+    return join(this.folder, html.defaultFile);
   }
 
   /** Whether anything has been measured. */
@@ -133,7 +134,8 @@ export class RunRecord {
   async save(run: Run): Promise<Saved> {
     const hasResult = await attempt(`${this.path} was not written`, () => writeRun(this.folder, run));
     if (!hasResult) await attempt('no copy of the result either', () => saveElsewhere(run));
-    return { hasResult, hasPage: hasResult && (await attempt('no page', () => writePage(run, this.folder))) };
+    const writePage = () => makeReport({ reporter: html }, run, { resultPath: this.path });
+    return { hasResult, hasPage: hasResult && (await attempt('no page', writePage)) };
   }
 
   /** Removes the folder if nothing has been saved. */
@@ -152,7 +154,7 @@ async function saveElsewhere(run: Run): Promise<void> {
 }
 
 /** Resolves with whether `write` succeeded. */
-async function attempt(failure: string, write: () => Promise<unknown>): Promise<boolean> {
+export async function attempt(failure: string, write: () => Promise<unknown>): Promise<boolean> {
   try {
     await write();
     return true;

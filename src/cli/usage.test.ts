@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -137,6 +137,13 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     expect(out).toBe('');
     expect(code).toBe(1);
   });
+});
+
+test('a history that cannot be written is no unexpected error', async () => {
+  mkdirSync(join(folder, 'history-lin-kv.jsonl'));
+  const { code, err } = await windtunnelHere('maelstrom', '--results', folder);
+  expect(err).toMatch(/^windtunnel: cannot create .*history-lin-kv.jsonl: E/);
+  expect(code).toBe(1);
 });
 
 describe('invalid configurations: exit 104, the option named', () => {

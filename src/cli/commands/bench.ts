@@ -4,7 +4,7 @@ import { freshSeed } from '../../runtime/random.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
-import { packageFolder, resultsFolder } from '../folders.ts';
+import { packageFolder } from '../folders.ts';
 import type { Plan } from '../measure.ts';
 import {
   BENCHMARKS_OPTION,
@@ -12,10 +12,9 @@ import {
   generatorsOf,
   patternsOf,
   REQUESTS_OPTION,
-  RESULTS_OPTION,
+  OUTPUT_OPTIONS,
+  outputsOf,
   SEED_OPTION,
-  UI_OPTION,
-  uiPortOf,
 } from '../options/measure-options.ts';
 import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
 import { TARGET_OPTIONS, targetOf } from '../options/target-options.ts';
@@ -57,9 +56,8 @@ export const bench: CommandDefinition = {
     ...TRACE_OPTIONS,
     'metrics-port': METRICS_OPTION,
     seed: SEED_OPTION,
-    results: RESULTS_OPTION,
+    ...OUTPUT_OPTIONS,
     requests: REQUESTS_OPTION,
-    ui: UI_OPTION,
   },
   notes: `The standard scenarios: ${STANDARD_SCENARIOS.join(', ')}. They run on the target; the microbenchmarks in this process. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
@@ -81,10 +79,9 @@ export const bench: CommandDefinition = {
       scenarios: scenarios.map((scenario) => withOverrides(scenario, overrides)),
       micro: { timeBudgetMs, patterns: patternsOf(invocation) },
       traces: tracesOf(invocation, process.env),
-      results: text(invocation, 'results') ?? resultsFolder(),
       requests: text(invocation, 'requests'),
       metricsAddress: metricsAddressOf(invocation),
-      uiPort: uiPortOf(invocation),
+      ...outputsOf(invocation),
     });
   },
 };
@@ -114,7 +111,6 @@ function observerPlan(invocation: Invocation, observerRounds: number): Plan {
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
     scenarios: [],
     observerRounds,
-    results: text(invocation, 'results') ?? resultsFolder(),
-    uiPort: uiPortOf(invocation),
+    ...outputsOf(invocation),
   };
 }

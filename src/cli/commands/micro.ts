@@ -2,15 +2,13 @@
 
 import { parseDuration } from '../../runtime/duration.ts';
 import { type CommandDefinition, text, UsageError } from '../command.ts';
-import { resultsFolder } from '../folders.ts';
-import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION, UI_OPTION, uiPortOf } from '../options/measure-options.ts';
+import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../options/measure-options.ts';
 
 export const micro: CommandDefinition = {
   options: {
     time: { type: 'string', short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: '1s' },
     benchmarks: BENCHMARKS_OPTION,
-    results: RESULTS_OPTION,
-    ui: UI_OPTION,
+    ...OUTPUT_OPTIONS,
   },
   notes: `PATTERN is text that 'suite/name' contains. Benchmarks are those of the project in the current folder: files that export a suite, and
 files that use vitest's bench() or tinybench.
@@ -30,8 +28,7 @@ Examples:
       seed: 0,
       scenarios: [],
       micro: { timeBudgetMs, patterns: patternsOf(invocation), ...(filter !== undefined && { filter }) },
-      results: text(invocation, 'results') ?? resultsFolder(),
-      uiPort: uiPortOf(invocation),
+      ...outputsOf(invocation),
     });
   },
 };

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { writeRun } from '../../harness/result/files.ts';
+import { readRun, writeRun } from '../../harness/result/files.ts';
 import { sampleRun } from '../../harness/result/testing/sample-run.ts';
 import { start, windtunnelHere } from '../testing/windtunnel.ts';
 
@@ -48,4 +48,29 @@ test('without a browser it says where the page is', async () => {
   const run = start(['report', folder, '--open'], { env: { BROWSER: '/nonexistent/browser' } });
   expect(await run.ended).toMatchObject({ code: 1 });
   expect(run.err()).toContain(`set BROWSER to one, or open ${join(folder, 'report.html')} yourself`);
+});
+
+test('several reports go to their own places, and a printed one has standard output to itself', async () => {
+  const summary = join(folder, 'new', 'a=b.txt');
+  const words = ['json', `text=${summary}`, 'html'].flatMap((word) => ['--reporter', word]);
+  const { code, out, err } = await windtunnelHere('report', folder, ...words);
+  expect({ code, err }).toEqual({ code: 0, err: `${summary}\n${join(folder, 'report.html')}\n` });
+  expect(out).toBe((await windtunnelHere('report', folder, '--json')).out);
+  expect(JSON.parse(out)).toMatchObject({ id: sampleRun().id });
+  expect(readFileSync(summary, 'utf8')).toContain('leader-crash');
+  expect(title(join(folder, 'report.html'))).toContain('leader-crash');
+});
+
+test.each([
+  [['htlm'], /takes one of text, json, html, .*not 'htlm'; did you mean 'html'/],
+  [['html='], /names no file/],
+  [['json', 'html=-'], /two reports would go to standard output/],
+  [['json=@/a', 'text=@/./a'], /two reports would go to \/.*\/a:/],
+  [['text=@/run.json'], /run.json is the name of results/],
+  [['text=@'], /cannot write .*: it is a folder/],
+  [['text=@/run.json/a'], /cannot write .*run.json\/a: E/],
+])('--reporter %j is refused, and the result stays', async (reporters, problem) => {
+  const words = reporters.flatMap((word) => ['--reporter', word.replace('@', folder)]);
+  expect(await windtunnelHere('report', folder, ...words)).toEqual({ code: 1, out: '', err: expect.stringMatching(problem) });
+  expect(await readRun(folder)).toMatchObject({ id: sampleRun().id });
 });

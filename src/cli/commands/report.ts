@@ -3,32 +3,34 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
-import { OPENMETRICS_FILE, writeOpenMetrics } from '../../harness/metrics/write-openmetrics.ts';
-import { PAGE_FILE, writePage } from '../../harness/page/write-page.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { renderSummary } from '../../harness/report/summary.ts';
+import { html } from '../../harness/reporters/html.ts';
+import { json } from '../../harness/reporters/json.ts';
+import { openMetrics } from '../../harness/reporters/openmetrics.ts';
+import { text as summary } from '../../harness/reporters/text.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { findRun } from '../../harness/result/find.ts';
-import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { openPage } from '../open-page.ts';
-import { wantsColour, widthOf } from '../terminal.ts';
+import { isPrinted, makeReport, prepareFiles, type Report, REPORTER_OPTION, reportsOf } from '../reports.ts';
 
 export const report: CommandDefinition = {
   options: {
+    reporter: { ...REPORTER_OPTION, defaultText: 'text' },
     html: {
       type: 'string',
       placeholder: 'PATH',
       valueIfMatches: /\.html?$/i,
       description: 'write the page',
-      defaultText: `${PAGE_FILE} beside the result`,
+      defaultText: `${html.defaultFile} beside the result`,
     },
     openmetrics: {
       type: 'string',
       placeholder: 'PATH',
       valueIfMatches: /\.(txt|om|prom)$/i,
       description: 'write the metrics recorded during the run, for promtool tsdb create-blocks-from openmetrics',
-      defaultText: `${OPENMETRICS_FILE} beside the result`,
+      defaultText: `${openMetrics.defaultFile} beside the result`,
     },
     open: { type: 'boolean', description: 'write the page and show it in a browser' },
     json: { type: 'boolean', description: 'print the result itself' },
@@ -38,34 +40,33 @@ export const report: CommandDefinition = {
 
 Examples:
   windtunnel report --open
-  windtunnel report baseline --html /tmp/baseline.html
+  windtunnel report baseline --reporter html=baseline.html --reporter text
   windtunnel report latest --openmetrics run.txt && promtool tsdb create-blocks-from openmetrics run.txt data`,
   async run(invocation) {
     const [spec = 'latest', ...more] = invocation.positionals;
     if (more.length > 0) throw new UsageError(`report takes one result, not '${invocation.positionals.join(' ')}'`);
-    const path = await findRun(spec, text(invocation, 'results') ?? resultsFolder(), { clock: systemClock });
-    const run = await readRun(path);
-    const folder = dirname(path);
-    const out = process.stdout;
-    const openMetrics = text(invocation, 'openmetrics');
-    if (openMetrics !== undefined) {
-      out.write(`${shortPath(await writeOpenMetrics(run, folder, openMetrics || undefined))}\n`);
-      return EXIT.passed;
+    const named = reportsOf(invocation);
+    const resultPath = shortPath(await findRun(spec, text(invocation, 'results') ?? resultsFolder(), { clock: systemClock }));
+    const run = await readRun(resultPath);
+    await prepareFiles(named);
+    const reports = [...named, ...shorthandsOf(invocation)];
+    const page = join(dirname(resultPath), html.defaultFile);
+    for (const each of reports.length > 0 ? reports : [{ reporter: summary }]) {
+      const file = await makeReport(each, run, { resultPath, page: existsSync(page) ? page : undefined });
+      if (file === undefined) continue;
+      (reports.some(isPrinted) ? process.stderr : process.stdout).write(`${shortPath(file)}\n`);
+      if (each === reports.at(-1) && flag(invocation, 'open')) await openPage(file);
     }
-    if (text(invocation, 'html') !== undefined || flag(invocation, 'open')) {
-      const page = await writePage(run, folder, text(invocation, 'html') || undefined);
-      out.write(`${shortPath(page)}\n`);
-      if (flag(invocation, 'open')) await openPage(page);
-      return EXIT.passed;
-    }
-    if (flag(invocation, 'json')) out.write(`${JSON.stringify(run, null, 2)}\n`);
-    else
-      out.write(renderSummary(run, { colour: wantsColour(out), width: widthOf(out), path: shortPath(path), ...pageOf(folder) }));
     return EXIT.passed;
   },
 };
 
-function pageOf(folder: string): { page?: string } {
-  const page = join(folder, PAGE_FILE);
-  return existsSync(page) ? { page: shortPath(page) } : {};
+/** The reports that have flags of their own. The page comes last. */
+function shorthandsOf(invocation: Invocation): Report[] {
+  const [metrics, page] = [text(invocation, 'openmetrics'), text(invocation, 'html')];
+  return [
+    ...(flag(invocation, 'json') ? [{ reporter: json }] : []),
+    ...(metrics === undefined ? [] : [{ reporter: openMetrics, file: metrics || undefined }]),
+    ...(page === undefined && !flag(invocation, 'open') ? [] : [{ reporter: html, file: page || undefined }]),
+  ];
 }

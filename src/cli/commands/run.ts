@@ -7,17 +7,16 @@ import { listScenarios, loadScenarios } from '../../harness/scenario/discover.ts
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
 import { choice, type CommandDefinition, flag, grouped, text, UsageError, wholeNumber } from '../command.ts';
-import { packageFolder, resultsFolder } from '../folders.ts';
+import { packageFolder } from '../folders.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
 import {
   GENERATORS_OPTION,
   generatorsOf,
   REQUESTS_OPTION,
-  RESULTS_OPTION,
+  OUTPUT_OPTIONS,
+  outputsOf,
   SEED_OPTION,
-  UI_OPTION,
-  uiPortOf,
 } from '../options/measure-options.ts';
 import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
 import { scenarioList } from '../scenario-list.ts';
@@ -68,9 +67,8 @@ export const run: CommandDefinition = {
     ...AGENT_OPTIONS,
     ...TRACE_OPTIONS,
     'metrics-port': METRICS_OPTION,
-    results: RESULTS_OPTION,
+    ...OUTPUT_OPTIONS,
     requests: REQUESTS_OPTION,
-    ui: UI_OPTION,
   },
   notes: `A scenario is a name from --list, or the path of a module; windtunnel init writes one to begin with.
 
@@ -117,10 +115,9 @@ Examples:
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       scenarios,
       traces: tracesOf(invocation, process.env),
-      results: text(invocation, 'results') ?? resultsFolder(),
       requests: text(invocation, 'requests'),
       metricsAddress,
-      uiPort: uiPortOf(invocation),
+      ...outputsOf(invocation),
     });
   },
 };

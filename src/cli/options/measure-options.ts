@@ -3,6 +3,8 @@
 
 import { MAX_GENERATORS } from '../../harness/scenario/validate.ts';
 import { type Invocation, type OptionSpec, text, wholeNumber } from '../command.ts';
+import { resultsFolder } from '../folders.ts';
+import { type Report, REPORTER_OPTION, reportsOf } from '../reports.ts';
 
 export const SEED_OPTION: OptionSpec = {
   group: 'Load',
@@ -31,7 +33,7 @@ export const REQUESTS_OPTION: OptionSpec = {
   placeholder: 'FILE',
   description: 'write every request, with its times and outcome, to a file that ends in .csv or .jsonl',
 };
-export const UI_OPTION: OptionSpec = {
+const UI_OPTION: OptionSpec = {
   group: 'Result',
   type: 'string',
   placeholder: 'PORT',
@@ -45,9 +47,16 @@ export function generatorsOf(invocation: Invocation): number | undefined {
   return wholeNumber(invocation, 'generators', 1, MAX_GENERATORS);
 }
 
-/** Returns the page's port, 0 for any, or undefined if no page is wanted. @throws UsageError */
-export function uiPortOf(invocation: Invocation): number | undefined {
-  return text(invocation, 'ui') === '' ? 0 : wholeNumber(invocation, 'ui', 0, 65_535);
+/** Where a run's result goes, and how it is shown. */
+export const OUTPUT_OPTIONS = { results: RESULTS_OPTION, reporter: { ...REPORTER_OPTION, group: 'Result' }, ui: UI_OPTION };
+
+/** Reads OUTPUT_OPTIONS. @throws UsageError */
+export function outputsOf(invocation: Invocation): { results: string; reports: Report[]; uiPort: number | undefined } {
+  return {
+    results: text(invocation, 'results') ?? resultsFolder(),
+    reports: reportsOf(invocation),
+    uiPort: text(invocation, 'ui') === '' ? 0 : wholeNumber(invocation, 'ui', 0, 65_535),
+  };
 }
 
 export const BENCHMARKS_OPTION: OptionSpec = {

@@ -12,7 +12,7 @@ import { fileLink } from './file-link.ts';
 import { markup } from './markup.ts';
 import { renderPage } from './page.ts';
 import { emptyScenario, HARM, hostileRun, longRun, troubledRun } from './testing/runs.ts';
-import { writePage } from './write-page.ts';
+import { writePageFile } from './write-page.ts';
 
 const MEGABYTE = 1_000_000;
 
@@ -260,10 +260,11 @@ test('files are linked only from beside the result, and never outside its folder
 test('it is written whole or not at all', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'windtunnel-page-'));
   try {
-    const path = await writePage(sampleRun(), folder);
+    const path = join(folder, 'report.html');
+    await writePageFile(path, page(sample));
     expect(readFileSync(path, 'utf8')).toBe(page(sample));
     expect(await readdir(folder)).toEqual(['report.html']);
-    await expect(writePage(sampleRun(), folder, join(folder, 'missing', 'x.html'))).rejects.toThrow(
+    await expect(writePageFile(join(folder, 'missing', 'x.html'), page(sample))).rejects.toThrow(
       /the page was not written: .*missing/,
     );
   } finally {

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -12,7 +12,7 @@ import { renderPage } from './page.ts';
 import { readSpans } from './read-spans.ts';
 import { HARM, longRun } from './testing/runs.ts';
 import { waterfall } from './waterfall.ts';
-import { writePage } from './write-page.ts';
+import { html } from '../reporters/html.ts';
 
 const { run, scenario, spans } = tracedRun();
 const traces = scenario.traces as ScenarioTraces;
@@ -185,7 +185,7 @@ describe('the spans beside a result', () => {
   test('are read for its page', async () => {
     const all = traces.list.map(({ traceId }) => assemble(traceId, spans.get(traceId) ?? []));
     await writeTraces(join(folder, 'leader-crash', 'traces.jsonl'), all);
-    const page = await readFile(await writePage(run, folder), 'utf8');
+    const page = await html.render(run, { resultPath: join(folder, 'run.json') });
     expect(page.match(/<details class="trace"/g)).toHaveLength(traces.kept);
   });
 

@@ -1,0 +1,41 @@
+// Reports of the commands that measure.
+
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { start, windtunnelHere } from './testing/windtunnel.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'windtunnel-reports-'));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+test.each([['run', 'steady'], ['bench'], ['micro'], ['http', 'http://127.0.0.1:1/']])(
+  '%s finds a path that cannot be written before it measures',
+  async (...words) => {
+    const results = join(folder, 'results');
+    const { code, err } = await windtunnelHere(...words, '--results', results, '--reporter', `html=${folder}`);
+    expect(err).toContain(`windtunnel: --reporter html cannot write ${folder}: `);
+    expect([code, existsSync(results)]).toEqual([1, false]);
+  },
+);
+
+test('a report that fails at the end loses neither the result nor the other reports, and no older one stays', async () => {
+  mkdirSync(join(folder, 'bench'));
+  writeFileSync(join(folder, 'old.txt'), 'of an earlier run');
+  writeFileSync(
+    join(folder, 'bench', 'a.cjs'),
+    "module.exports = { name: 'a', prepare: () => ({ benchmarks: [{ name: 'b', kind: 'process', command: ['true'] }] }) };",
+  );
+  // Microbenchmarks record no metrics.
+  const reporters = ['openmetrics=old.txt', 'json', 'text=new/summary.txt'].flatMap((word) => ['--reporter', word]);
+  const run = start(['micro', '--time', '20ms', ...reporters], { cwd: folder });
+  expect(await run.ended).toMatchObject({ code: 1 });
+  expect(run.err()).toMatch(/a\/b[^]*passed[^]*windtunnel: --reporter openmetrics: no metrics were recorded/);
+  expect(JSON.parse(run.out())).toMatchObject({ exit: { code: 0 }, microbenchmarks: [{ id: 'a/b' }] });
+  expect(readFileSync(join(folder, 'new', 'summary.txt'), 'utf8')).toContain('passed');
+  expect(globSync('results/*/{run.json,report.html}', { cwd: folder })).toHaveLength(2);
+  expect(existsSync(join(folder, 'old.txt'))).toBe(false);
+});

@@ -1,0 +1,13 @@
+import { html } from './html.ts';
+import { json } from './json.ts';
+import { openMetrics } from './openmetrics.ts';
+import type { Reporter } from './reporter.ts';
+import { text } from './text.ts';
+
+// prettier-ignore
+export const REPORTERS: readonly Reporter[] = [
+  text,
+  json,
+  html,
+  openMetrics,
+];
