@@ -68,6 +68,11 @@ describe('links', () => {
     });
     expect(broken).toEqual([]);
   });
+
+  test('of the index lead to every page', () => {
+    const listed = linksOf('docs/README.md').map((link) => join('docs', link));
+    expect(PAGES.filter((file) => file.startsWith('docs/') && !listed.includes(file))).toEqual(['docs/README.md']);
+  });
 });
 
 describe('examples', () => {
@@ -92,7 +97,7 @@ describe('examples', () => {
   });
 
   test('are whole modules, but for one in five', () => {
-    expect(MODULES.length).toBeGreaterThanOrEqual(0.5 * TYPESCRIPT.length);
+    expect(MODULES.length).toBeGreaterThanOrEqual(0.8 * TYPESCRIPT.length);
   });
 
   test.each(SOURCES)('of %s are fenced, so that they are compiled', (file) => {

@@ -1,4 +1,4 @@
-// The README quotes the committed run.
+// The README quotes the committed run and docs/performance.md.
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -19,4 +19,9 @@ test('the figures of the README are those of results/baseline', async () => {
   const ms = (value: number | undefined) => `${Math.round(value ?? Number.NaN)}ms`;
   expect(readme).toContain(`start to new leader ${ms(fault?.electionMs)}, start to first write ${ms(fault?.firstWriteMs)}`);
   expect(readme).toContain(`longest gap between writes ${ms(fault?.longestWriteGapMs)}`);
+});
+
+test.each(['autocannon', 'wrk', 'vegeta'])('the README compares with %s as docs/performance.md does', (peer) => {
+  const [, ratio] = new RegExp(`\\| ${peer} \\|[^|]+\\| x([\\d.]+) `).exec(textOf('docs/performance.md')) ?? [];
+  expect(readme).toMatch(new RegExp(`${ratio} times as many [a-z ]*as ${peer}`));
 });
