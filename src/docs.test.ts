@@ -13,13 +13,14 @@ import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSy
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { API } from 'typescript/unstable/sync';
+import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseInvocation } from './cli/command.ts';
 import { publicCommands } from './cli/main.ts';
 import { anchorsOf, type Block, blocksOf, commandsIn, linksOf, PAGES, ROOT, textOf } from './cli/testing/pages.ts';
 import { windtunnelHere } from './cli/testing/windtunnel.ts';
 import { listScenarios, loadScenarios } from './harness/scenario/discover.ts';
+import { known } from './runtime/assert.ts';
 import { SPANS } from './telemetry/catalogue.ts';
 
 const SOURCES = globSync('src/**/*.ts', { cwd: ROOT }).filter((file) => /^ *(\/\*)?\* @example/m.test(textOf(file)));
@@ -27,6 +28,7 @@ const BLOCKS = [...PAGES, ...SOURCES].flatMap(blocksOf);
 const TYPESCRIPT = BLOCKS.filter(({ language }) => language === 'ts');
 const MODULES = TYPESCRIPT.filter(({ marks }) => !marks.includes('fragment'));
 const { exports } = JSON.parse(textOf('package.json')) as { exports: Record<string, { source?: string }> };
+const ENTRIES = Object.values(exports).flatMap(({ source }) => (source === undefined ? [] : join(ROOT, source)));
 
 /** A project with a folder for each page. */
 let project: string;
@@ -76,24 +78,48 @@ describe('links', () => {
 });
 
 describe('examples', () => {
-  test('compile', () => {
+  // Unlike tsc, the compiler's API need not check the sources that the examples import.
+  let api: API;
+  let compiled: Project;
+  beforeAll(() => {
     const config = join(project, 'tsconfig.json');
-    const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false };
-    writeFileSync(config, JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), compilerOptions, include: ['**/*.ts'] }));
-    // Unlike tsc, this does not check the sources that the examples import.
-    const api = new API({ cwd: project });
-    try {
-      const program = api.updateSnapshot({ openProject: config }).getProjects()[0]?.program;
-      const errors = MODULES.flatMap((block) => {
-        const path = pathOf(block);
-        if (program === undefined) return ['the compiler opened no project'];
-        const found = [...program.getSyntacticDiagnostics(path), ...program.getSemanticDiagnostics(path)];
-        return found.map(({ text }) => `${block.place}: ${text}`);
-      });
-      expect(errors).toEqual([]);
-    } finally {
-      api.close();
+    const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false, incremental: false, composite: false };
+    const include = ['**/*.ts', ...ENTRIES];
+    writeFileSync(config, JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), compilerOptions, include }));
+    api = new API({ cwd: project });
+    compiled = known(api.updateSnapshot({ openProject: config }).getProjects()[0], 'the project of the examples');
+  });
+  afterAll(() => api.close());
+
+  test('compile', () => {
+    const { program } = compiled;
+    const errors = MODULES.flatMap((block) =>
+      [...program.getSyntacticDiagnostics(pathOf(block)), ...program.getSemanticDiagnostics(pathOf(block))].map(
+        ({ text }) => `${block.place}: ${text}`,
+      ),
+    );
+    expect(errors).toEqual([]);
+  });
+
+  test('are given for every exported function and class, except errors and what is deprecated', async () => {
+    const { program, checker } = compiled;
+    const tagsByName = new Map<string, string[]>();
+    for (const entry of ENTRIES) {
+      const values = (await import(entry)) as Record<string, unknown>;
+      const module = known(checker.getSymbolAtLocation(known(program.getSourceFile(entry), entry)), entry);
+      for (const exported of checker.getExportsOfModule(module)) {
+        const value = values[exported.name];
+        if (typeof value !== 'function' || value.prototype instanceof Error) continue;
+        const symbol = exported.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+        tagsByName.set(
+          exported.name,
+          checker.getJsDocTagsOfSymbol(symbol).map(({ name }) => name),
+        );
+      }
     }
+    expect([...tagsByName.keys()]).toEqual(expect.arrayContaining(['processes', 'CircuitBreaker']));
+    const without = [...tagsByName].filter(([, tags]) => !tags.includes('example') && !tags.includes('deprecated'));
+    expect(without.map(([name]) => name)).toEqual([]);
   });
 
   test('are whole modules, but for one in five', () => {
