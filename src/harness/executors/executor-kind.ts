@@ -62,7 +62,30 @@ export type ExecutorKind<
   Work extends string = string,
 > = ExecutorDefinition<Name, Shape, Data, Work> & { readonly describes: 'executor' };
 
-/** Defines a kind of executor. Scenario files may export their own. */
+/**
+ * Defines a kind of executor. Scenario files may export their own.
+ * @example
+ * ```ts
+ * import { defineExecutor } from '@windtunnel/harness/scenario';
+ * export const once = defineExecutor({
+ *   kind: 'just-once',
+ *   summary: 'one operation in each generator, at the start of the scenario',
+ *   options: {},
+ *   data: () => ({ durationMs: 1_000 }),
+ *   demand: () => ({ users: 1 }),
+ *   part: (load) => load,
+ *   start: (_load, context) => ({
+ *     start() {
+ *       context.scheduled(0);
+ *       context.users.begin(context.users.allocate(), 0);
+ *       context.finished();
+ *     },
+ *     stop() {},
+ *     freed() {},
+ *   }),
+ * });
+ * ```
+ */
 export function defineExecutor<
   const Name extends string,
   Shape extends z.ZodRawShape,

@@ -83,7 +83,22 @@ export interface FaultKind<
   readonly impact: 'out' | 'disturbed' | 'slower';
 }
 
-/** Defines a kind of fault. Scenario files may export their own. */
+/**
+ * Defines a kind of fault. Scenario files may export their own.
+ * @example
+ * ```ts
+ * import { defineFault } from '@windtunnel/harness/scenario';
+ * export const flush = defineFault({
+ *   kind: 'flush-cache',
+ *   summary: 'the cache is emptied',
+ *   provenBy: 'the status of the answer',
+ *   async begin({ address }) {
+ *     const { ok, status } = await fetch(`http://${address('api')}/cache`, { method: 'DELETE' });
+ *     return { proof: () => [{ holds: ok, text: `it answered ${status}` }] };
+ *   },
+ * });
+ * ```
+ */
 export function defineFault<
   const Kind extends string,
   // oxlint-disable-next-line typescript/no-empty-object-type -- no options

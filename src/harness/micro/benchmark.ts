@@ -50,6 +50,17 @@ export interface PreparedSuite {
   close?(): Promise<void> | void;
 }
 
+/**
+ * The default export of a benchmark file.
+ * @example
+ * ```ts
+ * import type { Suite } from '@windtunnel/harness/benchmark';
+ * export default {
+ *   name: 'json',
+ *   prepare: () => ({ benchmarks: [{ name: 'parse', operation: () => JSON.parse('[1, 2]') }] }),
+ * } satisfies Suite;
+ * ```
+ */
 export interface Suite {
   /** Lower-case letters, digits and '-'. */
   readonly name: string;

@@ -21,6 +21,14 @@ export class ScenarioError extends ConfigurationError {
   }
 }
 
+/**
+ * A string that is not blank. `what` completes the message "must be ...".
+ * @example
+ * ```ts
+ * import { text } from '@windtunnel/harness/scenario';
+ * const options = { table: text('the name of a table') };
+ * ```
+ */
 export function text(what: string): z.ZodString {
   const message = `must be ${what}`;
   return z.string(message).refine((value) => value.trim() !== '', message);
@@ -31,6 +39,14 @@ export function matching(pattern: RegExp, what: string): z.ZodString {
   return z.string(message).regex(pattern, message);
 }
 
+/**
+ * One of these strings.
+ * @example
+ * ```ts
+ * import { oneOf } from '@windtunnel/harness/scenario';
+ * const options = { order: oneOf('oldest', 'newest').default('oldest') };
+ * ```
+ */
 export function oneOf<const T extends readonly [string, ...string[]]>(...values: T) {
   return z.enum(values, { error: ({ input }) => mustBeOneOf(values, input) });
 }
@@ -58,21 +74,51 @@ export function aFunction<T = (...args: never[]) => unknown>() {
   return z.custom<T>((input) => typeof input === 'function', 'must be a function');
 }
 
+/**
+ * A boolean.
+ * @example
+ * ```ts
+ * import { trueOrFalse } from '@windtunnel/harness/scenario';
+ * const options = { sync: trueOrFalse().default(true) };
+ * ```
+ */
 export function trueOrFalse(): z.ZodBoolean {
   return z.boolean('must be true or false');
 }
 
-/** An integer, `low` <= x <= `high`. */
+/**
+ * An integer, `low` <= x <= `high`.
+ * @example
+ * ```ts
+ * import { integer } from '@windtunnel/harness/scenario';
+ * const options = { servers: integer(1, 9).default(2) };
+ * ```
+ */
 export function integer(low: number, high: number): z.ZodNumber {
   const message = `must be a whole number from ${low.toLocaleString('en')} to ${high.toLocaleString('en')}`;
   return z.number(message).int(message).min(low, message).max(high, message);
 }
 
+/**
+ * A number > 0.
+ * @example
+ * ```ts
+ * import { positive } from '@windtunnel/harness/scenario';
+ * const options = { factor: positive().default(1.5) };
+ * ```
+ */
 export function positive(): z.ZodNumber {
   return z.number('must be a number > 0').positive('must be a number > 0');
 }
 
-/** A number, 0 < x < 1. */
+/**
+ * A number, 0 < x < 1.
+ * @example
+ * ```ts
+ * import { fraction } from '@windtunnel/harness/scenario';
+ * const options = { share: fraction().default(0.5) };
+ * ```
+ */
 export function fraction(): z.ZodNumber {
   const message = 'must be a number above 0 and below 1';
   return z.number(message).gt(0, message).lt(1, message);
@@ -105,7 +151,14 @@ export function signedDuration(most: number) {
   });
 }
 
-/** A duration in milliseconds. */
+/**
+ * A duration in milliseconds.
+ * @example
+ * ```ts
+ * import { duration } from '@windtunnel/harness/scenario';
+ * const options = { delay: duration({ zero: 'refused' }) };
+ * ```
+ */
 export function duration({ zero }: { zero: 'allowed' | 'refused' }) {
   const bound = zero === 'allowed' ? '>= 0' : '> 0';
   const message = `must be a duration ${bound} such as '10s', '1m30s' or a number of milliseconds`;

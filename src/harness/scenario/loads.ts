@@ -34,7 +34,14 @@ export interface StepsOptions {
   readonly duration: Duration;
 }
 
-/** Returns stages that rise in steps of constant rate. Throws RangeError if there are none. */
+/**
+ * Returns stages that rise in steps of constant rate. Throws RangeError if there are none.
+ * @example
+ * ```ts
+ * import { steps } from '@windtunnel/harness/scenario';
+ * const stages = steps({ from: 100, to: 500, by: 100, duration: '10s' });
+ * ```
+ */
 export function steps({ from, to, by, duration }: StepsOptions): Stage[] {
   if (!(from > 0 && by > 0 && to >= from && Number.isFinite(to)))
     throw new RangeError(`steps go up from a rate > 0 by a rate > 0, not from ${from} to ${to} by ${by}`);

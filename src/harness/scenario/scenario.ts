@@ -128,7 +128,20 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly checks?: Readonly<Record<string, Check>>;
 }
 
-/** Returns its argument. Editors and the compiler use it to check a scenario file. */
+/**
+ * Returns its argument. Editors and the compiler use it to check a scenario file.
+ * @example
+ * ```ts
+ * import { defineScenario } from '@windtunnel/harness/scenario';
+ * export default defineScenario({
+ *   name: 'steady',
+ *   description: 'Ten users read and write on the reference cluster.',
+ *   loads: {
+ *     keys: { executor: 'constant-vus', vus: 10, duration: '9s', workload: { kind: 'registers' } },
+ *   },
+ * });
+ * ```
+ */
 export function defineScenario<const Kind extends string = never, const Executor extends string = never>(
   scenario: Scenario<Kind, Executor>,
 ): Scenario<Kind, Executor> {

@@ -27,7 +27,19 @@ export interface SystemDefinition<Kind extends string, Shape extends z.ZodRawSha
   readonly made: (system: z.output<z.ZodObject<Shape>>, context: MadeContext) => object;
 }
 
-/** Defines a kind of system. Scenarios call the result: `system: shop({ members: 3 })`. */
+/**
+ * Defines a kind of system. Scenarios call the result: `system: shop({ members: 3 })`.
+ * @example
+ * ```ts
+ * import { defineSystem, integer, processes } from '@windtunnel/harness/scenario';
+ * export const shop = defineSystem({
+ *   kind: 'my-shop',
+ *   summary: 'our API with as many servers as wanted',
+ *   options: { count: integer(1, 9) },
+ *   made: ({ count }) => processes({ api: { count, command: ['node', 'server.js'] } }),
+ * });
+ * ```
+ */
 export function defineSystem<const Kind extends string, Shape extends z.ZodRawShape>({
   kind,
   summary,

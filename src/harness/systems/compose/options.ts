@@ -17,6 +17,11 @@ export interface ComposeFile {
  * @param file path, relative to the folder of the scenario file
  * @param services port of each service inside its container. Requests by path go to the last one.
  * Other services of the file run too.
+ * @example
+ * ```ts
+ * import { compose } from '@windtunnel/harness/scenario';
+ * const system = compose('docker-compose.yml', { postgres: 5432, api: 8080 });
+ * ```
  */
 export function compose(
   file: string,

@@ -47,6 +47,11 @@ export interface Containers {
  * A system of containers on its own network. Needs a Docker engine. The run starts them in the
  * order in which they need one another, and then removes them with their volumes. The load's paths
  * go to the last service.
+ * @example
+ * ```ts
+ * import { containers } from '@windtunnel/harness/scenario';
+ * const system = containers({ cache: { image: 'redis:8', port: 6379 } });
+ * ```
  */
 export function containers(services: Readonly<Record<string, ContainerService>>): Containers {
   return { kind: 'containers', services };

@@ -19,6 +19,11 @@ export interface Etcd extends EtcdOptions {
 /**
  * An etcd v3 cluster with etcd's own defaults, started for the run. It supports every checked
  * workload except those in SQL.
+ * @example
+ * ```ts
+ * import { etcd } from '@windtunnel/harness/scenario';
+ * const system = etcd({ nodes: 5 });
+ * ```
  */
 export function etcd(system: EtcdOptions = {}): Etcd {
   return { ...system, kind: 'etcd' };

@@ -49,6 +49,11 @@ export interface External extends ExternalOptions {
 /**
  * A system that already runs, and is left running. A run writes its data under new names (tables
  * such as registers_lk3n8d2f, keys below windtunnel_lk3n8d2f/) and does not delete it.
+ * @example
+ * ```ts
+ * import { external } from '@windtunnel/harness/scenario';
+ * const system = external({ services: { api: ['127.0.0.1:8080'] } });
+ * ```
  */
 export function external(system: ExternalOptions = {}): External {
   return { ...system, kind: 'external' };

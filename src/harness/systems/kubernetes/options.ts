@@ -31,7 +31,14 @@ export interface Kubernetes extends KubernetesOptions {
   readonly kind: 'kubernetes';
 }
 
-/** Workloads that run in a Kubernetes cluster and stay there. Faults can kill their pods. */
+/**
+ * Workloads that run in a Kubernetes cluster and stay there. Faults can kill their pods.
+ * @example
+ * ```ts
+ * import { kubernetes } from '@windtunnel/harness/scenario';
+ * const system = kubernetes({ services: { api: { labels: { app: 'api' }, address: 'api:80' } } });
+ * ```
+ */
 export function kubernetes(system: KubernetesOptions): Kubernetes {
   return { ...system, kind: 'kubernetes' };
 }

@@ -48,6 +48,11 @@ export interface Processes {
 /**
  * Programs on this machine. The run starts them in dependency order, and
  * stops them at its end. Requests by path go to the last service.
+ * @example
+ * ```ts
+ * import { processes } from '@windtunnel/harness/scenario';
+ * const system = processes({ api: { count: 2, command: ['node', 'server.js'] } });
+ * ```
  */
 export function processes(services: Readonly<Record<string, Service>>): Processes {
   return { kind: 'processes', services };

@@ -14,6 +14,11 @@ const RELEASE = 'release';
  * The programs of a Procfile, as Heroku, Foreman and Dokku start them: each line is a service with
  * its port in PORT. Requests go to `web`, and `release` runs before it starts. The working
  * directory is the folder of the Procfile.
+ * @example
+ * ```ts
+ * import { procfile } from '@windtunnel/harness/scenario';
+ * const system = procfile({});
+ * ```
  */
 export const procfile = defineSystem({
   kind: 'procfile',

@@ -56,7 +56,14 @@ export interface Reference extends ReferenceOptions {
   readonly kind: 'reference';
 }
 
-/** Windtunnel's own nodes, a replicated SQL store, started for the run. */
+/**
+ * Windtunnel's own nodes, a replicated SQL store, started for the run.
+ * @example
+ * ```ts
+ * import { reference } from '@windtunnel/harness/scenario';
+ * const system = reference({ nodes: 5 });
+ * ```
+ */
 export function reference(system: ReferenceOptions = {}): Reference {
   return { ...system, kind: 'reference' };
 }

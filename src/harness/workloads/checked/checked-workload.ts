@@ -67,7 +67,22 @@ export type InputOf<Descriptor> =
       }
     : never;
 
-/** Defines a kind of checked workload. */
+/**
+ * Defines a kind of checked workload.
+ * @example
+ * ```ts
+ * import { defineWorkload } from '@windtunnel/harness/scenario';
+ * const call = (client: { stock(): Promise<number> }) => client.stock();
+ * export const stock = defineWorkload({
+ *   kind: 'read-stock',
+ *   summary: 'reads the stock, which is never negative',
+ *   options: {},
+ *   operations: { stock: { usage: 'stock()', call, found: (value) => value } },
+ *   plan: () => ({ next: () => ({ operation: 'stock' }) }),
+ *   checks: { notNegative: (history) => history.filter(({ output }) => output < 0) },
+ * });
+ * ```
+ */
 export function defineWorkload<const Kind extends string, Shape extends z.ZodRawShape, Client>(
   definition: WorkloadDefinition<Kind, Shape, Client>,
 ): CheckedWorkload<Kind, Shape, Client> {
@@ -138,14 +153,28 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
   return { ...descriptor, shape: options } as unknown as CheckedWorkload<Kind, Shape, Client>;
 }
 
-/** Returns the number in a value that a system stores as number, text or null. */
+/**
+ * Returns the number in a value that a system stores as number, text or null.
+ * @example
+ * ```ts
+ * import { numberFrom } from '@windtunnel/harness/scenario';
+ * const found = numberFrom('42'); // 42
+ * ```
+ */
 export function numberFrom(value: unknown): unknown {
   if (value === undefined || value === null) return null;
   if (typeof value === 'bigint' || (typeof value === 'string' && /^-?\d{1,16}$/.test(value))) return Number(value);
   return value;
 }
 
-/** Does the same for a list or a set of numbers. */
+/**
+ * Does the same for a list or a set of numbers.
+ * @example
+ * ```ts
+ * import { numbersFrom } from '@windtunnel/harness/scenario';
+ * const found = numbersFrom(new Set(['1', '2'])); // [1, 2]
+ * ```
+ */
 export function numbersFrom(value: unknown): unknown {
   if (value === undefined || value === null) return null;
   return value instanceof Set || Array.isArray(value) ? [...(value as Iterable<unknown>)].map(numberFrom) : value;
