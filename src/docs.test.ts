@@ -4,7 +4,7 @@
 //                  `// prints: TEXT` runs and prints exactly these lines.
 //   ts fragment    does not compile alone. There are few.
 //   ts file=NAME   other blocks of the page may import it by that name.
-//   sh run         its commands run beside the page's files and results/baseline, and exit with 0.
+//   sh run         its commands run beside the page's files and two results, and exit with 0.
 //
 // All other commands are only parsed. package.long.test.ts follows the tutorial.
 
@@ -168,8 +168,10 @@ describe('commands', () => {
     );
     const shipped = await listScenarios(join(ROOT, 'scenarios'));
     if (name === 'run') expect(shipped).toEqual(expect.arrayContaining(positionals.filter((word) => /^[a-z-]+$/.test(word))));
-    // `latest` is a word for some commands, and no folder.
-    const results = [...positionals, ...Object.values(options)].map(String).filter((word) => /^results\/[\w./-]+$/.test(word));
+    // `latest` is a word for some commands, and no folder. An id stands for one of the reader's.
+    const results = [...positionals, ...Object.values(options)]
+      .map(String)
+      .filter((word) => /^results\/[a-z][\w./-]+$/.test(word));
     expect(results.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
@@ -178,7 +180,8 @@ describe('commands', () => {
   });
 
   test.each(BLOCKS.filter(({ marks }) => marks.includes('run')))('of $place succeed', async (block) => {
-    cpSync(join(ROOT, 'results/baseline'), join(project, block.file, 'results/baseline'), { recursive: true });
+    for (const name of ['baseline', '20260101T000000Z-unversioned'])
+      cpSync(join(ROOT, 'results/baseline'), join(project, block.file, 'results', name), { recursive: true });
     expect(commandsIn(block.text)).not.toEqual([]);
     for (const words of commandsIn(block.text)) {
       const { code, out, err } = await inFolderOf(block, () => windtunnelHere(...words));

@@ -59,7 +59,7 @@ export function anchorsOf(file: string): string[] {
 
 /** The arguments of each `windtunnel` command in a text, up to a comment or an operator of the shell. */
 export function commandsIn(text: string): string[][] {
-  const lines = text.replaceAll('\\\n', ' ').matchAll(/npx --no-install windtunnel ([a-z-][^`\n]*)/g);
+  const lines = text.replaceAll('\\\n', ' ').matchAll(/npx --no-install windtunnel ([a-z-](?:'[^'\n]*'|"[^"\n]*"|[^`)\n])*)/g);
   return [...lines].map(([, line = '']) => {
     const words = [...(line.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [])];
     const end = words.findIndex((word) => /^(#|\||&|>|2>)/.test(word));
