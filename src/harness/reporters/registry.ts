@@ -1,5 +1,6 @@
 import { html } from './html.ts';
 import { json } from './json.ts';
+import { junit } from './junit.ts';
 import { openMetrics } from './openmetrics.ts';
 import type { Reporter } from './reporter.ts';
 import { text } from './text.ts';
@@ -10,4 +11,5 @@ export const REPORTERS: readonly Reporter[] = [
   json,
   html,
   openMetrics,
+  junit,
 ];
