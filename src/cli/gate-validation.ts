@@ -19,7 +19,7 @@ import { type Invocation, text, UsageError, wholeNumber } from './command.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { resultsFolder, shortPath } from './folders.ts';
 
-const DEFAULT_GATES = 10;
+export const DEFAULT_GATES = 10;
 
 export async function runValidation(invocation: Invocation): Promise<number> {
   const from = text(invocation, 'from');

@@ -25,6 +25,7 @@ import type { ConsistencyModel } from '../../harness/check/transactions/consiste
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
 
+const DEFAULT_TIME_LIMIT = '5m';
 const NAMES = Math.max(...HISTORY_MODELS.map((model) => model.length)) + 2;
 
 export const check: CommandDefinition = {
@@ -58,7 +59,7 @@ export const check: CommandDefinition = {
       type: 'string',
       placeholder: 'D',
       description: 'give up, with the verdict unknown, after this long for one file',
-      defaultText: '5m',
+      defaultText: DEFAULT_TIME_LIMIT,
     },
     json: { type: 'boolean', description: 'print JSON, one object per file' },
     html: { type: 'string', placeholder: 'FILE', description: 'draw the violations on one page' },
@@ -108,7 +109,7 @@ function write(path: string, content: string): void {
 
 function optionsOf(invocation: Invocation): AskedOfFile {
   const model = choice(invocation, 'model', ['', ...HISTORY_MODELS], '');
-  const timeLimitMs = parseDuration(text(invocation, 'time-limit') ?? '5m');
+  const timeLimitMs = parseDuration(text(invocation, 'time-limit') ?? DEFAULT_TIME_LIMIT);
   if (timeLimitMs <= 0) throw new UsageError('--time-limit must be above 0');
   const initial = text(invocation, 'initial');
   const consistency = choice(

@@ -17,11 +17,18 @@ import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeN
 import { catchInterrupts } from '../interrupt.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER, ENDPOINTS_FILE, type RunningCluster } from '../running-cluster.ts';
 
+const DEFAULT_NODES = 3;
 const DEFAULT_PORT = 7_401;
 
 export const cluster: CommandDefinition = {
   options: {
-    nodes: { type: 'string', short: 'n', placeholder: 'N', description: 'how many nodes, 1 to 9', defaultText: '3' },
+    nodes: {
+      type: 'string',
+      short: 'n',
+      placeholder: 'N',
+      description: 'how many nodes, 1 to 9',
+      defaultText: String(DEFAULT_NODES),
+    },
     voters: {
       type: 'string',
       placeholder: 'N',
@@ -90,7 +97,7 @@ async function change(invocation: Invocation, change: MemberChange): Promise<num
 }
 
 async function up(invocation: Invocation): Promise<number> {
-  const nodes = wholeNumber(invocation, 'nodes', 1, 9) ?? 3;
+  const nodes = wholeNumber(invocation, 'nodes', 1, 9) ?? DEFAULT_NODES;
   const voters = wholeNumber(invocation, 'voters', 1, nodes) ?? nodes;
   const firstPort = wholeNumber(invocation, 'port', 1, 65_535 - 2 * nodes + 1) ?? DEFAULT_PORT;
   const data = resolve(text(invocation, 'data') ?? DEFAULT_DATA_FOLDER);

@@ -54,7 +54,7 @@ Examples:
   windtunnel compare baseline latest --all
   windtunnel compare v1.0 v1.1 v1.2
   windtunnel compare main HEAD --format markdown
-  windtunnel compare results/20261122T160259Z-eb14d2c /tmp/other/run.json --format json`,
+  windtunnel compare results/baseline /tmp/other/run.json --format json`,
   async run(invocation) {
     const [base, ...heads] = invocation.positionals;
     if (base === undefined || heads.length === 0)

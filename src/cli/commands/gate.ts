@@ -18,7 +18,7 @@ import { createProgress } from '../../harness/report/progress.ts';
 import { canaryEnvironment } from '../canaries.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder, resultsFolder, shortPath } from '../folders.ts';
-import { runValidation } from '../gate-validation.ts';
+import { DEFAULT_GATES, runValidation } from '../gate-validation.ts';
 import { catchInterrupts } from '../interrupt.ts';
 import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION } from '../options/measure-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
@@ -108,7 +108,7 @@ export const gate: CommandDefinition = {
       type: 'string',
       placeholder: 'N',
       description: 'with --validate: number of gates for each condition',
-      defaultText: '10',
+      defaultText: String(DEFAULT_GATES),
     },
     from: {
       type: 'string',

@@ -69,7 +69,8 @@ Examples:
 Exit codes: 0 valid, 95 violated, 96 could not be decided, 1 a node broke the protocol or ended.`,
   async run(invocation) {
     const command = commandOf(invocation);
-    const nodes = Array.from({ length: wholeNumber(invocation, 'nodes', 1, 25) ?? 3 }, (_, at) => `n${at + 1}`);
+    const length = wholeNumber(invocation, 'nodes', 1, 25) ?? Number(defaultOf('nodes'));
+    const nodes = Array.from({ length }, (_, at) => `n${at + 1}`);
     const random = new Random(wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed());
     const load = loadOf(invocation);
     const folder = text(invocation, 'results') ?? join(resultsFolder(), `maelstrom-${timestamp()}`);
@@ -117,19 +118,22 @@ function commandOf({ positionals }: Invocation): readonly string[] {
   return positionals.length > 0 ? positionals : [process.execPath, windtunnelProgram(), 'maelstrom-node'];
 }
 
+const defaultOf = (flag: string): string => maelstrom.options[flag]?.defaultText ?? '';
+
 /** @throws UsageError, DurationError */
 function loadOf(invocation: Invocation) {
-  const duration = (name: string, otherwise: string) => parseDuration(text(invocation, name) ?? otherwise);
-  const durationMs = duration('duration', '20s');
+  const duration = (name: string) => parseDuration(text(invocation, name) ?? defaultOf(name));
+  const count = (name: string, low: number, high: number) => wholeNumber(invocation, name, low, high) ?? Number(defaultOf(name));
+  const durationMs = duration('duration');
   if (durationMs === 0) throw new UsageError('--duration must be above 0');
   return {
     durationMs,
-    latencyMs: duration('latency', '5ms'),
-    partitionEveryMs: duration('partition-every', '4s'),
-    loss: (wholeNumber(invocation, 'loss', 0, 99) ?? 0) / 100,
-    rate: wholeNumber(invocation, 'rate', 1, 100_000) ?? 100,
-    clients: wholeNumber(invocation, 'clients', 1, 1_000) ?? 10,
-    keys: wholeNumber(invocation, 'keys', 1, 1_000_000) ?? 10,
+    latencyMs: duration('latency'),
+    partitionEveryMs: duration('partition-every'),
+    loss: count('loss', 0, 99) / 100,
+    rate: count('rate', 1, 100_000),
+    clients: count('clients', 1, 1_000),
+    keys: count('keys', 1, 1_000_000),
   };
 }
 

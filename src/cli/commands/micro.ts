@@ -4,9 +4,11 @@ import { parseDuration } from '../../runtime/duration.ts';
 import { type CommandDefinition, text, UsageError } from '../command.ts';
 import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../options/measure-options.ts';
 
+const TIME = '1s';
+
 export const micro: CommandDefinition = {
   options: {
-    time: { type: 'string', short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: '1s' },
+    time: { type: 'string', short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: TIME },
     benchmarks: BENCHMARKS_OPTION,
     ...OUTPUT_OPTIONS,
   },
@@ -21,7 +23,7 @@ Examples:
   async run(invocation) {
     const [filter, ...more] = invocation.positionals;
     if (more.length > 0) throw new UsageError(`micro takes one pattern, not '${invocation.positionals.join(' ')}'`);
-    const timeBudgetMs = parseDuration(text(invocation, 'time') ?? '1s');
+    const timeBudgetMs = parseDuration(text(invocation, 'time') ?? TIME);
     if (timeBudgetMs <= 0) throw new UsageError('--time must be above 0');
     const { measure } = await import('../measure.ts');
     return measure({

@@ -8,6 +8,8 @@ import type { ResultSet } from '../../reference/store/outcome.ts';
 import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from '../running-cluster.ts';
 
+const TIMEOUT = '5s';
+
 export const query: CommandDefinition = {
   options: {
     ...ACCESS_OPTIONS,
@@ -19,7 +21,7 @@ export const query: CommandDefinition = {
       defaultText: DEFAULT_DATA_FOLDER,
     },
     json: { type: 'boolean', description: 'print JSON' },
-    timeout: { type: 'string', placeholder: 'D', description: 'how long to try', defaultText: '5s' },
+    timeout: { type: 'string', placeholder: 'D', description: 'how long to try', defaultText: TIMEOUT },
   },
   notes: `A parameter that looks like a number is sent as a number. All others are sent as text.
 
@@ -30,7 +32,7 @@ Examples:
   async run(invocation) {
     const [sql, ...params] = invocation.positionals;
     if (sql === undefined) throw new UsageError("query takes SQL: windtunnel query 'select 1'");
-    const timeoutMs = parseDuration(text(invocation, 'timeout') ?? '5s');
+    const timeoutMs = parseDuration(text(invocation, 'timeout') ?? TIMEOUT);
     if (timeoutMs <= 0) throw new UsageError('--timeout must be above 0');
     const cluster = await clusterOf(invocation);
     const client = await createClient({ ...cluster, timeoutMs }).connect();

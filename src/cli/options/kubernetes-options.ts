@@ -8,6 +8,8 @@ import { withPackage } from '../../runtime/optional-package.ts';
 import { type Invocation, type OptionSpec, text, UsageError, wholeNumber } from '../command.ts';
 import { version } from '../version.ts';
 
+const [CPU, MEMORY] = ['1', '512Mi'];
+
 export const KUBERNETES_OPTIONS = {
   on: {
     type: 'string',
@@ -25,8 +27,8 @@ export const KUBERNETES_OPTIONS = {
     description: 'with --on: namespace of the agents',
     defaultText: "the context's",
   },
-  'agent-cpu': { type: 'string', placeholder: 'N', description: "with --on: cores of each agent: '500m'", defaultText: '1' },
-  'agent-memory': { type: 'string', placeholder: 'SIZE', description: 'with --on: memory of each agent', defaultText: '512Mi' },
+  'agent-cpu': { type: 'string', placeholder: 'N', description: "with --on: cores of each agent: '500m'", defaultText: CPU },
+  'agent-memory': { type: 'string', placeholder: 'SIZE', description: 'with --on: memory of each agent', defaultText: MEMORY },
   'node-selector': {
     type: 'string',
     multiple: true,
@@ -82,8 +84,8 @@ function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespac
     image,
     agents,
     token: randomBytes(32).toString('hex'),
-    cpu: quantity(invocation, 'agent-cpu', /^(\d+(\.\d+)?|\d+m)$/, '1'),
-    memory: quantity(invocation, 'agent-memory', /^\d+(\.\d+)?([KMGT]i|[kMGT])?$/, '512Mi'),
+    cpu: quantity(invocation, 'agent-cpu', /^(\d+(\.\d+)?|\d+m)$/, CPU),
+    memory: quantity(invocation, 'agent-memory', /^\d+(\.\d+)?([KMGT]i|[kMGT])?$/, MEMORY),
     nodeSelector: Object.fromEntries(((invocation.options['node-selector'] ?? []) as readonly string[]).map(labelOf)),
     activeDeadlineSeconds: Math.ceil((2 * loadMs) / 1_000) + SPARE_SECONDS,
   };
