@@ -180,13 +180,10 @@ export class OptionTables {
       const gives = this.#linksTo([source.checker.getReturnTypeOfSignature(signature)]);
       return `function${takes && ` of ${takes}`}${gives && ` that returns ${gives}`}`;
     };
-    const all = [...new Set(types.map(wordsOf))]
-      .join(', ')
-      .replace('`false`, `true`', 'boolean')
-      .split(/, (?!or )/);
-    return all.some((each) => each.includes(' or '))
-      ? all.join(', or ')
-      : new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(all);
+    const each = new Set(types.map(wordsOf));
+    if (each.has('`true`') && each.delete('`false`') && each.delete('`true`')) each.add('boolean');
+    const isNested = [...each].some((words) => words.includes(' or '));
+    return isNested ? [...each].join(', or ') : new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(each);
   }
 
   /** Finds our interfaces in a type: in its alternatives, arguments, parameters and results. */

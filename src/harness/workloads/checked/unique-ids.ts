@@ -17,12 +17,12 @@ export const uniqueIds = defineWorkload({
       `create table if not exists ${table('ids')} (id integer primary key, next integer not null)`,
       `insert into ${table('ids')} (id, next) values (0, 0) on conflict (id) do nothing`,
     ],
-    client: ({ table, execute }) => ({
+    client: ({ table, execute }): UniqueIdsClient => ({
       generate: async () =>
         (await execute(`update ${table('ids')} set next = next + 1 where id = 0 returning next`)).rows[0]?.[0],
     }),
   },
-  etcd: ({ change }) => ({
+  etcd: ({ change }): UniqueIdsClient => ({
     async generate() {
       let next = 0;
       await change(['ids'], ([last]) => [String((next = Number(last ?? 0) + 1))]);
