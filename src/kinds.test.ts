@@ -17,11 +17,13 @@ const read = (page: string): string => readFileSync(pathOf(page), 'utf8');
 
 let source: Declarations | undefined;
 let generated: Record<string, Record<string, string>>;
+let problems: readonly string[];
 
 beforeAll(async () => {
   source = new Declarations();
   const pages = new Pages(source);
   generated = { cli: commandParts(await allCommands()), ...Object.fromEntries(PAGES.map((page) => [page, pages[page]()])) };
+  problems = pages.problems;
 }, 120_000);
 
 afterAll(() => source?.close());
@@ -30,6 +32,10 @@ test.each(['cli', ...PAGES])('docs/reference/%s.md is up to date', (page) => {
   const made = withParts(read(page), generated[page] ?? {});
   if (process.env['UPDATE_DOCS'] === '1') writeFileSync(pathOf(page), made);
   expect(read(page), 'run UPDATE_DOCS=1 npm run unit -- src/kinds.test.ts').toBe(made);
+});
+
+test('every option has a meaning, and its type and comment agree with its schema', () => {
+  expect(problems).toEqual([]);
 });
 
 test('every flag has a meaning', async () => {

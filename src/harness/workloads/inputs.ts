@@ -9,12 +9,12 @@ export interface RequestContext {
   readonly random: { float(): number; integer(low: number, high: number): number };
 }
 
-/** Paths of PEM files, relative to the working directory. */
 export interface TlsOptions {
-  /** Certificates of trusted authorities, instead of the usual ones. */
+  /** PEM file of the authorities to trust instead of the usual ones, from the working directory. */
   readonly ca?: string;
-  /** The client's certificate and private key. */
+  /** PEM file of the client's certificate, from the working directory. */
   readonly cert?: string;
+  /** PEM file of that certificate's private key, from the working directory. */
   readonly key?: string;
   /** Accepts any certificate. Default false. */
   readonly insecure?: boolean;

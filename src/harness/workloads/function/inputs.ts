@@ -44,6 +44,7 @@ export interface FunctionContext {
  */
 export interface FunctionWorkload {
   readonly kind: 'function';
+  /** Carries out one operation. */
   readonly run: (context: FunctionContext) => Promise<unknown>;
   /** Limit in bytes for the body of a Response that a step returns. Default 32 MiB. */
   readonly maxAnswerBytes?: number;

@@ -41,9 +41,9 @@ export interface HttpWorkload {
   readonly url: string;
   /** Service for a path, such as 'api'. Its members take turns. Default: the last service. */
   readonly service?: string;
-  /** Default 'GET', or 'POST' with a body. */
+  /** Method of the requests. Default 'GET', or 'POST' with a body. */
   readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** Content-Length follows from the body. */
+  /** Headers of every request. Content-Length follows from the body. */
   readonly headers?: Readonly<Record<string, string>>;
   /**
    * Text and bytes are sent unchanged, URLSearchParams and FormData as forms, and anything else as
@@ -69,8 +69,9 @@ export interface HttpWorkload {
    * for each running request, or for every 100 with HTTP/2.
    */
   readonly connections?: number;
-  /** Uses HTTP/2, with or without TLS. Default false, for HTTP/1.1. */
+  /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */
   readonly http2?: boolean;
+  /** Certificates for https. */
   readonly tls?: TlsOptions;
   /** Path of a unix socket to connect to. The URL is then only for the request. */
   readonly socketPath?: string;

@@ -3,17 +3,23 @@ export type SqlParameter =
   | number
   | string
   | null
-  /** An integer, both bounds included. */
-  | { readonly integer: readonly [low: number, high: number] }
-  /** An integer that no other operation of the run has. */
-  | { readonly unique: true };
+  | {
+      /** A random integer between these bounds, both included. */
+      readonly integer: readonly [low: number, high: number];
+    }
+  | {
+      /** An integer that no other operation of the run has. */
+      readonly unique: true;
+    };
 
 export interface SqlStatement {
   /** Name in statistics and thresholds. Default 'sql' and the position: 'sql1'. */
   readonly name?: string;
+  /** The statement, with a `?` for each parameter. */
   readonly sql: string;
+  /** Values of the parameters: fixed ones, or objects for numbers that change each time. */
   readonly params?: readonly SqlParameter[];
-  /** Relative weight, > 0. Default 1. */
+  /** How often it is chosen, relative to the others, > 0. Default 1. */
   readonly weight?: number;
 }
 
@@ -22,6 +28,6 @@ export interface SqlWorkload {
   readonly kind: 'sql';
   /** Statements to run once, in order, before the load. */
   readonly setup?: readonly string[];
-  /** One or more. Each operation is one of them. */
+  /** One or more statements. Each operation runs one of them. */
   readonly statements: readonly SqlStatement[];
 }
