@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ClientAccess } from '../reference/rpc/access.ts';
+import type { ClientAccess } from '../runtime/grpc-access.ts';
 import { type AccessFiles, readAccess } from '../reference/rpc/access-files.ts';
 import { type Invocation, type OptionSpec, text, UsageError } from './command.ts';
 

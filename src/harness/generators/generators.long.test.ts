@@ -19,7 +19,7 @@ import { GeneratorError } from './generator.ts';
 import { type GenerateReport, Generators, type GeneratorsOptions, type Histories } from './generators.ts';
 import { nightly } from '../../runtime/testing/nightly.ts';
 
-const TARGETS = new URL('./testing/targets.ts', import.meta.url).href;
+const TARGETS = new URL('./testing/drivers.ts', import.meta.url).href;
 const reads = { kind: 'registers', keys: 10, mix: { read: 1 } } as const;
 
 let folder: string;

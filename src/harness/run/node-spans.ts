@@ -1,7 +1,7 @@
 // One of our nodes as a source of spans, whoever started it.
 
 import { Client, type ServiceError, status } from '@grpc/grpc-js';
-import { type ClientAccess, metadataOf, secureChannel } from '../../reference/rpc/access.ts';
+import { type ClientAccess, metadataOf, secureChannel } from '../../runtime/grpc-access.ts';
 import { queryService, type WireSpans } from '../../reference/rpc/contract.ts';
 import { readAccess } from '../../reference/rpc/access-files.ts';
 import type { Cluster } from '../systems/running-system.ts';

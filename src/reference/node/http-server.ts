@@ -5,7 +5,7 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { mayCall, NO_TOKEN, type ServerTls } from '../rpc/access.ts';
+import { mayCall, NO_TOKEN, type ServerTls } from '../../runtime/grpc-access.ts';
 import { RpcError, toRpcError } from '../rpc/errors.ts';
 import type { ClusterBackend, QueryBackend } from '../rpc/backend.ts';
 import { limitConnections } from '../rpc/connection-limit.ts';

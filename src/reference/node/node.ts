@@ -6,7 +6,7 @@ import type { Tracer } from '../../telemetry/tracer.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
 import { Pool } from '../pool/pool.ts';
 import type { NodeId } from '../raft/protocol.ts';
-import type { ServerTls } from '../rpc/access.ts';
+import type { ServerTls } from '../../runtime/grpc-access.ts';
 import { RpcError } from '../rpc/errors.ts';
 import { startRpcServer } from '../rpc/server.ts';
 import type { Reader } from '../store/reader.ts';
@@ -30,7 +30,7 @@ export { DataFolderError } from './data-folder.ts';
 export { LostLogError } from './deprecated.ts';
 export { DamagedDataError } from './node-data.ts';
 export type { NodeEvent } from '../rpc/node-event.ts';
-export type { ServerTls } from '../rpc/access.ts';
+export type { ServerTls } from '../../runtime/grpc-access.ts';
 export { ListenError } from '../rpc/server.ts';
 
 export interface NodeOptions {

@@ -6,7 +6,7 @@ import { type Client, type ClientDuplexStream, Metadata } from '@grpc/grpc-js';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Message, NodeId } from '../raft/protocol.ts';
-import type { ClientAccess } from '../rpc/access.ts';
+import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { HEADERS, type PeerFrame, peerService } from '../rpc/contract.ts';
 import {
   type Introduction,

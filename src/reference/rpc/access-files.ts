@@ -2,7 +2,7 @@
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
-import type { ClientAccess } from './access.ts';
+import type { ClientAccess } from '../../runtime/grpc-access.ts';
 
 /** Paths of files. */
 export interface AccessFiles {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
-import type { ClientAccess } from './access.ts';
+import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { makeCertificates, type MadeCertificates } from './certificates.ts';
 import { createClient } from './client.ts';
 import { type FakeNode, startFakeNode } from './testing/fake-node.ts';

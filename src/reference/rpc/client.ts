@@ -15,7 +15,7 @@ import { RetryError } from '../retry/retry-error.ts';
 import { type Attempt, RetryPolicy } from '../retry/retry-policy.ts';
 import type { SqlValue } from '../store/bytes.ts';
 import { classify } from '../store/sql-text.ts';
-import type { ClientAccess } from './access.ts';
+import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { type AttemptTrace, CallTrace } from './call-trace.ts';
 import { ClientMetrics, type ClientMetricsOptions } from './client-metrics.ts';
 import type { WireQueryRequest } from './contract.ts';
@@ -24,7 +24,7 @@ import { definite, type ErrorCode, RpcError, toRpcError } from './errors.ts';
 import { WriteSessions, type WriteTicket } from './write-sessions.ts';
 import { type QueryAnswer, writeQuery } from './wire.ts';
 
-export type { ClientAccess, TlsOptions } from './access.ts';
+export type { ClientAccess, TlsOptions } from '../../runtime/grpc-access.ts';
 export { type ErrorCode, RpcError } from './errors.ts';
 export type { QueryAnswer } from './wire.ts';
 

@@ -4,7 +4,7 @@ import type { Client, Metadata, MethodDefinition } from '@grpc/grpc-js';
 import { known } from '../../runtime/assert.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { machineTime } from '../../runtime/machine-time.ts';
-import { type ClientAccess, metadataOf } from './access.ts';
+import { type ClientAccess, metadataOf } from '../../runtime/grpc-access.ts';
 import type { Leadership, MemberChange, Members } from './backend.ts';
 import { clusterService } from './contract.ts';
 import { type ErrorCode, toRpcError } from './errors.ts';

@@ -7,7 +7,7 @@ import { CircuitBreaker } from '../breaker/circuit-breaker.ts';
 import type { Lease } from '../pool/lease.ts';
 import { Pool } from '../pool/pool.ts';
 import { PoolCreateError } from '../pool/pool-errors.ts';
-import type { ClientAccess } from './access.ts';
+import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import type { AttemptTrace } from './call-trace.ts';
 import type { EndpointMeter } from './client-metrics.ts';
 import type { WireQueryRequest } from './contract.ts';

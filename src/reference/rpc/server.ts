@@ -18,7 +18,7 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { machineTime } from '../../runtime/machine-time.ts';
 import type { Message, NodeId } from '../raft/protocol.ts';
-import { mayCall, NO_TOKEN, serverCredentials, type ServerTls } from './access.ts';
+import { mayCall, NO_TOKEN, serverCredentials, type ServerTls } from '../../runtime/grpc-access.ts';
 import type { ClusterBackend, QueryBackend } from './backend.ts';
 import { limitConnections } from './connection-limit.ts';
 import {

@@ -7,7 +7,7 @@ import { onAbort } from '../../runtime/abort.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { InFlight } from '../../runtime/in-flight.ts';
-import { type ClientAccess, metadataOf, secureChannel } from './access.ts';
+import { type ClientAccess, metadataOf, secureChannel } from '../../runtime/grpc-access.ts';
 import { queryService, type RequestFrame, type ResponseFrame, type WireQueryRequest } from './contract.ts';
 import { RpcError } from './errors.ts';
 import { MOST_FIELDS } from './frame-limits.ts';

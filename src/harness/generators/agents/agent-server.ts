@@ -9,7 +9,7 @@ import { assert, known } from '../../../runtime/assert.ts';
 import { type Cancel, type Clock, machineTimeMs } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { OUR_FOLDER } from '../../../runtime/user-modules.ts';
-import { mayCall, serverCredentials, type ServerTls } from '../../../reference/rpc/access.ts';
+import { mayCall, serverCredentials, type ServerTls } from '../../../runtime/grpc-access.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
 import { located } from './agent-files.ts';
 import type { GeneratorWire } from '../generator.ts';

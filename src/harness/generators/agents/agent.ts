@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { type ClientDuplexStream, makeClientConstructor, type ServiceError, status } from '@grpc/grpc-js';
 import { known } from '../../../runtime/assert.ts';
 import { type Cancel, type Clock, every, machineTimeMs } from '../../../runtime/clock.ts';
-import { type ClientAccess, metadataOf, secureChannel } from '../../../reference/rpc/access.ts';
+import { type ClientAccess, metadataOf, secureChannel } from '../../../runtime/grpc-access.ts';
 import type { AgentResult } from '../../result/schema.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
 import { better, type ClockOffset, driftBetween, offsetOf } from './clock-offset.ts';

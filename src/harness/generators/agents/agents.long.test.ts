@@ -17,7 +17,7 @@ import type { Agent } from './agent.ts';
 import { connectAgents } from './agents.ts';
 import { Generators } from '../generators.ts';
 
-const TARGETS = new URL('../testing/targets.ts', import.meta.url).href;
+const TARGETS = new URL('../testing/drivers.ts', import.meta.url).href;
 const TOKEN = 'a token of this test';
 const VERSION = '1.2.3';
 

@@ -1,7 +1,7 @@
 // A gRPC node without a cluster: the real server, with a backend that tests write.
 
 import { systemClock } from '../../../runtime/clock.ts';
-import type { ServerTls } from '../access.ts';
+import type { ServerTls } from '../../../runtime/grpc-access.ts';
 import type { Message } from '../../raft/protocol.ts';
 import type { CallContext, QueryBackend } from '../backend.ts';
 import type { SpanRequest } from '../peer-wire.ts';
