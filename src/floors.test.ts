@@ -159,3 +159,26 @@ describe('floors', () => {
     ).toEqual([]);
   });
 });
+
+describe('a workload owns its driver', () => {
+  const PROTOCOLS = globSync('*/driver.ts', { cwd: join(ROOT, 'src/harness/workloads') }).map((file) => dirname(file));
+
+  test.each(PROTOCOLS)('only its own folder asks whether a workload is of the kind %s', (kind) => {
+    const asks = new RegExp(
+      `\\bkind [!=]== '${kind}'|'${kind}' [!=]== \\S*kind\\b|\\bcase '${kind}'|'${kind}'.*\\]\\)?\\.(includes|has)\\(\\S*kind\\b`,
+    );
+    const outside = files.filter((file) => /^src\/(harness|cli)\//.test(file) && !file.includes(`/workloads/${kind}/`));
+    expect(outside.filter((file) => !isTest(file) && asks.test(sources.get(file) as string))).toEqual([]);
+  });
+
+  test('the registry loads no driver and none of their libraries', () => {
+    const loaded = new Set(['src/harness/workloads/registry.ts']);
+    const packages = new Set<string>();
+    for (const file of loaded)
+      for (const [, specifier = ''] of (sources.get(file) as string).matchAll(/^import (?!type)[^;]*?'([^']+)';/gm))
+        if (specifier.startsWith('.')) loaded.add(join(dirname(file), specifier));
+        else if (!specifier.startsWith('node:')) packages.add(specifier);
+    expect([...loaded].filter((file) => file.endsWith('driver.ts'))).toEqual([]);
+    expect([...packages]).toEqual(['zod']);
+  });
+});

@@ -19,7 +19,7 @@ import { GeneratorError } from './generator.ts';
 import { type GenerateReport, Generators, type GeneratorsOptions, type Histories } from './generators.ts';
 import { nightly } from '../../runtime/testing/nightly.ts';
 
-const TARGETS = new URL('./testing/drivers.ts', import.meta.url).href;
+const DRIVERS = new URL('./testing/drivers.ts', import.meta.url).href;
 const reads = { kind: 'registers', keys: 10, mix: { read: 1 } } as const;
 
 let folder: string;
@@ -44,7 +44,7 @@ interface Ran {
 }
 
 async function generate(
-  target: string,
+  driver: string,
   loads: Readonly<Record<string, Load>>,
   more: Partial<Scenario> = {},
   options: Partial<GeneratorsOptions> & {
@@ -62,7 +62,7 @@ async function generate(
     folder,
     seed: 5,
     clock: systemClock,
-    drivers: { module: TARGETS, export: target },
+    drivers: { module: DRIVERS, export: driver },
     ...rest,
   });
   const phases = new PhaseTracker(scenario);
@@ -263,13 +263,13 @@ describe('the end', () => {
   });
 
   test.each([
-    ['crashing', /crashed: a bug of the target/],
+    ['crashing', /crashed: a bug of the driver/],
     ['exiting', /ended by itself, with code 3/],
     ['blocked', /did not answer for .*: its event loop is blocked/],
-  ])('a generator that is %s ends the run, which keeps what was measured and says why', async (target, reason) => {
+  ])('a generator that is %s ends the run, which keeps what was measured and says why', async (driver, reason) => {
     const load = arrivals(100, '10m', { workload: reads });
     const { failures, recorder, report, histories, seconds } = await generate(
-      target,
+      driver,
       { a: load },
       { generators: 2 },
       { silenceLimitMs: 2_000 },
@@ -300,12 +300,12 @@ test.each([
   ['refusing', /the generator failed: nobody is there/],
   ['neverConnecting', /did not answer for/],
   ['thatDoesNotExist', /exports thatDoesNotExist/],
-])('a target that is %s', async (target, reason) => {
+])('a driver that is %s', async (driver, reason) => {
   const failure = generate(
-    target,
+    driver,
     { a: arrivals(10, '1s') },
     {},
-    { startLimitMs: target === 'neverConnecting' ? 1_000 : 60_000 },
+    { startLimitMs: driver === 'neverConnecting' ? 1_000 : 60_000 },
   );
   await expect(failure).rejects.toThrow(reason);
   await expect(failure).rejects.toBeInstanceOf(GeneratorError);
@@ -314,7 +314,7 @@ test.each([
 test('what counts the seconds may throw: the run is over', async () => {
   const scenario = scenarioOf({ a: arrivals(10, '10m') });
   const addresses = { endpoints: [], httpEndpoints: [] };
-  const drivers = { module: TARGETS, export: 'constantDelay' };
+  const drivers = { module: DRIVERS, export: 'constantDelay' };
   started = await Generators.start({ scenario, addresses, folder, seed: 1, clock: systemClock, drivers });
   const onSecond = () => {
     throw new Error('a bug in a threshold');

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { HIDDEN } from '../../runtime/secrets.ts';
 import { commandWithoutSecrets, rememberSecretsOf, runWithoutSecrets, withoutSecrets } from './secrets.ts';
 import type { Run } from './schema.ts';
 
@@ -68,4 +69,10 @@ test('a result hides a secret where it quotes a server, and keeps its own words'
       exit: { reasons: [`failed: ${secret}`] },
     }) as unknown as Run;
   expect(runWithoutSecrets(run('result-7c21'))).toEqual(run('***'));
+});
+
+test('the options that a protocol names as secret are hidden too', () => {
+  const configuration = { loads: { a: { workload: { greeting: 'open sesame', method: 'GET' } } } };
+  expect(withoutSecrets(configuration)).toEqual(configuration);
+  expect(withoutSecrets(configuration, ['greeting']).loads.a.workload).toEqual({ greeting: HIDDEN, method: 'GET' });
 });

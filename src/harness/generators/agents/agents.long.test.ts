@@ -17,7 +17,7 @@ import type { Agent } from './agent.ts';
 import { connectAgents } from './agents.ts';
 import { Generators } from '../generators.ts';
 
-const TARGETS = new URL('../testing/drivers.ts', import.meta.url).href;
+const DRIVERS = new URL('../testing/drivers.ts', import.meta.url).href;
 const TOKEN = 'a token of this test';
 const VERSION = '1.2.3';
 
@@ -54,7 +54,7 @@ async function connect(endpoints: readonly string[], access: object = { token: T
   return agents;
 }
 
-async function generate(agents: readonly Agent[], target: string, loads: Readonly<Record<string, Load>>, onSecond = () => {}) {
+async function generate(agents: readonly Agent[], driver: string, loads: Readonly<Record<string, Load>>, onSecond = () => {}) {
   const scenario = scenarioOf(loads);
   const generators = await Generators.start({
     scenario,
@@ -62,7 +62,7 @@ async function generate(agents: readonly Agent[], target: string, loads: Readonl
     folder,
     seed: 5,
     clock: systemClock,
-    drivers: { module: TARGETS, export: target },
+    drivers: { module: DRIVERS, export: driver },
     agents,
   });
   const phases = new PhaseTracker(scenario);

@@ -19,18 +19,18 @@ async function answerAfter(clock: Clock, delayMs: number): Promise<Answer> {
   return { outcome: 'ok', value: Math.round((clock.now() - startMs) * 1_000) };
 }
 
-function targetOf(invoke: Invoke): Promise<Drivers> {
+function driversOf(invoke: Invoke): Promise<Drivers> {
   return Promise.resolve({ invoke, close: () => Promise.resolve() });
 }
 
 export function constantDelay({ clock }: ConnectOptions): Promise<Drivers> {
-  return targetOf(() => answerAfter(clock, DELAY_MS));
+  return driversOf(() => answerAfter(clock, DELAY_MS));
 }
 
 /** Holds requests of the fifth and sixth second after the first one until that time is over. */
 export function freezing({ clock }: ConnectOptions): Promise<Drivers> {
   let firstMs: number | undefined;
-  return targetOf(() => {
+  return driversOf(() => {
     const atMs = clock.now() - (firstMs ??= clock.now());
     const frozen = atMs >= FROZEN_FROM_MS && atMs < FROZEN_TO_MS;
     return answerAfter(clock, 5 + (frozen ? FROZEN_TO_MS - atMs : 0));
@@ -43,7 +43,7 @@ function workingUntil(then: () => void) {
     const isFirst = (workerData as GeneratorData).share.index === 0;
     let firstMs: number | undefined;
     let done = false;
-    return targetOf(() => {
+    return driversOf(() => {
       if (isFirst && !done && clock.now() - (firstMs ??= clock.now()) > 1_000) {
         done = true;
         then();
@@ -55,7 +55,7 @@ function workingUntil(then: () => void) {
 
 export const crashing = workingUntil(() => {
   setImmediate(() => {
-    throw new Error('a bug of the target');
+    throw new Error('a bug of the driver');
   });
 });
 
@@ -69,14 +69,14 @@ let warmUps = 0;
 
 /** The value of a read is the number of warm-up operations so far, which use other table names. */
 export function sayingWhereAndHowOften({ namespace }: ConnectOptions): Promise<Drivers> {
-  return targetOf(() => {
+  return driversOf(() => {
     if (namespace === WARM_UP_NAMESPACE) warmUps++;
     return Promise.resolve({ outcome: 'ok', value: warmUps });
   });
 }
 
 export function silentAtTheEnd({ clock }: ConnectOptions): Promise<Drivers> {
-  return targetOf(async (_, __, timeoutMs) => {
+  return driversOf(async (_, __, timeoutMs) => {
     if (timeoutMs === undefined) return answerAfter(clock, 5);
     await sleep(clock, timeoutMs);
     return { outcome: 'fail', code: 'deadline-exceeded' };

@@ -13,13 +13,13 @@ import { external } from '../../systems/external/options.ts';
 const TIMEOUT_MS = 20_000;
 
 let etcd: FakeEtcd;
-let target: Drivers;
+let drivers: Drivers;
 beforeEach(async () => {
   etcd = await startFakeEtcd();
-  target = await connectTo([etcd.address]);
+  drivers = await connectTo([etcd.address]);
 });
 afterEach(async () => {
-  await target.close();
+  await drivers.close();
   await etcd.close();
 });
 
@@ -39,7 +39,7 @@ function connectTo(endpoints: readonly string[], namespace?: string): Promise<Dr
 }
 
 const { signal } = new AbortController();
-const invoke = (action: Action, timeoutMs?: number) => target.invoke({ load: 'a', ...action }, signal, timeoutMs);
+const invoke = (action: Action, timeoutMs?: number) => drivers.invoke({ load: 'a', ...action }, signal, timeoutMs);
 const read = () => invoke({ kind: 'call', workload: 'registers', operation: 'read', key: 3 });
 const write = (value: number, timeoutMs?: number) =>
   invoke({ kind: 'call', workload: 'registers', operation: 'write', key: 3, value }, timeoutMs);

@@ -10,7 +10,7 @@ import { FunctionDriver } from './driver.ts';
 
 const { signal } = new AbortController();
 
-function targetOf(run: FunctionWorkload['run'], clock = new VirtualClock()): FunctionDriver {
+function driverFor(run: FunctionWorkload['run'], clock = new VirtualClock()): FunctionDriver {
   const store = { execute: (sql: string) => Promise.resolve({ rows: [[sql]] }) };
   const addresses = { endpoints: ['a:1'], httpEndpoints: ['b:2'], services: { api: ['c:3'] } };
   const shared = () => Promise.resolve(store as never);
@@ -22,7 +22,7 @@ function targetOf(run: FunctionWorkload['run'], clock = new VirtualClock()): Fun
 
 const operation = (iteration = 0) => ({ operation: 'function', iteration, user: 0 });
 
-const call = (run: FunctionWorkload['run'], iteration = 0) => targetOf(run).invoke(operation(iteration), signal);
+const call = (run: FunctionWorkload['run'], iteration = 0) => driverFor(run).invoke(operation(iteration), signal);
 
 test('a promise that resolves is ok, whatever it resolves with', async () => {
   expect(await call(() => Promise.resolve('anything'))).toEqual({ outcome: 'ok' });
@@ -61,11 +61,11 @@ test('the reason of a failed fetch is in its cause', async () => {
 });
 
 test("the first error of a kind has a stack trace of the lines that are the user's", async () => {
-  const target = targetOf(({ iteration }) => {
+  const driver = driverFor(({ iteration }) => {
     throw new Error(iteration < 2 ? 'no stock' : 'no money');
   });
   const answers = [];
-  for (const iteration of [0, 1, 2]) answers.push(await target.invoke(operation(iteration), signal));
+  for (const iteration of [0, 1, 2]) answers.push(await driver.invoke(operation(iteration), signal));
   expect(answers.map((answer) => 'stack' in answer)).toEqual([true, false, true]);
   expect(answers[0]).toMatchObject({ stack: expect.stringMatching(/^at .*driver\.test\.ts:\d+:\d+/) as string });
   expect(answers[0]).not.toMatchObject({ stack: expect.stringMatching(/invoke|node:/) as string });
@@ -92,12 +92,12 @@ test('a step that the function does not wait for is a failure, and not a quick s
     await sleep(clock, 20);
     throw new Error('nobody sees this');
   };
-  const target = targetOf(({ step }) => {
+  const driver = driverFor(({ step }) => {
     void step('order', lost);
     return Promise.resolve();
   }, clock);
   const message = "the function returned before its step 'order' had ended: await the step";
-  expect(await target.invoke(operation(), signal)).toMatchObject({ outcome: 'info', message });
+  expect(await driver.invoke(operation(), signal)).toMatchObject({ outcome: 'info', message });
   // Vitest fails if a rejection has no handler.
   await clock.advanceAsync(20);
 });
@@ -105,7 +105,7 @@ test('a step that the function does not wait for is a failure, and not a quick s
 describe('a user flow', () => {
   const clock = new VirtualClock();
   const flow = async (run: FunctionWorkload['run']) => {
-    const answer = targetOf(run, clock).invoke(operation(), signal);
+    const answer = driverFor(run, clock).invoke(operation(), signal);
     await clock.advanceAsync(60_000);
     return answer;
   };
@@ -151,16 +151,16 @@ describe('a user flow', () => {
   });
 
   test('is known while it pauses, as far as it got', async () => {
-    const target = targetOf(async ({ pause }) => {
+    const driver = driverFor(async ({ pause }) => {
       await sleep(clock, 10);
       await pause(10);
     }, clock);
     const planned = operation();
-    const answer = target.invoke(planned, signal);
-    const seen = [target.answerOfPausing(planned)];
+    const answer = driver.invoke(planned, signal);
+    const seen = [driver.answerOfPausing(planned)];
     for (const ms of [15, 15]) {
       await clock.advanceAsync(ms);
-      seen.push(target.answerOfPausing(planned));
+      seen.push(driver.answerOfPausing(planned));
     }
     await answer;
     expect(seen).toEqual([undefined, { outcome: 'ok', pausedMs: 5 }, undefined]);

@@ -18,9 +18,9 @@ function begin(use: (response: Response) => FunctionWorkload['run'], status = 20
   });
   body.enqueue(Buffer.from('the beginning'));
   const workload: FunctionWorkload = { kind: 'function', run: use(new Response(stream, { status })), maxAnswerBytes: 1_000 };
-  const target = new FunctionDriver(workload, contextOf({ clock }));
+  const driver = new FunctionDriver(workload, contextOf({ clock }));
   const abort = new AbortController();
-  const answer = target.invoke({ operation: 'function', iteration: 0, user: 0 }, abort.signal);
+  const answer = driver.invoke({ operation: 'function', iteration: 0, user: 0 }, abort.signal);
   void answer.then(() => (state.isAnswered = true));
   return { clock, body, state, answer, abort };
 }

@@ -9,7 +9,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
 import type { Answer } from '../operation.ts';
 import type { GrpcWorkload } from './inputs.ts';
-import { closedPort, rawServer, targetOf } from '../testing/servers.ts';
+import { closedPort, rawServer, driversOf } from '../testing/servers.ts';
 
 const PROTO = join(import.meta.dirname, 'testing/calls.proto');
 const METHOD = 'windtunnel.test.Calls/Unary';
@@ -44,10 +44,10 @@ type Send = (options?: { readonly signal?: AbortSignal; readonly timeoutMs?: num
 
 async function caller(workload: Partial<GrpcWorkload>, ...endpoints: string[]): Promise<Send> {
   const grpc = { kind: 'grpc', proto: PROTO, method: METHOD, ...workload } as const;
-  const target = await targetOf(grpc, { endpoints });
-  cleanups.push(() => target.close());
+  const drivers = await driversOf(grpc, { endpoints });
+  cleanups.push(() => drivers.close());
   const operation = { load: 'a', operation: grpc.method, iteration: 0, user: 0 };
-  return ({ signal = new AbortController().signal, timeoutMs } = {}) => target.invoke(operation, signal, timeoutMs);
+  return ({ signal = new AbortController().signal, timeoutMs } = {}) => drivers.invoke(operation, signal, timeoutMs);
 }
 
 test('request and metadata arrive as they were given, at the endpoints in turn, with the deadline', async () => {

@@ -43,11 +43,11 @@ test.each<[Workload & { readonly kind: 'http' | 'grpc' }]>([
     const scenario = scenarioOf({ a: load }, { system: external({ services }) });
     const addresses = { services, endpoints: services.web, httpEndpoints: services.web };
     const random = new Random(1);
-    const target = await connectDrivers({ ...addresses, scenario, clock: systemClock, random });
-    cleanup.defer(() => target.close());
+    const drivers = await connectDrivers({ ...addresses, scenario, clock: systemClock, random });
+    cleanup.defer(() => drivers.close());
     const plan = planOf('a', known(scenario.loads['a'], 'the load').workload, random, { index: 0, of: 1 });
     for (let sent = 0; sent < 2; sent++)
-      expect(await target.invoke(plan.next(), new AbortController().signal, 30_000)).toMatchObject({ outcome: 'ok' });
+      expect(await drivers.invoke(plan.next(), new AbortController().signal, 30_000)).toMatchObject({ outcome: 'ok' });
   };
   await send('api');
   await send();

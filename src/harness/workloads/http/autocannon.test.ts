@@ -37,15 +37,15 @@ async function saturate(
   const workload = { kind: 'http', url: '/', ...http } as const;
   const load = { executor: 'autocannon', connections: 4, duration: '1m', workload, ...options } as Load;
   const scenario = scenarioOf({ a: load }, { operationTimeout: '20s', ...scenarioOptions });
-  const target = await connectDrivers({ endpoints: [], httpEndpoints, scenario, clock, random: new Random(1) });
-  cleanups.push(() => target.close());
+  const drivers = await connectDrivers({ endpoints: [], httpEndpoints, scenario, clock, random: new Random(1) });
+  cleanups.push(() => drivers.close());
   const recorder = recorderOf(scenario);
   const ends: EndEvent[] = [];
   const report = await runLoads({
     scenario,
     random: new Random(1),
-    invoke: target.invoke,
-    drivers: target.byLoad,
+    invoke: drivers.invoke,
+    drivers: drivers.byLoad,
     recorder,
     sink: (event) => {
       if (event.type !== 'invoke') ends.push(event);

@@ -11,7 +11,7 @@ import { scenarioOf } from '../../load/testing/fake-server.ts';
 import { planOf } from '../../load/plan.ts';
 import type { Load } from '../../scenario/loads.ts';
 import type { HttpWorkload } from './inputs.ts';
-import { closedPort, httpServer, hugeBodyServer, rawServer, targetOf, type TestServer } from '../testing/servers.ts';
+import { closedPort, httpServer, hugeBodyServer, rawServer, driversOf, type TestServer } from '../testing/servers.ts';
 
 const cleanups: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -28,8 +28,8 @@ type Send = (options?: { readonly signal?: AbortSignal; readonly timeoutMs?: num
 
 async function sender(workload: Omit<HttpWorkload, 'kind'>, ...httpEndpoints: string[]): Promise<Send> {
   const http = { kind: 'http', ...workload } as const;
-  const target = await targetOf(http, { httpEndpoints });
-  cleanups.push(() => target.close());
+  const drivers = await driversOf(http, { httpEndpoints });
+  cleanups.push(() => drivers.close());
   const load = { executor: 'constant-vus', vus: 1, duration: '1s', workload: http } as Load;
   const valid = known(scenarioOf({ a: load }).loads['a'], 'the load').workload;
   const operation: PlannedOperation = planOf('a', valid, new Random(1), { index: 0, of: 1 }).next();
@@ -38,7 +38,7 @@ async function sender(workload: Omit<HttpWorkload, 'kind'>, ...httpEndpoints: st
       exchange: _exchange,
       message: _message,
       ...answer
-    } = (await target.invoke(operation, signal, timeoutMs)) as Answer & { message?: string };
+    } = (await drivers.invoke(operation, signal, timeoutMs)) as Answer & { message?: string };
     return answer;
   };
 }
@@ -159,8 +159,8 @@ describe('what got no answer', () => {
 
   test('whoever sends again as soon as it was refused is refused again', async () => {
     const url = `http://${await closedPort()}/`;
-    const target = await targetOf({ kind: 'http', url }, { httpEndpoints: [] });
-    cleanups.push(() => target.close());
+    const drivers = await driversOf({ kind: 'http', url }, { httpEndpoints: [] });
+    cleanups.push(() => drivers.close());
     const { workload } = known(
       scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload: { kind: 'http', url } } }).loads['a'],
       'the load',
@@ -169,7 +169,7 @@ describe('what got no answer', () => {
     const codes: unknown[] = [];
     await new Promise<void>((resolve) => {
       const { signal } = new AbortController();
-      const send = () => target.byLoad?.get('a')?.send?.(operation, { signal, traceparent: undefined, answered });
+      const send = () => drivers.byLoad?.get('a')?.send?.(operation, { signal, traceparent: undefined, answered });
       const answered = (answer: Answer) => {
         codes.push(answer.outcome === 'ok' ? 'ok' : answer.code);
         if (codes.length < 3) send();

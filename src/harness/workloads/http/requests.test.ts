@@ -184,12 +184,12 @@ describe('a function makes requests', () => {
     const requests: HttpRequest[] = [{ method: 'DELETE' }, {}, { body: 'a' }];
     const workload: HttpWorkload = { kind: 'http', url, request: ({ iteration }) => requests[iteration] ?? {} };
     const scenario = scenarioOf({ a: { executor: 'constant-vus', vus: 1, duration: '1s', workload } });
-    const target = await driverOf(workload, { clock });
-    cleanups.push(() => target.close());
+    const driver = await driverOf(workload, { clock });
+    cleanups.push(() => driver.close());
     const valid = known(scenario.loads['a'], 'the load').workload;
     const plan = planOf('a', valid, new Random(1), { index: 0, of: 1 });
     const operations = requests.map(() => plan.next(0) as PlannedOperation & NumberedAction);
-    for (const operation of operations) await target.invoke(operation, new AbortController().signal);
+    for (const operation of operations) await driver.invoke(operation, new AbortController().signal);
     expect(operations.map((each) => `${each.operation} ${isRead(each)}`)).toEqual(['DELETE false', 'GET true', 'POST false']);
     expect(operationNames(valid)).toContain('DELETE');
   });
@@ -431,7 +431,7 @@ describe('TLS', () => {
     expect(trusted).toMatchObject({ outcome: 'ok', exchange: { tlsMs: expect.any(Number) as number } });
     expect(await sender({ url, tls: { insecure: true } })()).toMatchObject({ outcome: 'ok' });
     expect(await sender({ url })()).toMatchObject({ outcome: 'fail', message: expect.stringContaining('certificate') as string });
-    expect(() => sender({ url, tls: { ca: 'missing.pem' } })).toThrow('loads.a.workload.tls.ca: ENOENT');
+    await expect(driverOf({ kind: 'http', url, tls: { ca: 'missing.pem' } })).rejects.toThrow('loads.a.workload.tls.ca: ENOENT');
   });
 
   test.each(['utf8', 'utf16le'] as const)('with an authority that Windows saved as %s', async (encoding) => {

@@ -14,19 +14,19 @@ afterEach(async () => {
 });
 
 /** The node answers as the test says. */
-async function targetOf(answer: (query: Query) => ResultSet) {
+async function storeOf(answer: (query: Query) => ResultSet) {
   const node = await startFakeNode(async (query) => ({ results: [answer(query)] }));
   cleanups.push(() => node.close());
-  const target = await connectSql(contextOf({ endpoints: [node.endpoint] }));
-  cleanups.push(() => target.close());
+  const store = await connectSql(contextOf({ endpoints: [node.endpoint] }));
+  cleanups.push(() => store.close());
   const { signal } = new AbortController();
   return {
-    target,
-    read: () => target.invoke({ kind: 'call', workload: 'registers', operation: 'read', key: 3 }, signal),
-    write: () => target.invoke({ kind: 'call', workload: 'registers', operation: 'write', key: 3, value: 7 }, signal),
-    cas: () => target.invoke({ kind: 'call', workload: 'registers', operation: 'cas', key: 3, value: [7, 8] }, signal),
-    insert: () => target.invoke({ operation: 'sql1', sql: 'insert into t values (1)', params: [] }, signal),
-    add: () => target.invoke({ kind: 'call', workload: 'set', operation: 'add', value: 9 }, signal),
+    store,
+    read: () => store.invoke({ kind: 'call', workload: 'registers', operation: 'read', key: 3 }, signal),
+    write: () => store.invoke({ kind: 'call', workload: 'registers', operation: 'write', key: 3, value: 7 }, signal),
+    cas: () => store.invoke({ kind: 'call', workload: 'registers', operation: 'cas', key: 3, value: [7, 8] }, signal),
+    insert: () => store.invoke({ operation: 'sql1', sql: 'insert into t values (1)', params: [] }, signal),
+    add: () => store.invoke({ kind: 'call', workload: 'set', operation: 'add', value: 9 }, signal),
   };
 }
 
@@ -35,7 +35,7 @@ const affected = (rowsAffected: number): ResultSet => ({ columns: [], rows: [], 
 
 test('answers become outcomes', async () => {
   let result = rows(42);
-  const { read, write, cas, add } = await targetOf(() => result);
+  const { read, write, cas, add } = await storeOf(() => result);
   expect(await read()).toEqual({ outcome: 'ok', value: 42 });
   result = rows();
   expect(await read()).toEqual({ outcome: 'ok', value: null });
@@ -52,7 +52,7 @@ test.each<[ErrorCode, 'fail' | 'info']>([
   ['deadline-exceeded', 'info'],
   ['session-expired', 'info'],
 ])('a write that ended with %s is %s, a read is fail', async (code, outcome) => {
-  const { read, write, cas, add } = await targetOf(() => {
+  const { read, write, cas, add } = await storeOf(() => {
     throw new RpcError(code, 'why');
   });
   for (const answer of [await write(), await cas(), await add()]) expect(answer).toEqual({ outcome, code });
@@ -60,7 +60,7 @@ test.each<[ErrorCode, 'fail' | 'info']>([
 });
 
 test("the reason is told where a user's own statement fails", async () => {
-  const { insert } = await targetOf(() => {
+  const { insert } = await storeOf(() => {
     throw new RpcError('constraint', 'NOT NULL constraint failed: t.n');
   });
   expect(await insert()).toMatchObject({ code: 'constraint', message: expect.stringContaining('t.n') as string });
@@ -68,11 +68,11 @@ test("the reason is told where a user's own statement fails", async () => {
 
 test('the set is read in pages, to its end', async () => {
   const all = Array.from({ length: 25_000 }, (_, at) => at + 1);
-  const { target } = await targetOf(({ params: [after] }) =>
+  const { store } = await storeOf(({ params: [after] }) =>
     rows(...all.filter((value) => value > Number(after)).slice(0, 10_000)),
   );
   const { signal } = new AbortController();
-  expect(await target.invoke({ kind: 'call', workload: 'set', operation: 'read-all' }, signal)).toEqual({
+  expect(await store.invoke({ kind: 'call', workload: 'set', operation: 'read-all' }, signal)).toEqual({
     outcome: 'ok',
     value: all,
   });

@@ -94,7 +94,7 @@ export async function closedPort(): Promise<string> {
 }
 
 /** Connects the drivers for a single load `a`. */
-export function targetOf(
+export function driversOf(
   workload: Workload,
   addresses: { readonly endpoints?: readonly string[]; readonly httpEndpoints?: readonly string[] } = {},
   more: Partial<Scenario> = {},
