@@ -14,10 +14,11 @@ import { registers } from './checked/registers.ts';
 import { set } from './checked/set.ts';
 import { sql } from './sql/sql.ts';
 import { uniqueIds } from './checked/unique-ids.ts';
+import { websocket } from './websocket/websocket.ts';
 import type { AnyWorkloadKind } from './workload-kind.ts';
 
 const CHECKED = [registers, set, append, bank, queue, counter, uniqueIds] as const;
-const PROTOCOLS = [sql, http, grpc, userFunction] as const;
+const PROTOCOLS = [sql, http, grpc, websocket, userFunction] as const;
 
 type Protocol = (typeof PROTOCOLS)[number];
 

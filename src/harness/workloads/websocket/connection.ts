@@ -1,0 +1,166 @@
+// One user's WebSocket, on which one thing at a time is awaited.
+
+import type { Socket } from 'node:net';
+import { type ClientOptions, WebSocket } from 'ws';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { CHECK_FAILED } from '../../result/evidence.ts';
+import { ANSWER_TOO_LARGE } from '../http/answer-limits.ts';
+import type { WebSocketMessage } from './inputs.ts';
+import { payloadOf, WS_CLOSED } from './options.ts';
+
+/** With this much unread, the connection stops reading, and the server has to wait. */
+const MOST_UNREAD = { messages: 1_000, bytes: 2 ** 20 };
+
+type Matches = (message: WebSocketMessage) => unknown;
+
+interface Waiter {
+  readonly wants: Matches | 'open' | 'pong';
+  readonly resolve: (message: WebSocketMessage) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export function coded(code: string, message: string): Error {
+  return Object.assign(new Error(message), { code });
+}
+
+export class Connection {
+  /** Whether messages that nobody awaits are kept for a later `receive`. */
+  #keepsUnread = true;
+  readonly #socket: WebSocket;
+  readonly #waiters = new Set<Waiter>();
+  #unread: Buffer[] = [];
+  #unreadBytes = 0;
+  #wire: Socket | undefined;
+  #counted = { sent: 0, received: 0 };
+  #ended: Error | undefined;
+
+  /** @throws SyntaxError or TypeError for a subprotocol or header that HTTP does not allow */
+  constructor(url: string, protocols: readonly string[], options: ClientOptions) {
+    // Compression takes hundreds of kilobytes for each connection.
+    this.#socket = new WebSocket(url, [...protocols], { ...options, perMessageDeflate: false })
+      .on('upgrade', ({ socket }) => (this.#wire = socket))
+      .on('open', () => this.#settle('open'))
+      .on('pong', () => this.#settle('pong'))
+      .on('message', (data: Buffer) => this.#received(data))
+      .on('unexpected-response', (_, { statusCode }) =>
+        this.end(coded(`HTTP_${statusCode}`, `the server answered the upgrade with the status ${statusCode}`)),
+      )
+      .on('error', (error: NodeJS.ErrnoException) =>
+        this.end(error.code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH' ? coded(ANSWER_TOO_LARGE, TOO_LARGE) : error),
+      )
+      .on('close', (code, reason) => this.end(coded(WS_CLOSED, `closed with the code ${code} ${reason.toString()}`.trim())));
+  }
+
+  async open(): Promise<void> {
+    await this.#await('open');
+  }
+
+  /** @throws the reason why the connection has ended */
+  send(data: unknown): void {
+    if (this.#ended !== undefined) throw this.#ended;
+    this.#socket.send(payloadOf(data));
+  }
+
+  async ping(): Promise<void> {
+    if (this.#ended === undefined) this.#socket.ping();
+    await this.#await('pong');
+  }
+
+  /** Messages that came before the connection ended can still be received. */
+  async receive(matches: Matches): Promise<WebSocketMessage> {
+    for (let data = this.#unread.shift(); data !== undefined; data = this.#unread.shift()) {
+      this.#unreadBytes -= data.length;
+      const message = messageOf(data);
+      if (isMatch(matches, message)) return message;
+    }
+    if (this.#socket.isPaused) this.#socket.resume();
+    return this.#await(matches);
+  }
+
+  /** From now on, only a message that is awaited counts. */
+  dropUnread(): void {
+    this.#keepsUnread = false;
+    [this.#unread, this.#unreadBytes] = [[], 0];
+    if (this.#socket.isPaused) this.#socket.resume();
+  }
+
+  /** Bytes on the wire since the last call, without those of TLS. */
+  takeBytes(): { readonly bytesSent: number; readonly bytesReceived: number } {
+    const before = this.#counted;
+    this.#counted = { sent: this.#wire?.bytesWritten ?? before.sent, received: this.#wire?.bytesRead ?? before.received };
+    return { bytesSent: this.#counted.sent - before.sent, bytesReceived: this.#counted.received - before.received };
+  }
+
+  /** Ends it at once. Whoever waits gets `reason`. */
+  end(reason: Error): void {
+    this.#ended ??= reason;
+    this.#socket.terminate();
+    for (const { reject } of this.#waiters) reject(this.#ended);
+    this.#waiters.clear();
+  }
+
+  /** Tells the server that the load is over, without waiting for its reply. */
+  close(): void {
+    if (this.#socket.readyState === WebSocket.OPEN) this.#socket.close(1000);
+    this.end(coded(WS_CLOSED, 'the load has ended'));
+  }
+
+  #await(wants: Waiter['wants']): Promise<WebSocketMessage> {
+    if (this.#ended !== undefined) return Promise.reject(this.#ended);
+    return new Promise((resolve, reject) => this.#waiters.add({ wants, resolve, reject }));
+  }
+
+  #settle(event: 'open' | 'pong'): void {
+    for (const waiter of this.#waiters) if (waiter.wants === event && this.#waiters.delete(waiter)) waiter.resolve(NO_MESSAGE);
+  }
+
+  #received(data: Buffer): void {
+    const waiter = [...this.#waiters].find(({ wants }) => typeof wants === 'function');
+    if (waiter === undefined) return this.#keep(data);
+    const message = messageOf(data);
+    try {
+      if (!isMatch(waiter.wants as Matches, message)) return;
+      waiter.resolve(message);
+    } catch (error) {
+      waiter.reject(error as Error);
+    }
+    this.#waiters.delete(waiter);
+  }
+
+  #keep(data: Buffer): void {
+    if (!this.#keepsUnread) return;
+    this.#unreadBytes += data.length;
+    if (this.#unread.push(data) >= MOST_UNREAD.messages || this.#unreadBytes >= MOST_UNREAD.bytes) this.#socket.pause();
+  }
+}
+
+const TOO_LARGE = 'a message is larger than maxAnswerBytes';
+const NO_MESSAGE = messageOf(Buffer.alloc(0));
+
+function isMatch(matches: Matches, message: WebSocketMessage): boolean {
+  try {
+    const verdict = matches(message);
+    // A promise would match every message.
+    if (!(verdict instanceof Promise)) return Boolean(verdict);
+    verdict.catch(() => undefined);
+    throw new TypeError('a function that matches messages must not be async');
+  } catch (error) {
+    throw coded(CHECK_FAILED, errorMessage(error));
+  }
+}
+
+function messageOf(bytes: Buffer): WebSocketMessage {
+  return {
+    bytes,
+    get text() {
+      return bytes.toString();
+    },
+    json() {
+      try {
+        return JSON.parse(bytes.toString()) as unknown;
+      } catch {
+        return undefined;
+      }
+    },
+  };
+}

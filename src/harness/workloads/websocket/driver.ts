@@ -1,0 +1,158 @@
+// Carries out operations on the WebSocket of each virtual user.
+
+import type { ClientOptions } from 'ws';
+import { sleep } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { currentContext } from '../../../telemetry/current-context.ts';
+import { formatTraceparent } from '../../../telemetry/trace-context.ts';
+import { ScenarioError } from '../../options/options.ts';
+import type { NumberedAction } from '../action.ts';
+import { inTurn, serversOf } from '../addresses.ts';
+import type { Driver, DriverContext } from '../driver.ts';
+import { failureOf } from '../function-errors.ts';
+import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
+import { CANCELLED, DEADLINE_EXCEEDED } from '../http/answer.ts';
+import type { Answer, Step } from '../operation.ts';
+import { REQUEST_FAILED } from '../request-options.ts';
+import { tlsOptionsOf } from '../tls.ts';
+import { coded, Connection } from './connection.ts';
+import type { WebSocketWorkload } from './inputs.ts';
+import { payloadOf, type ValidWebSocket } from './options.ts';
+
+/** What one operation has done so far. */
+interface Progress {
+  connection: Connection | undefined;
+  connect?: Step;
+  /** Whether its message may have reached the server. */
+  isSent: boolean;
+}
+
+export class WebSocketDriver implements Driver<NumberedAction> {
+  readonly #workload: ValidWebSocket;
+  readonly #context: DriverContext;
+  readonly #written: Partial<WebSocketWorkload>;
+  readonly #options: ClientOptions;
+  readonly #nextUrl: () => string;
+  /** By user. */
+  readonly #connections = new Map<number, Connection>();
+  readonly #pausing = new Map<NumberedAction, () => Answer>();
+  /** Ends the wait of each operation under way. */
+  readonly #stops = new Set<(reason: Error) => void>();
+
+  /** @throws ScenarioError */
+  constructor(workload: ValidWebSocket, context: DriverContext, written: WebSocketWorkload | undefined) {
+    const { url, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
+    const servers = serversOf(workload, context.httpEndpoints, context.services);
+    const urls = url.startsWith('/') ? servers.map((server) => `ws://${server}${url}`) : [url];
+    if (urls.length === 0)
+      throw new ScenarioError([`loads.${context.load}.workload.url is a path, but the system has no HTTP servers`]);
+    const tls = workload.tls && tlsOptionsOf(context.load, workload.tls);
+    this.#workload = workload;
+    this.#context = context;
+    this.#written = written ?? {};
+    this.#nextUrl = inTurn(urls);
+    this.#options = {
+      maxPayload: maxAnswerBytes,
+      ...(tls && { secureContext: tls.context, rejectUnauthorized: !tls.insecure }),
+      ...(tls?.serverName !== undefined && { servername: tls.serverName }),
+    };
+  }
+
+  async invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
+    const { clock } = this.#context;
+    const answer = await this.#measure(operation);
+    if (this.#workload.pauseMs === 0) return answer;
+    const sinceMs = clock.now();
+    const paused = (): Answer => ({ ...answer, pausedMs: clock.now() - sinceMs });
+    this.#pausing.set(operation, paused);
+    await sleep(clock, this.#workload.pauseMs, signal).catch(() => undefined);
+    this.#pausing.delete(operation);
+    return paused();
+  }
+
+  answerOfPausing(operation: NumberedAction): Answer | undefined {
+    return this.#pausing.get(operation)?.();
+  }
+
+  loadEnded(): void {
+    this.close();
+  }
+
+  close(): void {
+    for (const connection of this.#connections.values()) connection.close();
+    this.#connections.clear();
+    for (const stop of this.#stops) stop(coded(CANCELLED, 'the load has ended'));
+  }
+
+  async #measure(operation: NumberedAction): Promise<Answer> {
+    const { clock } = this.#context;
+    const timeoutMs = this.#workload.timeoutMs ?? this.#context.timeoutMs;
+    const progress: Progress = { connection: this.#connections.get(operation.user), isSent: false };
+    const [isNew, startMs] = [progress.connection === undefined, clock.now()];
+    const { promise: stopped, reject: stop } = Promise.withResolvers<never>();
+    const cancelTimer = clock.schedule(timeoutMs, () => {
+      const awaited = this.#workload.operation === 'ping' ? 'pong' : 'matching message';
+      stop(coded(DEADLINE_EXCEEDED, `no ${isNew && progress.connect === undefined ? 'connection' : awaited} in time`));
+    });
+    this.#stops.add(stop);
+    let answer: Answer = { outcome: 'ok' };
+    try {
+      await Promise.race([this.#carryOut(operation, progress, startMs), stopped]);
+    } catch (error) {
+      answer = { ...failureOf(error), outcome: progress.isSent ? 'info' : 'fail' };
+      // Its late answer could be taken for that of the next operation.
+      progress.connection?.end(error as Error);
+      if (this.#connections.get(operation.user) === progress.connection) this.#connections.delete(operation.user);
+    }
+    cancelTimer();
+    this.#stops.delete(stop);
+    const connectMs = progress.connect?.durationMs;
+    const exchange = { ...progress.connection?.takeBytes(), connectMs, waitMs: connectMs };
+    if (!isNew) return { ...answer, exchange };
+    const connect = progress.connect ?? { ...answer, name: 'connect', startMs: 0, durationMs: clock.now() - startMs };
+    return { ...answer, exchange, steps: [connect] };
+  }
+
+  async #carryOut(operation: NumberedAction, progress: Progress, startMs: number): Promise<void> {
+    const connection = progress.connection ?? (await this.#open(operation.user, progress, startMs));
+    const { until = () => true } = this.#written;
+    if (this.#workload.operation === 'ping') return connection.ping();
+    let sent: unknown;
+    if (this.#workload.operation === 'round-trip') {
+      const [data, payload] = this.#messageOf(operation);
+      sent = data;
+      connection.send(payload);
+      progress.isSent = true;
+    }
+    await connection.receive((message) => until(message, sent));
+  }
+
+  async #open(user: number, progress: Progress, startMs: number): Promise<Connection> {
+    const { protocols, headers, operation } = this.#workload;
+    const trace = currentContext();
+    const options = { ...this.#options, headers: { ...(trace && { traceparent: formatTraceparent(trace) }), ...headers } };
+    const connection = new Connection(this.#nextUrl(), protocols, options);
+    this.#connections.set(user, (progress.connection = connection));
+    await connection.open();
+    await this.#written.opened?.({
+      user,
+      send: (data) => connection.send(data),
+      receive: (matches = () => true) => connection.receive(matches),
+    });
+    if (operation !== 'receive') connection.dropUnread();
+    progress.connect = { name: 'connect', outcome: 'ok', startMs: 0, durationMs: this.#context.clock.now() - startMs };
+    return connection;
+  }
+
+  #messageOf({ iteration, user }: NumberedAction): readonly [data: unknown, payload: string | Uint8Array] {
+    const { send } = this.#written;
+    const { functionRandom, load } = this.#context;
+    try {
+      const data =
+        typeof send === 'function' ? send({ iteration, user, random: functionRandom.fork(`${load}/${iteration}`) }) : send;
+      return [data, payloadOf(data)];
+    } catch (error) {
+      throw coded(REQUEST_FAILED, errorMessage(error));
+    }
+  }
+}

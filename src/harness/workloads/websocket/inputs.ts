@@ -1,0 +1,57 @@
+import type { Duration } from '../../../runtime/duration.ts';
+import type { RequestContext, TlsOptions } from '../inputs.ts';
+
+/** Text is sent as a text message, bytes as a binary one, and anything else as JSON. */
+export type WebSocketData = string | number | boolean | Uint8Array | readonly unknown[] | { readonly [key: string]: unknown };
+
+/** A message of the server. */
+export interface WebSocketMessage {
+  readonly bytes: Uint8Array;
+  readonly text: string;
+  /** The message as JSON. Undefined if it is not JSON. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- only the server knows what it is.
+  readonly json: () => any;
+}
+
+/** A new connection, for `opened`. */
+export interface OpenedWebSocket {
+  /** The virtual user that has the connection, from 0. */
+  readonly user: number;
+  readonly send: (data: WebSocketData) => void;
+  /** Resolves with the next message that matches, and skips the others. Default: any message. */
+  readonly receive: (matches?: (message: WebSocketMessage) => unknown) => Promise<WebSocketMessage>;
+}
+
+/**
+ * Each virtual user keeps one connection, which its first operation opens. With `send`, an operation
+ * is a `round-trip`. With only `until`, it is a `receive` of what the server pushes. With neither,
+ * it is a `ping`. Opening a connection is the step `connect`, and is not service time.
+ *
+ * A connection that the server closes fails one operation with WS_CLOSED. The next one reconnects.
+ */
+export interface WebSocketWorkload {
+  readonly kind: 'websocket';
+  /** A path on the system's HTTP servers ('/chat'), or a URL that begins with ws:// or wss://. */
+  readonly url: string;
+  /** Service for a path, such as 'api'. Its members take turns. Default: the last service. */
+  readonly service?: string;
+  /** Headers of the request that opens a connection. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Subprotocols to offer. Default: none. */
+  readonly protocols?: readonly string[];
+  /** Runs once for each connection, before its first operation: to log in or to subscribe. */
+  readonly opened?: (socket: OpenedWebSocket) => unknown;
+  /** The message of each operation, or a function that makes it. Needs `until`. */
+  readonly send?: WebSocketData | ((context: RequestContext) => WebSocketData);
+  /** Whether a message ends the operation. Others are skipped. `sent` is what `send` gave. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- whatever `send` gave.
+  readonly until?: (message: WebSocketMessage, sent: any) => unknown;
+  /** Think time after each operation, while the connection stays open. It is not latency. Default: none. */
+  readonly pause?: Duration;
+  /** Time limit of an operation, with its `connect`. Default: the scenario's operationTimeout. */
+  readonly timeout?: Duration;
+  /** Limit in bytes for one message of the server. Default 32 MiB. */
+  readonly maxAnswerBytes?: number;
+  /** Certificates for wss://. Default: the usual authorities. */
+  readonly tls?: TlsOptions;
+}
