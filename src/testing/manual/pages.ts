@@ -1,4 +1,4 @@
-// The generated parts of the pages about scenarios in docs/reference, by the names of their places.
+// The generated parts of docs/reference but for cli.md, by the names of their places.
 
 import type { Type } from 'typescript/unstable/sync';
 import type { z } from 'zod';
@@ -6,6 +6,7 @@ import { executors } from '../../harness/executors/registry.ts';
 import { faultKinds } from '../../harness/faults/registry.ts';
 import type { Descriptor } from '../../harness/options/options.ts';
 import { MEANINGS } from '../../harness/page/path-bars.ts';
+import { REPORTERS } from '../../harness/reporters/registry.ts';
 import { METRICS } from '../../harness/scenario/thresholds.ts';
 import { scenario } from '../../harness/scenario/validate.ts';
 import { systemKinds } from '../../harness/systems/registry.ts';
@@ -95,7 +96,7 @@ export class Pages {
         meanings(
           'tags',
           tags.filter(({ name }) => written.has(name)),
-        ).map(({ path, type, meaning }) => [code(path), type, meaning]),
+        ).map(({ path, type, meaning }) => [code(path), type.replaceAll("'", ''), meaning]),
       ),
     };
   }
@@ -203,6 +204,15 @@ export class Pages {
       ),
       kinds: this.#sections(sections),
     };
+  }
+
+  results(): Parts {
+    const rows = REPORTERS.map(({ name, makes, defaultFile }) => [
+      code(name),
+      makes,
+      defaultFile === undefined ? 'standard output' : `${code(defaultFile)} beside the result`,
+    ]);
+    return { reporters: table(['NAME', 'makes', 'without FILE'], rows) };
   }
 
   glossary(): Parts {
