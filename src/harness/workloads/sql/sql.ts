@@ -5,7 +5,7 @@ import type { PlainAction } from '../action.ts';
 import type { ErrorCodes, WorkloadKind } from '../workload-kind.ts';
 import type { SqlParameter, SqlStatement, SqlWorkload } from './inputs.ts';
 
-interface ValidSql extends Required<SqlWorkload> {
+export interface ValidSql extends Required<SqlWorkload> {
   readonly statements: readonly Required<SqlStatement>[];
 }
 
