@@ -9,7 +9,7 @@ import { type CommandDefinition, type Invocation, parseInvocation } from './cli/
 import { metricsAddressOf } from './cli/options/metrics-option.ts';
 import { node } from './cli/commands/node.ts';
 import { run } from './cli/commands/run.ts';
-import { targetOf } from './cli/options/target-options.ts';
+import { targetOf } from './cli/options/system-options.ts';
 import { tracesOf } from './cli/options/trace-options.ts';
 import { loadScenarios } from './harness/scenario/discover.ts';
 import { withOverrides } from './harness/scenario/validate.ts';

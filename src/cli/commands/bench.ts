@@ -17,7 +17,7 @@ import {
   SEED_OPTION,
 } from '../options/measure-options.ts';
 import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
-import { TARGET_OPTIONS, targetOf } from '../options/target-options.ts';
+import { TARGET_OPTIONS, targetOf } from '../options/system-options.ts';
 import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 
 /** quick takes under two minutes on two cores. full is long enough for a stable p99.9. */

@@ -20,7 +20,7 @@ import {
 } from '../options/measure-options.ts';
 import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
 import { scenarioList } from '../scenario-list.ts';
-import { TARGET_OPTIONS, targetOf } from '../options/target-options.ts';
+import { TARGET_OPTIONS, targetOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 
