@@ -9,7 +9,7 @@ import { type CommandDefinition, type Invocation, parseInvocation } from './cli/
 import { metricsAddressOf } from './cli/options/metrics-option.ts';
 import { node } from './cli/commands/node.ts';
 import { run } from './cli/commands/run.ts';
-import { targetOf } from './cli/options/system-options.ts';
+import { systemOf } from './cli/options/system-options.ts';
 import { tracesOf } from './cli/options/trace-options.ts';
 import { loadScenarios } from './harness/scenario/discover.ts';
 import { withOverrides } from './harness/scenario/validate.ts';
@@ -142,7 +142,7 @@ describe('the nodes', () => {
 
 test('the harness runs a scenario on all of them, and only when it is asked to', async () => {
   const words = invocationOf('harness', run);
-  const system = targetOf(words);
+  const system = systemOf(words);
   expect(system).toEqual({
     kind: 'external',
     endpoints: NODES.map((id) => `${id}:7401`),

@@ -108,7 +108,7 @@ test.each([
   [['--vu', '5'], "unknown option '--vu'; did you mean '--vus'?"],
   [['--quiet'], "unknown option '--quiet'; windtunnel http --help lists the options"],
 ])('%j is answered with what to write', (words, message) => {
-  expect(() => parseInvocation(http, words)).toThrow(message);
+  expect(() => parseInvocation({ ...http, name: 'http' }, words)).toThrow(message);
 });
 
 test.each([

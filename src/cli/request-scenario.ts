@@ -65,7 +65,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
       type: 'string',
       placeholder: 'D',
       description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
-      defaultText: 'until response times stop falling',
+      defaultText: '2s or less, and longer while response times fall; none with --iterations',
     },
     threshold: {
       type: 'string',

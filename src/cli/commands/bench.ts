@@ -17,7 +17,7 @@ import {
   SEED_OPTION,
 } from '../options/measure-options.ts';
 import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
-import { TARGET_OPTIONS, targetOf } from '../options/system-options.ts';
+import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 
 /** quick takes under two minutes on two cores. full is long enough for a stable p99.9. */
@@ -39,7 +39,7 @@ export const bench: CommandDefinition = {
       description: 'quick (under two minutes) or full (several)',
       defaultText: 'quick',
     },
-    ...TARGET_OPTIONS,
+    ...SYSTEM_OPTIONS,
     benchmarks: BENCHMARKS_OPTION,
     generators: GENERATORS_OPTION,
     'observer-cost': {
@@ -59,7 +59,7 @@ export const bench: CommandDefinition = {
     ...OUTPUT_OPTIONS,
     requests: REQUESTS_OPTION,
   },
-  notes: `The standard scenarios: ${STANDARD_SCENARIOS.join(', ')}. They run on the target; the microbenchmarks in this process. Ctrl-C keeps what has been measured.`,
+  notes: `The standard scenarios: ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names; the microbenchmarks in this process. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
     if (invocation.positionals.length > 0) {
       throw new UsageError(
@@ -71,7 +71,7 @@ export const bench: CommandDefinition = {
     if (rounds !== undefined) throw new UsageError('--rounds goes with --observer-cost');
     const profile = choice(invocation, 'profile', ['quick', 'full'], 'quick');
     const { timeBudgetMs, durationMs } = PROFILES[profile];
-    const overrides = { durationMs, generators: generatorsOf(invocation), system: targetOf(invocation) };
+    const overrides = { durationMs, generators: generatorsOf(invocation), system: systemOf(invocation) };
     const scenarios = await loadScenarios(STANDARD_SCENARIOS, packageFolder('scenarios'));
     return carryOut({
       profile,
@@ -101,7 +101,7 @@ function observerPlan(invocation: Invocation, observerRounds: number): Plan {
     'sample',
     'metrics-port',
     'requests',
-    ...Object.keys(TARGET_OPTIONS),
+    ...Object.keys(SYSTEM_OPTIONS),
   ].find((name) => invocation.options[name] !== undefined);
   if (stray !== undefined)
     throw new UsageError(

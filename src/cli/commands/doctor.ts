@@ -121,7 +121,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'processor',
       value: `${cpuModel}, ${cores} of ${cpus().length} cores`,
-      ...(cores < 2 && { warning: 'load generator and cluster need at least 2' }),
+      ...(cores < 2 && { warning: 'load generator and system need at least 2' }),
     },
     { what: 'kernel', value: kernel },
     { what: 'Node', value: nodeVersion },
@@ -137,7 +137,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'memory free',
       value: `${Math.round(freemem() / 2 ** 20)} MiB`,
-      ...(freemem() < 2 ** 30 && { warning: 'a three-node cluster wants 1 GiB' }),
+      ...(freemem() < 2 ** 30 && { warning: 'the reference system wants 1 GiB' }),
     },
     {
       what: 'load average',
@@ -152,7 +152,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'fdatasync',
       value: `${formatDuration(fsync)} median`,
-      ...(fsync > 10 && { warning: 'every write of the cluster waits for it' }),
+      ...(fsync > 10 && { warning: 'every durable write waits for it' }),
     },
     examineTemporaryFolder(),
     await examineEngine(),

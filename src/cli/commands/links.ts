@@ -1,5 +1,5 @@
-// `windtunnel links`: carries the traffic between a cluster's nodes and to its clients. A separate
-// process, so that this costs neither the nodes nor the generator any time.
+// `windtunnel links`: carries the traffic between a system's members and to its clients. A separate
+// process, so that this costs neither the members nor the generator any time.
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { LinkTable } from '../../harness/links/link-table.ts';
@@ -10,7 +10,7 @@ import { type CommandDefinition, wholeNumber } from '../command.ts';
 
 export const links: CommandDefinition = {
   options: {
-    cluster: { type: 'string', placeholder: 'ID', description: 'name of the cluster, shown in the process list' },
+    cluster: { type: 'string', placeholder: 'ID', description: 'name of the system, shown in the process list' },
     seed: { type: 'string', placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },
   },
   async run(invocation) {

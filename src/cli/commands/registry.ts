@@ -16,8 +16,8 @@ export const COMMANDS: readonly Entry[] = [
   listed('http', 'URL', 'Load an HTTP service, without a scenario file', async () => (await import('./http.ts')).http),
   listed('grpc', 'HOST:PORT package.Service/Method', 'Load a gRPC service, without a scenario file', async () => (await import('./grpc.ts')).grpc),
   listed('init', '[FILE]', 'Write a commented scenario to begin with', async () => (await import('./init.ts')).init),
-  listed('cluster', 'up | transfer [NODE] | add NODE | promote NODE | remove NODE', 'Run a local cluster until Ctrl-C, or change its leader and members', async () => (await import('./cluster.ts')).cluster),
-  listed('query', "'SQL' [PARAMETER...]", 'Run SQL on a cluster', async () => (await import('./query.ts')).query),
+  listed('cluster', 'up | transfer [NODE] | add NODE | promote NODE | remove NODE', 'Run the reference cluster until Ctrl-C, or change its leader and members', async () => (await import('./cluster.ts')).cluster),
+  listed('query', "'SQL' [PARAMETER...]", 'Run SQL on the reference cluster', async () => (await import('./query.ts')).query),
   listed('check', 'HISTORY...', 'Check recorded histories', async () => (await import('./check.ts')).check),
   listed('agent', '', 'Issue load for runs that another machine controls', async () => (await import('./agent.ts')).agent),
   listed('simulate', '', 'Run the reference cluster in virtual time, with faults, from many seeds', async () => (await import('./simulate.ts')).simulate),
@@ -28,8 +28,8 @@ export const COMMANDS: readonly Entry[] = [
   listed('history', '', 'Show how results moved over time, and where they seem to have changed', async () => (await import('./history.ts')).history),
   listed('image', '', 'Build the container image of this checkout when it is not there, and print its name', async () => (await import('./image.ts')).image),
   listed('doctor', '', 'Say what this machine can do, and what would spoil a measurement on it', async () => (await import('./doctor.ts')).doctor),
-  internal('node', '', 'Run one node of a cluster', async () => (await import('./node.ts')).node),
-  internal('links', '', 'Carry the traffic of a cluster, and disturb it as told on standard input', async () => (await import('./links.ts')).links),
+  internal('node', '', 'Run one node of the reference cluster', async () => (await import('./node.ts')).node),
+  internal('links', '', 'Carry the traffic of a system, and disturb it as told on standard input', async () => (await import('./links.ts')).links),
   internal('maelstrom-node', '', "Be one node of a Maelstrom test (workload lin-kv), with Windtunnel's Raft", async () => (await import('./maelstrom-node.ts')).maelstromNode),
 ];
 

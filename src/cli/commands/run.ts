@@ -20,7 +20,7 @@ import {
 } from '../options/measure-options.ts';
 import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
 import { scenarioList } from '../scenario-list.ts';
-import { TARGET_OPTIONS, targetOf } from '../options/system-options.ts';
+import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 
@@ -31,13 +31,13 @@ export const run: CommandDefinition = {
       short: 'l',
       description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
     },
-    ...TARGET_OPTIONS,
+    ...SYSTEM_OPTIONS,
     ...grouped('System', {
       nodes: {
         type: 'string',
         short: 'n',
         placeholder: 'N',
-        description: 'how many nodes, 1 to 9',
+        description: 'how many members, 1 to 9',
         defaultText: "the scenario's",
       },
       links: {
@@ -98,7 +98,7 @@ Examples:
       nodes: wholeNumber(invocation, 'nodes', 1, 9),
       links: text(invocation, 'links') === undefined ? undefined : choice(invocation, 'links', ['on', 'off'], 'on') === 'on',
       generators: generatorsOf(invocation),
-      system: targetOf(invocation),
+      system: systemOf(invocation),
     };
     const metricsAddress = metricsAddressOf(invocation);
     const loaded = await loadScenarios(invocation.positionals, folder);

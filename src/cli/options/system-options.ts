@@ -4,13 +4,13 @@ import { etcd, external, reference, type System } from '../../harness/scenario/s
 import { choice, flag, type Invocation, text, UsageError, grouped } from '../command.ts';
 
 const KINDS = ['process', 'docker', 'compose', 'etcd', 'external'] as const;
-/** Options that need a certain kind of target. */
+/** Options that need a certain kind of system. */
 const BELONGS: Readonly<Record<string, readonly string[]>> = {
   external: ['endpoint', 'http-endpoint', 'protocol', 'ca', 'token-file'],
   docker: ['image', 'cpus', 'memory', 'net-admin'],
 };
 
-export const TARGET_OPTIONS = grouped('System', {
+export const SYSTEM_OPTIONS = grouped('System', {
   target: {
     type: 'string',
     short: 't',
@@ -42,30 +42,30 @@ export const TARGET_OPTIONS = grouped('System', {
     type: 'string',
     multiple: true,
     placeholder: 'HOST:PORT',
-    description: 'where an external target serves gRPC; once for each server',
+    description: 'where an external system serves gRPC; once for each server',
   },
   'http-endpoint': {
     type: 'string',
     multiple: true,
     placeholder: 'HOST:PORT',
-    description: 'where an external target serves HTTP',
+    description: 'where an external system serves HTTP',
   },
   protocol: {
     type: 'string',
     placeholder: 'windtunnel|etcd',
-    description: 'protocol of an external target',
+    description: 'protocol of an external system',
     defaultText: 'windtunnel',
   },
   ca: {
     type: 'string',
     placeholder: 'FILE',
-    description: 'authority (PEM) that signed the certificates of an external target that speaks windtunnel; turns TLS on',
+    description: 'authority (PEM) that signed the certificates of an external system that speaks windtunnel; turns TLS on',
   },
-  'token-file': { type: 'string', placeholder: 'FILE', description: 'file with the token for an external target' },
+  'token-file': { type: 'string', placeholder: 'FILE', description: 'file with the token for an external system' },
 });
 
 /** Undefined: use the scenario's system. @throws UsageError */
-export function targetOf(invocation: Invocation): System | undefined {
+export function systemOf(invocation: Invocation): System | undefined {
   const word = text(invocation, 'target');
   const [kind, detail] = word === undefined ? [] : splitOnce(word);
   if (kind !== undefined && !KINDS.some((known) => known === kind))

@@ -16,7 +16,7 @@ const load = { load: 'a', ended: 9, ok: 9, failed: 0, dropped: 0, runningMs: 1, 
 async function xmlOf(changes: Partial<ScenarioResult>, ofRun: Partial<Run> = {}): Promise<string> {
   const scenario = { ...crash, loads: [load], thresholds: [threshold], checks: [check], faults: [fault], ...changes };
   const run = { ...sample, microbenchmarks: [], scenarios: [scenario], ...ofRun };
-  return [...(await junit.render({ ...run, exit: exitOf(run) }, { resultPath: 'run.json' }))].join('');
+  return (await junit.render({ ...run, exit: exitOf(run) }, { resultPath: 'run.json' })) as string;
 }
 
 /** Such as 'failure: check linearizability'. */

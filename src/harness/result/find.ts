@@ -1,7 +1,7 @@
 // Finds the result that a user means by a path, a commit, 'latest' or 'baseline'.
 
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
 import { git } from './environment.ts';
 import { ResultError } from './error.ts';
@@ -26,7 +26,7 @@ export interface FindOptions {
 
 /**
  * The path of the run.json that `spec` means:
- * - `latest`: the newest below `root`;
+ * - `latest`: the newest below `root`, and `FOLDER/latest`: the newest below FOLDER;
  * - `baseline`: the one in `root`/baseline;
  * - the name of a result folder, or the path of a result's folder or file;
  * - a commit (at least 4 characters of it), branch, tag or expression such as HEAD~1: the newest
@@ -48,6 +48,7 @@ export async function findRun(spec: string, root: string, options: FindOptions):
   }
   if (results.some(({ name }) => name === spec)) return join(root, spec, RUN_FILE);
   if ((await stat(spec).catch(() => undefined)) !== undefined) return required(spec, `no ${RUN_FILE} in the folder ${spec}`);
+  if (basename(spec) === 'latest') return findRun('latest', dirname(spec) === '.' ? root : dirname(spec), options);
   return join(root, (await ofCommit(spec, root, results, options)).name, RUN_FILE);
 }
 
