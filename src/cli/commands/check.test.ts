@@ -42,6 +42,21 @@ const SKEW = `{:process 0 :type :invoke :f :txn :value [[:append :x 1] [:r :y ni
 {:process 0 :type :ok :f :txn :value [[:append :x 1] [:r :y nil]]}
 {:process 1 :type :ok :f :txn :value [[:append :y 1] [:r :x nil]]}`;
 
+test('FOLDER/latest is the newest result in that folder', async () => {
+  const latest = `${join(folder, 'results', 'latest')}/`;
+  for (const [name, history] of [
+    ['20260101T000000Z-abcdef0', GOOD],
+    ['20260102T000000Z-abcdef0', BAD],
+  ] as const) {
+    file(`results/${name}/run.json`, '{}');
+    file(`results/${name}/steady/history.edn`, history);
+  }
+  expect(await run(latest)).toBe(95);
+  expect(out).not.toContain('20260101');
+  file('results/20260103T000000Z-abcdef0/run.json', '{}');
+  await expect(run(latest)).rejects.toThrow(/no history in .*20260103/);
+});
+
 describe('several files', () => {
   test('the worst decides, and one that cannot be read does not stop the others', async () => {
     const [good, bad, torn] = [file('good.edn', GOOD), file('bad.edn', BAD), file('torn.edn', '[{:process')];

@@ -1,8 +1,9 @@
 // `windtunnel check HISTORY`: checks whether a recorded history is linearizable or serializable,
 // and whether acknowledged writes survived.
 
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { basename, dirname } from 'node:path';
 import { parseDuration } from '../../runtime/duration.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -23,6 +24,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import type { CheckedHistory } from '../../harness/result/checked-history.ts';
 import type { ConsistencyModel } from '../../harness/check/transactions/consistency.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
+import { resultsFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';
 
 const DEFAULT_TIME_LIMIT = '5m';
@@ -64,7 +66,7 @@ export const check: CommandDefinition = {
     json: { type: 'boolean', description: 'print JSON, one object per file' },
     html: { type: 'string', placeholder: 'FILE', description: 'draw the violations on one page' },
   },
-  notes: `HISTORY is a file, a folder such as Jepsen's store/, or - for standard input; each may be compressed with gzip. Supported formats are
+  notes: `HISTORY is a file, a folder such as Jepsen's store/, 'latest' for the newest result, or - for standard input; each may be compressed with gzip. Supported formats are
 Windtunnel's own format (results/*/*/history-*.jsonl), Jepsen's history.edn and its logs, and operations as JSON.
 docs/reference/histories.md describes them, and how to write one.
 
@@ -77,13 +79,14 @@ Exit codes: 0 all valid, 95 one is violated, 96 one could not be decided, 1 one 
     if (invocation.positionals.length === 0)
       throw new UsageError('check takes at least one history file, or - for standard input');
     const options = optionsOf(invocation);
+    const paths = (await Promise.all(invocation.positionals.map(historiesOf))).flat();
     const html = text(invocation, 'html');
     // Fails before the work, which may take minutes.
     if (html !== undefined) write(html, '');
     const interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
     const reports: CheckedHistory[] = [];
     try {
-      for await (const { report, text: lines } of judgements(pathsOf(invocation.positionals), options, interruption.signal)) {
+      for await (const { report, text: lines } of judgements(paths, options, interruption.signal)) {
         reports.push(report);
         if (flag(invocation, 'json')) process.stdout.write(`${JSON.stringify(report)}\n`);
         else (report.verdict === 'refused' ? process.stderr : process.stdout).write(lines);
@@ -138,15 +141,16 @@ function valueOf(written: string): unknown {
   }
 }
 
-function pathsOf(positionals: readonly string[]): string[] {
-  return positionals.flatMap((path) => {
-    const found = findHistories(path);
-    if (found.length === 0)
-      throw new UsageError(
-        `no history in ${path}: it has no history.edn, history.txt, history-*.jsonl or other EDN or JSON file`,
-      );
-    return found;
-  });
+async function historiesOf(word: string): Promise<string[]> {
+  let path = word;
+  if (basename(word) === 'latest' && !existsSync(word)) {
+    const { findRun } = await import('../../harness/result/find.ts');
+    path = shortPath(dirname(await findRun(word, resultsFolder(), { clock: systemClock })));
+  }
+  // The folder of a result without histories still has a JSON file.
+  const found = findHistories(path).filter((file) => file === path || basename(file) !== 'run.json');
+  if (found.length > 0) return found;
+  throw new UsageError(`no history in ${path}: it has no history.edn, history.txt, history-*.jsonl or other EDN or JSON file`);
 }
 
 /** Yields verdicts in file order. Checks several files in parallel, or shows progress for one. */

@@ -61,7 +61,7 @@ export const gate: CommandDefinition = {
     scenarios: {
       type: 'string',
       placeholder: 'NAMES',
-      description: "scenarios to measure on clusters of both: 'steady,leader-crash,closed-loop', paths work too",
+      description: "scenarios to measure on the systems of both: 'steady,leader-crash,closed-loop', paths work too",
       defaultText: 'none',
     },
     window: {
@@ -126,7 +126,7 @@ side, both on one core, whose samples alternate. The gate decides after 10, 20 a
 
 The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.
 
-A round of a scenario starts a fresh cluster for each side in turn, with the same load, seed and faults. The gate judges p50 and p99 of the response time
+A round of a scenario starts a fresh system for each side in turn, with the same load, seed and faults. The gate judges p50 and p99 of the response time
 outside faults (a lower percentile if there are few operations), the throughput if every load is a closed loop, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
