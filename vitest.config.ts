@@ -31,13 +31,21 @@ const ALONE = ['src/kinds.test.ts', 'src/harness/run/run.test.ts'];
 const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/generators/http-load.long.test.ts'];
 /** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. */
 const retry = { count: 2, condition: /^(?![^]*violated)[^]*INVALID/ };
+const quick = {
+  // Node loads the modules, as in the product. Vite would transform them, and slow down every import.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  setupFiles: ['tools/test-setup.ts'],
+  // Many tests wait for processes, sockets and disks, so four keep two cores busy.
+  maxWorkers: 4,
+};
 
 export default defineConfig({
   test: {
     projects: [
       // A process of its own for each file would take a fifth of the time.
-      { extends: true, test: { name: 'unit', include: TESTS, exclude: [LONG, ...ALONE], isolate: false } },
-      { extends: true, test: { name: 'alone', include: ALONE } },
+      { extends: true, test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, ...ALONE], isolate: false } },
+      { extends: true, test: { ...quick, name: 'alone', include: ALONE } },
+      { extends: true, test: { ...quick, name: 'checks', include: ['tools/checks.test.ts'] } },
       // Most long tests wait for the schedule of a run, so four keep two cores busy.
       {
         extends: true,

@@ -54,8 +54,8 @@ const schedule = (events: readonly LoadEvent[], load = 'a') =>
 
 test('parts add up, and differ by one at most', () => {
   for (const count of [0, 1, 5, 16, 17, 1_000]) {
-    for (const of of [1, 2, 3, 7, 16]) {
-      const parts = Array.from({ length: of }, (_, index) => partOf(count, { index, of }));
+    for (const shares of [1, 2, 3, 7, 16]) {
+      const parts = Array.from({ length: shares }, (_, index) => partOf(count, { index, of: shares }));
       expect(parts.reduce((sum, part) => sum + part, 0)).toBe(count);
       expect(Math.max(...parts) - Math.min(...parts)).toBeLessThanOrEqual(1);
       expect(parts).toEqual([...parts].sort((a, b) => b - a));
