@@ -428,26 +428,3 @@ describe('ask', () => {
     expect(await ask(slow, 'double', 4)).toBe(5);
   });
 });
-
-test('the compiler refuses messages and replies of the wrong type', () => {
-  const { system } = recordedSystem();
-  const ref = system.spawn<Request>(() => ({ receive: () => {} }));
-  const misuse = () => {
-    // @ts-expect-error -- not a message of this actor
-    ref.tell('hello');
-    // @ts-expect-error -- the reply is a number
-    void ref.ask<string>((replyTo) => ({ type: 'double', value: 1, replyTo }), { timeoutMs: 1 });
-    // @ts-expect-error -- whoever accepts only strings cannot stand in for whoever accepts more
-    const wider: ActorRef<string | number> = system.spawn<string>(() => ({ receive: () => {} }));
-    // @ts-expect-error -- a reference that was looked up accepts nothing until its type is claimed
-    system.lookup('x')?.tell('hello');
-    // @ts-expect-error -- an actor receives one by one or in batches, not both
-    system.spawn<string>(() => ({ receive: () => {}, receiveBatch: () => {} }));
-    return wider;
-  };
-  const narrower: ActorRef<'a'> = system.spawn<string>(() => ({ receive: () => {} }));
-  const plain: ActorRef<string> = system.spawn<string>(() => ({ receive: () => {} }), {
-    mailbox: { capacity: 1, whenFull: 'wait' },
-  });
-  expect([typeof misuse, narrower.id, plain.id]).toEqual(['function', 'actor-2', 'actor-3']);
-});

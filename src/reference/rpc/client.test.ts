@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { settle, VirtualClock } from '../../runtime/virtual-clock.ts';
-import { type ConnectedClient, createClient, type DisconnectedClient, type UninitializedClient } from './client.ts';
+import { type ConnectedClient, createClient } from './client.ts';
 import { RpcError } from './errors.ts';
 import { type FakeNode, startFakeNode } from './testing/fake-node.ts';
 import { WriteSessions } from './write-sessions.ts';
@@ -288,21 +288,4 @@ describe('typestate', () => {
     [{ endpoints: ['h:1'], timeoutMs: 0 }, 'timeoutMs'],
     [{ endpoints: ['h:1'], attemptTimeoutMs: -5 }, '-5'],
   ])('%o is refused by name', (options, named) => expect(() => createClient(options)).toThrow(named));
-
-  test('misuse does not compile', () => {
-    // Never called. `npm run typecheck` is the test.
-    const misuse = (uninitialized: UninitializedClient, connected: ConnectedClient, disconnected: DisconnectedClient) => {
-      // @ts-expect-error a client that has not connected cannot execute
-      void uninitialized.execute('select 1');
-      // @ts-expect-error nor disconnect
-      void uninitialized.disconnect();
-      // @ts-expect-error a connected client does not connect again
-      void connected.connect();
-      // @ts-expect-error a disconnected client cannot execute
-      void disconnected.execute('select 1');
-      // @ts-expect-error a connected client has no reason for its end
-      void connected.reason;
-    };
-    expect(misuse).toBeTypeOf('function');
-  });
 });

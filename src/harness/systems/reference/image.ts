@@ -60,7 +60,7 @@ function contentHash(folder: string, base: string): string {
   const files = globSync(SOURCES, { cwd: folder, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
-    .filter((path) => !/\.test\.ts$|\/testing\//.test(path))
+    .filter((path) => !/\.test(-d)?\.ts$|\/testing\//.test(path))
     .sort();
   for (const path of files) hash.update(`\n${path.slice(folder.length)}\n`).update(readFileSync(path));
   return hash.digest('hex').slice(0, 12);
