@@ -238,7 +238,16 @@ test('a port in use is named, and nothing is left running', async () => {
   await new Promise<void>((listening) => holder.listen(0, '127.0.0.1', listening));
   const { port } = holder.address() as AddressInfo;
   try {
-    const { code, err } = await windtunnelHere('cluster', 'up', '--port', String(port), '--data', join(folder, 'port'));
+    const { code, err } = await windtunnelHere(
+      'cluster',
+      'up',
+      '--nodes',
+      '2',
+      '--port',
+      String(port),
+      '--data',
+      join(folder, 'port'),
+    );
     expect(err).toContain(`cannot listen on 127.0.0.1:${port}`);
     expect(code).toBe(1);
   } finally {

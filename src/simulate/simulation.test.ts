@@ -12,7 +12,8 @@ const SOURCES = resolve(import.meta.dirname, '..');
 /** Far more than needed, because the machine may be busy. No result depends on it. */
 const TIMEOUT_MS = 600_000;
 
-const SEEDS = 60;
+/** `.ci/run` and the nightly workflow try hundreds more. */
+const SEEDS = 20;
 
 describe('simulation', () => {
   test(

@@ -64,7 +64,7 @@ function leaderOf(output: string): string {
   return named;
 }
 
-test('cluster up serves SQL and HTTP, survives kill -9 of its leader, ends on Ctrl-C and finds its data again', async () => {
+test('cluster up serves SQL and HTTP, survives kill -9 of its leader, ends on Ctrl-C, finds its data again, and leaves no node', async () => {
   const cluster = await up();
   expect((await query('create table t (k text primary key, v)')).code).toBe(0);
   expect((await query('insert into t values (?, ?)', 'answer', '42')).out).toBe('1 row affected\n');
@@ -104,11 +104,16 @@ test('cluster up serves SQL and HTTP, survives kill -9 of its leader, ends on Ct
   expect(processesNaming(folder)).toEqual([]);
   expect(existsSync(join(folder, 'endpoints.json'))).toBe(false);
 
-  await up();
+  const again = await up();
   expect(await rows('select * from t order by v')).toEqual([
     ['answer', 42],
     ['after', 43],
   ]);
+
+  const pids = ['n1', 'n2', 'n3'].map(pidOf);
+  again.child.kill('SIGKILL');
+  await again.ended;
+  await vi.waitFor(() => expect(pids.filter((pid) => existsSync(`/proc/${pid}`))).toEqual([]), PATIENCE);
 }, 120_000);
 
 test('an operator chooses who leads, and a node that is asked to end hands over first', async () => {
@@ -133,6 +138,8 @@ test('an operator chooses who leads, and a node that is asked to end hands over 
 test('a cluster grows by a node that lost its data, and shrinks by its leader, under load', async () => {
   const cluster = await up('--nodes', '4', '--voters', '3');
   const change = (...words: string[]) => windtunnel('cluster', ...words, '--data', folder);
+  const refusal = (...words: string[]) => windtunnelHere('cluster', ...words, '--data', folder);
+  expect(await refusal('promote', 'n4')).toMatchObject({ code: 1, err: expect.stringContaining('add it first') as string });
   await query('create table t (a)');
   const over = new AbortController();
   let written = 0;
@@ -141,16 +148,15 @@ test('a cluster grows by a node that lost its data, and shrinks by its leader, u
       expect((await query('insert into t values (?)', String(++written))).out).toBe('1 row affected\n');
     }
   })();
-  expect(await change('promote', 'n4')).toMatchObject({ code: 1, err: expect.stringContaining('add it first') as string });
   expect((await change('add', 'n4')).out).toBe('voters: n1, n2, n3; without a vote: n4\n');
   expect((await change('promote', 'n4')).out).toBe('voters: n1, n2, n3, n4\n');
   const leader = leaderOf(cluster.out());
   const left = ['n1', 'n2', 'n3', 'n4'].filter((node) => node !== leader).join(', ');
   expect((await change('remove', leader)).out).toBe(`voters: ${left}\n`);
   await vi.waitFor(() => expect(leaderOf(cluster.out())).not.toBe(leader), PATIENCE);
-  expect((await change('remove', 'n9')).err).toContain('there is no node n9; there are n1, n2, n3, n4');
   over.abort();
   await load;
+  expect((await refusal('remove', 'n9')).err).toContain('there is no node n9; there are n1, n2, n3, n4');
   expect(await rows('select count(*) from t')).toEqual([[written]]);
 }, 240_000);
 
@@ -215,14 +221,6 @@ test('a node that others can reach refuses to start without TLS', async () => {
   running.push(insecure);
   await insecure.printed(/"listening"/);
 }, 60_000);
-
-test('when the harness is killed, its nodes end too', async () => {
-  const cluster = await up();
-  const pids = ['n1', 'n2', 'n3'].map(pidOf);
-  cluster.child.kill('SIGKILL');
-  await cluster.ended;
-  await vi.waitFor(() => expect(pids.filter((pid) => existsSync(`/proc/${pid}`))).toEqual([]), PATIENCE);
-}, 120_000);
 
 describe('one node on its own data', () => {
   const node = (data: string, cluster = 'c') =>

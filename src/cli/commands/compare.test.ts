@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { comparisonSchema } from '../../harness/result/comparison.ts';
 import { writeRun } from '../../harness/result/files.ts';
 import type { Run } from '../../harness/result/schema.ts';
 import { sampleRun } from '../../harness/result/testing/sample-run.ts';
-import { start, windtunnelHere } from '../testing/windtunnel.ts';
+import { windtunnelHere } from '../testing/windtunnel.ts';
 
 const SAMPLE = sampleRun();
 let folder: string;
@@ -88,10 +88,13 @@ test('baseline, latest, a commit and a ref are found as everywhere', async () =>
     run.id = id;
     withMessages(42)(run);
   });
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  process.chdir(checkout);
   for (const head of ['latest', commit, 'main', 'HEAD']) {
-    const run = start(['compare', 'baseline', head], { cwd: checkout });
-    expect([head, (await run.ended).code, run.err()]).toEqual([head, 94, '']);
-    expect(run.out()).toContain(`HEAD  ${id}`);
+    const { code, out, err } = await windtunnelHere('compare', 'baseline', head);
+    expect([head, code, err]).toEqual([head, 94, '']);
+    expect(out).toContain(`HEAD  ${id}`);
   }
 });
 

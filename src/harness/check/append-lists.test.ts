@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
+import { isNightly } from '../../runtime/testing/nightly.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import { checkAppendLists } from './append-lists.ts';
@@ -11,7 +12,7 @@ import { isLinearizable, naiveList } from './testing/oracle.ts';
 import { simulateLists } from './testing/simulated-lists.ts';
 import { transcript } from './testing/transcript.ts';
 
-const SEEDS = Number(process.env['CHECK_SEEDS'] ?? 1_000);
+const SEEDS = Number(process.env['CHECK_SEEDS'] ?? (isNightly ? 1_000 : 400));
 
 async function check(text: string) {
   return checkAppendLists(await pairOperations(transcript(text)));

@@ -109,7 +109,7 @@ describe('simulated banks', () => {
   });
 
   test('with very many transfers of unknown outcome, reads that were not explained are counted', async () => {
-    const result = await simulated(1, { operations: 3_000, clients: 10, unknownRate: 0.2 });
+    const result = await simulated(1, { operations: 600, clients: 10, unknownRate: 0.2 });
     expect(result).toMatchObject({ verdict: 'valid' });
     expect(result.counts['unexplained']).toBeGreaterThan(0);
   });

@@ -3,6 +3,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
+import { isNightly } from '../../runtime/testing/nightly.ts';
 import { HEADER_BYTES } from './log-format.ts';
 import { MARK_FILE } from './log-mark.ts';
 import { segmentName } from './log-replay.ts';
@@ -134,6 +135,8 @@ describe('the mark of what was durable', () => {
   });
 });
 
+const MASKS = [0x01, 0x80, 0xff];
+
 test('any single byte flipped in a log of two segments without a mark: refused, or the last frame is cut off', async () => {
   const target = new SimulatedLogFolder();
   const models = await fill(target, 21, 8);
@@ -146,7 +149,7 @@ test('any single byte flipped in a log of two segments without a mark: refused, 
     const whole = Buffer.from(target.contentOf(file));
     const lastFrame = file === files[1] ? (frameStarts(whole).at(-1) as number) : Infinity;
     for (let offset = 0; offset < whole.byteLength; offset++) {
-      for (const mask of [0x01, 0x80, 0xff]) {
+      for (const mask of isNightly ? MASKS : [MASKS[offset % MASKS.length] as number]) {
         const damaged = target.clone();
         const bytes = Buffer.from(whole);
         bytes[offset] = (bytes[offset] as number) ^ mask;
@@ -167,7 +170,7 @@ test('any single byte flipped in a log of two segments without a mark: refused, 
   }
   expect(outcomes.refused).toBeGreaterThan(1_000);
   expect(outcomes.cut).toBeGreaterThan(50);
-}, 60_000);
+});
 
 describe('damage', () => {
   test('a segment that is missing, cut short, or from another log is named', async () => {

@@ -13,8 +13,9 @@ import type { NodeEvent } from '../rpc/node-event.ts';
 import { DamagedDataError, type RunningNode, startNode } from './node.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };
-/** Enough to have the log compacted and its first segments deleted. */
-const ENOUGH_BYTES = 40 << 20;
+/** A node keeps this much of its log, and that many bytes have its first segment deleted. */
+const DEFAULT_LOG = { keptLogBytes: undefined, enoughBytes: 40 << 20 };
+const SHORT_LOG = { keptLogBytes: 1 << 20, enoughBytes: 16 << 20 };
 const VALUE = 'v'.repeat(64 << 10);
 
 let folder: string;
@@ -22,6 +23,7 @@ let firstPort: number;
 let running: Map<string, RunningNode>;
 let events: NodeEvent[];
 let client: ConnectedClient;
+let log: typeof DEFAULT_LOG | typeof SHORT_LOG;
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-snapshot-'));
@@ -46,6 +48,7 @@ async function start(ids: readonly string[], id: string): Promise<void> {
     dataFolder: join(folder, id),
     peers: new Map(ids.filter((other) => other !== id).map((other) => [other, address(other, 0)])),
     secret: undefined,
+    keptLogBytes: log.keptLogBytes,
     clock: systemClock,
     random: new Random(ids.indexOf(id)),
     onEvent: (event) => events.push(event),
@@ -63,13 +66,13 @@ async function stop(id: string): Promise<void> {
 
 async function connect(ids: readonly string[]): Promise<void> {
   const endpoints = ids.map((_id, at) => `127.0.0.1:${firstPort + 2 * at}`);
-  client = await createClient({ endpoints, timeoutMs: 60_000 }).connect();
+  client = await createClient({ endpoints, timeoutMs: 60_000, attemptTimeoutMs: 30_000, connectTimeoutMs: 30_000 }).connect();
   await client.execute('create table t (k integer primary key, v text)');
 }
 
 async function fill(): Promise<void> {
   const each = 64;
-  for (let written = 0; written < ENOUGH_BYTES; written += each * VALUE.length)
+  for (let written = 0; written < log.enoughBytes; written += each * VALUE.length)
     await Promise.all(
       Array.from({ length: each }, (_, key) => client.execute('insert or replace into t values (?, ?)', [key, VALUE])),
     );
@@ -84,7 +87,7 @@ const logBytes = (id: string) => {
 async function expectCompaction(id: string): Promise<void> {
   await vi.waitFor(async () => {
     await client.execute('insert or replace into t values (?, ?)', [1, VALUE]);
-    expect(logBytes(id)).toBeLessThan(ENOUGH_BYTES);
+    expect(logBytes(id)).toBeLessThan(log.enoughBytes);
   }, PATIENCE);
 }
 
@@ -111,6 +114,7 @@ async function expectEqualDatabases(ids: readonly string[]): Promise<void> {
 }
 
 test('the log stays short; a node that was away, and one that lost its database, get a copy of another database', async () => {
+  log = SHORT_LOG;
   const ids = ['n1', 'n2', 'n3'];
   await Promise.all(ids.map((id) => start(ids, id)));
   await connect(ids);
@@ -128,6 +132,7 @@ test('the log stays short; a node that was away, and one that lost its database,
 });
 
 test('a node that is alone does not throw away a database that it could not make again', async () => {
+  log = DEFAULT_LOG;
   const ids = ['n1'];
   await start(ids, 'n1');
   await connect(ids);

@@ -2,13 +2,14 @@
 
 import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
+import { isNightly } from '../../../runtime/testing/nightly.ts';
 import type { Operation } from '../operation.ts';
 import { checkTransactions } from './check-transactions.ts';
 import type { ConsistencyModel } from './consistency.ts';
 import { CONSISTENCY_MODELS } from './consistency.ts';
 import { ListTransactions } from './lists.ts';
 
-const SEEDS = Number(process.env['CHECK_SEEDS'] ?? 1_000);
+const SEEDS = Number(process.env['CHECK_SEEDS'] ?? (isNightly ? 1_000 : 400));
 const KEYS = ['x', 'y'];
 
 interface Transaction {

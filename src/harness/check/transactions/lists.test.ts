@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
+import { isNightly } from '../../../runtime/testing/nightly.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import { checkTransactions, type TransactionOptions } from './check-transactions.ts';
@@ -12,7 +13,7 @@ import type { Isolation } from '../testing/simulated-transactions.ts';
 import { simulateTransactions } from '../testing/simulated-transactions.ts';
 import { transcript } from '../testing/transcript.ts';
 
-const SEEDS = Number(process.env['CHECK_SEEDS'] ?? 1_000);
+const SEEDS = Number(process.env['CHECK_SEEDS'] ?? (isNightly ? 1_000 : 400));
 
 type Step = readonly [f: 'append' | 'r', key: string, value: unknown];
 
