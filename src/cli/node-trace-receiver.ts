@@ -1,6 +1,7 @@
 // The deprecated `node --trace-receiver`: a line `{"want": [TRACE_ID, ...], "answer": true}` on
 // standard input sends the spans of those traces to an OTLP receiver.
 
+import { jsonObjectIn } from '../runtime/attempt.ts';
 import type { ResourceAttributes } from '../telemetry/readable-span.ts';
 import { type ExportCounts, SpanExport } from '../telemetry/span-export.ts';
 import { createExporter } from '../telemetry/trace-destination.ts';
@@ -43,10 +44,6 @@ export async function openTraceReceiver(
 /** The traces that a line asks for, and whether it wants an answer. Undefined for other lines. */
 export function wantedTraces(line: string): { readonly want: readonly string[]; readonly answer: boolean } | undefined {
   if (!line.startsWith('{"want":')) return undefined;
-  try {
-    const { want, answer } = JSON.parse(line) as { want: unknown; answer?: unknown };
-    return Array.isArray(want) ? { want: want.filter((id) => typeof id === 'string'), answer: answer === true } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { want, answer } = jsonObjectIn(line) ?? {};
+  return Array.isArray(want) ? { want: want.filter((id) => typeof id === 'string'), answer: answer === true } : undefined;
 }

@@ -1,5 +1,7 @@
 // Messages of Maelstrom nodes, as described in doc/protocol.md of github.com/jepsen-io/maelstrom.
 
+import { jsonObjectIn } from '../runtime/attempt.ts';
+
 export interface Body {
   readonly type: string;
   /** Chosen by the sender. A message with this id expects an answer. */
@@ -46,11 +48,7 @@ export function errorOf(code: unknown): { readonly name: string; readonly isDefi
 
 /** Undefined if the line is not a message. */
 export function packetOf(line: string): Packet | undefined {
-  try {
-    const { src, dest, body } = JSON.parse(line) as Partial<Packet>;
-    const isPacket = typeof src === 'string' && typeof dest === 'string' && typeof body?.type === 'string';
-    return isPacket ? { src, dest, body } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { src, dest, body } = (jsonObjectIn(line) ?? {}) as Partial<Packet>;
+  const isPacket = typeof src === 'string' && typeof dest === 'string' && typeof body?.type === 'string';
+  return isPacket ? { src, dest, body } : undefined;
 }

@@ -1,5 +1,6 @@
 // Tests nodes that speak Maelstrom's protocol, with a workload, a faulty network and a history.
 
+import { aborted } from 'node:util';
 import { ExpectedError } from '../runtime/exit-code.ts';
 import { type Cancel, type Clock, every, sleep } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
@@ -65,7 +66,8 @@ export async function testNodes(options: TestOptions): Promise<TestOutcome> {
   const tested = new Map<string, TestedNode>();
   const router = new Router({ clock, network, nodes, deliver: (node, packet) => tested.get(node)?.receive(packet) });
   for (const node of nodes) tested.set(node, await options.start(node, (packet) => router.route(node, packet)));
-  await Promise.race([Promise.all(nodes.map((node) => begin(router, node, nodes))), abortion(signal)]);
+  await Promise.race([Promise.all(nodes.map((node) => begin(router, node, nodes))), aborted(signal, signal)]);
+  signal.throwIfAborted();
 
   const history = await HistoryWriter.open(options.history, { model: 'register-map', seed: random.seed }, { clock });
   try {
@@ -108,12 +110,5 @@ function breakNow(
     const { name, cuts } = drawPartition(draws, nodes);
     for (const [from, to] of cuts) network.cut(from, to, partitionEveryMs / 2);
     onPartition(name);
-  });
-}
-
-function abortion(signal: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => {
-    if (signal.aborted) reject(signal.reason);
-    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
 }

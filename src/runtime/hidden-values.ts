@@ -2,6 +2,7 @@
 // known to be harmless, because no list of secret names is complete.
 
 import { existsSync } from 'node:fs';
+import { attempt } from './attempt.ts';
 import { HIDDEN } from './secrets.ts';
 
 /** Receives the hidden values that are distinct enough to be looked for in other texts. */
@@ -139,17 +140,9 @@ export function secretsOfRequest(url: string, headers: Readonly<Record<string, u
 }
 
 function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '));
-  } catch {
-    return text;
-  }
+  return attempt(() => decodeURIComponent(text.replaceAll('+', ' '))) ?? text;
 }
 
 function parsed(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
+  return attempt((): unknown => JSON.parse(body));
 }

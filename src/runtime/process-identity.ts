@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
+import { attempt } from './attempt.ts';
 
 /** Whether `pid` is still the process that started at `startTime`. 0 stands for unknown. */
 export function isRunning(pid: number, startTime: number): boolean {
@@ -30,9 +31,5 @@ export function startTimeOf(pid: number): number | undefined {
  * its host, but process ids of its own: then every process of the other side would seem to be gone.
  */
 export function processNamespace(): string {
-  try {
-    return String(statSync('/proc/self/ns/pid').ino);
-  } catch {
-    return '';
-  }
+  return String(attempt(() => statSync('/proc/self/ns/pid').ino) ?? '');
 }

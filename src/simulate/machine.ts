@@ -107,10 +107,6 @@ export class SimulatedMachine {
     this.applyMs = weather.applyMs;
   }
 
-  get isUp(): boolean {
-    return this.#process !== undefined;
-  }
-
   /** Undefined while the node starts or is down. */
   get status(): OwnStatus | undefined {
     return this.#process?.replica?.host.status;

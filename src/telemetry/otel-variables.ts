@@ -2,6 +2,8 @@
 // is unset, case does not matter in booleans and choices, and an invalid value is reported and then
 // ignored.
 
+import { attempt } from '../runtime/attempt.ts';
+
 /** Receives a sentence about a variable that is ignored. */
 export type Warn = (message: string) => void;
 
@@ -84,11 +86,7 @@ function checkHeaders(variables: OtelVariables, name: string): undefined {
 
 /** Undefined if the encoding is malformed. */
 export function percentDecoded(text: string): string | undefined {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => decodeURIComponent(text));
 }
 
 const SAMPLERS = ['always_on', 'always_off', 'traceidratio'].flatMap((name) => [name, `parentbased_${name}`]);

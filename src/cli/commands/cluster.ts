@@ -1,9 +1,11 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
+import { writeWhole } from '../../harness/result/whole-file.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { formatBytes } from '../../harness/report/numbers.ts';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { aborted } from 'node:util';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { launchProcesses } from '../../harness/systems/reference/as-processes.ts';
@@ -164,10 +166,7 @@ async function serve(
       void bringBack(event.node, options).then(() => restarting.delete(event.node));
     }
   });
-  await new Promise<void>((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
+  await aborted(signal, signal);
   unsubscribe();
 }
 
@@ -196,8 +195,7 @@ async function refuseOtherSize(data: string, nodes: number): Promise<boolean> {
   const before = await readFile(path, 'utf8').catch(() => undefined);
   if (before === undefined) {
     // A full disk must not leave an empty file, which no later start could read.
-    await writeFile(`${path}.tmp`, JSON.stringify({ nodes }));
-    await rename(`${path}.tmp`, path);
+    await writeWhole(path, (file) => file.writeFile(JSON.stringify({ nodes })));
     return true;
   }
   const size = (JSON.parse(before) as { nodes: number }).nodes;

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { decodeSavedText, encodingOf } from '../../runtime/saved-text.ts';
 import { withHeaders } from '../../harness/workloads/http/options.ts';
@@ -104,10 +105,5 @@ function contentTypeOf(body: Buffer): string {
 }
 
 function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt((): unknown => JSON.parse(text)) !== undefined;
 }

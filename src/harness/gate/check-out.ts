@@ -1,9 +1,9 @@
 // Checks out a commit or the working tree, submodules included, into a folder of its own.
 
+import { existsSync } from 'node:fs';
 import { copyFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isAbandoned } from '../../runtime/temporary-folder.ts';
-import { exists } from './manifests.ts';
 import { runProgram, TreeError } from './run-program.ts';
 
 export interface CheckOut {
@@ -35,7 +35,7 @@ export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): P
   for (const submodule of await submodulesOf(content, tree, signal)) {
     const own = join(repository, submodule.path);
     // The project does not need a submodule that the checkout has not initialised.
-    if (!(await exists(join(own, '.git')))) continue;
+    if (!existsSync(join(own, '.git'))) continue;
     await fetchMissing(own, submodule.commit, signal);
     const place = { repository: own, tree: join(tree, submodule.path), commit: submodule.commit };
     if (await checkOut({ ...what, ...place }, cleanup)) isChanged = true;
@@ -56,7 +56,7 @@ async function removeTree(repository: string, tree: string): Promise<void> {
 async function removeAbandoned(repository: string, signal: AbortSignal): Promise<void> {
   const listed = await ask(['worktree', 'list', '--porcelain'], { cwd: repository, signal });
   for (const [, tree = ''] of listed.matchAll(/^worktree (.*)$/gm))
-    if (tree.split(/[\\/]/).some(isAbandoned) && !(await exists(tree)))
+    if (tree.split(/[\\/]/).some(isAbandoned) && !existsSync(tree))
       await runProgram('git', ['worktree', 'remove', '--force', tree], { cwd: repository, signal });
 }
 
@@ -76,7 +76,7 @@ async function snapshot({ repository, tree, signal }: CheckOut): Promise<string>
 }
 
 async function submodulesOf(content: string, tree: string, signal: AbortSignal) {
-  if (!(await exists(join(tree, '.gitmodules')))) return [];
+  if (!existsSync(join(tree, '.gitmodules'))) return [];
   const listed = await ask(['ls-tree', '-r', '-z', '--full-tree', content], { cwd: tree, signal });
   return [...listed.matchAll(/(?:^|\0)160000 commit (\w+)\t([^\0]+)/g)].map(([, commit = '', path = '']) => ({ commit, path }));
 }

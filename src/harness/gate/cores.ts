@@ -3,17 +3,14 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { attempt } from '../../runtime/attempt.ts';
 
 const run = promisify(execFile);
 
 /** Cores that this process may use and can pin others to; empty without Linux or taskset. */
 export function pinnableCores(): number[] {
-  let status: string;
-  try {
-    status = readFileSync('/proc/self/status', 'utf8');
-  } catch {
-    return [];
-  }
+  const status = attempt(() => readFileSync('/proc/self/status', 'utf8'));
+  if (status === undefined) return [];
   const cores = coresOf(/^Cpus_allowed_list:\s*(\S+)/m.exec(status)?.[1] ?? '');
   const [first] = cores;
   if (first === undefined || spawnSync('taskset', ['-c', String(first), 'true']).status !== 0) return [];
@@ -64,9 +61,5 @@ function childrenOf(pid: number): number[] {
 
 /** Empty for a process or thread that has ended. */
 function orNone(read: () => string[]): string[] {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
+  return attempt(read) ?? [];
 }

@@ -1,11 +1,12 @@
 // Gives a tree the dependencies of its own commit. Copies those of the checkout if they are proven
 // to be the same; otherwise the project's package manager installs them.
 
+import { existsSync } from 'node:fs';
 import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
 import { delimiter, dirname, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { copyFolder, isWithin } from './copy-folder.ts';
-import { exists, type Manifest, manifestOf, manifestsBelow, textOf } from './manifests.ts';
+import { type Manifest, manifestOf, manifestsBelow, textOf } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
 import { runProgram, TreeError } from './run-program.ts';
 
@@ -75,7 +76,7 @@ export async function provideDependencies(options: DependencyOptions): Promise<v
   if (manager === NPM && !isLocked) await copy(false);
   onStep(`installing the dependencies of ${folder} with ${manager.name}`);
   await install(manager, folder, installed, signal);
-  if (await exists(join(folder, '.pnp.cjs')))
+  if (existsSync(join(folder, '.pnp.cjs')))
     throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: set nodeLinker to node-modules in .yarnrc.yml`);
   await linkOutside(declared, options, place);
 }
@@ -95,7 +96,7 @@ async function packageRoot(tree: string, project: string): Promise<string | unde
   }
   const lockFiles = MANAGERS.flatMap((manager) => manager.lockFiles);
   for (const files of [lockFiles, ['package.json']])
-    for (const place of places) for (const file of files) if (await exists(join(tree, place, file))) return place;
+    for (const place of places) for (const file of files) if (existsSync(join(tree, place, file))) return place;
   return undefined;
 }
 
@@ -127,7 +128,7 @@ async function managerOf(folder: string): Promise<{ readonly manager: Manager; r
   const { packageManager } = await manifestOf(folder);
   const named = MANAGERS.find(({ name }) => String(packageManager).startsWith(`${name}@`));
   for (const manager of [...(named ? [named] : []), ...MANAGERS])
-    for (const file of manager.lockFiles) if (await exists(join(folder, file))) return { manager, isLocked: true };
+    for (const file of manager.lockFiles) if (existsSync(join(folder, file))) return { manager, isLocked: true };
   return { manager: named ?? NPM, isLocked: false };
 }
 
@@ -140,7 +141,7 @@ async function copyInstalled(what: {
 }): Promise<void> {
   for (const place of what.manifests) {
     const from = join(what.installed, place, 'node_modules');
-    if (!(await exists(from))) continue;
+    if (!existsSync(from)) continue;
     const to = join(what.folder, place, 'node_modules');
     await copyFolder({ from, to, root: what.installed, toRoot: what.folder, shareFiles: what.shareFiles }, what.signal);
   }
@@ -178,7 +179,7 @@ async function linkOutside(declared: readonly Declared[], { tree, checkout }: De
     for (const [name, version] of DEPENDENCIES.flatMap((field) => Object.entries(manifest[field] ?? {}))) {
       const [, path] = /^(?:file|link|portal):(.*)$/.exec(String(version)) ?? [];
       const target = path === undefined ? tree : resolve(tree, root, place, path);
-      if (isWithin(tree, target) || (await exists(target))) continue;
+      if (isWithin(tree, target) || existsSync(target)) continue;
       const link = join(tree, root, place, 'node_modules', name);
       await rm(link, { recursive: true, force: true });
       await mkdir(dirname(link), { recursive: true });

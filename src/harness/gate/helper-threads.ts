@@ -3,6 +3,7 @@
 // a processor. That wait belongs to the benchmark, unlike the wait for a neighbour.
 
 import { readFileSync } from 'node:fs';
+import { attempt } from '../../runtime/attempt.ts';
 import { processTree, threadsOf } from './cores.ts';
 
 /**
@@ -18,9 +19,5 @@ export function watchHelperThreads(): () => number {
 
 /** Empty if the thread has ended. */
 function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync(path, 'latin1')) ?? '';
 }

@@ -1,7 +1,7 @@
 // Reads package.json files, and other small files that may be missing.
 
-import { access } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
 import { runProgram } from './run-program.ts';
 
@@ -20,18 +20,7 @@ export async function manifestsBelow(folder: string, signal: AbortSignal): Promi
 }
 
 export function parsed(text: string | undefined): Manifest | undefined {
-  try {
-    return text === undefined ? undefined : (JSON.parse(text) as Manifest);
-  } catch {
-    return undefined;
-  }
-}
-
-export function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
+  return jsonObjectIn(text ?? '');
 }
 
 export async function textOf(path: string): Promise<string | undefined> {

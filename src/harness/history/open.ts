@@ -1,5 +1,6 @@
 // Opens a history in any known format. Detects the format and the model from the content.
 
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import type { Beginning } from './beginning.ts';
 import { beginningOf } from './beginning.ts';
 import { Clients } from './clients.ts';
@@ -97,11 +98,7 @@ type Read = (source: HistorySource, last: boolean, skipped: SkippedLines) => Asy
 const JSON_OBJECT = /^\[?\s*\{\s*"[^"]*"\s*:\s*(["\d[{-]|true|false|null)/;
 
 function isJson(text: string): boolean {
-  try {
-    return text.startsWith('{') && typeof JSON.parse(text) === 'object';
-  } catch {
-    return false;
-  }
+  return text.startsWith('{') && jsonObjectIn(text) !== undefined;
 }
 
 function formatOf(

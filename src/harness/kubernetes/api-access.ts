@@ -1,6 +1,7 @@
 // Access to a Kubernetes cluster, with errors that say what to do.
 
 import { type ApiException, KubeConfig } from '@kubernetes/client-node';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
@@ -78,10 +79,6 @@ function reasonOf(error: unknown, { config, context, namespace }: ApiAccess): st
 
 /** The body of an error is a Status, as text or parsed. */
 function messageIn(body: unknown): string | undefined {
-  try {
-    const { message } = (typeof body === 'string' ? JSON.parse(body) : body) as { readonly message?: unknown };
-    return typeof message === 'string' ? message : undefined;
-  } catch {
-    return undefined;
-  }
+  const status = (typeof body === 'string' ? jsonObjectIn(body) : body) as { readonly message?: unknown } | null | undefined;
+  return typeof status?.message === 'string' ? status.message : undefined;
 }

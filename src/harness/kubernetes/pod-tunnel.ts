@@ -1,8 +1,8 @@
 // A port on this machine that leads into a pod through the API server. The pod needs no address.
 
 import { createServer, type Socket } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { PortForward } from '@kubernetes/client-node';
+import { listen } from '../../runtime/listen.ts';
 import type { ApiAccess } from './api-access.ts';
 
 export interface PodTunnel extends Disposable {
@@ -29,9 +29,8 @@ export async function openTunnel({ config, namespace }: ApiAccess, pod: string, 
       () => socket.destroy(),
     );
   });
-  await new Promise<void>((listening, failed) => server.once('error', failed).listen(0, '127.0.0.1', listening));
   return {
-    endpoint: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    endpoint: `127.0.0.1:${await listen(server)}`,
     [Symbol.dispose]() {
       server.close();
       for (const socket of sockets) socket.destroy();

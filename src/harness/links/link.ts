@@ -1,4 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
+import { listen } from '../../runtime/listen.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { type Address, Connection, resetSocket, type Way } from './connection.ts';
 
@@ -33,14 +34,7 @@ export class Link {
   /** Resolves with the port. Rejects with the operating system's error. */
   listen(): Promise<number> {
     const { host, port } = this.#options.listen;
-    return new Promise((resolve, reject) => {
-      // The listener stays attached: a failed accept affects one connection, not the link.
-      this.#server.on('error', reject);
-      this.#server.listen({ host, port }, () => {
-        const address = this.#server.address();
-        resolve(typeof address === 'object' && address !== null ? address.port : port);
-      });
-    });
+    return listen(this.#server, port, host);
   }
 
   close(): Promise<void> {

@@ -1,4 +1,5 @@
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
+import { listen } from '../../runtime/listen.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { DirectionState, newCounters } from './direction-state.ts';
@@ -35,7 +36,7 @@ export async function probe({ state, messages, timeoutMs, clock }: ProbeOptions)
       onArrival();
     });
   });
-  const port = await listenOnLoopback(receiver);
+  const port = await listen(receiver, 0, LOOPBACK);
   cleanup.defer(() => {
     receiver.close();
     for (const socket of received) socket.destroy();
@@ -76,14 +77,4 @@ export async function probe({ state, messages, timeoutMs, clock }: ProbeOptions)
   await Promise.race([sendAll(), broken, sleep(clock, timeoutMs, over.signal).catch(() => {})]);
   over.abort();
   return samplesMs;
-}
-
-function listenOnLoopback(server: Server): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(0, LOOPBACK, () => {
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : 0);
-    });
-  });
 }

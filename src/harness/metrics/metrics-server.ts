@@ -1,7 +1,7 @@
 // Serves the harness's own /metrics, for a Prometheus that watches a run.
 
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { closeNow, listen } from '../../runtime/listen.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
@@ -40,25 +40,12 @@ export async function serveMetrics({ host, port }: ListenAddress): Promise<Metri
       (error: unknown) => response.writeHead(500).end(`${errorMessage(error)}\n`),
     );
   });
-  const at = (actual: number) => `${host.includes(':') ? `[${host}]` : host}:${actual}`;
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) =>
-      reject(new MetricsServerError(`cannot serve metrics on ${at(port)}: ${error.message}`, { cause: error })),
-    );
-    server.listen(port, host, resolve);
+  const at = (number: number) => `${host.includes(':') ? `[${host}]` : host}:${number}`;
+  const actual = await listen(server, port, host).catch((error: Error) => {
+    throw new MetricsServerError(`cannot serve metrics on ${at(port)}: ${error.message}`, { cause: error });
   });
-  return {
-    url: `http://${at((server.address() as AddressInfo).port)}/metrics`,
-    get source() {
-      return state.source;
-    },
-    set source(source) {
-      state.source = source;
-    },
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
-  };
+  return Object.assign(state, {
+    url: `http://${at(actual)}/metrics`,
+    close: () => closeNow(server),
+  });
 }

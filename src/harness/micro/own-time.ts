@@ -3,6 +3,7 @@
 // Waiting for a disk or a timer counts, because it belongs to the work.
 
 import { closeSync, openSync, readSync } from 'node:fs';
+import { attempt } from '../../runtime/attempt.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { ThreadUse } from '../result/schema.ts';
 
@@ -26,7 +27,7 @@ export class OwnTime {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#file = openAccount();
+    this.#file = attempt(() => openSync(ACCOUNT, 'r'));
     this.now();
   }
 
@@ -66,13 +67,5 @@ export class OwnTime {
 
   [Symbol.dispose](): void {
     if (this.#file !== undefined) closeSync(this.#file);
-  }
-}
-
-function openAccount(): number | undefined {
-  try {
-    return openSync(ACCOUNT, 'r');
-  } catch {
-    return undefined;
   }
 }

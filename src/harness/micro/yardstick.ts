@@ -6,6 +6,7 @@ import { closeSync, fdatasyncSync, fstatSync, openSync, rmSync, writeSync } from
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { once } from 'node:events';
+import { listen } from '../../runtime/listen.ts';
 import { medianOf } from '../../runtime/median.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import type { Speed, Yardstick } from '../result/schema.ts';
@@ -150,9 +151,7 @@ async function roundTrips(now: () => number): Promise<number> {
   const server = createServer((socket) => socket.pipe(socket));
   let socket: Socket | undefined;
   try {
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    socket = connect((server.address() as { port: number }).port, '127.0.0.1').setNoDelay(true);
+    socket = connect(await listen(server), '127.0.0.1').setNoDelay(true);
     await once(socket, 'connect');
     const startMs = now();
     for (let trip = 0; trip < ROUND_TRIPS; trip++) {

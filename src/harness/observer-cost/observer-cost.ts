@@ -3,7 +3,7 @@
 // processes of the same program differ in speed.
 
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { closeNow, listen } from '../../runtime/listen.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
@@ -104,16 +104,8 @@ async function openSink(): Promise<{ readonly url: string; close(): Promise<void
     request.resume();
     request.on('end', () => response.writeHead(200).end());
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', resolve);
-  });
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1/traces`,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
+    url: `http://127.0.0.1:${await listen(server)}/v1/traces`,
+    close: () => closeNow(server),
   };
 }

@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import * as os from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { attempt } from '../../runtime/attempt.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Environment } from './schema.ts';
@@ -99,9 +100,5 @@ function harnessVersion(): string {
 }
 
 function readTextFile(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return undefined;
-  }
+  return attempt(() => readFileSync(path, 'utf8'));
 }

@@ -2,6 +2,7 @@
 // results/schema.json, and of the check of every file that is written or read.
 
 import { z } from 'zod';
+import { attempt } from '../../runtime/attempt.ts';
 import { Distribution } from './distribution.ts';
 
 /** Raise it when a reader of the old shape would misread the new one. */
@@ -738,10 +739,5 @@ function isPlainJson(value: unknown): boolean {
 }
 
 function isDistribution(numbers: readonly number[]): boolean {
-  try {
-    Distribution.decode(numbers);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(() => Distribution.decode(numbers)) !== undefined;
 }

@@ -3,9 +3,9 @@
 // form.
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
+import { closeNow, listen } from '../../runtime/listen.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { OtlpError } from './otlp-error.ts';
 import { decodeJson } from './otlp-json.ts';
@@ -68,18 +68,10 @@ export async function startTraceReceiver({
   server.on('request', (request, response) => {
     void answer(request, reader, onSpans).then((reply) => send(response, reply));
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(0, host, resolve);
-  });
-  const { port } = server.address() as AddressInfo;
+  const port = await listen(server, 0, host);
   return {
     url: `http://${host}:${port}${PATH}`,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
+    close: () => closeNow(server),
   };
 }
 

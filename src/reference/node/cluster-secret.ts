@@ -2,7 +2,8 @@
 // user's secret, so that a cluster on one machine is protected too.
 
 import { randomBytes } from 'node:crypto';
-import { link, lstat, mkdir, readFile, unlink, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { link, lstat, mkdir, unlink, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ExpectedError } from '../../runtime/exit-code.ts';
@@ -65,17 +66,10 @@ export async function readOrMakeSecret(path: string): Promise<string> {
     });
     await unlink(draft);
   } catch (error) {
-    if (!(await isReadable(path)))
+    if (!existsSync(path))
       throw new SecretError(`cannot make the secret ${path}: ${errorMessage(error)}; give one with --secret-file`, {
         cause: error,
       });
   }
   return readSecret(path);
-}
-
-function isReadable(path: string): Promise<boolean> {
-  return readFile(path).then(
-    () => true,
-    () => false,
-  );
 }

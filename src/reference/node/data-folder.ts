@@ -4,6 +4,7 @@ import { mkdir, open, readdir, readFile, realpath, rename, rm, writeFile } from 
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -133,12 +134,8 @@ interface Identity {
 }
 
 function parseIdentity(text: string): Identity | undefined {
-  try {
-    const { format, clusterId, nodeId } = JSON.parse(text) as Record<string, unknown>;
-    return typeof clusterId === 'string' && typeof nodeId === 'string' ? { format, clusterId, nodeId } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { format, clusterId, nodeId } = jsonObjectIn(text) ?? {};
+  return typeof clusterId === 'string' && typeof nodeId === 'string' ? { format, clusterId, nodeId } : undefined;
 }
 
 async function writeIdentity(folder: string, identity: Identity): Promise<void> {

@@ -2,8 +2,8 @@
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { closeNow, listen } from '../../runtime/listen.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { mayCall, NO_TOKEN, type ServerTls } from '../../runtime/grpc-access.ts';
 import { RpcError, toRpcError } from '../rpc/errors.ts';
@@ -72,17 +72,12 @@ export async function startHttpServer(options: HttpServerOptions, backend: HttpB
   server.requestTimeout = 30_000;
   limitConnections(server);
   const at = address.lastIndexOf(':');
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) => reject(new ListenError(`cannot listen on ${address}: ${error.message}`, { cause: error })));
-    server.listen(Number(address.slice(at + 1)), address.slice(0, at), resolve);
+  const port = await listen(server, Number(address.slice(at + 1)), address.slice(0, at)).catch((error: Error) => {
+    throw new ListenError(`cannot listen on ${address}: ${error.message}`, { cause: error });
   });
   return {
-    port: (server.address() as AddressInfo).port,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
+    port,
+    close: () => closeNow(server),
   };
 }
 

@@ -1,5 +1,6 @@
 // Faults of a running node: in its clock, and in the disk under its log. They end with the process.
 
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { unreachable } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Injection, InjectionKind, InjectionReport, NodeMeasurement } from '../rpc/injection.ts';
@@ -128,12 +129,8 @@ export function obey(line: string, injections: Injections | undefined): Answer {
 }
 
 function parse(line: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(line);
-    if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
-  } catch {
-    // Reported below.
-  }
+  const value = jsonObjectIn(line);
+  if (value !== undefined) return value;
   throw new InjectionError(`a line of the control channel is a JSON object, not '${line.slice(0, 200)}'`);
 }
 

@@ -4,6 +4,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { jsonObjectIn } from '../../runtime/attempt.ts';
 import type { Recovery } from '../raft/protocol.ts';
 import type { Stage } from '../rpc/peer-wire.ts';
 import { DataFolderError, writeDurably } from './data-folder.ts';
@@ -76,18 +77,9 @@ function read(file: string): Promise<string | undefined> {
 
 function parseRecovery(file: string, text: string | undefined): Recovery | undefined {
   if (text === undefined) return undefined;
-  const { incarnation, over } = parse(text);
+  const { incarnation, over } = jsonObjectIn(text) ?? {};
   // Guessing could let a node vote that must not.
   if (!Number.isSafeInteger(incarnation) || typeof over !== 'boolean')
     throw new DataFolderError('damaged-identity', `${file} is not what windtunnel writes: ${text.slice(0, 100)}`);
   return { incarnation: incarnation as number, over };
-}
-
-function parse(text: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
-  } catch {
-    return {};
-  }
 }

@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import type { Server } from 'node:net';
+import { attempt } from '../../runtime/attempt.ts';
 
 const MOST_CONNECTIONS = 4_096;
 
@@ -30,10 +31,6 @@ export function limitConnections(server: Server, most = MOST_CONNECTIONS, openFi
 
 /** How many files this process may open. Undefined without /proc, or without a free descriptor. */
 function openFilesLimit(): number | undefined {
-  try {
-    const soft = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1];
-    return soft === undefined ? undefined : Number(soft);
-  } catch {
-    return undefined;
-  }
+  const soft = /^Max open files +(\d+)/m.exec(attempt(() => readFileSync('/proc/self/limits', 'latin1')) ?? '')?.[1];
+  return soft === undefined ? undefined : Number(soft);
 }

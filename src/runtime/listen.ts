@@ -1,0 +1,20 @@
+// Opens and closes the servers of node:net and node:http.
+
+import type { Server as HttpServer } from 'node:http';
+import type { AddressInfo, Server } from 'node:net';
+
+/** Resolves with the server's port. @param port 0 picks a free one */
+export function listen(server: Server, port = 0, host = '127.0.0.1'): Promise<number> {
+  return new Promise((resolve, reject) => {
+    // The listener stays attached: a failed accept affects one connection, not the server.
+    server.on('error', reject).listen(port, host, () => resolve((server.address() as AddressInfo).port));
+  });
+}
+
+/** Closes a server without waiting for its requests. */
+export function closeNow(server: Pick<HttpServer, 'close' | 'closeAllConnections'>): Promise<void> {
+  return new Promise((resolve) => {
+    server.close(() => resolve());
+    server.closeAllConnections();
+  });
+}
