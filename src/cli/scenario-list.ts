@@ -1,4 +1,4 @@
-// The list of scenarios for `run --list`: duration, nodes, needs and purpose.
+// The list of scenarios for `run --list`: duration, members, needs and purpose.
 
 import { formatDuration } from '../runtime/duration.ts';
 import { listScenarios, loadScenarios } from '../harness/scenario/discover.ts';
@@ -42,13 +42,13 @@ async function entryOf(name: string, folder: string): Promise<Entry> {
   }
 }
 
-/** Name, duration, nodes, needs. `words`: what the scenario teaches, or what is wrong with it. */
+/** Name, duration, members, needs. `words`: what the scenario teaches, or what is wrong with it. */
 function factsOf(entry: Entry): { readonly columns: readonly [string, string, string, string]; readonly words: string } {
   if ('problems' in entry) return { columns: [entry.name, '', '', ''], words: `broken: ${entry.problems.join('; ')}` };
   const { name, totalDurationMs, system, description } = entry.scenario;
-  const members = systemFacts(system).members.length;
-  const nodes = members === 0 ? '' : String(members);
-  return { columns: [name, formatDuration(totalDurationMs), nodes, needsOf(entry.scenario).join(', ')], words: description };
+  const count = systemFacts(system).members.length;
+  const members = count === 0 ? '' : String(count);
+  return { columns: [name, formatDuration(totalDurationMs), members, needsOf(entry.scenario).join(', ')], words: description };
 }
 
 /** Requirements beyond this program. */
@@ -64,8 +64,10 @@ function needsOf({ faults, nemesis, system, loads }: ValidScenario): string[] {
 
 function paragraph(entry: Entry, style: Style, width: number): string[] {
   const { columns, words } = factsOf(entry);
-  const [name, lasts, nodes, needs] = columns;
-  const facts = [lasts, nodes && `${nodes} ${nodes === '1' ? 'node' : 'nodes'}`, needs && `needs ${needs}`].filter(Boolean);
+  const [name, lasts, members, needs] = columns;
+  const facts = [lasts, members && `${members} ${members === '1' ? 'member' : 'members'}`, needs && `needs ${needs}`].filter(
+    Boolean,
+  );
   const paint = 'problems' in entry ? style.bad : (text: string) => text;
   return [
     ...hang(facts.length === 0 ? '' : `${name}  `, facts.length === 0 ? name : facts.join(' · '), width).map((line, at) =>
@@ -76,7 +78,7 @@ function paragraph(entry: Entry, style: Style, width: number): string[] {
 }
 
 function wideTable(entries: readonly Entry[], style: Style, width: number): string[] {
-  const heads = ['name', 'lasts', 'nodes', 'needs', 'what it teaches'];
+  const heads = ['name', 'lasts', 'members', 'needs', 'what it teaches'];
   const facts = entries.map((entry) => ({ ...factsOf(entry), isBroken: 'problems' in entry }));
   const taken = [0, 1, 2, 3].map((column) =>
     Math.max(heads[column]?.length ?? 0, ...facts.map(({ columns }) => columns[column]?.length ?? 0)),
