@@ -1,7 +1,7 @@
 // Checks that all nodes of a cluster have applied and stored the same data.
 
 import { expect, vi } from 'vitest';
-import { checkRaftInvariants } from '../../harness/check/raft-invariants.ts';
+import { checkRaftInvariants } from '../../harness/systems/reference/raft-invariants.ts';
 import type { Cluster } from '../../harness/systems/running-system.ts';
 
 const PATIENCE = { timeout: 120_000, interval: 50 };

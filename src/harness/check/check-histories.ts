@@ -14,8 +14,8 @@ import type { CheckerResult } from './checkers/checker.ts';
 import { checkFile, countsOf, LEAST_SUCCESSES, summaryOf } from './check-file.ts';
 import { HistoryStructureError } from './operation.ts';
 import { type Limits, readOperations, runOwnCheck } from './own-checks.ts';
-import type { NodeEvent } from './raft-invariants.ts';
-import { checkRaftInvariants } from './raft-invariants.ts';
+import type { NodeEvent } from '../systems/reference/raft-invariants.ts';
+import { checkRaftInvariants } from '../systems/reference/raft-invariants.ts';
 
 /** Maximum operations in one explanation, to keep it readable. */
 const MOST_EXPLAINED = 500;

@@ -26,7 +26,7 @@ import { ClusterWatch } from '../systems/watch.ts';
 import { launch } from '../systems/launch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { Launched } from '../systems/system-kind.ts';
-import { nodeSpansOf } from './node-spans.ts';
+import { nodeSpansOf } from '../systems/reference/node-spans.ts';
 
 export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */

@@ -12,7 +12,7 @@ import {
   withSource,
 } from './model.ts';
 import { BUILT_LABEL } from '../docker/docker-engine.ts';
-import type { MountCopies } from './mount-copies.ts';
+import type { MountCopies } from '../docker/mount-copies.ts';
 
 export interface Isolation {
   /** Unique among all runs. */

@@ -19,7 +19,7 @@ import { ExternalSystem, type ExternalSystemOptions } from '../external/system.t
 import { isFree } from '../members/free-ports.ts';
 import { Guard } from '../members/guard.ts';
 import { startedOrStopped } from '../members/launched-system.ts';
-import { MountCopies } from './mount-copies.ts';
+import { MountCopies } from '../docker/mount-copies.ts';
 import { Readiness } from '../services/readiness.ts';
 
 export interface ComposeFileOptions extends Omit<ExternalSystemOptions, 'system'> {

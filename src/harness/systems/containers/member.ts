@@ -7,7 +7,7 @@ import { LaunchError } from '../running-system.ts';
 import { partsOf } from '../compose/model.ts';
 import { ContainerBody, READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
 import { valueFor } from '../services/member-values.ts';
-import type { MountCopies } from '../compose/mount-copies.ts';
+import type { MountCopies } from '../docker/mount-copies.ts';
 import type { ServerBody } from '../members/server-body.ts';
 import { ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
 

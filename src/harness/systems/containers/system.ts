@@ -14,7 +14,7 @@ import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { controlGroupOf, dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { ContainerNetwork } from '../docker/docker-network.ts';
 import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from '../members/launched-system.ts';
-import { MountCopies } from '../compose/mount-copies.ts';
+import { MountCopies } from '../docker/mount-copies.ts';
 import { MAIN_PORT, type Place, ServiceSystem, type ServiceSystemOptions } from '../services/service-system.ts';
 import { tracingEnvironment, type TraceReceiverAddresses } from '../members/tracing-environment.ts';
 

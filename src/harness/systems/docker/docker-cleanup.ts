@@ -3,7 +3,7 @@
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { type Leftover, madeFor } from './docker-engine.ts';
-import type { MountCopies } from '../compose/mount-copies.ts';
+import type { MountCopies } from './mount-copies.ts';
 
 /**
  * Never rejects: problems go to standard error.

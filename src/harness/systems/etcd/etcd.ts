@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { options, text } from '../../options/options.ts';
 import { lacksOfLocalProcesses, launchedNodes, NO_PACKET_DELAY, type SystemKind } from '../system-kind.ts';
-import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-nodes.ts';
+import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-members.ts';
 
 export interface EtcdOptions {
   /** Number of members, 1 to 9. Default 3. */

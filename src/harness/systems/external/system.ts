@@ -6,9 +6,9 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Clock } from '../../../runtime/clock.ts';
 import { withPackage } from '../../../runtime/optional-package.ts';
 import type { ValidExternal } from './options.ts';
-import { AttachedCluster } from './attached-system.ts';
+import { AttachedCluster } from '../found/attached-system.ts';
 import type { Cluster } from '../running-system.ts';
-import { FoundMember } from './found-member.ts';
+import { FoundMember } from '../found/found-member.ts';
 import { startedOrStopped } from '../members/launched-system.ts';
 
 export interface ExternalSystemOptions {

@@ -10,7 +10,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { type ApiAccess, answered } from '../../kubernetes/api-access.ts';
 import { endOfPod } from '../../kubernetes/pod-end.ts';
 import { isReady, obstacleTo } from '../../kubernetes/pod-state.ts';
-import type { AttachedServer } from '../external/attached-system.ts';
+import type { AttachedServer } from '../found/attached-system.ts';
 import { LaunchError } from '../running-system.ts';
 import { type BodyEnd, endOfExitCode, type ServerBody } from '../members/server-body.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';

@@ -7,7 +7,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { ContainerControl } from '../../faults/system-control.ts';
 import { type ApiAccess, answered, apiAccess } from '../../kubernetes/api-access.ts';
 import { type Chaos, ChaosMesh, type Disturbance } from '../../kubernetes/chaos-mesh.ts';
-import { AttachedCluster } from '../external/attached-system.ts';
+import { AttachedCluster } from '../found/attached-system.ts';
 import { type Cluster, LaunchError } from '../running-system.ts';
 import { podMembers, type ValidKubernetes } from './options.ts';
 import { startedOrStopped } from '../members/launched-system.ts';

@@ -14,7 +14,7 @@ import { LastLines, readLines } from '../members/output-lines.ts';
 import { MARK } from '../members/process-family.ts';
 import { type BodyEnd, ChildBody, endingOf, type ServerBody } from '../members/server-body.ts';
 import { indented, ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
-import { adviceFor } from '../members/start-advice.ts';
+import { adviceFor } from './start-advice.ts';
 import { type SystemUser, userFor } from '../members/system-user.ts';
 import { inheritedEnvironment } from '../members/tracing-environment.ts';
 

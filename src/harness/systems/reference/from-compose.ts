@@ -3,7 +3,7 @@
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { AttachedCluster } from '../external/attached-system.ts';
+import { AttachedCluster } from '../found/attached-system.ts';
 import { type Cluster, LaunchError } from '../running-system.ts';
 import { ComposeNode } from './compose-node.ts';
 import { dockerEngine } from '../docker/docker-engine.ts';

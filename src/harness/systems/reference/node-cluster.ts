@@ -10,7 +10,7 @@ import {
   type NodePlace,
   type Routes,
   routesThrough,
-} from '../members/link-plans.ts';
+} from './link-plans.ts';
 import { LocalCluster, type LocalClusterOptions } from '../members/launched-system.ts';
 import { type NodeHome, NodeProcess } from './node-process.ts';
 import { join } from 'node:path';

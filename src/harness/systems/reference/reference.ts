@@ -11,7 +11,7 @@ import {
   type SystemKind,
 } from '../system-kind.ts';
 import { nodeEnvironment } from '../members/tracing-environment.ts';
-import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-nodes.ts';
+import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-members.ts';
 
 export interface ReferenceOptions {
   /** Number of nodes, 1 to 9. Default 3. */

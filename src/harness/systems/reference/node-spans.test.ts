@@ -1,10 +1,10 @@
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
-import { startFakeNode } from '../../reference/rpc/testing/fake-node.ts';
-import { encodeOtlp } from '../../telemetry/otlp-encoder.ts';
-import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
-import type { Span } from '../../telemetry/span.ts';
-import { spanOf } from '../../telemetry/testing/spans.ts';
+import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
+import { encodeOtlp } from '../../../telemetry/otlp-encoder.ts';
+import { outgoingSpan, resourceOf } from '../../../telemetry/readable-span.ts';
+import type { Span } from '../../../telemetry/span.ts';
+import { spanOf } from '../../../telemetry/testing/spans.ts';
 import { NodeSpans } from './node-spans.ts';
 
 const RESOURCE = { 'service.name': 'windtunnel-node', 'service.instance.id': 'n1' };

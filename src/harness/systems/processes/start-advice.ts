@@ -1,5 +1,5 @@
-import type { ServiceDefinition } from '../processes/options.ts';
-import type { BodyEnd } from './server-body.ts';
+import type { ServiceDefinition } from './options.ts';
+import type { BodyEnd } from '../members/server-body.ts';
 
 export interface FailedStart {
   /** Undefined if the program runs but is not ready. */

@@ -5,7 +5,7 @@ import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { ExternalMember, MemberControl } from './options.ts';
+import type { ExternalMember, MemberControl } from '../external/options.ts';
 import { LaunchError } from '../running-system.ts';
 import { FoundProcess, isNewerThan, pidIn, startForGood } from './found-process.ts';
 import { Readiness } from '../services/readiness.ts';

@@ -1,15 +1,15 @@
 // One of our nodes as a source of spans, whoever started it.
 
 import { Client, type ServiceError, status } from '@grpc/grpc-js';
-import { type ClientAccess, metadataOf, secureChannel } from '../../runtime/grpc-access.ts';
-import { queryService, type WireSpans } from '../../reference/rpc/contract.ts';
-import { readAccess } from '../../reference/rpc/access-files.ts';
-import type { Cluster } from '../systems/running-system.ts';
-import type { SystemAddresses, SystemFacts } from '../systems/system-kind.ts';
-import { decodeProtobuf } from '../traces/otlp-protobuf.ts';
-import { spansOf } from '../traces/otlp-spans.ts';
-import type { ReceivedSpan } from '../traces/received-span.ts';
-import type { SpanSource } from '../traces/span-sources.ts';
+import { type ClientAccess, metadataOf, secureChannel } from '../../../runtime/grpc-access.ts';
+import { queryService, type WireSpans } from '../../../reference/rpc/contract.ts';
+import { readAccess } from '../../../reference/rpc/access-files.ts';
+import type { Cluster } from '../running-system.ts';
+import type { SystemAddresses, SystemFacts } from '../system-kind.ts';
+import { decodeProtobuf } from '../../traces/otlp-protobuf.ts';
+import { spansOf } from '../../traces/otlp-spans.ts';
+import type { ReceivedSpan } from '../../traces/received-span.ts';
+import type { SpanSource } from '../../traces/span-sources.ts';
 
 /** Without keepalive, because a paused node answers when it continues. */
 const CHANNEL_OPTIONS = {

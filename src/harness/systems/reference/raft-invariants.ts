@@ -1,7 +1,7 @@
 // Checks reports from a cluster's nodes against Raft's guarantees (Ongaro, Ousterhout: In search of
 // an understandable consensus algorithm, ATC 2014, figure 3).
 
-import type { CheckerVerdict } from './verdict.ts';
+import type { CheckerVerdict } from '../../check/verdict.ts';
 
 /**
  * A report from a node. Each node's reports are sorted by time. The wall-clock time, in
