@@ -10,7 +10,7 @@ import { runLoads } from '../../src/harness/load/run-loads.ts';
 import { LatencyHistogram } from '../../src/harness/result/histogram.ts';
 import { etcd, reference, type System } from '../../src/harness/scenario/scenario.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
-import type { Cluster } from '../../src/harness/systems/running-system.ts';
+import type { RunningSystem } from '../../src/harness/systems/running-system.ts';
 import { launchEtcd } from '../../src/harness/systems/etcd/launch.ts';
 import { findProgram } from '../../src/harness/systems/members/find-program.ts';
 import { childrenOf } from '../../src/harness/systems/members/process-family.ts';
@@ -43,7 +43,7 @@ export interface StoreOptions {
 interface Store {
   readonly name: 'windtunnel' | 'etcd';
   readonly system: System;
-  readonly cluster: Cluster;
+  readonly cluster: RunningSystem;
   /** Process ids of its nodes. */
   readonly processes: readonly number[];
 }
@@ -143,7 +143,7 @@ function watchCores(processes: readonly number[]) {
 
 async function start(name: Store['name'], nodes: number, folder: string): Promise<Store> {
   const options = {
-    clusterId: `peers-${name}`,
+    systemId: `peers-${name}`,
     nodes,
     dataFolder: folder,
     logFolder: join(folder, 'logs'),
@@ -153,7 +153,7 @@ async function start(name: Store['name'], nodes: number, folder: string): Promis
   const others = childrenOf(process.pid);
   const cluster = await (name === 'etcd' ? launchEtcd({ ...options, binary: 'etcd' }) : launchProcesses(options));
   const processes = childrenOf(process.pid).filter((pid) => !others.includes(pid));
-  await cluster.waitForLeader(30_000);
+  await cluster.roles.waitForLeader(30_000);
   const own = { nodes, links: false };
   return { name, system: name === 'etcd' ? etcd(own) : reference(own), cluster, processes };
 }
@@ -175,7 +175,7 @@ async function measure(
     },
     'bench:peers',
   );
-  const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
+  const endpoints = cluster.members.map(({ endpoint }) => endpoint);
   const random = new Random(1);
   const target = await connectDrivers({ endpoints, httpEndpoints: [], scenario, clock: systemClock, random });
   const times = new LatencyHistogram();

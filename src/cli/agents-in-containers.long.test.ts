@@ -10,9 +10,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
-import type { Cluster } from '../harness/systems/running-system.ts';
 import { containers, containersSchema } from '../harness/systems/containers/options.ts';
-import { launchContainerSystem } from '../harness/systems/containers/system.ts';
+import { type ContainerSystem, launchContainerSystem } from '../harness/systems/containers/system.ts';
 import { dockerEngine } from '../harness/systems/docker/docker-engine.ts';
 import { nameOfCheckout } from '../harness/systems/reference/image.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
@@ -31,7 +30,7 @@ if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: agents in contai
 
 describe.skipIf(problem !== undefined)('of four agents in containers', () => {
   let folder: string;
-  let cluster: Cluster;
+  let cluster: ContainerSystem;
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'windtunnel-agents-'));
     writeFileSync(join(folder, 'token'), TOKEN);
@@ -49,7 +48,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
       }),
     );
     const random = new Random(freshSeed());
-    const options = { clusterId: 'agents', logFolder: folder, clock: systemClock, random, links: { seed: 1 } };
+    const options = { systemId: 'agents', logFolder: folder, clock: systemClock, random, links: { seed: 1 } };
     cluster = await launchContainerSystem({ ...options, system, tracing: undefined });
   });
   afterAll(async () => {
@@ -57,7 +56,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
     rmSync(folder, { recursive: true });
   });
 
-  const agents = () => cluster.nodes.filter(({ id }) => id.startsWith('agent-')).map(({ endpoint }) => endpoint);
+  const agents = () => cluster.members.filter(({ id }) => id.startsWith('agent-')).map(({ endpoint }) => endpoint);
   const load = (duration: string): Running => {
     const words = [
       '--agents',
@@ -82,7 +81,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
     const run = load('120s');
     await run.printed(UNDER_LOAD);
     const [, lost = ''] = agents();
-    const control = known(cluster.containers, 'they live in containers');
+    const control = known(cluster.disconnecting, 'they live in containers');
     await control.disconnect('agent-2');
     try {
       expect((await run.ended).code).toBeGreaterThan(0);
@@ -96,7 +95,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
     const run = load('120s');
     await run.printed(UNDER_LOAD);
     const [, , lost = ''] = agents();
-    expect(await cluster.crash('agent-3')).toBe('SIGKILL');
+    expect(await cluster.processes.crash('agent-3')).toBe('SIGKILL');
     expect((await run.ended).code).toBeGreaterThan(0);
     expect(run.out()).toMatch(new RegExp(`FAILED[^]*generator ${numberOf(lost)} \\(${lost}\\) is gone`));
   });

@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { formatBytes } from '../harness/report/numbers.ts';
-import { LaunchError, type Cluster } from '../harness/systems/running-system.ts';
+import type { NodeCluster } from '../harness/systems/reference/node-cluster.ts';
+import { LaunchError } from '../harness/systems/running-system.ts';
 import { launchProcesses } from '../harness/systems/reference/as-processes.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { freshSeed, Random } from '../runtime/random.ts';
@@ -73,13 +74,16 @@ async function load(dataFolder: string): Promise<Sample[]> {
 }
 
 /** Starts two of the nodes. Resolves with a function that starts the third one. */
-async function launchWithout(away: string, dataFolder: string): Promise<{ cluster: Cluster; bringBack: () => Promise<void> }> {
+async function launchWithout(
+  away: string,
+  dataFolder: string,
+): Promise<{ cluster: NodeCluster; bringBack: () => Promise<void> }> {
   const [home, aside] = [join(dataFolder, away), join(dataFolder, 'aside')];
   renameSync(home, aside);
   // A file in place of the data folder keeps the node from starting.
   writeFileSync(home, '');
   const cluster = await launchProcesses({
-    clusterId: 'endurance',
+    systemId: 'endurance',
     nodes: IDS.length,
     dataFolder,
     logFolder: join(dataFolder, 'logs'),
@@ -92,14 +96,14 @@ async function launchWithout(away: string, dataFolder: string): Promise<{ cluste
   const bringBack = async () => {
     rmSync(home);
     renameSync(aside, home);
-    await cluster.restart(away);
+    await cluster.processes.restart(away);
   };
   return { cluster, bringBack };
 }
 
 /** Writes continuously, a few at a time, and measures the longest time without a success. */
-async function measureService(cluster: Cluster, work: () => Promise<void>) {
-  const client = await createClient({ endpoints: cluster.nodes.map(({ endpoint }) => endpoint), timeoutMs: 60_000 }).connect();
+async function measureService(cluster: NodeCluster, work: () => Promise<void>) {
+  const client = await createClient({ endpoints: cluster.members.map(({ endpoint }) => endpoint), timeoutMs: 60_000 }).connect();
   const over = new AbortController();
   const startMs = systemClock.now();
   let lastMs = startMs;
@@ -123,7 +127,7 @@ async function measureService(cluster: Cluster, work: () => Promise<void>) {
 
 test(`${WRITES.toLocaleString('en')} writes: memory and disk stay flat, restarts are quick, and a follower catches up`, async () => {
   const dataFolder = mkdtempSync(join(tmpdir(), 'windtunnel-endurance-'));
-  let running: Cluster | undefined;
+  let running: NodeCluster | undefined;
   try {
     const samples = await load(dataFolder);
     const most = (key: keyof Sample, from: number, to: number) =>
@@ -133,7 +137,7 @@ test(`${WRITES.toLocaleString('en')} writes: memory and disk stay flat, restarts
 
     const { cluster, bringBack } = await launchWithout(AWAY, dataFolder);
     running = cluster;
-    await cluster.waitForLeader(30_000);
+    await cluster.roles.waitForLeader(30_000);
     const before = await measureService(cluster, () => new Promise((resolve) => systemClock.schedule(3_000, resolve)));
     let caughtUpSeconds = 0;
     const meanwhile = await measureService(cluster, async () => {
@@ -149,8 +153,8 @@ test(`${WRITES.toLocaleString('en')} writes: memory and disk stay flat, restarts
       );
       caughtUpSeconds = secondsSince(startMs);
     });
-    const snapshots = cluster.events.filter((event) => event.type === 'got-snapshot');
-    expect(snapshots.map(({ node }) => node)).toEqual([AWAY]);
+    const snapshots = cluster.reports.all.filter((event) => event.type === 'got-snapshot');
+    expect(snapshots.map(({ member }) => member)).toEqual([AWAY]);
     say(
       `${AWAY} missed ${MISSED.toLocaleString('en')} writes, and caught up in ${caughtUpSeconds.toFixed(1)} s, its start included, ` +
         `with a copy of ${formatBytes(snapshots[0]?.bytes ?? 0)}`,
@@ -159,16 +163,16 @@ test(`${WRITES.toLocaleString('en')} writes: memory and disk stay flat, restarts
       say(`  ${when}: ${perSecond.toLocaleString('en')} writes/s, and never none for more than ${longestPauseMs} ms`);
 
     for (const [how, end] of [
-      ['killed', (id: string) => cluster.crash(id)],
-      ['ended in good order', (id: string) => cluster.shutDown(id)],
+      ['killed', (id: string) => cluster.processes.crash(id)],
+      ['ended in good order', (id: string) => cluster.processes.shutDown(id)],
     ] as const) {
       const seconds: string[] = [];
       for (const id of IDS) {
         await end(id);
         const startMs = systemClock.now();
-        await cluster.restart(id);
+        await cluster.processes.restart(id);
         seconds.push(secondsSince(startMs).toFixed(2));
-        await cluster.waitForLeader(30_000);
+        await cluster.roles.waitForLeader(30_000);
       }
       say(`restart of a node that was ${how}: ${seconds.join(', ')} s`);
     }

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Cluster } from '../harness/systems/running-system.ts';
+import type { NodeCluster } from '../harness/systems/reference/node-cluster.ts';
 import { launchProcesses } from '../harness/systems/reference/as-processes.ts';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
@@ -18,13 +18,13 @@ const ROWS = 256;
 const VALUE = 'v'.repeat(64 << 10);
 
 let folder: string;
-let cluster: Cluster;
+let cluster: NodeCluster;
 let client: ConnectedClient;
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-snapshots-'));
   cluster = await launchProcesses({
-    clusterId: 'snapshots',
+    systemId: 'snapshots',
     nodes: 3,
     dataFolder: folder,
     logFolder: join(folder, 'logs'),
@@ -33,7 +33,7 @@ beforeEach(async () => {
     links: { seed: 1 },
     nodeArguments: [`--kept-log=${256 << 10}`],
   });
-  const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
+  const endpoints = cluster.members.map(({ endpoint }) => endpoint);
   client = await createClient({ endpoints, timeoutMs: 60_000 }).connect();
 });
 
@@ -45,7 +45,8 @@ afterEach(async () => {
 
 const write = (key: number, value: string) => client.execute('insert or replace into t values (?, ?)', [key, value]);
 
-const snapshotsOf = (node: string) => cluster.events.filter((event) => event.type === 'got-snapshot' && event.node === node);
+const snapshotsOf = (node: string) =>
+  cluster.reports.all.filter((event) => event.type === 'got-snapshot' && event.member === node);
 
 /** Waits until a part of a copy has arrived. */
 async function untilItArrives(node: string): Promise<void> {
@@ -58,13 +59,13 @@ async function untilItArrives(node: string): Promise<void> {
 }
 
 test('who is far behind gets the database while the cluster serves; a transfer that breaks starts again', async () => {
-  const leader = await cluster.waitForLeader(30_000);
+  const leader = await cluster.roles.waitForLeader(30_000);
   const { id: late } = known(
-    cluster.nodes.find(({ id }) => id !== leader),
+    cluster.members.find(({ id }) => id !== leader),
     'there are three',
   );
   await client.execute('create table t (k integer primary key, v text)');
-  await cluster.crash(late);
+  await cluster.processes.crash(late);
   for (let key = 0; key < ROWS; key += 16) await Promise.all(Array.from({ length: 16 }, (_, at) => write(key + at, VALUE)));
 
   const over = new AbortController();
@@ -73,20 +74,20 @@ test('who is far behind gets the database while the cluster serves; a transfer t
     while (!over.signal.aborted) await write(ROWS, `${written++}`);
   })();
   // Slows the links, so that a copy takes a few seconds.
-  const rules = cluster.nodes.map(({ id }) => ({ from: id, to: late, rule: { bytesPerSecond: 5 << 20 } }));
-  const slow = await known(cluster.links, 'it has links').apply(rules.filter(({ from }) => from !== late));
+  const rules = cluster.members.map(({ id }) => ({ from: id, to: late, rule: { bytesPerSecond: 5 << 20 } }));
+  const slow = await known(cluster.network, 'it has links').apply(rules.filter(({ from }) => from !== late));
 
-  await cluster.restart(late);
+  await cluster.processes.restart(late);
   await untilItArrives(late);
   const before = written;
   await vi.waitFor(() => expect(written).toBeGreaterThan(before + 10), PATIENCE);
-  await cluster.crash(late);
+  await cluster.processes.crash(late);
 
-  await cluster.restart(late);
+  await cluster.processes.restart(late);
   await untilItArrives(late);
-  const source = known(cluster.leader(), 'it sends the copy');
-  await cluster.crash(source);
-  await cluster.restart(source);
+  const source = known(cluster.roles.leader(), 'it sends the copy');
+  await cluster.processes.crash(source);
+  await cluster.processes.restart(source);
 
   await slow.lift();
   await vi.waitFor(() => expect(snapshotsOf(late)).toHaveLength(1), PATIENCE);

@@ -9,7 +9,8 @@ import { aborted } from 'node:util';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { launchProcesses } from '../../harness/systems/reference/as-processes.ts';
-import type { Cluster, ClusterEvent } from '../../harness/systems/running-system.ts';
+import type { NodeCluster } from '../../harness/systems/reference/node-cluster.ts';
+import type { ClusterEvent } from '../../harness/systems/reference/node-process.ts';
 import type { AccessFiles } from '../../reference/rpc/access-files.ts';
 import type { MemberChange } from '../../reference/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
@@ -110,7 +111,7 @@ async function up(invocation: Invocation): Promise<number> {
   const interruption = catchInterrupts(() => print('\nstopping the nodes'));
   try {
     const running = await launchProcesses({
-      clusterId: 'local',
+      systemId: 'local',
       nodes,
       voters,
       dataFolder: data,
@@ -137,49 +138,49 @@ async function up(invocation: Invocation): Promise<number> {
 }
 
 async function serve(
-  running: Cluster,
+  running: NodeCluster,
   data: string,
   access: Required<AccessFiles> | undefined,
   signal: AbortSignal,
   print: (line: string) => void,
 ): Promise<void> {
-  const found: RunningCluster = { nodes: running.nodes, pid: process.pid, access };
+  const found: RunningCluster = { nodes: running.members, pid: process.pid, access };
   await writeFile(join(data, ENDPOINTS_FILE), JSON.stringify(found, null, 2));
-  if (!signal.aborted) await running.waitForLeader(30_000);
-  const leader = running.leader();
-  for (const node of running.nodes) {
+  if (!signal.aborted) await running.roles.waitForLeader(30_000);
+  const leader = running.roles.leader();
+  for (const node of running.members) {
     const role = node.id === leader ? 'leader  ' : isRunning(running, node.id) ? 'follower' : 'down    ';
     print(`${node.id}  ${role}  grpc ${node.endpoint}  http http${access ? 's' : ''}://${node.httpEndpoint}`);
   }
-  for (const event of running.events) tellOfRecovery(event, print);
+  for (const event of running.reports.all) tellOfRecovery(event, print);
   if (access) print(`clients need the authority in ${access.ca} and the token in ${access.tokenFile}`);
   print(`data and logs in ${data}; Ctrl-C stops the cluster`);
   const restarting = new Set<string>();
-  const unsubscribe = running.onEvent((event) => {
-    if (event.type === 'role' && event.role === 'leader') print(`${event.node} leads in term ${event.term}`);
+  const unsubscribe = running.reports.on((event) => {
+    if (event.type === 'role' && event.role === 'leader') print(`${event.member} leads in term ${event.term}`);
     tellOfRecovery(event, print);
-    if (event.type === 'exited' && !event.expected && !signal.aborted && !restarting.has(event.node)) {
+    if (event.type === 'exited' && !event.expected && !signal.aborted && !restarting.has(event.member)) {
       // Users may kill a node to see it come back.
-      print(`${event.node} ended (${event.how}); starting it again`);
-      restarting.add(event.node);
-      const options = { restart: (node: string) => running.restart(node), print, clock: systemClock, signal };
-      void bringBack(event.node, options).then(() => restarting.delete(event.node));
+      print(`${event.member} ended (${event.how}); starting it again`);
+      restarting.add(event.member);
+      const options = { restart: (node: string) => running.processes.restart(node), print, clock: systemClock, signal };
+      void bringBack(event.member, options).then(() => restarting.delete(event.member));
     }
   });
   await aborted(signal, signal);
   unsubscribe();
 }
 
-function isRunning({ events }: Cluster, node: string): boolean {
-  const last = events.findLast((event) => event.node === node && (event.type === 'started' || event.type === 'exited'));
+function isRunning({ events }: NodeCluster, node: string): boolean {
+  const last = events.findLast((event) => event.member === node && (event.type === 'started' || event.type === 'exited'));
   return last?.type === 'started';
 }
 
 function tellOfRecovery(event: ClusterEvent, print: (line: string) => void): void {
-  if (event.type === 'recovering') print(`${event.node} has lost its data; it votes again when it has fetched everything`);
-  if (event.type === 'rejoined') print(`${event.node} has all data again, and votes`);
+  if (event.type === 'recovering') print(`${event.member} has lost its data; it votes again when it has fetched everything`);
+  if (event.type === 'rejoined') print(`${event.member} has all data again, and votes`);
   if (event.type === 'got-snapshot') {
-    const { node, from, bytes, seconds } = event;
+    const { member: node, from, bytes, seconds } = event;
     print(
       `${node} was too far behind for the log: it got the database of ${from}, ${formatBytes(bytes)} in ${seconds.toFixed(1)} s`,
     );

@@ -14,8 +14,7 @@ import type { CheckerResult } from './checkers/checker.ts';
 import { checkFile, countsOf, LEAST_SUCCESSES, summaryOf } from './check-file.ts';
 import { HistoryStructureError } from './operation.ts';
 import { type Limits, readOperations, runOwnCheck } from './own-checks.ts';
-import type { NodeEvent } from '../systems/reference/raft-invariants.ts';
-import { checkRaftInvariants } from '../systems/reference/raft-invariants.ts';
+import type { RunningSystem } from '../systems/running-system.ts';
 
 /** Maximum operations in one explanation, to keep it readable. */
 const MOST_EXPLAINED = 500;
@@ -78,12 +77,11 @@ async function runOwnChecks(scenario: ValidScenario, paths: readonly string[], l
   return checks;
 }
 
-/** Checks the nodes' events against Raft's guarantees. Other systems report no such events. */
-export function checkNodes(events: readonly NodeEvent[], clock: Clock): CheckResult[] {
-  if (events.every(({ type }) => type === 'started' || type === 'exited')) return [];
+/** Checks what the members reported, if the system offers that. */
+export function checkInvariants({ invariants }: RunningSystem, clock: Clock): CheckResult[] {
   const startMs = clock.now();
-  const result = checkRaftInvariants(events);
-  return [entryOf(result, events.length, clock.now() - startMs)];
+  const result = invariants?.();
+  return result === undefined ? [] : [entryOf(result, result.operations, clock.now() - startMs)];
 }
 
 function entryOf(result: CheckerResult, operations: number, durationMs: number): CheckResult {

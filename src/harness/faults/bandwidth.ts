@@ -9,14 +9,14 @@ export const bandwidth = defineFault({
   summary: 'only `bytesPerSecond` pass in each direction',
   provenBy: 'what went through, and what had to wait for it',
   befalls: 'links',
-  needs: ['links'],
+  needs: ['network'],
   impact: 'slower',
   options: {
     /** Bytes per second that pass in each direction, between the target and each other end, > 0. */
     bytesPerSecond: positive(),
   },
   async begin({ options: { bytesPerSecond }, system, directions }) {
-    const disturbance = await disturb(system, withRule(directions, { bytesPerSecond }));
+    const disturbance = await disturb(system.network, withRule(directions, { bytesPerSecond }));
     return {
       end: () => disturbance.end(),
       proof() {

@@ -1,11 +1,12 @@
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { PARTS } from '../systems/parts.ts';
 import { type Evidence, evidence } from './evidence.ts';
-import type { BegunFault, FaultKind, UntimedFault } from './fault-kind.ts';
+import type { FaultSurroundings, BegunFault, FaultKind, UntimedFault } from './fault-kind.ts';
 import { leadersBefore } from './leaders.ts';
+import { withOldNames } from './old-names.ts';
 import { faultKind } from './registry.ts';
 import { chooseMembers, leaderMeant, meansLeader } from './selector.ts';
-import type { FaultSurroundings } from './system-control.ts';
 import { type LinkScope, type Traffic, trafficBetween, trafficOf } from './traffic.ts';
 
 interface FaultProof {
@@ -26,20 +27,20 @@ export interface ActiveFault {
 export async function beginFault(fault: UntimedFault, surroundings: FaultSurroundings): Promise<ActiveFault> {
   const { system, witness } = surroundings;
   const kind = faultKind(fault.kind);
+  for (const part of kind.needs) known(system[part], `this fault needs ${PARTS[part]}`);
   const victims = victimsOf(kind, fault, surroundings);
   const succeeded = witness.operationsSucceeded();
   const begun = await kind.begin({
     ...surroundings,
     ...victims,
+    system: withOldNames(system),
     options: fault,
     leaders: leadersBefore(surroundings),
-    address(member) {
-      const node = known(
-        system.nodes.find(({ id }) => id === member),
+    address: (member) =>
+      known(
+        system.members.find(({ id }) => id === member),
         `no such member: ${member}`,
-      );
-      return known(node.directHttpEndpoint, `${member} has no address`);
-    },
+      ).directHttpEndpoint,
   });
   return {
     members: begun.members ?? (kind.befalls === undefined ? [] : victims.members),

@@ -4,9 +4,8 @@
 import type { Direction } from '../links/rule.ts';
 import { demandBefore, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
-import type { BegunFault } from './fault-kind.ts';
-import { along, type Leaders } from './leaders.ts';
-import type { FaultSurroundings } from './system-control.ts';
+import type { FaultContext, BegunFault } from './fault-kind.ts';
+import { along } from './leaders.ts';
 
 export interface Blockage {
   /** Says who cannot reach whom. */
@@ -18,9 +17,9 @@ export interface Blockage {
 
 export async function beginBlockage(
   { description, blocked, mode }: Blockage,
-  { system, leaders }: FaultSurroundings & { readonly leaders: Leaders },
+  { system, leaders }: Pick<FaultContext<unknown, 'network'>, 'system' | 'leaders'>,
 ): Promise<BegunFault> {
-  const disturbance = await disturb(system, withRule(blocked, { block: mode }));
+  const disturbance = await disturb(system.network, withRule(blocked, { block: mode }));
   return {
     end: () => disturbance.end(),
     proof: () => [{ holds: true, text: description }, ...effectOf(disturbance, mode), ...leaders.replacement(along(blocked))],

@@ -1,9 +1,9 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { between, signedDuration } from '../options/options.ts';
+import type { ClockState } from '../systems/parts.ts';
 import { forAll, toEach } from './each-member.ts';
 import type { Evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
-import type { NodeState } from './system-control.ts';
 
 interface Skew {
   readonly offset: number;
@@ -26,7 +26,7 @@ export const clockSkew = defineFault({
   summary: "the clock jumps by `offset`, then runs `drift` times as fast as it should, and the member's timers with it",
   provenBy: "the member's clock beside ours, during the fault and afterwards",
   befalls: 'members',
-  needs: ['clock'],
+  needs: ['clocks'],
   options: {
     /** How far the clock jumps: '+500ms', '-2s'. Give this, `drift` or both. Default 0. */
     offset: signedDuration(MAX_OFFSET_MS).default(0),
@@ -38,17 +38,17 @@ export const clockSkew = defineFault({
       ? [`${path} must have an offset other than 0 or a drift other than 1, or it changes nothing`]
       : [],
 
-  async begin({ options, members, system, clock }) {
-    const compare = ({ wallMs, monotonicMs }: NodeState): Compared => ({
+  async begin({ options, members, system: { clocks }, clock }) {
+    const compare = ({ wallMs, monotonicMs }: ClockState): Compared => ({
       aheadMs: wallMs - clock.wallTime(),
       monotonicMs,
       oursMs: clock.now(),
     });
-    const right = (member: string) => system.inject(member, { inject: 'none', of: 'clock-skew' });
+    const right = (member: string) => clocks.inject(member, { inject: 'none', of: 'clock-skew' });
     const begun = await toEach(
       members,
       async (member) =>
-        compare((await system.inject(member, { inject: 'clock-skew', offsetMs: options.offset, drift: options.drift })).after),
+        compare((await clocks.inject(member, { inject: 'clock-skew', offsetMs: options.offset, drift: options.drift })).after),
       right,
     );
     const ended = new Map<string, { readonly during: Compared; readonly afterwards: Compared }>();

@@ -40,7 +40,7 @@ describe('disconnect', () => {
 
   test('needs containers', async () => {
     const { context } = world({ leader: 'n1' });
-    const without = { ...context, system: { ...context.system, containers: undefined } };
+    const without = { ...context, system: { ...context.system, disconnecting: undefined } };
     await expect(beginFault({ kind: 'disconnect', target: 'n1' }, without)).rejects.toThrow(
       'this fault needs members in containers',
     );

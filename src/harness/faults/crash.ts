@@ -1,25 +1,25 @@
+import type { ProcessControl } from '../systems/parts.ts';
 import { forAll, toEach } from './each-member.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
-import type { SystemControl } from './system-control.ts';
 
 export const crash = defineFault({
   kind: 'crash',
   summary: 'SIGKILL. Started again on its data afterwards',
   provenBy: 'how the process ended, and its return',
   befalls: 'members',
-  needs: ['process-control'],
+  needs: ['processes'],
   impact: 'out',
-  async begin({ members, system, leaders }) {
+  async begin({ members, system: { processes }, leaders }) {
     const endings = await toEach(
       members,
-      (member) => system.crash(member),
-      (member) => system.restart(member),
+      (member) => processes.crash(member),
+      (member) => processes.restart(member),
     );
     const back = new Set<string>();
     return {
-      end: () => bringBack(members, system, back),
+      end: () => bringBack(members, processes, back),
       proof: () => [
         ...members.map((member, at) =>
           evidence(
@@ -36,9 +36,9 @@ export const crash = defineFault({
 });
 
 /** Starts members again at the same time, and adds each to `back`. Rejects if any fails. */
-export function bringBack(members: readonly string[], system: Pick<SystemControl, 'restart'>, back: Set<string>): Promise<void> {
+export function bringBack(members: readonly string[], processes: ProcessControl, back: Set<string>): Promise<void> {
   return forAll(members, async (member) => {
-    await system.restart(member);
+    await processes.restart(member);
     back.add(member);
   });
 }

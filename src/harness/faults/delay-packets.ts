@@ -1,16 +1,15 @@
 import { duration } from '../options/options.ts';
-import { containersOf } from './disconnect.ts';
 import { forAll, toEach } from './each-member.ts';
 import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
-import type { PacketDelay } from './system-control.ts';
+import type { PacketDelay } from '../systems/parts.ts';
 
 export const delayPackets = defineFault({
   kind: 'delay-packets',
   summary: 'every packet that leaves the pod is `delay` later, and up to `jitter` more',
   provenBy: 'what Chaos Mesh says of it, at both ends of the fault',
   befalls: 'members',
-  needs: ['containers', 'packet-delay'],
+  needs: ['packetDelay'],
   impact: 'slower',
   options: {
     /** Time that is added to each packet. */
@@ -19,13 +18,11 @@ export const delayPackets = defineFault({
     jitter: duration({ zero: 'allowed' }).default(0),
   },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, members, system }) {
-    const containers = containersOf(system);
     const delays = new Map<string, PacketDelay>();
     await toEach(
       members,
       async (member) => {
-        const delay = await containers.delayPackets?.(member, { delayMs, jitterMs });
-        if (delay !== undefined) delays.set(member, delay);
+        delays.set(member, await system.packetDelay(member, { delayMs, jitterMs }));
       },
       async (member) => delays.get(member)?.lift(),
     );

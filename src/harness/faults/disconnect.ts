@@ -1,39 +1,32 @@
-import { known } from '../../runtime/assert.ts';
 import { forAll, toEach } from './each-member.ts';
 import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
-import type { ContainerControl, SystemControl } from './system-control.ts';
-
-export function containersOf({ containers }: SystemControl): ContainerControl {
-  return known(containers, 'this fault needs members in containers');
-}
 
 export const disconnect = defineFault({
   kind: 'disconnect',
   summary: 'the container is taken off its network, and put back',
   provenBy: 'what the Docker engine or Chaos Mesh says of it, at both ends of the fault',
   befalls: 'members',
-  needs: ['containers'],
+  needs: ['disconnecting'],
   impact: 'out',
-  async begin({ members, system, leaders }) {
-    const containers = containersOf(system);
+  async begin({ members, system: { disconnecting }, leaders }) {
     await toEach(
       members,
-      (member) => containers.disconnect(member),
-      (member) => containers.reconnect(member),
+      (member) => disconnecting.disconnect(member),
+      (member) => disconnecting.reconnect(member),
     );
     const wasOn = new Set<string>();
     const isBack = new Set<string>();
     const look = async (connected: Set<string>) => {
-      for (const member of members) if (await containers.isConnected(member)) connected.add(member);
+      for (const member of members) if (await disconnecting.isConnected(member)) connected.add(member);
     };
     await look(wasOn);
     return {
       async end() {
         await look(wasOn);
         try {
-          await forAll(members, (member) => containers.reconnect(member));
+          await forAll(members, (member) => disconnecting.reconnect(member));
         } finally {
           await look(isBack);
         }

@@ -1,7 +1,7 @@
 import { assert, known } from '../../runtime/assert.ts';
 import { type DirectedRule, type Direction, type DirectionCounters, directionKey, type LinkRule } from '../links/rule.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
-import type { LinkControl, SystemControl } from './system-control.ts';
+import type { NetworkControl } from '../systems/parts.ts';
 
 /** Counters of one direction: before the rules, when they took effect, and at their end. */
 export interface Reading {
@@ -18,20 +18,15 @@ export interface Disturbance {
   readings(): readonly Reading[];
 }
 
-export function linksOf({ links }: SystemControl): LinkControl {
-  return known(links, 'a fault of the network needs links');
-}
-
-/** Applies rules to links. Resolves when they take effect. */
-export async function disturb(system: SystemControl, rules: readonly DirectedRule[]): Promise<Disturbance> {
+/** Applies rules to the network. Resolves when they take effect. */
+export async function disturb(network: NetworkControl, rules: readonly DirectedRule[]): Promise<Disturbance> {
   assert(rules.length > 0, 'a fault of the network affects at least one direction');
-  const links = linksOf(system);
   const read = async () => {
-    const all = await links.counters();
+    const all = await network.counters();
     return rules.map((rule) => known(countersOf(all, rule), `no link carries ${directionKey(rule)}`));
   };
   const before = await read();
-  const applied = await links.apply(rules);
+  const applied = await network.apply(rules);
   const inForce = await read();
   let last = inForce;
   return {

@@ -1,28 +1,26 @@
 import { share } from '../options/options.ts';
-import { containersOf } from './disconnect.ts';
 import { forAll, toEach } from './each-member.ts';
 import { count } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
-import type { PacketFilter } from './system-control.ts';
+import type { PacketFilter } from '../systems/parts.ts';
 
 export const dropPackets = defineFault({
   kind: 'drop-packets',
   summary: 'iptables drops packets in the network of the container, below TCP: all of them, or some',
   provenBy: "the kernel's count of what it dropped",
   befalls: 'members',
-  needs: ['containers', 'packet-filter'],
+  needs: ['packetFilter'],
   options: {
     /** Share of the packets that are dropped. With 1, nothing passes. Default 1. */
     probability: share().default(1),
   },
   async begin({ options: { probability }, members, system, leaders }) {
-    const containers = containersOf(system);
     const filters = new Map<string, PacketFilter>();
     await toEach(
       members,
       async (member) => {
-        filters.set(member, await containers.dropPackets(member, probability));
+        filters.set(member, await system.packetFilter(member, probability));
       },
       async (member) => filters.get(member)?.lift(),
     );

@@ -1,13 +1,17 @@
 // Each kind of fault has a descriptor, in a file beside this one, and a line in the registry.
 
 import type { z } from 'zod';
+import type { Clock } from '../../runtime/clock.ts';
+import type { Random } from '../../runtime/random.ts';
 import type { Duration } from '../../runtime/duration.ts';
 import type { Direction } from '../links/rule.ts';
 import type { OptionsInput } from '../options/options.ts';
 import type { Evidence } from './evidence.ts';
 import type { Leaders } from './leaders.ts';
 import type { Selector } from './selector.ts';
-import type { Capability, FaultSurroundings, Member } from './system-control.ts';
+import type { Part, Parts, With } from '../systems/parts.ts';
+import type { Member, RunningMember, RunningSystem } from '../systems/running-system.ts';
+import { type OLD_NEEDS, type OldNames, partNamed } from './old-names.ts';
 import type { LinkScope } from './traffic.ts';
 
 /** The scope of a fault. If omitted, it affects the whole system and has no `target` option. */
@@ -19,7 +23,35 @@ export type Befalls =
   /** Traffic, either of the `target` with others or `between` two sides. */
   | 'links';
 
-export interface FaultContext<Options = Readonly<Record<string, unknown>>> extends FaultSurroundings {
+/** What the run sees during a fault. */
+interface FaultWitness {
+  operationsSucceeded(): number;
+  /** The highest term in which a member said that it leads, or 0. */
+  highestLeaderTerm(): number;
+}
+
+export interface FaultSurroundings {
+  readonly system: Parts &
+    Pick<RunningSystem, 'unavailable'> & { readonly members: readonly Pick<RunningMember, 'id' | 'directHttpEndpoint'>[] };
+  readonly everybody: readonly Member[];
+  readonly witness: FaultWitness;
+  readonly clock: Clock;
+  /** Seeded. Each fault has a stream of its own. */
+  readonly random: Random;
+  /** Aborted when the run is to end. Anything that takes long should stop then. */
+  readonly signal: AbortSignal;
+}
+
+type Needs = readonly (Part | keyof typeof OLD_NEEDS)[];
+/** The parts in a list that is written out. A list of unknown length promises none. */
+type Needed<N extends Needs> = number extends N['length'] ? never : N[number] & Part;
+
+export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has extends Part = never> extends Omit<
+  FaultSurroundings,
+  'system'
+> {
+  /** The parts of the system. Those that the fault `needs` are there. */
+  readonly system: With<Has> & OldNames;
   /** With defaults, and with durations in milliseconds. */
   readonly options: Options;
   /** Names of the members that the fault acts on. */
@@ -42,7 +74,12 @@ export interface BegunFault {
   readonly members?: readonly string[];
 }
 
-export interface FaultDefinition<Kind extends string, Shape extends z.ZodRawShape, B extends Befalls | undefined> {
+export interface FaultDefinition<
+  Kind extends string,
+  Shape extends z.ZodRawShape,
+  B extends Befalls | undefined,
+  N extends Needs = Needs,
+> {
   /** Such as 'slow-disk'. */
   readonly kind: Kind;
   /** One line that says what happens. */
@@ -52,8 +89,8 @@ export interface FaultDefinition<Kind extends string, Shape extends z.ZodRawShap
   readonly befalls?: B;
   /** A zod schema for each option of its own. Default: none. */
   readonly options?: Shape;
-  /** Capabilities that the system must have. Default: none. */
-  readonly needs?: readonly Capability[];
+  /** Parts that the system must offer, such as ['processes']. Default: none. */
+  readonly needs?: N;
   /**
    * What the members can still do. `out`: nothing, so no other fault can act on them. `disturbed`:
    * work, and show other kinds of faults. `slower`: show any other kind. Default 'disturbed'.
@@ -68,7 +105,7 @@ export interface FaultDefinition<Kind extends string, Shape extends z.ZodRawShap
   /** Selectors that `begin` uses. Default: `target`, or both sides of `between`. */
   selectors?(options: z.output<z.ZodObject<Shape>>): readonly string[];
   /** Resolves when the fault is in effect. If it rejects, it must have undone everything. */
-  begin(context: FaultContext<z.output<z.ZodObject<Shape>>>): Promise<BegunFault>;
+  begin(context: FaultContext<z.output<z.ZodObject<Shape>>, Needed<N>>): Promise<BegunFault>;
 }
 
 /** A descriptor with defaults. FaultInput needs the last two parameters. */
@@ -79,7 +116,7 @@ export interface FaultKind<
 > extends FaultDefinition<Kind, Shape, B> {
   readonly describes: 'fault';
   readonly options: Shape;
-  readonly needs: readonly Capability[];
+  readonly needs: readonly Part[];
   readonly impact: 'out' | 'disturbed' | 'slower';
 }
 
@@ -104,9 +141,10 @@ export function defineFault<
   // oxlint-disable-next-line typescript/no-empty-object-type -- no options
   Shape extends z.ZodRawShape = {},
   const B extends Befalls | undefined = undefined,
->(definition: FaultDefinition<Kind, Shape, B>): FaultKind<Kind, Shape, B> {
+  const N extends Needs = Needs,
+>(definition: FaultDefinition<Kind, Shape, B, N>): FaultKind<Kind, Shape, B> {
   const { options = {} as Shape, needs = [], impact = 'disturbed' } = definition;
-  return { ...definition, describes: 'fault', options, needs, impact };
+  return { ...definition, describes: 'fault', options, needs: needs.map(partNamed), impact } as FaultKind<Kind, Shape, B>;
 }
 
 /** One end of the traffic that a fault acts on. 'load' stands for the load. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { duration, oneOf, options, positive } from '../options/options.ts';
 import type { FaultKind, UntimedFault, ValidFault } from './fault-kind.ts';
 import { faultKind, faultKinds } from './registry.ts';
-import type { Member } from './system-control.ts';
+import type { Member } from '../systems/running-system.ts';
 import { selectorProblems } from './selector.ts';
 import { bothSides, memberSelector, sideProblems } from './traffic-options.ts';
 
@@ -53,6 +53,6 @@ function victimProblems({ befalls }: FaultKind, fault: UntimedFault, path: strin
   if (target === undefined) return [`${path} needs a target: target: 'leader', or between: ['load', 'leader']`];
   const problems = selectorProblems(`${path}.target`, target, everybody, { one: befalls === 'member' });
   if (problems.length > 0) return problems;
-  if (links === 'peers' && everybody.length === 1) return [`${path}.links cannot be 'peers' in a cluster of one node`];
+  if (links === 'peers' && everybody.length === 1) return [`${path}.links cannot be 'peers' in a system of one member`];
   return [];
 }

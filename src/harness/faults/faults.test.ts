@@ -2,8 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { settle } from '../../runtime/virtual-clock.ts';
 import { beginFault } from './begin-fault.ts';
 import { chooseMembers } from './selector.ts';
-import type { NodeInjection } from './system-control.ts';
-import { world } from './testing/world.ts';
+import { type NodeInjection, world } from './testing/world.ts';
 
 describe('crash', () => {
   test('of the leader is proven by SIGKILL, another leader and the return', async () => {

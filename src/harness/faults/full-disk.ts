@@ -4,27 +4,27 @@ import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
 
-/** Matches the exit code and reason of a node that ran out of space for its log. */
+/** Matches the exit code and reason of a member that ran out of space for its log. */
 const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
 
-/** The node must exit, and removes the unfinished write at its next start. */
+/** The member must exit, and removes the unfinished write at its next start. */
 export const fullDisk = defineFault({
   kind: 'full-disk',
   summary: 'the next write to the log ends in the middle: no space. Started again afterwards, with room on its disk',
   provenBy: 'the reason that the member gave for its end, and its return',
   befalls: 'members',
-  needs: ['process-control', 'disk'],
+  needs: ['processes', 'disks'],
   impact: 'out',
-  async begin({ members, system, leaders }) {
-    const free = (member: string) => system.inject(member, { inject: 'none', of: 'full-disk' });
+  async begin({ members, system: { processes, disks }, leaders }) {
+    const free = (member: string) => disks.inject(member, { inject: 'none', of: 'full-disk' });
     const endings = new Map<string, string>();
     await toEach(
       members,
       async (member) => {
         // Watched first, because the disk may be written at once.
-        void system.ended(member).then((how) => endings.set(member, how));
-        await system.inject(member, { inject: 'full-disk' }).catch((error: unknown) => {
-          // The node may end before it answers.
+        void processes.ended(member).then((how) => endings.set(member, how));
+        await disks.inject(member, { inject: 'full-disk' }).catch((error: unknown) => {
+          // The member may end before it answers.
           if (!endings.has(member)) throw error;
         });
       },
@@ -35,7 +35,7 @@ export const fullDisk = defineFault({
       async end() {
         const wrote = members.filter((member) => endings.has(member));
         await Promise.all(members.filter((member) => !endings.has(member)).map(free));
-        await bringBack(wrote, system, back);
+        await bringBack(wrote, processes, back);
       },
       proof: () => [
         ...members.map((member) => {

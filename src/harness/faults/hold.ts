@@ -7,7 +7,7 @@ export const hold = defineFault({
   provenBy: 'traffic before, none during it, and bytes that waited',
   befalls: 'links',
   links: 'all',
-  needs: ['links'],
+  needs: ['network'],
   begin: (context) =>
     beginBlockage(
       {

@@ -1,10 +1,10 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Direction, directionKey } from '../links/rule.ts';
 import { duration } from '../options/options.ts';
-import { demandBefore, disturb, linksOf, rise, withRule } from './disturbance.ts';
+import { demandBefore, disturb, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
-import type { LinkControl } from './system-control.ts';
+import type { NetworkControl } from '../systems/parts.ts';
 
 const PROBES = 3;
 /** Time for a probe on a machine that is busy with the load. */
@@ -15,7 +15,7 @@ export const latency = defineFault({
   summary: 'everything takes `delay` longer on its way, and up to `jitter` more',
   provenBy: 'messages sent the same way before and during it',
   befalls: 'links',
-  needs: ['links'],
+  needs: ['network'],
   impact: 'slower',
   options: {
     /** Time that is added in each direction, > 0. */
@@ -24,11 +24,10 @@ export const latency = defineFault({
     jitter: duration({ zero: 'allowed' }).default(0),
   },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, system, directions }) {
-    const links = linksOf(system);
-    const before = await fastest(links, directions, PROBE_PATIENCE_MS);
-    const disturbance = await disturb(system, withRule(directions, { delayMs, jitterMs }));
+    const before = await fastest(system.network, directions, PROBE_PATIENCE_MS);
+    const disturbance = await disturb(system.network, withRule(directions, { delayMs, jitterMs }));
     // Probes run during the fault, because messages that are on their way at its end stay late.
-    const probing = fastest(links, directions, PROBE_PATIENCE_MS + (delayMs + jitterMs) * (PROBES + 1));
+    const probing = fastest(system.network, directions, PROBE_PATIENCE_MS + (delayMs + jitterMs) * (PROBES + 1));
     probing.catch(() => {});
     let during: readonly (number | undefined)[] = [];
     return {
@@ -53,10 +52,10 @@ export const latency = defineFault({
 });
 
 /** Returns the fastest of a few messages for each direction. The slower ones are noise. */
-function fastest(links: LinkControl, directions: readonly Direction[], timeoutMs: number): Promise<(number | undefined)[]> {
+function fastest(network: NetworkControl, directions: readonly Direction[], timeoutMs: number): Promise<(number | undefined)[]> {
   return Promise.all(
     directions.map(async (direction) => {
-      const samplesMs = await links.probe(direction, PROBES, timeoutMs);
+      const samplesMs = await network.probe(direction, PROBES, timeoutMs);
       return samplesMs.length === 0 ? undefined : Math.min(...samplesMs);
     }),
   );

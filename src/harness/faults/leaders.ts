@@ -2,7 +2,7 @@ import { majorityOf } from '../../runtime/majority.ts';
 import type { Direction } from '../links/rule.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import { servicesOf } from './selector.ts';
-import type { FaultSurroundings } from './system-control.ts';
+import type { FaultSurroundings } from './fault-kind.ts';
 
 /** Whether `from` cannot reach `to`. */
 export type IsCut = (from: string, to: string) => boolean;
@@ -23,7 +23,7 @@ export function leadersBefore({ system, everybody, witness }: FaultSurroundings)
   const termBefore = witness.highestLeaderTerm();
   const services = servicesOf(everybody.filter(({ hasRoles }) => hasRoles));
   const led = services.flatMap((service) => {
-    const leader = system.leader(service);
+    const leader = system.roles?.leader(service);
     const members = everybody.filter((member) => member.service === service).map(({ id }) => id);
     return leader === undefined ? [] : [{ leader, members }];
   });
@@ -34,7 +34,7 @@ export function leadersBefore({ system, everybody, witness }: FaultSurroundings)
         ({ leader, members }) =>
           !reachesMajority(leader, members, isCut) && members.some((member) => reachesMajority(member, members, isCut)),
       );
-      if (!isDeposed || system.elects === false) return [];
+      if (!isDeposed || system.roles?.elects !== true) return [];
       const term = witness.highestLeaderTerm();
       return [
         evidence(

@@ -3,12 +3,9 @@ import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { CLIENT } from '../links/rule.ts';
 import { beginFault, subjectOf } from './begin-fault.ts';
-import type { UntimedFault } from './fault-kind.ts';
-import type { FaultSurroundings } from './system-control.ts';
+import type { FaultSurroundings, UntimedFault } from './fault-kind.ts';
 import { fakeLinks } from './testing/fake-links.ts';
-import { membersOf } from './testing/world.ts';
-
-const never = () => Promise.reject(new Error('a fault of the network leaves processes alone'));
+import { membersOf, rolesOf } from './testing/world.ts';
 
 /** A cluster of three with n1 as leader, which has been under load. */
 function world(options: { succeeded?: number; demand?: number; leader?: string } = {}) {
@@ -21,19 +18,9 @@ function world(options: { succeeded?: number; demand?: number; leader?: string }
     everybody: membersOf({ node: 3 }),
     signal: new AbortController().signal,
     system: {
-      nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }],
-      links,
-      leader: () => options.leader ?? 'n1',
-      crash: never,
-      restart: never,
-      pause: never,
-      resume: never,
-      isPaused: () => Promise.resolve(false),
-      shutDown: never,
-      ended: never,
-      inject: never,
-      wipe: never,
-      waitForRejoin: never,
+      members: [],
+      network: links,
+      roles: rolesOf(() => options.leader ?? 'n1'),
     },
     witness: { operationsSucceeded: () => options.succeeded ?? 10, highestLeaderTerm: () => state.term },
     random: new Random(1),
@@ -271,6 +258,6 @@ test('the rules are lifted also when the counters cannot be read any more', asyn
 
 test('a cluster without links cannot be disturbed', async () => {
   const { context } = world();
-  const without = { ...context, system: { ...context.system, links: undefined } };
-  await expect(beginFault(partition(), without)).rejects.toThrow('a fault of the network needs links');
+  const without = { ...context, system: { ...context.system, network: undefined } };
+  await expect(beginFault(partition(), without)).rejects.toThrow('this fault needs links between the members');
 });

@@ -9,7 +9,7 @@ export const loss = defineFault({
   summary: 'packets are lost and sent again: they come late, and what follows them waits',
   provenBy: 'how many were lost, by the links',
   befalls: 'links',
-  needs: ['links'],
+  needs: ['network'],
   impact: 'slower',
   options: {
     /** Share of the packets that are lost. */
@@ -18,7 +18,7 @@ export const loss = defineFault({
     retransmit: duration({ zero: 'refused' }).default(200),
   },
   async begin({ options: { probability: lossProbability, retransmit: retransmitMs }, system, directions }) {
-    const disturbance = await disturb(system, withRule(directions, { lossProbability, retransmitMs }));
+    const disturbance = await disturb(system.network, withRule(directions, { lossProbability, retransmitMs }));
     return {
       end: () => disturbance.end(),
       proof() {

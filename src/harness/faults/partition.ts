@@ -5,7 +5,7 @@ import { FEWEST_MEMBERS, planPartition, SHAPES } from './partition-shape.ts';
 import { chooseMembers, onlyService, type Selector, selectorProblems, servicesOf } from './selector.ts';
 import { bothSides, memberSelector, sideProblems } from './traffic-options.ts';
 import { trafficBetween } from './traffic.ts';
-import type { Member } from './system-control.ts';
+import type { Member } from '../systems/running-system.ts';
 
 const WITHOUT_MAJORITY = ['majorities-ring', 'bridge'];
 const OF_THE_LEADER = ['majority', 'minority', 'isolate-leader'];
@@ -14,7 +14,7 @@ export const partition = defineFault({
   kind: 'partition',
   summary: 'links are taken away `between` two sides, or in one of the shapes of Jepsen, and given back',
   provenBy: 'traffic before, and not one byte through the links during it',
-  needs: ['links'],
+  needs: ['network'],
   options: {
     /** Two sides to part, instead of `shape`: members, services or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),
@@ -86,7 +86,7 @@ export const partition = defineFault({
     const plan = planPartition({
       shape,
       nodes: members.map(({ id }) => id),
-      leader: system.leader(members[0]?.service),
+      leader: system.roles?.leader(members[0]?.service),
       target: shape === 'one-way' ? chooseMembers(target, { ...context, everybody: members })[0] : undefined,
       clients,
       random,

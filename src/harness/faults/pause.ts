@@ -9,23 +9,23 @@ export const pause = defineFault({
   summary: 'SIGSTOP, then SIGCONT: the process stands still, its connections stay open',
   provenBy: 'the state of the process at both ends of the fault',
   befalls: 'members',
-  needs: ['process-control', 'pausing'],
+  needs: ['pausing'],
   impact: 'out',
-  async begin({ members, system, leaders }) {
+  async begin({ members, system: { pausing }, leaders }) {
     await toEach(
       members,
-      (member) => system.pause(member),
-      (member) => system.resume(member),
+      (member) => pausing.pause(member),
+      (member) => pausing.resume(member),
     );
     const stayed = new Set<string>();
     const resumed = new Set<string>();
     return {
       async end() {
-        for (const member of members) if (await system.isPaused(member)) stayed.add(member);
+        for (const member of members) if (await pausing.isPaused(member)) stayed.add(member);
         try {
-          await forAll(members, (member) => system.resume(member));
+          await forAll(members, (member) => pausing.resume(member));
         } finally {
-          for (const member of members) if (!(await system.isPaused(member))) resumed.add(member);
+          for (const member of members) if (!(await pausing.isPaused(member))) resumed.add(member);
         }
       },
       proof: () => [

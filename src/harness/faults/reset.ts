@@ -1,5 +1,5 @@
 import { duration } from '../options/options.ts';
-import { disturb, linksOf, oneOfEachPair, rise, totalBefore, withRule } from './disturbance.ts';
+import { disturb, oneOfEachPair, rise, totalBefore, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
@@ -8,17 +8,20 @@ export const reset = defineFault({
   summary: 'connections are reset (RST), once or again and again',
   provenBy: 'how many connections were reset, by the links',
   befalls: 'links',
-  needs: ['links'],
+  needs: ['network'],
   options: {
     /** Time between resets. Default: only one, when the fault begins. */
     every: duration({ zero: 'refused' }).optional(),
   },
   async begin({ options: { every: everyMs }, system, directions }) {
     const connections = oneOfEachPair(directions);
-    const disturbance = await disturb(system, withRule(connections, everyMs === undefined ? {} : { resetEveryMs: everyMs }));
+    const disturbance = await disturb(
+      system.network,
+      withRule(connections, everyMs === undefined ? {} : { resetEveryMs: everyMs }),
+    );
     if (everyMs === undefined) {
       try {
-        await linksOf(system).reset(connections);
+        await system.network.reset(connections);
       } catch (error) {
         await disturbance.end();
         throw error;

@@ -9,17 +9,17 @@ export const restart = defineFault({
   summary: 'a planned restart: SIGTERM, a clean shutdown, and a start on the same data when the fault is over',
   provenBy: 'how the process ended, and its return',
   befalls: 'members',
-  needs: ['process-control'],
+  needs: ['processes'],
   impact: 'out',
-  async begin({ members, system, leaders }) {
+  async begin({ members, system: { processes }, leaders }) {
     const endings = await toEach(
       members,
-      (member) => system.shutDown(member),
-      (member) => system.restart(member),
+      (member) => processes.shutDown(member),
+      (member) => processes.restart(member),
     );
     const back = new Set<string>();
     return {
-      end: () => bringBack(members, system, back),
+      end: () => bringBack(members, processes, back),
       proof: () => [
         ...members.map((member, at) =>
           evidence(

@@ -4,7 +4,7 @@ import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import type { ValidFault } from './fault-kind.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults } from './schedule.ts';
-import { membersOf } from './testing/world.ts';
+import { membersOf, rolesOf } from './testing/world.ts';
 
 function schedule(
   faults: readonly ValidFault[],
@@ -25,29 +25,30 @@ function schedule(
       clock,
       everybody: membersOf({ node: 3 }),
       system: {
-        nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }],
-        links: undefined,
-        leader: () => state.leader,
-        crash: async (node) => {
-          seen.push(`crash ${node}@${clock.now()}`);
-          return crash(node);
+        members: [],
+        roles: rolesOf(() => state.leader),
+        unavailable: { packetFilter: 'no iptables here' },
+        processes: {
+          crash: async (node) => {
+            seen.push(`crash ${node}@${clock.now()}`);
+            return crash(node);
+          },
+          restart: async (node) => {
+            seen.push(`restart ${node}@${clock.now()}`);
+            await restart(node);
+          },
+          shutDown: async () => 'exit code 0',
+          ended: () => new Promise(() => {}),
         },
-        restart: async (node) => {
-          seen.push(`restart ${node}@${clock.now()}`);
-          await restart(node);
+        pausing: {
+          pause: async (node) => {
+            seen.push(`pause ${node}@${clock.now()}`);
+          },
+          resume: async (node) => {
+            seen.push(`resume ${node}@${clock.now()}`);
+          },
+          isPaused: () => Promise.resolve(true),
         },
-        pause: async (node) => {
-          seen.push(`pause ${node}@${clock.now()}`);
-        },
-        resume: async (node) => {
-          seen.push(`resume ${node}@${clock.now()}`);
-        },
-        isPaused: () => Promise.resolve(true),
-        wipe: async () => 'SIGKILL',
-        waitForRejoin: async () => {},
-        shutDown: async () => 'exit code 0',
-        ended: () => new Promise(() => {}),
-        inject: () => Promise.reject(new Error('nothing can be injected')),
       },
       witness: { operationsSucceeded: () => 5, highestLeaderTerm: () => state.term },
       random: new Random(1),
@@ -179,4 +180,10 @@ describe('a fault of the nemesis is skipped, with the reason, and nothing else i
     expect(skipped()).toEqual([]);
     expect(records()?.[0]?.proof).toMatchObject({ proven: false });
   });
+});
+
+test('a fault is skipped if its part turns out not to work', async () => {
+  const { clock, skipped } = schedule([{ kind: 'drop-packets', target: 'n1', probability: 1, atMs: 10, durationMs: 10 }]);
+  await clock.advanceAsync(100);
+  expect(skipped()).toMatchObject([{ kind: 'drop-packets', reason: 'no iptables here' }]);
 });

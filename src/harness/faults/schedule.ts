@@ -2,9 +2,8 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
-import type { ValidFault } from './fault-kind.ts';
+import type { FaultSurroundings, ValidFault } from './fault-kind.ts';
 import { faultKind } from './registry.ts';
-import type { FaultSurroundings } from './system-control.ts';
 import { isBearable } from './together.ts';
 
 export interface PlannedFault {
@@ -79,10 +78,9 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
 
 /** Says what the running system turned out to lack. */
 function withoutMeans({ kind }: ValidFault, { system }: FaultSurroundings): string | undefined {
-  const reason = system.containers?.cannotDropPackets;
-  return faultKind(kind).needs.includes('packet-filter') && reason !== undefined
-    ? `packets cannot be dropped: ${reason}`
-    : undefined;
+  return faultKind(kind)
+    .needs.map((part) => system.unavailable?.[part])
+    .find((reason) => reason !== undefined);
 }
 
 /** Decided only now, when roles are known, and whether earlier faults have been undone. */

@@ -70,7 +70,7 @@ describe('traffic', () => {
     const links = fakeLinks([...SHOP.map(({ id }) => id), CLIENT]);
     const context = shop('db-2');
     const fault = { kind: 'bandwidth', bytesPerSecond: 1, ...options };
-    const { members } = await beginFault(fault, { ...context, system: { ...context.system, links } });
+    const { members } = await beginFault(fault, { ...context, system: { ...context.system, network: links } });
     return { members, directions: links.calls.map((call) => call.split(' ')[1]), subject: subjectOf(fault) };
   };
 

@@ -1,8 +1,9 @@
+import type { Roles } from '../systems/parts.ts';
 import { majorityOf } from '../../runtime/majority.ts';
 import { assert, known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import type { Member, SystemControl } from './system-control.ts';
+import type { Member } from '../systems/running-system.ts';
 
 const ROLES = ['leader', 'follower', 'random', 'all', 'majority', 'minority'] as const;
 type Role = (typeof ROLES)[number];
@@ -98,7 +99,7 @@ export function meansLeader(selector: string): boolean {
 
 /** Returns the current leader that a selector means, if any. */
 export function leaderMeant(selector: string, { system, everybody }: Omit<Choice, 'random'>): string | undefined {
-  return system.leader(parse(selector, everybody)?.pool?.[0]?.service);
+  return system.roles?.leader(parse(selector, everybody)?.pool?.[0]?.service);
 }
 
 /** Whether a selector always means exactly one member. */
@@ -122,8 +123,8 @@ export function mayMeet(one: string, other: string, everybody: readonly Member[]
   return common > 0 && covers(first) && covers(second) && !(first.isDrawn && second.isDrawn && common > 1);
 }
 
-interface Choice {
-  readonly system: Pick<SystemControl, 'leader'>;
+export interface Choice {
+  readonly system: { readonly roles?: Pick<Roles, 'leader'> | undefined };
   readonly everybody: readonly Member[];
   readonly random: Random;
 }
@@ -139,7 +140,7 @@ export function chooseMembers(selector: string, { system, everybody, random }: C
   const names = pool.map(({ id }) => id);
   const leader = () => {
     const [service] = servicesOf(pool);
-    return system.leader(service);
+    return system.roles?.leader(service);
   };
   const some = (count: number, first: readonly string[]) => {
     const rest = random.shuffle(names.filter((name) => !first.includes(name)));

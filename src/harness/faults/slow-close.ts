@@ -1,6 +1,6 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { duration } from '../options/options.ts';
-import { disturb, linksOf, oneOfEachPair, rise, withRule } from './disturbance.ts';
+import { disturb, oneOfEachPair, rise, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
@@ -10,15 +10,15 @@ export const slowClose = defineFault({
   summary: 'connections break, and the side that accepted them notices `delay` later',
   provenBy: 'how many connections were reset, and how many ends came late',
   befalls: 'links',
-  needs: ['links'],
+  needs: ['network'],
   options: {
     /** Time until the accepting side sees that a connection has ended. */
     delay: duration({ zero: 'refused' }),
   },
   async begin({ options: { delay: closeDelayMs }, system, directions }) {
-    const disturbance = await disturb(system, withRule(directions, { closeDelayMs }));
+    const disturbance = await disturb(system.network, withRule(directions, { closeDelayMs }));
     try {
-      await linksOf(system).reset(oneOfEachPair(directions));
+      await system.network.reset(oneOfEachPair(directions));
     } catch (error) {
       await disturbance.end();
       throw error;

@@ -1,9 +1,9 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { duration } from '../options/options.ts';
+import type { DiskState } from '../systems/parts.ts';
 import { forAll, toEach } from './each-member.ts';
 import type { Evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
-import type { NodeState } from './system-control.ts';
 
 const MAX_DELAY_MS = 30_000;
 
@@ -12,7 +12,7 @@ export const slowDisk = defineFault({
   summary: 'every fdatasync of the log takes `delay` longer',
   provenBy: 'the times of the writes that the member measured, of which there must be some',
   befalls: 'members',
-  needs: ['disk'],
+  needs: ['disks'],
   options: {
     /** Time that is added to each fdatasync, at most '30s'. */
     delay: duration({ zero: 'refused' }),
@@ -20,10 +20,10 @@ export const slowDisk = defineFault({
   problems: (path, { delay }) =>
     delay > MAX_DELAY_MS ? [`${path}.delay must be at most ${formatDuration(MAX_DELAY_MS)}, not ${formatDuration(delay)}`] : [],
 
-  async begin({ options: { delay: delayMs }, members, system }) {
-    const undo = (member: string) => system.inject(member, { inject: 'none', of: 'slow-disk' });
-    await toEach(members, (member) => system.inject(member, { inject: 'slow-disk', delayMs }), undo);
-    const ended = new Map<string, NodeState>();
+  async begin({ options: { delay: delayMs }, members, system: { disks } }) {
+    const undo = (member: string) => disks.inject(member, { inject: 'none', of: 'slow-disk' });
+    await toEach(members, (member) => disks.inject(member, { inject: 'slow-disk', delayMs }), undo);
+    const ended = new Map<string, DiskState>();
     return {
       end: () =>
         forAll(members, async (member) => {
@@ -34,7 +34,7 @@ export const slowDisk = defineFault({
   },
 });
 
-function slowWrites(member: string, measured: NodeState | undefined, delayMs: number): Evidence {
+function slowWrites(member: string, measured: DiskState | undefined, delayMs: number): Evidence {
   if (measured === undefined) return { holds: false, text: `${member} did not say what its disk did` };
   const { syncs, shortestSyncMs, longestSyncMs } = measured;
   if (syncs === 0) return { holds: false, text: `${member} wrote nothing to its disk while it was slow` };

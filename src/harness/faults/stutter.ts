@@ -10,14 +10,14 @@ export const stutter = defineFault({
   summary: 'the process stands still for `pause` and goes on for `run`, again and again, as on an overcommitted machine',
   provenBy: 'how often the process was seen to stand still, and that it runs afterwards',
   befalls: 'members',
-  needs: ['process-control', 'pausing'],
+  needs: ['pausing'],
   options: {
     /** Length of each stop, > 0. Default '200ms'. */
     pause: duration({ zero: 'refused' }).default(200),
     /** Time between stops, > 0. Default '300ms'. */
     run: duration({ zero: 'refused' }).default(300),
   },
-  async begin({ options, members, system, clock }) {
+  async begin({ options, members, system: { pausing }, clock }) {
     const over = new AbortController();
     const stops = new Map(members.map((member) => [member, 0]));
     const running = new Set<string>();
@@ -27,20 +27,20 @@ export const stutter = defineFault({
     const alternate = async (member: string) => {
       for (;;) {
         try {
-          if (await system.isPaused(member)) stops.set(member, (stops.get(member) ?? 0) + 1);
+          if (await pausing.isPaused(member)) stops.set(member, (stops.get(member) ?? 0) + 1);
           await wait(options.pause);
         } finally {
-          await system.resume(member);
+          await pausing.resume(member);
         }
         await wait(options.run);
         if (over.signal.aborted) return;
-        await system.pause(member);
+        await pausing.pause(member);
       }
     };
     await toEach(
       members,
-      (member) => system.pause(member),
-      (member) => system.resume(member),
+      (member) => pausing.pause(member),
+      (member) => pausing.resume(member),
     );
     const alternating = forAll(members, alternate);
     // `end` throws its error.
@@ -51,7 +51,7 @@ export const stutter = defineFault({
         try {
           await alternating;
         } finally {
-          for (const member of members) if (!(await system.isPaused(member))) running.add(member);
+          for (const member of members) if (!(await pausing.isPaused(member))) running.add(member);
         }
       },
       proof: () =>

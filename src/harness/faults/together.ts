@@ -1,7 +1,7 @@
 import type { UntimedFault, ValidFault } from './fault-kind.ts';
 import { faultKind } from './registry.ts';
 import { mayMeet } from './selector.ts';
-import type { Member } from './system-control.ts';
+import type { Member } from '../systems/running-system.ts';
 
 /** Whether `fault` can prove itself while `lasting` only slows the system down. */
 export function isBearable(lasting: UntimedFault, fault: UntimedFault): boolean {
@@ -10,7 +10,7 @@ export function isBearable(lasting: UntimedFault, fault: UntimedFault): boolean 
 
 /** A cluster survives only one such fault at a time, until the member has all its data again. */
 export function deletesData({ kind }: UntimedFault): boolean {
-  return faultKind(kind).needs.includes('data-folder');
+  return faultKind(kind).needs.includes('data');
 }
 
 /**

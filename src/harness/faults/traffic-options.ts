@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { text } from '../options/options.ts';
 import { selectorProblems } from './selector.ts';
-import type { Member } from './system-control.ts';
+import type { Member } from '../systems/running-system.ts';
 import { LOAD } from './traffic.ts';
 
 const WHOM = "'leader', 'follower', 'random', 'all', 'majority', 'minority' or the name of a member or service such as 'n1'";

@@ -1,7 +1,6 @@
 import { assert } from '../../runtime/assert.ts';
 import { CLIENT, type Direction } from '../links/rule.ts';
-import { chooseMembers } from './selector.ts';
-import type { FaultSurroundings } from './system-control.ts';
+import { type Choice, chooseMembers } from './selector.ts';
 
 /** Links of a member to other members, to the load, or both. */
 export type LinkScope = 'peers' | 'clients' | 'all';
@@ -18,7 +17,7 @@ export interface Traffic {
 
 const OTHERS: Readonly<Record<LinkScope, string>> = { peers: 'the other members', clients: 'the load', all: 'anybody' };
 
-export function trafficOf(target: string, scope: LinkScope, surroundings: FaultSurroundings): Traffic {
+export function trafficOf(target: string, scope: LinkScope, surroundings: Choice): Traffic {
   const members = chooseMembers(target, surroundings);
   const all = surroundings.everybody.map(({ id }) => id);
   const others = [...(scope === 'clients' ? [] : all), ...(scope === 'peers' ? [] : [CLIENT])];
@@ -26,7 +25,7 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: FaultS
 }
 
 /** A member on both sides stays on the first: ['leader', 'all'] is the leader and the others. */
-export function trafficBetween([one, other]: readonly [string, string], surroundings: FaultSurroundings): Traffic {
+export function trafficBetween([one, other]: readonly [string, string], surroundings: Choice): Traffic {
   const membersOf = (side: string) => (side === LOAD ? [CLIENT] : chooseMembers(side, surroundings));
   const first = membersOf(one);
   const second = membersOf(other).filter((member) => !first.includes(member));

@@ -10,18 +10,18 @@ export const wipe = defineFault({
   kind: 'wipe',
   summary: 'SIGKILL, and the data is deleted. Started with nothing afterwards; the fault lasts until it has caught up',
   provenBy: 'how the process ended, and that it has caught up',
-  // A cluster would not recover if several members lost their data.
+  // A system would not recover if several members lost their data.
   befalls: 'member',
-  needs: ['process-control', 'data-folder'],
+  needs: ['processes', 'data'],
   impact: 'out',
-  async begin({ members, system, leaders }) {
+  async begin({ members, system: { processes, data }, leaders }) {
     const member = known(members[0], 'the fault befalls one member');
-    const how = await system.wipe(member);
+    const how = await data.wipe(member);
     let hasRejoined = false;
     return {
       async end() {
-        await system.restart(member);
-        await system.waitForRejoin(member, REJOIN_TIMEOUT_MS);
+        await processes.restart(member);
+        await data.waitForRejoin?.(member, REJOIN_TIMEOUT_MS);
         hasRejoined = true;
       },
       proof: () => [

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
-import type { Cluster } from '../systems/running-system.ts';
+import type { RunningSystem } from '../systems/running-system.ts';
 import { HarnessMetrics, type HarnessMetricsOptions } from './harness-metrics.ts';
 import { readMetrics } from './read-metrics.ts';
 import { METRICS_FILE, MetricsRecorder } from './record.ts';
@@ -44,7 +44,7 @@ export interface RunMetricsOptions extends HarnessMetricsOptions {
   readonly endpoints: readonly MetricsEndpoint[];
   readonly clock: Clock;
   /** Reports when members end and start, because their counters then begin anew. */
-  readonly cluster?: Pick<Cluster, 'onEvent'>;
+  readonly system?: Pick<RunningSystem, 'onEvent'>;
 }
 
 export class RunMetrics {
@@ -58,14 +58,14 @@ export class RunMetrics {
   readonly #unsubscribe: (() => void) | undefined;
 
   constructor(options: RunMetricsOptions) {
-    const { folder, endpoints, clock, cluster } = options;
+    const { folder, endpoints, clock, system } = options;
     this.harness = new HarnessMetrics(options);
     this.path = join(folder, METRICS_FILE);
     this.#record = new MetricsRecorder(this.path);
     const self = { job: HARNESS_JOB, instance: 'harness', read: () => this.harness.families() };
     this.#scraper = new Scraper({ targets: [...endpoints.map(targetOf), self], record: this.#record, clock });
-    this.#unsubscribe = cluster?.onEvent(({ type, node, wallMs }) => {
-      if (type === 'exited' || type === 'started') this.#scraper.lived(node, type, wallMs);
+    this.#unsubscribe = system?.onEvent(({ type, member, wallMs }) => {
+      if (type === 'exited' || type === 'started') this.#scraper.lived(member, type, wallMs);
     });
   }
 

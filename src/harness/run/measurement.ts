@@ -32,8 +32,8 @@ import { phaseOfOperation, PhaseTracker } from '../scenario/phases.ts';
 import { rateStepsOf } from '../scenario/rate-steps.ts';
 import { impossibleOn } from '../scenario/system-consistency.ts';
 import { operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
-import type { Cluster } from '../systems/running-system.ts';
-import type { ClusterWatch } from '../systems/watch.ts';
+import type { RunningSystem } from '../systems/running-system.ts';
+import type { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SpanSource } from '../traces/span-sources.ts';
 
@@ -62,12 +62,12 @@ export interface MeasurementOptions {
 
 /** The running system and everything that loads, disturbs and watches it. */
 export interface MeasuredParts {
-  readonly cluster: Cluster;
+  readonly system: RunningSystem;
   /** Endpoints of the system's metrics. */
   readonly metrics: readonly MetricsEndpoint[];
   /** Folder of the scenario's files. */
   readonly folder: string;
-  readonly watch: ClusterWatch;
+  readonly watch: SystemWatch;
   readonly generators: Generators;
   readonly random: Random;
   readonly traces: RunTraces | undefined;
@@ -167,18 +167,19 @@ class Measurement {
   }
 
   #makeMetrics(): RunMetrics {
-    const { cluster, generators, folder, metrics } = this.#parts;
+    const { system, generators, folder, metrics } = this.#parts;
+    const { network } = system;
     const loads = Object.entries(this.#scenario.loads).map(([name, { workload }]) => [name, operationNames(workload)]);
     return new RunMetrics({
       loads: Object.fromEntries(loads) as Record<string, readonly string[]>,
       faults: this.#planned.map(({ fault }) => ({ kind: fault.kind, target: subjectOf(fault) })),
       phaseAt: (ms) => this.#tracker.phaseAt(ms),
       elapsedMs: () => this.#elapsedMs,
-      readLinks: cluster.links && (() => cluster.links?.counters() ?? Promise.resolve([])),
+      readLinks: network && (() => network.counters()),
       generators: () => generators.metrics,
       folder,
       endpoints: metrics,
-      cluster,
+      system,
       clock: this.#options.clock,
     });
   }
@@ -193,7 +194,7 @@ class Measurement {
       soFar: () =>
         provisionalResult(this.#scenario, {
           seed: this.#options.seed,
-          nodes: this.#parts.cluster.nodes.map(({ id }) => id),
+          nodes: this.#parts.system.members.map(({ id }) => id),
           startedWallMs: this.#startedWallMs,
           recorder: this.#recorder,
           network: this.#network,
@@ -232,7 +233,7 @@ class Measurement {
 
   #disturb(): Promise<FaultsOutcome> {
     const { system } = this.#scenario;
-    const { cluster, watch, random } = this.#parts;
+    const { system: running, watch, random } = this.#parts;
     const { clock } = this.#options;
     const { faults } = this.#recorder;
     return runFaults({
@@ -240,7 +241,7 @@ class Measurement {
       impossible: ({ kind }) => impossibleOn(system, kind),
       surroundings: {
         clock,
-        system: cluster,
+        system: running,
         everybody: factsOf(system).members,
         witness: {
           operationsSucceeded: () => this.#recorder.snapshot().ok,

@@ -7,7 +7,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
-import { checkHistories, checkNodes, uncheckedHistories } from '../check/check-histories.ts';
+import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/violation-files.ts';
 import type { Agent } from '../generators/agents/agent.ts';
 import { type AgentsOptions, agentProblems, checkReach, connectAgents } from '../generators/agents/agents.ts';
@@ -22,11 +22,11 @@ import { askedFor } from '../scenario/asked-for.ts';
 import { secretOptions, folderOf, isChecked, needsFaultControl, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesReadBy } from '../scenario/variables.ts';
 import { LaunchError } from '../systems/running-system.ts';
-import { ClusterWatch } from '../systems/watch.ts';
+import { SystemWatch } from '../systems/watch.ts';
 import { launch } from '../systems/launch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { Launched } from '../systems/system-kind.ts';
-import { nodeSpansOf } from '../systems/reference/node-spans.ts';
+import { otlpSource } from '../traces/span-sources.ts';
 
 export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
@@ -68,8 +68,8 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using cleanup = new AsyncDisposableStack();
-  const system = factsOf(scenario.system);
-  onStep(system.isLaunched ? `starting ${system.members.map(({ id }) => id).join(', ')}` : 'connecting');
+  const facts = factsOf(scenario.system);
+  onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting');
   const random = new Random(options.seed);
   const traces =
     options.traces &&
@@ -78,21 +78,21 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock);
   cleanup.defer(() => agents.forEach((agent) => agent.close()));
   const launched = await startSystem(scenario, folder, options, traces, cleanup);
-  const { cluster, addresses, metrics, watch } = launched;
+  const { system, metrics, watch } = launched;
   const generators = await startGenerators(scenario, folder, options, agents, launched);
   cleanup.defer(() => generators.terminate());
-  const nodeSpans = traces === undefined || !askedFor(scenario).protocol ? [] : await nodeSpansOf(system, cluster, addresses);
-  cleanup.defer(() => nodeSpans.forEach((node) => node.close()));
+  const memberSpans = (traces && askedFor(scenario).protocol ? await system.spans?.() : undefined) ?? [];
+  cleanup.defer(() => memberSpans.forEach((member) => member.close()));
 
   // Without a warm-up, a cold start is measured. A running system gets no extra tables.
   const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
-  const isWarmedUp = system.store?.warmUp === true && wantsWarmUp && scenario.warmupLimitMs > 0;
+  const isWarmedUp = facts.store?.warmUp === true && wantsWarmUp && scenario.warmupLimitMs > 0;
   if (isWarmedUp) onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`);
   const warmUp = isWarmedUp ? await generators.warmUp(signal) : undefined;
   await options.beforeLoad?.();
   onStep('load');
-  const spanSources = [...generators.spanSources, ...nodeSpans];
-  const parts = { cluster, metrics, folder, watch, generators, random, traces, spanSources, warmUp };
+  const spanSources = [...generators.spanSources, ...memberSpans.map(otlpSource)];
+  const parts = { system, metrics, folder, watch, generators, random, traces, spanSources, warmUp };
   const measured = await measure(scenario, options, parts);
 
   if (traces) onStep('collecting traces');
@@ -118,8 +118,8 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     traces: [],
     problem: `the histories could not be completed: ${errorMessage(error)}`,
   }));
-  if (system.isLaunched) onStep('stopping the system');
-  await cluster.stop();
+  if (facts.isLaunched) onStep('stopping the system');
+  await system.stop();
 
   onStep('checking the history');
   return judge(scenario, options, { ...launched, agents, generators, traces, kept, histories, measured, notes });
@@ -139,22 +139,22 @@ interface EndedRun extends StartedSystem {
 
 /** Checks what a run left behind, and makes its result. */
 async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: EndedRun): Promise<ScenarioResult> {
-  const { cluster, metrics, watch, agents, generators, traces, kept, histories, measured, notes } = run;
+  const { system, metrics, watch, agents, generators, traces, kept, histories, measured, notes } = run;
   const { failures } = generators;
   measured.invalid.push(...failures, ...agentProblems(agents));
   const traceCounts = [
     ...((await traces?.sent()) ?? []),
     ...histories.traces,
-    ...cluster.events.filter((event) => event.type === 'traces'),
+    ...system.events.filter((event) => event.type === 'traces'),
   ];
   const allTraces = kept && options.traces && withLosses(kept, traceCounts, options.traces);
   const historyFiles = histories.files.map((path) => relative(options.folder, path));
   const result = resultOf(scenario, {
     ...measured,
     seed: options.seed,
-    nodes: cluster.nodes.map((node) => node.id),
+    nodes: system.members.map(({ id }) => id),
     watch,
-    checks: await checkAnswers(scenario, options, { histories, historyFiles, cluster, measured }),
+    checks: await checkAnswers(scenario, options, { histories, historyFiles, system, measured }),
     interrupted: options.signal.aborted,
     ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
     ...(allTraces && { traces: allTraces }),
@@ -163,13 +163,13 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
     metricsFile: relative(options.folder, measured.metricsPath),
     memberSeries: await readMemberSeries(measured.metricsPath, metrics, scenario.thresholds, measured.startedWallMs),
   });
-  const cutLogs = cluster.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
+  const cutLogs = system.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
   const all = [...new Set([...(result.notes ?? []), ...measured.metricsNotes, ...cutLogs, ...notes])];
   return all.length === 0 ? result : { ...result, notes: all };
 }
 
-interface StartedSystem extends Pick<Launched, 'cluster' | 'addresses' | 'metrics'> {
-  readonly watch: ClusterWatch;
+interface StartedSystem extends Pick<Launched, 'system' | 'addresses' | 'metrics'> {
+  readonly watch: SystemWatch;
 }
 
 async function startSystem(
@@ -182,10 +182,10 @@ async function startSystem(
   const { clock, seed, environment, program } = options;
   const dataFolder = makeTemporaryFolder('data');
   cleanup.defer(() => rm(dataFolder, { recursive: true, force: true }));
-  const { name, system, module, faults, nemesis } = scenario;
-  const { cluster, addresses, metrics } = await launch(system, {
+  const { name, module, faults, nemesis } = scenario;
+  const { system, addresses, metrics } = await launch(scenario.system, {
     askedFor: askedFor(scenario),
-    clusterId: `${name}-${seed}`,
+    systemId: `${name}-${seed}`,
     seed,
     folder: options.systemFolder ?? folderOf(module),
     faultControl: [...faults, ...(nemesis?.mix ?? [])].some(needsFaultControl),
@@ -197,10 +197,10 @@ async function startSystem(
     tracing: traces?.systemTracing,
     onStep: options.onStep,
   });
-  cleanup.defer(() => cluster.stop());
-  const watch = new ClusterWatch(cluster.events);
-  if (factsOf(scenario.system).lacks.roles === undefined) await cluster.waitForLeader(LEADER_TIMEOUT_MS);
-  return { cluster, addresses, metrics, watch };
+  cleanup.defer(() => system.stop());
+  const watch = new SystemWatch(system.events);
+  await system.roles?.waitForLeader(LEADER_TIMEOUT_MS);
+  return { system, addresses, metrics, watch };
 }
 
 async function startGenerators(
@@ -216,13 +216,13 @@ async function startGenerators(
   try {
     return await Generators.start({ agents, scenario, addresses, folder, seed, clock, tracing });
   } catch (error) {
-    // If a node ended by itself, report that. The client's error is only a consequence.
+    // If a member ended by itself, report that. The client's error is only a consequence.
     if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });
     throw error;
   }
 }
 
-interface Answers extends Pick<EndedRun, 'histories' | 'cluster' | 'measured'> {
+interface Answers extends Pick<EndedRun, 'histories' | 'system' | 'measured'> {
   /** Relative to the folder of run.json. */
   readonly historyFiles: readonly string[];
 }
@@ -230,7 +230,7 @@ interface Answers extends Pick<EndedRun, 'histories' | 'cluster' | 'measured'> {
 async function checkAnswers(
   scenario: ValidScenario,
   { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS }: RunScenarioOptions,
-  { histories: { files, complete, problem }, historyFiles, cluster, measured }: Answers,
+  { histories: { files, complete, problem }, historyFiles, system, measured }: Answers,
 ): Promise<CheckResult[]> {
   // If a write is missing in a history, its value looks as if nobody had written it.
   const answers = complete
@@ -241,13 +241,8 @@ async function checkAnswers(
         problem === undefined ? files : checkedKinds(scenario),
         problem ?? 'a generator failed, so its history may lack operations',
       );
-  // Only our own nodes report what they applied and when they became leader.
-  const events = cluster.events.filter(
-    (event) => event.type !== 'traces' && event.type !== 'got-snapshot' && event.type !== 'log-cut',
-  );
-  const nodes = factsOf(scenario.system).hasOurNodes ? checkNodes(events, clock) : [];
   return writeViolations(
-    [...answers, ...nodes].map((check) => withFault(check, measured.faults)),
+    [...answers, ...checkInvariants(system, clock)].map((check) => withFault(check, measured.faults)),
     { folder, scenario: scenario.name, seed, historyFiles },
   );
 }

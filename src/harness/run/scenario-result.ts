@@ -4,7 +4,7 @@ import { known } from '../../runtime/assert.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
 import type { FaultRecord } from '../faults/schedule.ts';
-import type { ClusterWatch } from '../systems/watch.ts';
+import type { SystemWatch } from '../systems/watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../statistics/fault-figures.ts';
 import { headlineOf } from '../statistics/headline.ts';
 import { loadResults, loadsByPhase } from '../statistics/load-results.ts';
@@ -71,7 +71,7 @@ export interface Measured {
 export interface ResultParts extends Measured {
   readonly seed: number;
   readonly nodes: readonly string[];
-  readonly watch: ClusterWatch;
+  readonly watch: SystemWatch;
   readonly checks: CheckResult[];
   readonly interrupted: boolean;
   /** Absent if nothing was traced. */
@@ -291,7 +291,7 @@ export interface KnownSoFar {
   readonly network: NetworkRecorder;
   readonly tracker: PhaseTracker;
   readonly times: LoadTimes;
-  readonly watch: ClusterWatch;
+  readonly watch: SystemWatch;
 }
 
 /** Returns the entry of a scenario that is still running. Nothing in it is checked yet. */

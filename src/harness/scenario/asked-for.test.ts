@@ -4,9 +4,8 @@ import type { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { validateScenario } from './validate.ts';
 import { askedFor } from './asked-for.ts';
-import type { Cluster } from '../systems/running-system.ts';
 import { external, type ExternalOptions, type ValidExternal } from '../systems/external/options.ts';
-import { launchedExternal } from '../systems/external/external.ts';
+import { metricsOf } from '../systems/external/external.ts';
 import { isOwnNodeHere } from '../systems/external/own-node-here.ts';
 
 const services = { db: ['db:1'], api: ['api:1'] };
@@ -30,7 +29,7 @@ test.each<[string, ExternalOptions, object, object, boolean, string[]]>([
     'a',
   );
   const asked = askedFor(scenario);
-  const { metrics } = launchedExternal({} as Cluster, scenario.system as ValidExternal, asked);
+  const metrics = metricsOf(scenario.system as ValidExternal, asked);
   expect([asked.protocol, metrics.map(({ endpoint, path = '/metrics' }) => `${endpoint}${path}`)]).toEqual([
     asksForSpans,
     scraped,

@@ -104,14 +104,7 @@ function timeProblems(fault: ValidFault, path: string, scenario: ScenarioData): 
 
 /** Problems apart from times. `systemProblems` reports faults that the system cannot have. */
 function untimedProblems(fault: UntimedFault, path: string, { system }: ScenarioData): string[] {
-  if (impossibleOn(system, fault.kind) !== undefined) return [];
-  const { members, hasOurNodes } = factsOf(system);
-  return [
-    ...faultProblems(fault, path, members),
-    ...(deletesData(fault) && hasOurNodes && members.length < 3
-      ? [`${path} must not wipe a node in a cluster of ${members.length}: no other node has all of its data`]
-      : []),
-  ];
+  return impossibleOn(system, fault.kind) === undefined ? faultProblems(fault, path, factsOf(system).members) : [];
 }
 
 function overlapProblems(scenario: ScenarioData): string[] {

@@ -104,7 +104,7 @@ describe('a fault of the network', () => {
 
   test('a cluster of one node has no peers to keep away, but clients', () => {
     const hold = (links: string) => problemsOf({ kind: 'hold', ...onNode, links }, { nodes: 1 });
-    expect(hold('peers')).toBe("faulty: faults[0].links cannot be 'peers' in a cluster of one node");
+    expect(hold('peers')).toBe("faulty: faults[0].links cannot be 'peers' in a system of one member");
     expect(hold('clients')).toBe('');
   });
 

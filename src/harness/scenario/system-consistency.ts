@@ -1,14 +1,15 @@
 import { faultKind } from '../faults/registry.ts';
+import { PARTS } from '../systems/parts.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { ScenarioData } from './valid-scenario.ts';
 
 /** Returns the reason if a system cannot have a kind of fault. */
 export function impossibleOn(system: SystemData, kind: string): string | undefined {
-  const { lacks } = factsOf(system);
+  const { name, offers } = factsOf(system);
   return faultKind(kind)
-    .needs.map((capability) => lacks[capability])
-    .find((reason) => reason !== undefined);
+    .needs.map((part) => offers[part] ?? `is not available with ${name}: it needs ${PARTS[part]}`)
+    .find((offer) => offer !== true);
 }
 
 /** Returns all problems with their options' paths. Some fault of a nemesis must be possible. */

@@ -76,12 +76,12 @@ export interface ValidSaturation {
 
 /** Whether a fault acts on the network, which needs links. */
 export function needsLinks({ kind }: UntimedFault): boolean {
-  return faultKind(kind).needs.includes('links');
+  return faultKind(kind).needs.includes('network');
 }
 
 /** Whether a node causes the fault itself. It must be started with permission for that. */
 export function needsFaultControl({ kind }: UntimedFault): boolean {
-  return faultKind(kind).needs.some((capability) => capability === 'clock' || capability === 'disk');
+  return faultKind(kind).needs.some((part) => part === 'clocks' || part === 'disks');
 }
 
 export interface ScenarioData {

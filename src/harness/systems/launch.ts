@@ -1,3 +1,5 @@
+import { assert } from '../../runtime/assert.ts';
+import type { Part } from './parts.ts';
 import { factsOf, systemKind } from './registry.ts';
 import type { LaunchContext, Launched, SystemAddresses, SystemData } from './system-kind.ts';
 
@@ -11,7 +13,11 @@ export interface LaunchedSystem extends Launched {
 /** @throws LaunchError; then nothing is left running */
 export async function launch(system: SystemData, context: LaunchContext): Promise<LaunchedSystem> {
   const launched = await systemKind(system).launch(system, context);
+  const { name, offers, isLaunched } = factsOf(system);
+  const missing = Object.keys(offers).filter((part) => offers[part as Part] === true && !launched.system[part as Part]);
+  if (missing.length > 0) await launched.system.stop();
+  assert(missing.length === 0, `${name} has what it offers: ${missing.join(', ')}`);
   // Data may outlive the run. A value of an earlier run would look like one that nobody wrote.
-  const namespace = factsOf(system).isLaunched ? '' : `_${Math.floor(context.clock.wallTime()).toString(36)}`;
+  const namespace = isLaunched ? '' : `_${Math.floor(context.clock.wallTime()).toString(36)}`;
   return { ...launched, addresses: { ...launched.addresses, namespace } };
 }

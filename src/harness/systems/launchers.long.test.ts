@@ -4,7 +4,7 @@ import { type ContainerRuntimeClient } from 'testcontainers';
 import { systemClock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
 import { EtcdEndpoint } from '../etcd/etcd-api.ts';
-import type { Cluster, ClusterNode } from './running-system.ts';
+import type { RunningSystem, RunningMember } from './running-system.ts';
 import { dockerEngine } from './docker/docker-engine.ts';
 import { launchContainers } from './reference/in-containers.ts';
 import { launchEtcd } from './etcd/launch.ts';
@@ -13,9 +13,9 @@ import { launchProcesses } from './reference/as-processes.ts';
 import { launcherContract, type LauncherUnderTest } from './testing/launcher-contract.ts';
 import { processesNaming } from './testing/processes.ts';
 
-const nodeOf = (cluster: Cluster, id: string): ClusterNode =>
+const nodeOf = (cluster: RunningSystem, id: string): RunningMember =>
   known(
-    cluster.nodes.find((node) => node.id === id),
+    cluster.members.find((node) => node.id === id),
     `there is ${id}`,
   );
 
@@ -33,7 +33,7 @@ async function sql(endpoint: string, query: string): Promise<unknown[][]> {
 
 const ours: Pick<LauncherUnderTest, 'write' | 'has' | 'unreachable' | 'goodOrder'> = {
   async write(cluster, key) {
-    const leader = known(cluster.leader(), 'somebody leads');
+    const leader = known(cluster.roles.leader(), 'somebody leads');
     const { directHttpEndpoint } = nodeOf(cluster, leader);
     await sql(directHttpEndpoint, 'create table if not exists contract (k text primary key)');
     await sql(directHttpEndpoint, `insert into contract values ('${key}') on conflict do nothing`);
@@ -49,7 +49,7 @@ const ours: Pick<LauncherUnderTest, 'write' | 'has' | 'unreachable' | 'goodOrder
 launcherContract('processes', {
   ...ours,
   launch: launchProcesses,
-  remains: (clusterId) => Promise.resolve(processesNaming(`--cluster=${clusterId}`).map(String)),
+  remains: (systemId) => Promise.resolve(processesNaming(`--cluster=${systemId}`).map(String)),
 });
 
 const ETCD_CALL = { timeoutMs: 5_000 };
@@ -77,7 +77,7 @@ else
   launcherContract('etcd', {
     launch: (options) => launchEtcd({ ...options, binary: etcd }),
     async write(cluster, key) {
-      const { directEndpoint } = nodeOf(cluster, known(cluster.leader(), 'somebody leads'));
+      const { directEndpoint } = nodeOf(cluster, known(cluster.roles.leader(), 'somebody leads'));
       await withEtcd(directEndpoint, (endpoint) => endpoint.put({ key: Buffer.from(key), value: Buffer.from('') }, ETCD_CALL));
     },
     async has(cluster, node, key) {
@@ -88,8 +88,8 @@ else
     },
     unreachable: /ECONNREFUSED|unavailable/i,
     goodOrder: /^in good order/,
-    cannotWipe: /etcd has no way back/,
-    remains: (clusterId) => Promise.resolve(processesNaming(clusterId).map(String)),
+    cannotWipe: true,
+    remains: (systemId) => Promise.resolve(processesNaming(systemId).map(String)),
   });
 
 async function engineHere(): Promise<ContainerRuntimeClient | undefined> {
@@ -104,8 +104,8 @@ else {
   launcherContract('containers', {
     ...ours,
     launch: (options) => launchContainers({ ...options, limits: {}, netAdmin: false }),
-    async remains(clusterId) {
-      const filters = { label: [`windtunnel.cluster=${clusterId}`] };
+    async remains(systemId) {
+      const filters = { label: [`windtunnel.cluster=${systemId}`] };
       const [containers, networks, { Volumes: volumes }] = await Promise.all([
         dockerode.listContainers({ all: true, filters }),
         dockerode.listNetworks({ filters }),

@@ -16,7 +16,7 @@ import { externalKind } from './external/external.ts';
 import { kubernetesKind } from './kubernetes/kubernetes.ts';
 import { processesKind } from './processes/processes.ts';
 import { procfile } from './processes/procfile.ts';
-import { type Reference, referenceKind } from './reference/reference.ts';
+import { type Reference, referenceKind, spansOfNodes } from './reference/reference.ts';
 
 /** A system whose kind builds on another kind, such as one that the scenario file exports. */
 interface Made {
@@ -31,7 +31,7 @@ export const systemKinds = new Kinds<SystemKind | MadeKind>('system', [
   containersKind,
   composeFileKind,
   procfile,
-  externalKind,
+  externalKind(spansOfNodes),
   kubernetesKind,
   referenceKind,
   etcdKind,

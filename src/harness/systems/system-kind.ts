@@ -1,33 +1,29 @@
-// The interface of a kind of system. Each kind has a file in kinds/ and a line in its registry.
+// The interface of a kind of system. Each kind has a folder here, and a line in the registry.
 
 import type { z } from 'zod';
 import type { Clock } from '../../runtime/clock.ts';
-import type { AccessFiles } from '../../reference/rpc/access-files.ts';
-import type { Capability, Member } from '../faults/system-control.ts';
+import type { TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { Descriptor } from '../options/options.ts';
-import type { Cluster } from './running-system.ts';
-import type { NodeTracing } from './reference/node-cluster.ts';
+import type { Part } from './parts.ts';
+import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
-
-export type { Capability, Member };
 
 /** A checked system, as data. Only its kind knows the other options. */
 export interface SystemData {
   readonly kind: string;
 }
 
-/** Why a system lacks some capabilities. Each reason completes 'faults[0] (wipe) ...'. */
-export type Lacks = Readonly<Partial<Record<Capability, string>>>;
+/**
+ * True for each part that the running system will have. A text says why not, and completes
+ * 'faults[0] (wipe) ...'. A part that is left out is not offered, for the reason in `PARTS`.
+ */
+export type Offers = Readonly<Partial<Record<Part, true | string>>>;
 
-export const NO_PACKET_DELAY = 'needs pods and Chaos Mesh: kubernetes({ chaosMesh: true })';
-
-/** What members lack that are processes of this machine. */
-export function lacksOfLocalProcesses(): Lacks {
+/** What members offer that are processes of this machine. */
+export function offersOfLocalProcesses(): Offers {
   const { platform } = process;
-  if (platform === 'linux') return {};
-  return {
-    pausing: `needs Linux, whose /proc proves that a process is stopped; this is ${platform}. Containers can be paused anywhere`,
-  };
+  const noProof = `needs Linux, whose /proc proves that a process is stopped; this is ${platform}. Containers can be paused anywhere`;
+  return { processes: true, pausing: platform === 'linux' || noProof };
 }
 
 /** Where workloads without a client of their own keep their data. */
@@ -50,12 +46,10 @@ export interface SystemFacts {
   readonly isLaunched: boolean;
   /** Members that faults can act on. */
   readonly members: readonly Member[];
-  /** Services that requests can address. Empty if all nodes are alike. */
+  /** Services that requests can address. Empty if all members are alike. */
   readonly services: readonly string[];
-  readonly lacks: Lacks;
+  readonly offers: Offers;
   readonly store?: Store | undefined;
-  /** Whether it runs Windtunnel's own nodes, which report what they apply and when they lead. */
-  readonly hasOurNodes: boolean;
   /**
    * Source of the programs, if two commits can differ in it: the scenario's folder, or the checkout
    * of Windtunnel.
@@ -70,17 +64,23 @@ export interface SystemFacts {
 
 /** What a scenario allows besides its scheduled requests. */
 export interface AskedFor {
-  /** It names or uses the protocol of Windtunnel's nodes or etcd, so their telemetry is read. */
+  /** It names or uses the protocol of the system's store, so its telemetry is read. */
   readonly protocol: boolean;
   /** A threshold needs the members' metrics. */
   readonly metrics: boolean;
+}
+
+/** With tracing, members may also keep the spans of the last seconds for anyone who asks. */
+export interface MemberTracing {
+  /** Where the spans of sampled traces go. */
+  readonly destination: TraceDestination | undefined;
 }
 
 export interface LaunchContext {
   /** Default: nothing. */
   readonly askedFor?: AskedFor;
   /** Distinguishes this run's processes and containers from those of other runs. */
-  readonly clusterId: string;
+  readonly systemId: string;
   /** Seed for jitter and loss on the links. */
   readonly seed: number;
   /** Base folder for the scenario's relative paths. */
@@ -91,11 +91,11 @@ export interface LaunchContext {
   /** Whether faults set clocks or slow disks. */
   readonly faultControl: boolean;
   /** Environment variables of each Windtunnel node, for known-bad variants. */
-  readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
+  readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: ours. */
   readonly program?: string | undefined;
   /** Default: nothing is traced. */
-  readonly tracing?: (NodeTracing & TraceReceiverAddresses) | undefined;
+  readonly tracing?: (MemberTracing & TraceReceiverAddresses) | undefined;
   /** Receives slow steps, such as the build of an image. */
   readonly onStep?: (step: string) => void;
 }
@@ -105,18 +105,18 @@ export interface SystemAddresses {
   readonly endpoints: readonly string[];
   /** host:port of HTTP servers. */
   readonly httpEndpoints: readonly string[];
-  /** Names of the nodes at `endpoints`. */
+  /** Names of the members at `endpoints`. */
   readonly names: readonly string[];
   /** host:port of the members, by service. */
   readonly services?: Readonly<Record<string, readonly string[]>>;
-  /** Where the reference cluster's reads go: the leader, or every node in turn. Default 'any'. */
+  /** Where reads of the store go: to the leader, or to every member in turn. Default 'any'. */
   readonly reads?: 'leader' | 'any';
-  /** Credentials that clients need for Windtunnel's nodes. Default: none. */
-  readonly access?: AccessFiles;
+  /** Files with the authority (PEM) and the token that clients of the store need. Default: none. */
+  readonly access?: { readonly ca?: string | undefined; readonly tokenFile?: string | undefined };
 }
 
 export interface Launched {
-  readonly cluster: Cluster;
+  readonly system: RunningSystem;
   /** Metrics endpoints, bypassing the links. May be empty if the system was already running. */
   readonly metrics: readonly {
     /** Service name, unless the member is a Windtunnel node. */
@@ -137,19 +137,4 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   facts(system: Valid): SystemFacts;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
-}
-
-/** For clusters whose nodes are all alike. */
-export function launchedNodes(cluster: Cluster, more: Pick<SystemAddresses, 'reads'> = {}): Launched {
-  const { nodes } = cluster;
-  return {
-    cluster,
-    metrics: nodes.map(({ id, directHttpEndpoint }) => ({ instance: id, endpoint: directHttpEndpoint })),
-    addresses: {
-      endpoints: nodes.map(({ endpoint }) => endpoint),
-      httpEndpoints: nodes.map(({ httpEndpoint }) => httpEndpoint),
-      names: nodes.map(({ id }) => id),
-      ...more,
-    },
-  };
 }

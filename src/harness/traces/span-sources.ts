@@ -1,10 +1,23 @@
 // Asks processes for spans of the traces worth keeping. They keep spans for a short time.
 
+import { decodeProtobuf } from './otlp-protobuf.ts';
+import { spansOf } from './otlp-spans.ts';
 import { kindOf, type ReceivedSpan } from './received-span.ts';
 
 export interface SpanSource {
   /** Returns and forgets the spans of these traces. Called again only after it has settled. */
   take(traceIds: readonly string[]): Promise<readonly ReceivedSpan[]>;
+}
+
+/** @param kept yields OTLP in protobuf */
+export function otlpSource(kept: { take(traceIds: readonly string[]): AsyncIterable<Buffer> }): SpanSource {
+  return {
+    async take(traceIds) {
+      const spans: ReceivedSpan[] = [];
+      for await (const otlp of kept.take(traceIds)) spans.push(...spansOf(decodeProtobuf(otlp)));
+      return spans;
+    },
+  };
 }
 
 /** Sends a source one request at a time. Further trace ids wait for the next request. */

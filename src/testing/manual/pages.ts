@@ -160,7 +160,7 @@ export class Pages {
       overview: table(
         ['fault', 'acts on', 'what happens'],
         faultKinds.all().map(({ kind, befalls, needs, summary }) => {
-          const subject = befalls === undefined ? (needs.includes('links') ? SUBJECTS.links : 'the system') : SUBJECTS[befalls];
+          const subject = befalls === undefined ? (needs.includes('network') ? SUBJECTS.links : 'the system') : SUBJECTS[befalls];
           return [linkTo(kind), subject, prose(summary)];
         }),
       ),

@@ -1,5 +1,5 @@
 import { directionKey, type DirectedRule, type Direction, type DirectionCounters } from '../../links/rule.ts';
-import type { LinkControl } from '../system-control.ts';
+import type { NetworkControl } from '../../systems/parts.ts';
 
 type Counts = { -readonly [name in keyof Omit<DirectionCounters, 'from' | 'to' | 'atMs'>]: number };
 
@@ -18,7 +18,7 @@ const NOTHING: Counts = {
   closesDelayed: 0,
 };
 
-export interface FakeLinks extends LinkControl {
+export interface FakeLinks extends NetworkControl {
   /** Calls in order: 'apply n1->n2 {"block":"hold"}', 'reset n1->n2', 'lift'. */
   readonly calls: string[];
   /** Counters by direction, for tests to change. */

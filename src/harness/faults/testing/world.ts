@@ -1,6 +1,12 @@
+import { known } from '../../../runtime/assert.ts';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import type { FaultSurroundings, Member, NodeInjection, NodeState } from '../system-control.ts';
+import type { ClockInjection, ClockState, DiskInjection, DiskState, Roles } from '../../systems/parts.ts';
+import type { Member } from '../../systems/running-system.ts';
+import type { FaultSurroundings } from '../fault-kind.ts';
+
+export type NodeInjection = ClockInjection | DiskInjection;
+type NodeState = ClockState & DiskState;
 
 export interface WorldOptions {
   readonly leader?: string;
@@ -37,6 +43,10 @@ export function membersOf(services: Readonly<Record<string, number>>, withRoles:
   );
 }
 
+export function rolesOf(leader: () => string | undefined): Roles {
+  return { elects: true, leader, waitForLeader: async () => known(leader(), 'somebody leads') };
+}
+
 /** A cluster that obeys, or fails in one way, and remembers its calls. */
 export function world(options: WorldOptions = {}) {
   const calls: string[] = [];
@@ -61,47 +71,55 @@ export function world(options: WorldOptions = {}) {
     longestSyncMs: 0,
     ...options.measures?.(node, injection, when),
   });
+  const injector = {
+    async inject(node: string, injection: NodeInjection) {
+      told(`inject ${injection.inject}`, node);
+      return { before: measured(node, injection, 'before'), after: measured(node, injection, 'after') };
+    },
+  };
   const context: FaultSurroundings = {
     clock,
     everybody,
     signal: new AbortController().signal,
     system: {
-      nodes: everybody.map(({ id }, at) => ({ id, directHttpEndpoint: `127.0.0.1:${at + 1}` })),
-      links: undefined,
-      leader: () => options.leader,
-      async crash(node) {
-        told('crash', node);
-        return options.how ?? 'SIGKILL';
+      members: everybody.map(({ id }, at) => ({ id, directHttpEndpoint: `127.0.0.1:${at + 1}` })),
+      roles: rolesOf(() => options.leader),
+      processes: {
+        async crash(node) {
+          told('crash', node);
+          return options.how ?? 'SIGKILL';
+        },
+        restart: async (node) => told('restart', node),
+        async shutDown(node) {
+          told('shut down', node);
+          return options.how ?? 'exit code 0';
+        },
+        ended: (node) => ending(node).promise,
       },
-      async restart(node) {
-        told('restart', node);
+      data: {
+        async wipe(node) {
+          told('wipe', node);
+          return options.how ?? 'SIGKILL';
+        },
+        async waitForRejoin(node) {
+          told('wait for', node);
+          if (options.neverRejoins) throw new Error(`${node} did not catch up`);
+        },
       },
-      async wipe(node) {
-        told('wipe', node);
-        return options.how ?? 'SIGKILL';
+      clocks: injector,
+      disks: injector,
+      pausing: {
+        async pause(node) {
+          told('pause', node);
+          if (!options.keepsRunning) state.paused.add(node);
+        },
+        async resume(node) {
+          told('resume', node);
+          if (!options.staysStopped) state.paused.delete(node);
+        },
+        isPaused: (node) => Promise.resolve(state.paused.has(node)),
       },
-      async waitForRejoin(node) {
-        told('wait for', node);
-        if (options.neverRejoins) throw new Error(`${node} did not catch up`);
-      },
-      async shutDown(node) {
-        told('shut down', node);
-        return options.how ?? 'exit code 0';
-      },
-      ended: (node) => ending(node).promise,
-      async inject(node, injection) {
-        told(`inject ${injection.inject}`, node);
-        return { before: measured(node, injection, 'before'), after: measured(node, injection, 'after') };
-      },
-      async pause(node) {
-        told('pause', node);
-        if (!options.keepsRunning) state.paused.add(node);
-      },
-      async resume(node) {
-        told('resume', node);
-        if (!options.staysStopped) state.paused.delete(node);
-      },
-      containers: {
+      disconnecting: {
         async disconnect(node) {
           told('disconnect', node);
           state.off.add(node);
@@ -111,20 +129,15 @@ export function world(options: WorldOptions = {}) {
           if (!options.staysOff) state.off.delete(node);
         },
         isConnected: (node) => Promise.resolve(++state.asked === options.onNetworkAtAsking || !state.off.has(node)),
-        cannotDropPackets: undefined,
-        async delayPackets(node, { delayMs, jitterMs }) {
-          told(`delay by ${delayMs} to ${delayMs + jitterMs} ms the packets of`, node);
-          return { isInForce: () => Promise.resolve(options.passesEarly !== true), lift: async () => told('lift', node) };
-        },
-        async dropPackets(node, probability) {
-          told(`drop ${probability} of the packets of`, node);
-          return {
-            dropped: () => Promise.resolve(options.drops ?? 0),
-            lift: async () => told('lift', node),
-          };
-        },
       },
-      isPaused: (node) => Promise.resolve(state.paused.has(node)),
+      async packetDelay(node, { delayMs, jitterMs }) {
+        told(`delay by ${delayMs} to ${delayMs + jitterMs} ms the packets of`, node);
+        return { isInForce: () => Promise.resolve(options.passesEarly !== true), lift: async () => told('lift', node) };
+      },
+      async packetFilter(node, probability) {
+        told(`drop ${probability} of the packets of`, node);
+        return { dropped: () => Promise.resolve(options.drops ?? 0), lift: async () => told('lift', node) };
+      },
     },
     witness: { operationsSucceeded: () => options.succeeded ?? 10, highestLeaderTerm: () => state.term },
     random: new Random(1),

@@ -1,7 +1,7 @@
 import { withPackage } from '../../../runtime/optional-package.ts';
 import { composeFileSchema, type ValidComposeFile } from './options.ts';
-import { NO_PACKET_DELAY, type SystemKind } from '../system-kind.ts';
-import { launchedExternal } from '../external/external.ts';
+import type { SystemKind } from '../system-kind.ts';
+import { metricsAt } from '../found/metrics-paths.ts';
 
 const cannot = (reason: string) => `is not available with compose-file: ${reason}`;
 
@@ -15,24 +15,27 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     isLaunched: true,
     members: Object.keys(services).map((id) => ({ id, service: id, hasRoles: false })),
     services: Object.keys(services),
-    lacks: {
-      clock: cannot('it needs a program that lets its clock be set'),
-      disk: cannot('it needs a program whose writes can be delayed or made to fail'),
-      'data-folder': cannot('compose manages its volumes; containers({...}) recreates containers'),
-      links: cannot('its services reach one another directly; containers({...}) puts links in between'),
+    offers: {
+      processes: true,
+      pausing: true,
+      data: cannot('compose manages its volumes; containers({...}) recreates containers'),
+      network: cannot('its services reach one another directly; containers({...}) puts links in between'),
       roles: cannot('the leader is unknown; containers({...}) has the function `role`'),
-      containers: cannot('compose manages its networks; containers({...}) has one of its own'),
-      'packet-filter': cannot('it needs Windtunnel nodes in containers, which have iptables'),
-      'packet-delay': NO_PACKET_DELAY,
+      disconnecting: cannot('compose manages its networks; containers({...}) has one of its own'),
     },
-    hasOurNodes: false,
     comesFrom: 'folder',
     needs: ['Docker Compose'],
   }),
   async launch(system, context) {
     const load = () => import('./launch.ts');
     const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);
-    const { cluster, system: found } = await launchComposeFile({ ...context, system });
-    return launchedExternal(cluster, found, context.askedFor);
+    const { running, members } = await launchComposeFile({ ...context, system });
+    const services = Object.fromEntries(members.map(({ name, address }) => [name, [address]]));
+    const endpoints = members.slice(-1).map(({ address }) => address);
+    return {
+      system: running,
+      metrics: metricsAt({ members, httpEndpoints: endpoints, metrics: system.metrics }, context.askedFor),
+      addresses: { endpoints, httpEndpoints: endpoints, names: endpoints, services },
+    };
   },
 };

@@ -2,15 +2,8 @@
 // A project name alone does not do that: fixed names, external resources and mounts ignore it.
 
 import { LaunchError } from '../running-system.ts';
-import {
-  type ComposeModel,
-  type ComposeResource,
-  type ComposeService,
-  escaped,
-  partsOf,
-  unescaped,
-  withSource,
-} from './model.ts';
+import { escaped, partsOf, unescaped, withSource } from '../docker/mount-parts.ts';
+import type { ComposeModel, ComposeResource, ComposeService } from './model.ts';
 import { BUILT_LABEL } from '../docker/docker-engine.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';
 

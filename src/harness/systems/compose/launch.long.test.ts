@@ -50,34 +50,34 @@ volumes: { data: {} }
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  const launch = (services: Readonly<Record<string, number>>, clusterId: string) => {
+  const launch = (services: Readonly<Record<string, number>>, systemId: string) => {
     const system = composeFileSchema.parse(compose('compose.yml', services));
-    return launchComposeFile({ system, clusterId, folder, logFolder: folder, clock: systemClock });
+    return launchComposeFile({ system, systemId, folder, logFolder: folder, clock: systemClock });
   };
-  const left = async (clusterId: string) => {
+  const left = async (systemId: string) => {
     const { dockerode } = (await dockerEngine()).container;
     const [containers, { Volumes: volumes }] = await Promise.all([
       dockerode.listContainers({ all: true }),
       dockerode.listVolumes(),
     ]);
     const projects = [...containers, ...volumes].map(({ Labels: labels }) => labels?.['com.docker.compose.project']);
-    return projects.filter((project) => project?.startsWith(`windtunnel-${clusterId}-`)).length;
+    return projects.filter((project) => project?.startsWith(`windtunnel-${systemId}-`)).length;
   };
 
   test(
     'is started, its services crash and come back, and nothing is left',
     async () => {
-      const clusterId = `file-${process.pid}`;
-      const { cluster, system } = await launch({ store: 80 }, clusterId);
-      const ask = async () => (await fetch(`http://${system.httpEndpoints[0]}/healthz`)).text();
+      const systemId = `file-${process.pid}`;
+      const { running: cluster, members } = await launch({ store: 80 }, systemId);
+      const ask = async () => (await fetch(`http://${members.at(-1)?.address}/healthz`)).text();
       expect(await ask()).toBe('ok');
-      expect(await cluster.crash('store')).toBe('SIGKILL');
+      expect(await cluster.processes.crash('store')).toBe('SIGKILL');
       await expect(ask()).rejects.toThrow('fetch failed');
-      await cluster.restart('store');
+      await cluster.processes.restart('store');
       expect(await ask()).toBe('ok');
-      expect(await left(clusterId)).toBe(2);
+      expect(await left(systemId)).toBe(2);
       await cluster.stop();
-      expect(await left(clusterId)).toBe(0);
+      expect(await left(systemId)).toBe(0);
     },
     TIMEOUT_MS,
   );
@@ -124,9 +124,9 @@ networks: { front: { name: ${name} } }
       ];
       const before = state();
 
-      const { cluster, system } = await launch({ api: 80 }, name);
+      const { running: cluster, members } = await launch({ api: 80 }, name);
       cleanup.defer(() => cluster.stop());
-      const answer: unknown = await (await fetch(`http://${system.httpEndpoints[0]}`)).json();
+      const answer: unknown = await (await fetch(`http://${members.at(-1)?.address}`)).json();
       expect(answer).toEqual([[[], ['developer'], ['developer'], []], '1e3']);
       await cluster.stop();
       expect(state()).toEqual(before);
@@ -138,9 +138,9 @@ networks: { front: { name: ${name} } }
   test(
     'without the service that the scenario names is refused, and nothing is left',
     async () => {
-      const clusterId = `none-${process.pid}`;
-      await expect(launch({ stor: 80 }, clusterId)).rejects.toThrow("the compose file has no service 'stor'");
-      expect(await left(clusterId)).toBe(0);
+      const systemId = `none-${process.pid}`;
+      await expect(launch({ stor: 80 }, systemId)).rejects.toThrow("the compose file has no service 'stor'");
+      expect(await left(systemId)).toBe(0);
     },
     TIMEOUT_MS,
   );

@@ -8,31 +8,31 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { secretsOfEnvironment } from '../../../runtime/hidden-values.ts';
 import { rememberSecrets } from '../../../runtime/secrets.ts';
 import type { ValidComposeFile } from './options.ts';
-import type { ExternalMember, ValidExternal } from '../external/options.ts';
+import type { FoundPlace } from '../found/found-member.ts';
 import { LaunchError } from '../running-system.ts';
 import { isolate } from './isolation.ts';
 import { type ComposeModel, parseComposeModel } from './model.ts';
 import { composeProgram, runCompose } from './compose-program.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
-import { ExternalSystem, type ExternalSystemOptions } from '../external/system.ts';
+import { FoundSystem, type FoundSystemOptions } from '../found/found-system.ts';
 import { isFree } from '../members/free-ports.ts';
 import { Guard } from '../members/guard.ts';
 import { startedOrStopped } from '../members/launched-system.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
 import { Readiness } from '../services/readiness.ts';
 
-export interface ComposeFileOptions extends Omit<ExternalSystemOptions, 'system'> {
+export interface ComposeFileOptions extends FoundSystemOptions {
   readonly system: ValidComposeFile;
-  readonly clusterId: string;
+  readonly systemId: string;
 }
 
 /** Does not include building and pulling images. */
 const READY_TIMEOUT_MS = 60_000;
 
 export interface LaunchedComposeFile {
-  readonly cluster: ExternalSystem;
-  readonly system: ValidExternal;
+  readonly running: FoundSystem;
+  readonly members: readonly FoundPlace[];
 }
 
 /**
@@ -40,7 +40,7 @@ export interface LaunchedComposeFile {
  * @throws LaunchError; then nothing is left running
  */
 export async function launchComposeFile(options: ComposeFileOptions): Promise<LaunchedComposeFile> {
-  const { system, clusterId, folder } = options;
+  const { system, systemId, folder } = options;
   const program = await composeProgram();
   if (program === undefined)
     throw new LaunchError(
@@ -48,7 +48,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     );
   const engine = await dockerEngine();
   // Runs of the same scenario and seed may share an engine.
-  const project = `windtunnel-${clusterId}-${randomBytes(4).toString('hex')}`.toLowerCase().replaceAll(/[^a-z\d]+/g, '-');
+  const project = `windtunnel-${systemId}-${randomBytes(4).toString('hex')}`.toLowerCase().replaceAll(/[^a-z\d]+/g, '-');
   const file = resolve(folder, system.file);
   const run = (path: string, ...words: string[]): Promise<string> =>
     runCompose(
@@ -77,19 +77,8 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
       Object.entries(system.services).map(([service, port]) => memberOf(engine, project, service, port)),
     );
     await Promise.all(members.map((member) => isReady(member, options)));
-    const services = Object.fromEntries(members.map(({ name, address }) => [name, [address]]));
-    const endpoints = members.slice(-1).map(({ address }) => address);
-    const found = {
-      kind: 'external',
-      protocol: 'windtunnel',
-      services,
-      endpoints,
-      httpEndpoints: endpoints,
-      members,
-      metrics: system.metrics,
-    } as const;
-    const cluster = new ComposeFileSystem({ ...options, system: found }, engine, remove);
-    return { cluster: await startedOrStopped(cluster, () => cluster.find()), system: found };
+    const running = new ComposeFileSystem(members, engine, options, remove);
+    return { running: await startedOrStopped(running, () => running.find()), members };
   } catch (error) {
     await remove();
     throw error;
@@ -114,11 +103,16 @@ function explainTakenPort(error: LaunchError): never {
   );
 }
 
-class ComposeFileSystem extends ExternalSystem {
+class ComposeFileSystem extends FoundSystem {
   readonly #remove: () => Promise<void>;
 
-  constructor(options: ExternalSystemOptions, engine: ContainerRuntimeClient, remove: () => Promise<void>) {
-    super(options, engine);
+  constructor(
+    members: readonly FoundPlace[],
+    engine: ContainerRuntimeClient,
+    options: FoundSystemOptions,
+    remove: () => Promise<void>,
+  ) {
+    super(members, engine, options);
     this.#remove = remove;
   }
 
@@ -134,7 +128,7 @@ async function memberOf(
   project: string,
   service: string,
   port: number,
-): Promise<ExternalMember> {
+): Promise<FoundPlace> {
   const label = [`com.docker.compose.project=${project}`, `com.docker.compose.service=${service}`];
   const [found, ...others] = await dockerode.listContainers({ all: true, filters: { label } });
   if (found === undefined) throw new LaunchError(`the compose file has no service '${service}', or does not start it`);
@@ -153,7 +147,7 @@ async function memberOf(
   return { name: service, service, address, control: { kind: 'container', container: found.Id } };
 }
 
-async function isReady({ name, address }: ExternalMember, { clock }: ComposeFileOptions): Promise<void> {
+async function isReady({ name, address }: FoundPlace, { clock }: ComposeFileOptions): Promise<void> {
   const readiness = new Readiness('tcp', { endpoint: address }, clock);
   const late = new AbortController();
   const cancel = clock.schedule(READY_TIMEOUT_MS, () => late.abort());

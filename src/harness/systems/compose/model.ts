@@ -1,13 +1,10 @@
 // The model of a compose file, as `compose config` prints it: with `extends`, `include`, variables
 // and relative paths resolved. Compose v1 and v2 print some options in different forms.
 
-import { isAbsolute } from 'node:path';
 import { parseDocument, visit } from 'yaml';
+import type { ComposeMount } from '../docker/mount-parts.ts';
 
 type Labels = Record<string, string>;
-
-/** 'source:target:mode', 'target', or the long form. */
-export type ComposeMount = string | { type?: string; source?: string; read_only?: boolean };
 
 export interface ComposeService {
   image?: string;
@@ -51,37 +48,4 @@ export function parseComposeModel(printed: string): ComposeModel {
   });
   // Through JSON, because an alias would let two services share one object.
   return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: -1 }) ?? {})) as ComposeModel;
-}
-
-export interface MountParts {
-  readonly kind: 'path' | 'volume' | 'other';
-  /** A path of this machine, or a key of `volumes`. */
-  readonly source: string;
-  readonly isReadOnly: boolean;
-}
-
-export function partsOf(mount: ComposeMount): MountParts {
-  if (typeof mount !== 'string') {
-    const { type, source = '', read_only: isReadOnly = false } = mount;
-    const kind = type === 'bind' ? 'path' : type === 'volume' && source !== '' ? 'volume' : 'other';
-    return { kind, source: unescaped(source), isReadOnly };
-  }
-  const [source = '', target, mode = ''] = mount.split(':');
-  const kind = target === undefined ? 'other' : isAbsolute(source) ? 'path' : 'volume';
-  return { kind, source: unescaped(source), isReadOnly: mode.split(',').includes('ro') };
-}
-
-export function withSource(mount: ComposeMount, source: string): ComposeMount {
-  return typeof mount === 'string'
-    ? `${escaped(source)}${mount.slice(mount.indexOf(':'))}`
-    : { ...mount, source: escaped(source) };
-}
-
-/** In the model, `$$` stands for `$`. */
-export function unescaped(text: string): string {
-  return text.replaceAll('$$', '$');
-}
-
-export function escaped(text: string): string {
-  return text.replaceAll('$', () => '$$');
 }

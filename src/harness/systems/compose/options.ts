@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { integer, options, text } from '../../options/options.ts';
-import { type MetricsPaths, metricsPaths, strangersIn } from '../external/options.ts';
+import { type MetricsPaths, metricsPaths, strangersIn } from '../found/metrics-paths.ts';
 
 export interface ComposeFile {
   readonly kind: 'compose-file';

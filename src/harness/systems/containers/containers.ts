@@ -8,11 +8,11 @@ export const containersKind: SystemKind<ValidContainers> = {
   kind: 'containers',
   summary: 'images, or containers made with Testcontainers, started for the run on a network of their own',
   schema: containersSchema,
-  facts: (system) => ({ ...serviceFacts(system), needs: ['a Docker engine'] }),
+  facts: (system) => ({ ...serviceFacts(system, { disconnecting: true }), needs: ['a Docker engine'] }),
   async launch(system, context) {
     const load = () => import('./system.ts');
     const { launchContainerSystem } = await withPackage('testcontainers', 'containers need', load);
-    const cluster = await launchContainerSystem({ ...commonOptions(context), system, tracing: context.tracing });
-    return launchedServices(cluster, system);
+    const running = await launchContainerSystem({ ...commonOptions(context), system, tracing: context.tracing });
+    return launchedServices(running, system);
   },
 };

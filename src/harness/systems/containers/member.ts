@@ -4,7 +4,7 @@ import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
 import type { ContainerServiceDefinition } from './options.ts';
 import { command, type Member } from '../services/options.ts';
 import { LaunchError } from '../running-system.ts';
-import { partsOf } from '../compose/model.ts';
+import { partsOf } from '../docker/mount-parts.ts';
 import { ContainerBody, READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
 import { valueFor } from '../services/member-values.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';

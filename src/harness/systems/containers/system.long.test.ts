@@ -11,7 +11,7 @@ import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { containers, containersSchema, type ContainerService } from './options.ts';
 import { launchContainerSystem } from './system.ts';
 import { dockerEngine } from '../docker/docker-engine.ts';
-import type { LocalClusterOptions } from '../members/launched-system.ts';
+import type { LocalSystemOptions } from '../members/launched-system.ts';
 import { attachExternal } from '../external/system.ts';
 import { external, externalSchema } from '../external/options.ts';
 import { baseImage } from '../testing/base-image.ts';
@@ -25,7 +25,7 @@ const node = ['node', '--input-type=module-typescript', '-e', source];
 
 const docker = (...words: string[]): string => execFileSync('docker', words, { encoding: 'utf8' }).trim();
 
-function launch(services: Readonly<Record<string, ContainerService>>, options: Omit<LocalClusterOptions, 'nodes'>) {
+function launch(services: Readonly<Record<string, ContainerService>>, options: LocalSystemOptions) {
   return launchContainerSystem({ ...options, system: containersSchema.parse(containers(services)), tracing: undefined });
 }
 
@@ -60,7 +60,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
         },
         options,
       ),
-    async remains(clusterId) {
+    async remains(systemId) {
       const filters = { label: ['windtunnel.cluster'] };
       const { dockerode } = (await dockerEngine()).container;
       const [left, networks] = await Promise.all([
@@ -68,7 +68,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
         dockerode.listNetworks({ filters }),
       ]);
       const names = [...left.flatMap(({ Names: all }) => all), ...networks.map(({ Name: name }) => name)];
-      return names.filter((name) => name.includes(`windtunnel-${clusterId}-`));
+      return names.filter((name) => name.includes(`windtunnel-${systemId}-`));
     },
   });
 
@@ -88,7 +88,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
           '-c',
           'trap exit TERM; rmdir /data/old && touch /volume/new && while echo written; do sleep 0.1; done',
         ]);
-    const options = { clusterId: 'mounts', logFolder: folder, clock: systemClock, random: new Random(freshSeed()) };
+    const options = { systemId: 'mounts', logFolder: folder, clock: systemClock, random: new Random(freshSeed()) };
     await (await launch({ api: { container, ready: { output: 'written' } } }, options)).stop();
     expect(readdirSync(join(folder, 'data'))).toEqual(['old']);
     expect(docker('run', '--rm', '--volume', `${volume}:/volume`, image, 'ls', '/volume')).toBe('');
@@ -105,7 +105,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
     await expect(attach()).rejects.toThrow('does not run (created)');
     docker('start', id);
     const cluster = await attach();
-    await expect(cluster.crash('api')).rejects.toThrow('the engine would remove its container');
+    await expect(cluster.processes.crash('api')).rejects.toThrow('the engine would remove its container');
     await cluster.stop();
     expect(docker('exec', id, 'echo', 'runs')).toBe('runs');
   });
@@ -123,7 +123,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
   ])('what is wrong with %o is said', async (service, message) => {
     const logFolder = join(process.env['TMPDIR'] ?? '/tmp', `windtunnel-containers-${process.pid}`);
     const random = new Random(freshSeed());
-    const launched = launch({ api: service }, { clusterId: 'wrong', logFolder, clock: systemClock, random });
+    const launched = launch({ api: service }, { systemId: 'wrong', logFolder, clock: systemClock, random });
     await expect(launched).rejects.toThrow(message);
   });
 });

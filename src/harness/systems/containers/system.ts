@@ -5,20 +5,19 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
-import type { ContainerControl } from '../../faults/system-control.ts';
+import type { DisconnectControl } from '../parts.ts';
 import type { ContainerServiceDefinition, ValidContainers } from './options.ts';
 import { definition, type Member } from '../services/options.ts';
-import type { Cluster } from '../running-system.ts';
 import { ContainerMember } from './member.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { controlGroupOf, dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { ContainerNetwork } from '../docker/docker-network.ts';
-import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from '../members/launched-system.ts';
+import { launchOnFreePorts, type LocalSystemOptions, LINKS_LISTEN, startedOrStopped } from '../members/launched-system.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
-import { MAIN_PORT, type Place, ServiceSystem, type ServiceSystemOptions } from '../services/service-system.ts';
+import { MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
 import { tracingEnvironment, type TraceReceiverAddresses } from '../members/tracing-environment.ts';
 
-export interface ContainerSystemOptions extends ServiceSystemOptions {
+export interface ContainerSystemOptions extends LocalSystemOptions {
   readonly system: ValidContainers;
   /** Undefined if members need not send spans. */
   readonly tracing: TraceReceiverAddresses | undefined;
@@ -30,7 +29,7 @@ const HOST_ALIAS = 'host.docker.internal';
 type ContainerPlace = Place<Member, ContainerServiceDefinition>;
 
 /** Resolves when every member is ready. @throws LaunchError; then nothing is left running */
-export async function launchContainerSystem(options: ContainerSystemOptions): Promise<Cluster> {
+export async function launchContainerSystem(options: ContainerSystemOptions): Promise<ContainerSystem> {
   const engine = await dockerEngine();
   const controlGroup = await controlGroupOf(engine);
   const places = options.system.services.flatMap(({ name: service, members, [definition]: own }) =>
@@ -46,7 +45,7 @@ export async function launchContainerSystem(options: ContainerSystemOptions): Pr
     const system = new ContainerSystem(options, placed, {
       engine,
       controlGroup,
-      name: `windtunnel-${options.clusterId}-${ports[0] ?? process.pid}`,
+      name: `windtunnel-${options.systemId}-${ports[0] ?? process.pid}`,
     });
     return startedOrStopped(system, () => system.start());
   });
@@ -59,7 +58,8 @@ interface Means {
   readonly name: string;
 }
 
-class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMember> {
+export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMember> {
+  disconnecting: DisconnectControl | undefined;
   readonly #options: ContainerSystemOptions;
   readonly #means: Means;
   readonly #copies = new MountCopies();
@@ -78,16 +78,13 @@ class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMem
     const { engine, name } = this.#means;
     const { tracing } = this.#options;
     await this.guard.watchEngine(thisHarness());
-    this.#network = await ContainerNetwork.create(engine, name, { labels: labelsOf(name), netAdmin: false });
+    this.#network = await ContainerNetwork.create(engine, name, labelsOf(name));
+    this.disconnecting = this.#network.disconnecting((member) => this.servers.get(member)?.container);
     const { gateway } = this.#network;
     if (gateway !== undefined && (await isOurs(gateway))) this.#gateway = gateway;
     this.#receiver =
       tracing && (this.#gateway === undefined ? onHost(tracing.receiver) : await tracing.receiverAt(this.#gateway));
     await super.start();
-  }
-
-  override get containers(): ContainerControl | undefined {
-    return this.#network?.control((member) => this.processes.get(member)?.container);
   }
 
   override async stop(): Promise<void> {
@@ -116,7 +113,7 @@ class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMem
     return `${to.name}:${this.portOf(to, port)}`;
   }
 
-  protected server(place: ContainerPlace, member: Member): ContainerMember {
+  protected makeServer(place: ContainerPlace, member: Member): ContainerMember {
     const { engine, controlGroup, name } = this.#means;
     const { logFolder } = this.#options;
     return new ContainerMember({
@@ -132,7 +129,7 @@ class ContainerSystem extends ServiceSystem<Member, ContainerPlace, ContainerMem
       environment: this.#receiver === undefined ? {} : tracingEnvironment(place.service, this.#receiver),
       logFile: join(logFolder, `${place.name}.log`),
       clock: this.clock,
-      onEvent: (event) => this.handle(event),
+      onEvent: this.report,
     });
   }
 }

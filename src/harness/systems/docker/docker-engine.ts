@@ -63,8 +63,8 @@ export async function controlGroupOf({ container: { dockerode } }: ContainerRunt
 
 const chosenByUser = process.env['TESTCONTAINERS_RYUK_DISABLED'] !== undefined;
 
-export function labelsOf(clusterId: string): Record<string, string> {
-  return { [CLUSTER_LABEL]: clusterId, [HARNESS_LABEL]: thisHarness() };
+export function labelsOf(systemId: string): Record<string, string> {
+  return { [CLUSTER_LABEL]: systemId, [HARNESS_LABEL]: thisHarness() };
 }
 
 export interface Leftover {
@@ -110,9 +110,9 @@ export function leftovers(engine: ContainerRuntimeClient): Promise<Leftover[]> {
   return labelled(engine, isOfGone, isLeft);
 }
 
-/** What has the labels that `labelsOf(clusterId)` gives in this process. */
-export function madeFor(engine: ContainerRuntimeClient, clusterId: string): Promise<Leftover[]> {
-  const own = Object.entries(labelsOf(clusterId));
+/** What has the labels that `labelsOf(systemId)` gives in this process. */
+export function madeFor(engine: ContainerRuntimeClient, systemId: string): Promise<Leftover[]> {
+  const own = Object.entries(labelsOf(systemId));
   return labelled(engine, (labels) => own.every(([name, value]) => labels?.[name] === value));
 }
 

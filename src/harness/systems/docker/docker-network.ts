@@ -1,13 +1,13 @@
-// The network of a cluster in containers, and faults at a node's connection to it.
+// The network of a system in containers, and faults at a member's connection to it.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { ContainerControl, PacketFilter } from '../../faults/system-control.ts';
+import type { DisconnectControl, PacketFilter } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
 
 type Engine = ContainerRuntimeClient;
 
-/** All traffic except a node's own loopback. */
+/** All traffic except a member's own loopback. */
 const CHAINS = [
   { chain: 'INPUT', others: ['!', '-i', 'lo'] },
   { chain: 'OUTPUT', others: ['!', '-o', 'lo'] },
@@ -18,21 +18,16 @@ export class ContainerNetwork {
   /** This machine's address in the network. Undefined if the engine runs elsewhere. */
   readonly gateway: string | undefined;
   readonly #engine: Engine;
-  #cannotDropPackets: string | undefined;
 
   /** @throws LaunchError */
-  static async create(
-    engine: Engine,
-    name: string,
-    { labels, netAdmin }: { readonly labels: Record<string, string>; readonly netAdmin: boolean },
-  ): Promise<ContainerNetwork> {
+  static async create(engine: Engine, name: string, labels: Record<string, string>): Promise<ContainerNetwork> {
     const { dockerode } = engine.container;
     try {
       const network = await dockerode.createNetwork({ Name: name, Driver: 'bridge', Labels: labels, CheckDuplicate: true });
       const { IPAM: { Config: [config] = [] } = {} } = (await network.inspect()) as {
         IPAM?: { Config?: { Gateway?: string }[] };
       };
-      return new ContainerNetwork(engine, name, config?.Gateway, netAdmin);
+      return new ContainerNetwork(engine, name, config?.Gateway);
     } catch (error) {
       throw new LaunchError(
         `the network ${name} could not be made: ${errorMessage(error)}; windtunnel doctor --clean removes what earlier runs left`,
@@ -41,43 +36,36 @@ export class ContainerNetwork {
     }
   }
 
-  private constructor(engine: Engine, name: string, gateway: string | undefined, netAdmin: boolean) {
+  private constructor(engine: Engine, name: string, gateway: string | undefined) {
     this.#engine = engine;
     this.name = name;
     this.gateway = gateway;
-    if (!netAdmin) this.#cannotDropPackets = 'NET_ADMIN was not granted (--net-admin)';
   }
 
-  async tryPacketFilter(container: string): Promise<void> {
-    if (this.#cannotDropPackets !== undefined) return;
-    try {
-      await this.#iptables(container, ['-L', 'INPUT', '-n']);
-    } catch (error) {
-      this.#cannotDropPackets = errorMessage(error);
-    }
+  /** Resolves with the reason if packets cannot be dropped in a container. */
+  whyNoPacketFilter(container: string): Promise<string | undefined> {
+    return this.#iptables(container, ['-L', 'INPUT', '-n']).then(() => undefined, errorMessage);
   }
 
-  /** @param find the container of a node, while it runs */
-  control(find: (node: string) => string | undefined): ContainerControl {
-    const container = (node: string) => {
-      const id = find(node);
-      if (id === undefined) throw new LaunchError(`node ${node} is not running, so nothing can be done to its network`);
+  /** @param find the container of a member, while it runs */
+  disconnecting(find: (member: string) => string | undefined): DisconnectControl {
+    const container = (member: string) => {
+      const id = find(member);
+      if (id === undefined) throw new LaunchError(`${member} is not running, so nothing can be done to its network`);
       return id;
     };
     const network = () => this.#engine.container.dockerode.getNetwork(this.name);
     return {
-      disconnect: async (node) => {
-        await network().disconnect({ Container: container(node), Force: true });
+      disconnect: async (member) => {
+        await network().disconnect({ Container: container(member), Force: true });
       },
-      reconnect: async (node) => {
-        await network().connect({ Container: container(node), EndpointConfig: { Aliases: [node] } });
+      reconnect: async (member) => {
+        await network().connect({ Container: container(member), EndpointConfig: { Aliases: [member] } });
       },
-      isConnected: async (node) => {
-        const { NetworkSettings: settings } = await this.#engine.container.getById(container(node)).inspect();
+      isConnected: async (member) => {
+        const { NetworkSettings: settings } = await this.#engine.container.getById(container(member)).inspect();
         return Object.hasOwn(settings.Networks, this.name);
       },
-      cannotDropPackets: this.#cannotDropPackets,
-      dropPackets: (node, share) => this.#dropPackets(container(node), share),
     };
   }
 
@@ -91,7 +79,7 @@ export class ContainerNetwork {
     }
   }
 
-  async #dropPackets(container: string, share: number): Promise<PacketFilter> {
+  async dropPackets(container: string, share: number): Promise<PacketFilter> {
     const atRandom = share < 1 ? ['-m', 'statistic', '--mode', 'random', '--probability', String(share)] : [];
     const rules = CHAINS.map(({ chain, others }) => ({ chain, words: [...others, ...atRandom, '-j', 'DROP'] }));
     const lift = async () => {

@@ -1,7 +1,14 @@
 import { z } from 'zod';
 import { options, text } from '../../options/options.ts';
-import { lacksOfLocalProcesses, launchedNodes, NO_PACKET_DELAY, type SystemKind } from '../system-kind.ts';
-import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-members.ts';
+import { offersOfLocalProcesses, type SystemKind } from '../system-kind.ts';
+import {
+  alikeMembers,
+  launchedAlike,
+  launchedWithLinks,
+  offersOfAlike,
+  LINKED,
+  type AlikeMembers,
+} from '../members/alike-members.ts';
 
 export interface EtcdOptions {
   /** Number of members, 1 to 9. Default 3. */
@@ -29,12 +36,10 @@ export function etcd(system: EtcdOptions = {}): Etcd {
   return { ...system, kind: 'etcd' };
 }
 
-interface ValidEtcd extends LinkedNodes {
+interface ValidEtcd extends AlikeMembers {
   readonly kind: 'etcd';
   readonly binary: string;
 }
-
-const NO_CONTAINERS = 'needs nodes in containers (--target docker), not etcd';
 
 export const etcdKind: SystemKind<ValidEtcd> = {
   describes: 'system',
@@ -42,26 +47,21 @@ export const etcdKind: SystemKind<ValidEtcd> = {
   summary: "an etcd v3 cluster with etcd's own defaults, as processes",
   schema: options({ kind: z.literal('etcd'), ...LINKED, binary: text('a program').default('etcd') }),
   facts: (system) => ({
-    ...alikeNodes(system, 'etcd'),
+    ...alikeMembers(system, 'etcd'),
     name: 'etcd',
     isLaunched: true,
-    lacks: {
-      ...lacksLinks(system),
-      ...lacksOfLocalProcesses(),
-      'data-folder':
-        'is not available with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
-      clock: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set',
-      disk: 'is not available with etcd: it needs a Windtunnel node, whose log can be delayed or made to fail',
-      containers: NO_CONTAINERS,
-      'packet-filter': NO_CONTAINERS,
-      'packet-delay': NO_PACKET_DELAY,
+    offers: {
+      ...offersOfAlike(system),
+      ...offersOfLocalProcesses(),
+      data: 'is not available with etcd: etcd has no way back for a member that forgot its votes; it would have to be removed and another one added',
+      clocks: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set',
+      disks: 'is not available with etcd: it needs a Windtunnel node, whose log can be delayed or made to fail',
     },
     store: { protocol: 'etcd', warmUp: true },
-    hasOurNodes: false,
     needs: [`etcd (${system.binary})`],
   }),
   async launch(system, context) {
     const { launchEtcd } = await import('./launch.ts');
-    return launchedNodes(await launchEtcd({ ...context, ...launchedWithLinks(system, context), binary: system.binary }));
+    return launchedAlike(await launchEtcd({ ...context, ...launchedWithLinks(system, context), binary: system.binary }));
   },
 };

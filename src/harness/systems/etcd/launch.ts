@@ -7,22 +7,25 @@
 // have.
 
 import { join } from 'node:path';
-import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
 import { EtcdEndpoint } from '../../etcd/etcd-api.ts';
 import { CLIENT } from '../../links/rule.ts';
 import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
-import { type Cluster, type ClusterEvent, LaunchError } from '../running-system.ts';
+import { reportedRoles } from '../members/reported-roles.ts';
+import { memberAt } from '../running-system.ts';
 import { EtcdProcess, findEtcd } from './member.ts';
 import { EtcdRoles } from './roles.ts';
 import {
   launchOnFreePorts,
   LINKS_LISTEN,
-  LocalCluster,
-  type LocalClusterOptions,
+  LocalSystem,
+  type LocalSystemOptions,
+  pausingOf,
   startedOrStopped,
 } from '../members/launched-system.ts';
 
-export interface EtcdClusterOptions extends LocalClusterOptions {
+export interface EtcdClusterOptions extends LocalSystemOptions {
+  /** Number of members, 1 to 9. */
+  readonly nodes: number;
   /** Contains a folder for each server. */
   readonly dataFolder: string;
   /** Path, or a name to look up on PATH. */
@@ -33,7 +36,7 @@ export interface EtcdClusterOptions extends LocalClusterOptions {
  * Resolves when every server has joined and answers.
  * @throws LaunchError; then nothing is left running
  */
-export function launchEtcd(options: EtcdClusterOptions): Promise<Cluster> {
+export function launchEtcd(options: EtcdClusterOptions): Promise<EtcdCluster> {
   const binary = findEtcd(options.binary);
   return launchOnFreePorts(options.nodes * 2, options.random, (ports) => {
     const cluster = new EtcdCluster({ ...options, binary }, ports);
@@ -49,7 +52,9 @@ interface Addresses {
   readonly advertisedPeer: string;
 }
 
-class EtcdCluster extends LocalCluster<EtcdProcess> {
+export class EtcdCluster extends LocalSystem<EtcdProcess> {
+  readonly pausing = pausingOf((member) => this.server(member));
+  readonly roles = reportedRoles(this.log, this.clock, { elects: true });
   readonly #options: EtcdClusterOptions;
   readonly #direct: readonly Addresses[];
   readonly #endpoints: ReadonlyMap<string, EtcdEndpoint>;
@@ -71,37 +76,23 @@ class EtcdCluster extends LocalCluster<EtcdProcess> {
     const ways = links
       ? await this.#waysThroughLinks(links.seed)
       : this.#direct.map(({ client }) => ({ client, proxy: undefined }));
-    this.nodes = this.#direct.map(({ id, client: directEndpoint }, at) => {
-      const endpoint = ways[at]?.client ?? directEndpoint;
-      // etcd serves HTTP (its metrics, its JSON API) on the same port.
-      return { id, endpoint, httpEndpoint: endpoint, directEndpoint, directHttpEndpoint: directEndpoint };
-    });
-    this.processes = new Map(this.#direct.map((node, at) => [node.id, this.#server(node, ways[at]?.proxy)]));
+    // etcd serves HTTP (its metrics, its JSON API) on the same port.
+    this.members = this.#direct.map(({ id, client }, at) => memberAt(id, ways[at]?.client ?? client, client));
+    this.servers = new Map(this.#direct.map((member, at) => [member.id, this.#server(member, ways[at]?.proxy)]));
     this.#roles = new EtcdRoles({
       endpoints: this.#endpoints,
       clock: this.clock,
-      onEvent: (event) => this.handle(event),
+      onEvent: this.report,
     });
-    await this.startProcesses();
-  }
-
-  wipe(node: string): Promise<string> {
-    return notEtcd(`the data of ${node} cannot be deleted: etcd has no way back for a member that forgot its votes`);
-  }
-
-  waitForRejoin(node: string): Promise<void> {
-    return notEtcd(`${node} cannot be waited for: no etcd server was wiped`);
-  }
-
-  inject(node: string, { inject }: Injection): Promise<InjectionReport> {
-    return notEtcd(`${inject} cannot be injected into ${node}: that needs a Windtunnel node`);
+    this.log.on(({ type, member }) => type === 'exited' && this.#roles?.forget(member));
+    await this.startServers();
   }
 
   override async stop(): Promise<void> {
     await this.#roles?.stop();
     // Uses SIGKILL: on SIGTERM a leader waits a long time for a successor, but all are stopping.
     await Promise.all(
-      [...this.processes.values()].map((server) =>
+      [...this.servers.values()].map((server) =>
         server.resume().then(
           () => server.kill(),
           () => server.kill(),
@@ -110,11 +101,6 @@ class EtcdCluster extends LocalCluster<EtcdProcess> {
     );
     await super.stop();
     for (const endpoint of this.#endpoints.values()) endpoint.close();
-  }
-
-  protected override handle(event: ClusterEvent): void {
-    if (event.type === 'exited') this.#roles?.forget(event.node);
-    super.handle(event);
   }
 
   /** Gives each server a link from the clients and a proxy for its outgoing connections. */
@@ -140,8 +126,8 @@ class EtcdCluster extends LocalCluster<EtcdProcess> {
   }
 
   #server({ id, client, peer, advertisedPeer }: Addresses, proxy: string | undefined): EtcdProcess {
-    const { binary, clusterId, dataFolder, logFolder } = this.#options;
-    const advertisedClient = this.nodes.find((node) => node.id === id)?.endpoint ?? client;
+    const { binary, systemId, dataFolder, logFolder } = this.#options;
+    const advertisedClient = this.members.find((member) => member.id === id)?.endpoint ?? client;
     return new EtcdProcess({
       id,
       binary,
@@ -152,8 +138,8 @@ class EtcdCluster extends LocalCluster<EtcdProcess> {
         `--advertise-client-urls=http://${advertisedClient}`,
         `--listen-peer-urls=http://${peer}`,
         `--initial-advertise-peer-urls=http://${advertisedPeer}`,
-        `--initial-cluster=${this.#direct.map((node) => `${node.id}=http://${node.advertisedPeer}`).join(',')}`,
-        `--initial-cluster-token=${clusterId}`,
+        `--initial-cluster=${this.#direct.map((member) => `${member.id}=http://${member.advertisedPeer}`).join(',')}`,
+        `--initial-cluster-token=${systemId}`,
         '--logger=zap',
         '--log-outputs=stderr',
       ],
@@ -161,11 +147,7 @@ class EtcdCluster extends LocalCluster<EtcdProcess> {
       endpoint: this.#endpoints.get(id) as EtcdEndpoint,
       logFile: join(logFolder, `${id}.log`),
       clock: this.clock,
-      onEvent: (event) => this.handle(event),
+      onEvent: this.report,
     });
   }
-}
-
-function notEtcd(problem: string): Promise<never> {
-  return Promise.reject(new LaunchError(problem));
 }

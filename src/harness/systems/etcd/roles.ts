@@ -2,12 +2,12 @@
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { EtcdEndpoint, StatusResponse } from '../../etcd/etcd-api.ts';
-import type { ClusterEvent } from '../running-system.ts';
+import type { SystemEvent } from '../running-system.ts';
 
-type RoleEvent = Extract<ClusterEvent, { type: 'role' }>;
+type RoleEvent = Extract<SystemEvent, { type: 'role' }>;
 
 export interface EtcdRolesOptions {
-  /** Direct endpoint of each node, bypassing the links. */
+  /** Direct endpoint of each member, bypassing the links. */
   readonly endpoints: ReadonlyMap<string, Pick<EtcdEndpoint, 'status'>>;
   readonly clock: Clock;
   readonly onEvent: (event: RoleEvent) => void;
@@ -22,7 +22,7 @@ const TIMEOUT_MS = 1_000;
 export class EtcdRoles {
   readonly #options: EtcdRolesOptions;
   readonly #stop = new AbortController();
-  /** Node names by etcd member id. */
+  /** Names of members, by the ids that etcd gave them. */
   readonly #names = new Map<string, string>();
   readonly #leaderOfTerm = new Map<number, string>();
   readonly #last = new Map<string, string>();
@@ -30,7 +30,7 @@ export class EtcdRoles {
 
   constructor(options: EtcdRolesOptions) {
     this.#options = options;
-    this.#asking = Promise.all([...options.endpoints].map(([node, endpoint]) => this.#ask(node, endpoint)));
+    this.#asking = Promise.all([...options.endpoints].map(([member, endpoint]) => this.#ask(member, endpoint)));
   }
 
   async stop(): Promise<void> {
@@ -38,17 +38,17 @@ export class EtcdRoles {
     await this.#asking;
   }
 
-  /** Call it when a node has ended, so that its next role is reported. */
-  forget(node: string): void {
-    this.#last.delete(node);
+  /** Call it when a member has ended, so that its next role is reported. */
+  forget(member: string): void {
+    this.#last.delete(member);
   }
 
-  async #ask(node: string, endpoint: Pick<EtcdEndpoint, 'status'>): Promise<void> {
+  async #ask(member: string, endpoint: Pick<EtcdEndpoint, 'status'>): Promise<void> {
     const { signal } = this.#stop;
     const { clock } = this.#options;
     while (!signal.aborted) {
       try {
-        this.#hear(node, await endpoint.status({ timeoutMs: TIMEOUT_MS, signal }));
+        this.#hear(member, await endpoint.status({ timeoutMs: TIMEOUT_MS, signal }));
       } catch {
         // The server is down, paused or not up yet. Its process reports the end.
       }
@@ -56,13 +56,13 @@ export class EtcdRoles {
     }
   }
 
-  #hear(node: string, status: StatusResponse): void {
+  #hear(member: string, status: StatusResponse): void {
     const { clock, onEvent } = this.#options;
-    const event = this.#eventOf(node, status);
+    const event = this.#eventOf(member, status);
     if (event === undefined) return;
     const key = `${event.role} ${event.term} ${status.leader}`;
-    if (this.#last.get(node) === key) return;
-    this.#last.set(node, key);
+    if (this.#last.get(member) === key) return;
+    this.#last.set(member, key);
     onEvent({ ...event, wallMs: clock.wallTime() });
   }
 
@@ -71,18 +71,18 @@ export class EtcdRoles {
    * but the term of the last applied entry. So a new leader seems to lead in its predecessor's term
    * until its first entry is applied.
    */
-  #eventOf(node: string, { header, leader = '0', raftTerm = '0' }: StatusResponse): Omit<RoleEvent, 'wallMs'> | undefined {
-    const member = header?.memberId ?? '0';
+  #eventOf(member: string, { header, leader = '0', raftTerm = '0' }: StatusResponse): Omit<RoleEvent, 'wallMs'> | undefined {
+    const memberId = header?.memberId ?? '0';
     const term = Number(raftTerm);
-    this.#names.set(member, node);
-    if (leader === '0') return { type: 'role', node, role: 'candidate', term };
-    if (leader !== member) {
+    this.#names.set(memberId, member);
+    if (leader === '0') return { type: 'role', member, role: 'candidate', term };
+    if (leader !== memberId) {
       const name = this.#names.get(leader);
-      return { type: 'role', node, role: 'follower', term, ...(name !== undefined && { leader: name }) };
+      return { type: 'role', member, role: 'follower', term, ...(name !== undefined && { leader: name }) };
     }
     const known = this.#leaderOfTerm.get(term);
-    if (known !== undefined && known !== node) return undefined;
-    this.#leaderOfTerm.set(term, node);
-    return { type: 'role', node, role: 'leader', term, leader: node };
+    if (known !== undefined && known !== member) return undefined;
+    this.#leaderOfTerm.set(term, member);
+    return { type: 'role', member, role: 'leader', term, leader: member };
   }
 }

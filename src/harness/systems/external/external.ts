@@ -1,49 +1,45 @@
-import type { Cluster } from '../running-system.ts';
+import { metricsAt } from '../found/metrics-paths.ts';
+import { PARTS } from '../parts.ts';
+import type { KeptSpans } from '../running-system.ts';
+import {
+  type AskedFor,
+  type Launched,
+  offersOfLocalProcesses,
+  type Store,
+  type SystemAddresses,
+  type SystemKind,
+} from '../system-kind.ts';
 import { externalSchema, says, type ValidExternal } from './options.ts';
-import { type AskedFor, type Capability, lacksOfLocalProcesses, type Launched, type SystemKind } from '../system-kind.ts';
 
-const CAPABILITIES: readonly Capability[] = [
-  'data-folder',
-  'links',
-  'roles',
-  'clock',
-  'disk',
-  'containers',
-  'packet-filter',
-  'packet-delay',
-];
+const NOT_LAUNCHED = 'needs a system that is launched: one that runs already can only be killed and paused';
+const NOT_NAMED =
+  'needs a system that is launched, or one whose processes or containers are named: external({ services, processes })';
 
-export const externalKind: SystemKind<ValidExternal> = {
+/** @param spansOfNodes connects to Windtunnel's own nodes, which a running system may consist of */
+export const externalKind = (
+  spansOfNodes: (addresses: SystemAddresses) => Promise<readonly KeptSpans[]>,
+): SystemKind<ValidExternal> => ({
   describes: 'system',
   kind: 'external',
   summary:
     'a system that already runs, and is left running; faults can kill and pause members whose processes or containers you name',
   schema: externalSchema,
-  facts({ members, services, endpoints, httpEndpoints, protocol, [says]: said }) {
+  facts(system) {
+    const { members, services, endpoints, httpEndpoints } = system;
     const controlled = members.filter(({ control }) => control !== undefined);
+    const isControlled = controlled.length > 0 || NOT_NAMED;
     return {
       name: 'external',
       isLaunched: false,
       members: controlled.map(({ name, service }) => ({ id: name, service, hasRoles: false })),
       services: Object.keys(services),
-      lacks: {
-        ...Object.fromEntries(
-          CAPABILITIES.map((each) => [
-            each,
-            'needs a system that is launched: one that runs already can only be killed and paused',
-          ]),
-        ),
-        ...(controlled.some(({ control }) => control?.kind === 'process') && lacksOfLocalProcesses()),
-        ...(controlled.length === 0 && {
-          'process-control':
-            'needs a system that is launched, or one whose processes or containers are named: external({ services, processes })',
-        }),
+      offers: {
+        ...Object.fromEntries(Object.keys(PARTS).map((part) => [part, NOT_LAUNCHED])),
+        processes: isControlled,
+        pausing: isControlled,
+        ...(controlled.some(({ control }) => control?.kind === 'process') && offersOfLocalProcesses()),
       },
-      store:
-        endpoints.length === 0 || said?.protocol === 'unknown'
-          ? undefined
-          : { protocol: protocol === 'etcd' ? 'etcd' : 'sql', isAssumed: said?.protocol !== 'named' },
-      hasOurNodes: false,
+      store: storeOf(system),
       needs: ['a running system'],
       endpoints,
       httpEndpoints,
@@ -51,43 +47,33 @@ export const externalKind: SystemKind<ValidExternal> = {
   },
   async launch(system, context) {
     const { attachExternal } = await import('./system.ts');
-    return launchedExternal(await attachExternal({ ...context, system }), system, context.askedFor);
-  },
-};
-
-export function launchedExternal(cluster: Cluster, system: ValidExternal, askedFor: AskedFor | undefined): Launched {
-  const { endpoints, httpEndpoints, services, members, ca, tokenFile } = system;
-  return {
-    cluster,
-    metrics: metricsOf(system, askedFor),
-    addresses: {
+    const { endpoints, httpEndpoints, services, members, ca, tokenFile } = system;
+    const addresses = {
       endpoints,
       httpEndpoints,
       names: endpoints,
       access: { ca, tokenFile },
       ...(members.length > 0 && { services }),
-    },
-  };
+    };
+    const spans = storeOf(system)?.protocol === 'sql' ? () => spansOfNodes(addresses) : undefined;
+    return {
+      system: await attachExternal({ ...context, system, spans }),
+      metrics: metricsOf(system, context.askedFor),
+      addresses,
+    };
+  },
+});
+
+function storeOf({ endpoints, protocol, [says]: said }: ValidExternal): Store | undefined {
+  if (endpoints.length === 0 || said?.protocol === 'unknown') return undefined;
+  return { protocol: protocol === 'etcd' ? 'etcd' : 'sql', isAssumed: said?.protocol !== 'named' };
 }
 
-/** Empty unless the scenario asks, because a scrape is a request that nobody scheduled. */
-function metricsOf(system: ValidExternal, askedFor: AskedFor | undefined): Launched['metrics'] {
-  const { endpoints, httpEndpoints, members, protocol, metrics, [says]: said } = system;
-  if (typeof metrics === 'object')
-    return members.flatMap(({ name, service, address }) =>
-      Object.hasOwn(metrics, service) ? [{ job: service, instance: name, endpoint: address, path: metrics[service] }] : [],
-    );
-  if (askedFor?.protocol === true && metrics === undefined) {
-    // etcd serves its metrics on its only port. Our nodes serve theirs over HTTP only.
-    const hasHttp = said?.httpEndpoints === true || askedFor.metrics;
-    const all = new Set([...(protocol === 'etcd' ? endpoints : []), ...(hasHttp ? httpEndpoints : [])]);
-    return [...all].map((endpoint) => ({ instance: endpoint, endpoint }));
-  }
-  if (metrics === undefined && askedFor?.metrics !== true) return [];
-  return httpEndpoints.map((endpoint) => {
-    const member = members.find(({ address }) => address === endpoint);
-    // Without the option, thresholds name a member by its address.
-    const instance = metrics === undefined ? endpoint : (member?.name ?? endpoint);
-    return { job: member?.service ?? 'external', instance, endpoint, path: metrics };
-  });
+export function metricsOf(system: ValidExternal, askedFor: AskedFor | undefined): Launched['metrics'] {
+  const { endpoints, httpEndpoints, protocol, metrics, [says]: said } = system;
+  if (askedFor?.protocol !== true || metrics !== undefined) return metricsAt(system, askedFor);
+  // etcd serves its metrics on its only port. Our nodes serve theirs over HTTP only.
+  const hasHttp = said?.httpEndpoints === true || askedFor.metrics;
+  const all = new Set([...(protocol === 'etcd' ? endpoints : []), ...(hasHttp ? httpEndpoints : [])]);
+  return [...all].map((endpoint) => ({ instance: endpoint, endpoint }));
 }

@@ -2,10 +2,9 @@
 
 import { z } from 'zod';
 import { matching, oneOf, options, text } from '../../options/options.ts';
+import type { FoundPlace } from '../found/found-member.ts';
+import { type MetricsPaths, metricsPaths, strangersIn } from '../found/metrics-paths.ts';
 import { isOwnNodeHere } from './own-node-here.ts';
-
-/** A path such as '/metrics' of the servers that requests go to, or a path for each service. */
-export type MetricsPaths = string | Readonly<Record<string, string>>;
 
 export interface ExternalOptions {
   /**
@@ -78,39 +77,13 @@ export interface ValidExternal {
   readonly ca?: string | undefined;
   readonly tokenFile?: string | undefined;
   /** The members of all services. */
-  readonly members: readonly ExternalMember[];
+  readonly members: readonly FoundPlace[];
 }
-
-export interface ExternalMember {
-  readonly name: string;
-  readonly service: string;
-  /** host:port */
-  readonly address: string;
-  /** Undefined if the member cannot be killed and paused. */
-  readonly control?: MemberControl | undefined;
-}
-
-export type MemberControl =
-  | {
-      readonly kind: 'process';
-      /** A process id, or the path of a file that holds one. */ readonly process: number | string;
-      readonly start?: readonly string[] | undefined;
-    }
-  | { readonly kind: 'container'; /** Name or id. */ readonly container: string };
 
 const address = () => matching(/^.+:\d+$/, "an address such as '127.0.0.1:7401'");
 const addresses = () => z.array(address(), 'must be a list of addresses');
 const byMember = <T extends z.ZodType>(what: T, message: string) => z.record(z.string(), what, message).default({});
 const PROCESS = "must be a process id > 1, or the path of a file that holds it, such as '/run/postgresql/15-main.pid'";
-
-const METRICS = "must be a path such as '/metrics', or one for each service, such as { api: '/metrics' }";
-const metricsPath = () => z.string(METRICS).startsWith('/', METRICS);
-export const metricsPaths = () => z.union([metricsPath(), z.record(z.string(), metricsPath())], METRICS).optional();
-
-/** Names in `metrics` that are not among `services`. */
-export function strangersIn(metrics: MetricsPaths | undefined, services: object): string[] {
-  return typeof metrics === 'object' ? Object.keys(metrics).filter((name) => !Object.hasOwn(services, name)) : [];
-}
 
 export const externalSchema = options({
   kind: z.literal('external'),
@@ -135,7 +108,7 @@ export const externalSchema = options({
   tokenFile: text('a path').optional(),
 }).transform(({ processes, containers, start, endpoints, httpEndpoints, protocol, ...same }, context): ValidExternal => {
   const members = Object.entries(same.services).flatMap(([service, all]) =>
-    all.map((each, at): ExternalMember => {
+    all.map((each, at): FoundPlace => {
       const name = all.length === 1 ? service : `${service}-${at + 1}`;
       const [process, container] = [processes[name], containers[name]];
       const common = { name, service, address: each };

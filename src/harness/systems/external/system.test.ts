@@ -57,22 +57,22 @@ function attach(options: ExternalOptions) {
 test('a process is killed, started again, paused, and left running', async () => {
   const pid = await startService();
   const system = await attach({ processes: { api: pid }, start: { api: start() } });
-  expect(system.nodes).toMatchObject([{ id: 'api', endpoint: `127.0.0.1:${port}` }]);
-  expect(await system.crash('api')).toBe('SIGKILL');
+  expect(system.members).toMatchObject([{ id: 'api', endpoint: `127.0.0.1:${port}` }]);
+  expect(await system.processes.crash('api')).toBe('SIGKILL');
   await expect(fetch(`http://127.0.0.1:${port}/value`)).rejects.toThrow('fetch failed');
-  await system.restart('api');
+  await system.processes.restart('api');
   await serves();
-  await system.pause('api');
-  expect(await system.isPaused('api')).toBe(true);
+  await system.pausing.pause('api');
+  expect(await system.pausing.isPaused('api')).toBe(true);
   await system.stop();
-  expect(await system.isPaused('api')).toBe(false);
+  expect(await system.pausing.isPaused('api')).toBe(false);
   await serves();
 });
 
 test('one that something else starts again is found by its file, also when the run ends before', async () => {
   await startService();
   const system = await attach({ processes: { api: pidFile } });
-  await system.crash('api');
+  await system.processes.crash('api');
   const stopped = system.stop();
   const again = await startService();
   await stopped;
@@ -82,8 +82,8 @@ test('one that something else starts again is found by its file, also when the r
 
 test('one that nobody would start again is not killed', async () => {
   const system = await attach({ processes: { api: await startService() } });
-  await expect(system.crash('api')).rejects.toThrow('api is not killed, because nothing says how it starts again');
-  await expect(system.shutDown('api')).rejects.toThrow('api is not killed');
+  await expect(system.processes.crash('api')).rejects.toThrow('api is not killed, because nothing says how it starts again');
+  await expect(system.processes.shutDown('api')).rejects.toThrow('api is not killed');
   await serves();
   await system.stop();
   await serves();

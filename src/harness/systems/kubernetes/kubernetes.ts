@@ -18,18 +18,19 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
       isLaunched: false,
       members: podMembers(system).map((member) => ({ ...member, hasRoles: false })),
       services: Object.keys(services),
-      lacks: {
-        'data-folder': NOT_IN_PODS,
+      offers: {
+        processes: true,
+        disconnecting: chaosMesh || CHAOS_MESH,
+        packetDelay: chaosMesh || CHAOS_MESH,
+        data: NOT_IN_PODS,
         pausing: NOT_IN_PODS,
-        clock: NOT_IN_PODS,
-        disk: NOT_IN_PODS,
-        links:
+        clocks: NOT_IN_PODS,
+        disks: NOT_IN_PODS,
+        network:
           'is not available with kubernetes: its pods reach one another directly. With Chaos Mesh there are disconnect and delay-packets',
         roles: 'is not available with kubernetes: the leader is unknown',
-        'packet-filter': 'is not available with kubernetes: nothing counts the packets. With Chaos Mesh there is disconnect',
-        ...(!chaosMesh && { containers: CHAOS_MESH, 'packet-delay': CHAOS_MESH }),
+        packetFilter: 'is not available with kubernetes: nothing counts the packets. With Chaos Mesh there is disconnect',
       },
-      hasOurNodes: false,
       needs: ['a Kubernetes cluster'],
       endpoints: address === undefined ? [] : [address],
       httpEndpoints: address === undefined ? [] : [address],
@@ -38,13 +39,13 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
   async launch(system, context) {
     const load = () => import('./system.ts');
     const { attachKubernetes } = await withPackage('@kubernetes/client-node', 'Kubernetes needs', load);
-    const cluster = await attachKubernetes({ ...context, system });
+    const running = await attachKubernetes({ ...context, system });
     const addresses = Object.entries(system.services).flatMap(([name, { address }]) =>
       address === undefined ? [] : [[name, [address]] as const],
     );
     const { endpoints = [], httpEndpoints = [] } = kubernetesKind.facts(system);
     return {
-      cluster,
+      system: running,
       metrics: [],
       addresses: { endpoints, httpEndpoints, names: endpoints, services: Object.fromEntries(addresses) },
     };

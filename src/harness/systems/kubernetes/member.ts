@@ -148,14 +148,6 @@ class PodBody implements ServerBody {
   /** Does nothing. PodMember deletes the pod itself, because the cluster may refuse. */
   kill(): void {}
 
-  pause(): Promise<never> {
-    return Promise.reject(new LaunchError('a pod cannot be paused'));
-  }
-
-  isPaused(): Promise<boolean> {
-    return Promise.resolve(false);
-  }
-
   /** Stops watching. After that, `ended` never settles. */
   leave(): void {
     this.#left.abort();

@@ -12,13 +12,12 @@ import { FakeApiServer } from '../../kubernetes/testing/fake-api-server.ts';
 import { READY } from '../../kubernetes/testing/fake-kubelet.ts';
 import { runScenario } from '../../run/run.ts';
 import { validateScenario } from '../../scenario/validate.ts';
-import type { Cluster } from '../running-system.ts';
 import { kubernetes, type KubernetesOptions, kubernetesSchema } from './options.ts';
-import { attachKubernetes } from './system.ts';
+import { attachKubernetes, type KubernetesSystem } from './system.ts';
 
 let api: FakeApiServer;
 let folder: string;
-let attached: Cluster[];
+let attached: KubernetesSystem[];
 /** Exit code of a pod's program when it is asked to end. */
 let exitCode: number;
 let made: number;
@@ -58,7 +57,7 @@ const pods = () => api.list('pods').map(({ metadata }) => metadata.name);
 
 const SERVICES = { db: { labels: { app: 'db' } }, api: { labels: { app: 'api' }, count: 2 } };
 
-async function attach(options: Partial<KubernetesOptions> = {}): Promise<Cluster> {
+async function attach(options: Partial<KubernetesOptions> = {}): Promise<KubernetesSystem> {
   const system = kubernetesSchema.parse(kubernetes({ services: SERVICES, ...options }));
   const cluster = await attachKubernetes({ system, logFolder: folder, clock: systemClock });
   attached.push(cluster);
@@ -67,13 +66,13 @@ async function attach(options: Partial<KubernetesOptions> = {}): Promise<Cluster
 
 test('a pod is killed, and its member lives on in the one that the cluster makes', async () => {
   const cluster = await attach();
-  expect(cluster.nodes.map(({ id }) => id)).toEqual(['db', 'api-1', 'api-2']);
-  expect(await cluster.crash('api-1')).toBe('SIGKILL');
-  await cluster.restart('api-1');
+  expect(cluster.members.map(({ id }) => id)).toEqual(['db', 'api-1', 'api-2']);
+  expect(await cluster.processes.crash('api-1')).toBe('SIGKILL');
+  await cluster.processes.restart('api-1');
   expect(pods()).toEqual(['api-2', 'db-3', 'api-4']);
   exitCode = 0;
-  expect(await cluster.shutDown('api-1')).toBe('exit code 0');
-  await cluster.restart('api-1');
+  expect(await cluster.processes.shutDown('api-1')).toBe('exit code 0');
+  await cluster.processes.restart('api-1');
   expect(pods()).toEqual(['api-2', 'db-3', 'api-5']);
   expect(cluster.events.flatMap((event) => (event.type === 'exited' ? [event.expected] : []))).toEqual([true, true]);
 });
@@ -81,7 +80,7 @@ test('a pod is killed, and its member lives on in the one that the cluster makes
 test('one that ends by itself is seen', async () => {
   const cluster = await attach();
   end('db-3');
-  const surprise = expect.objectContaining({ type: 'exited', node: 'db', expected: false, how: 'SIGKILL' }) as unknown;
+  const surprise = expect.objectContaining({ type: 'exited', member: 'db', expected: false, how: 'SIGKILL' }) as unknown;
   await vi.waitFor(() => expect(cluster.events).toContainEqual(surprise), { timeout: 30_000, interval: 20 });
 });
 
@@ -92,7 +91,7 @@ test('what keeps it from being disturbed is told', async () => {
   await expect(attach({ chaosMesh: true })).rejects.toThrow('Chaos Mesh is not installed in the cluster of test');
   api.refuse = (request) => (request === 'delete pods' ? { code: 403, message: 'pods "db-3" is forbidden' } : undefined);
   const cluster = await attach();
-  await expect(cluster.crash('db')).rejects.toThrow('cannot delete the pod db-3: pods "db-3" is forbidden');
+  await expect(cluster.processes.crash('db')).rejects.toThrow('cannot delete the pod db-3: pods "db-3" is forbidden');
 });
 
 test('a run kills a pod, cuts one off and slows one, and proves it', async () => {
@@ -143,6 +142,6 @@ test('a pod that no controller would make again is not deleted', async () => {
   const metadata = { name: 'bare', labels: { app: 'bare' }, creationTimestamp: new Date(0) };
   api.add('pods', 'load', { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [] }, status: READY } as V1Pod);
   const cluster = await attach({ services: { bare: { labels: { app: 'bare' } } } });
-  await expect(cluster.crash('bare')).rejects.toThrow('the pod bare is not deleted, because no controller');
+  await expect(cluster.processes.crash('bare')).rejects.toThrow('the pod bare is not deleted, because no controller');
   expect(pods()).toContain('bare');
 });

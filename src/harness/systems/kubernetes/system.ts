@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { CoreV1Api, type V1Pod } from '@kubernetes/client-node';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { ContainerControl } from '../../faults/system-control.ts';
 import { type ApiAccess, answered, apiAccess } from '../../kubernetes/api-access.ts';
 import { type Chaos, ChaosMesh, type Disturbance } from '../../kubernetes/chaos-mesh.ts';
-import { AttachedCluster } from '../found/attached-system.ts';
-import { type Cluster, LaunchError } from '../running-system.ts';
+import { AttachedSystem } from '../found/attached-system.ts';
+import type { Parts } from '../parts.ts';
+import { LaunchError, memberAt } from '../running-system.ts';
 import { podMembers, type ValidKubernetes } from './options.ts';
 import { startedOrStopped } from '../members/launched-system.ts';
 import { PodMember } from './member.ts';
@@ -23,20 +23,19 @@ export interface KubernetesSystemOptions {
  * @throws LaunchError or KubernetesError if pods or Chaos Mesh are missing; then nothing has been
  * done to the system
  */
-export async function attachKubernetes(options: KubernetesSystemOptions): Promise<Cluster> {
+export async function attachKubernetes(options: KubernetesSystemOptions): Promise<KubernetesSystem> {
   const { system, clock } = options;
   const access = apiAccess(system);
   const mesh = system.chaosMesh ? await ChaosMesh.find(access, clock) : undefined;
-  const cluster = new KubernetesSystem(options, access, mesh);
-  return startedOrStopped(cluster, () => cluster.find());
+  const running = new KubernetesSystem(options, access, mesh);
+  return startedOrStopped(running, () => running.find());
 }
 
-class KubernetesSystem extends AttachedCluster<PodMember> {
+export class KubernetesSystem extends AttachedSystem<PodMember> {
+  readonly disconnecting: Parts['disconnecting'];
+  readonly packetDelay: Parts['packetDelay'];
   readonly #system: ValidKubernetes;
   readonly #access: ApiAccess;
-  readonly #mesh: ChaosMesh | undefined;
-  /** By member. */
-  readonly #cutOff = new Map<string, Chaos>();
   /** UIDs of all pods ever assigned to a member. */
   readonly #taken = new Set<string>();
 
@@ -44,13 +43,9 @@ class KubernetesSystem extends AttachedCluster<PodMember> {
     super(clock);
     this.#system = system;
     this.#access = access;
-    this.#mesh = mesh;
     const members = podMembers(system);
-    this.nodes = members.map(({ id, service }) => {
-      const address = system.services[service]?.address ?? '';
-      return { id, endpoint: address, httpEndpoint: address, directEndpoint: address, directHttpEndpoint: address };
-    });
-    this.processes = new Map(
+    this.members = members.map(({ id, service }) => memberAt(id, system.services[service]?.address ?? ''));
+    this.servers = new Map(
       members.map(({ id, service }) => {
         const member = new PodMember({
           id,
@@ -58,11 +53,23 @@ class KubernetesSystem extends AttachedCluster<PodMember> {
           choose: () => this.#choose(service),
           logFile: join(logFolder, `${id}.log`),
           clock,
-          onEvent: (event) => this.handle(event),
+          onEvent: this.report,
         });
         return [id, member];
       }),
     );
+    if (mesh === undefined) return;
+    const disturb = (member: string, disturbance: Disturbance) => mesh.disturb(this.server(member).pod, disturbance);
+    const cutOff = new Map<string, Chaos>();
+    this.disconnecting = {
+      disconnect: async (member) => void cutOff.set(member, await disturb(member, { kind: 'partition' })),
+      async reconnect(member) {
+        await cutOff.get(member)?.lift();
+        cutOff.delete(member);
+      },
+      isConnected: async (member) => (await cutOff.get(member)?.isInForce()) !== true,
+    };
+    this.packetDelay = (member, delay) => disturb(member, { kind: 'delay', ...delay });
   }
 
   async find(): Promise<void> {
@@ -74,24 +81,7 @@ class KubernetesSystem extends AttachedCluster<PodMember> {
           `${service} has ${found} pods with the labels ${wanted.join(', ')} in the namespace ${this.#access.namespace}, not ${count}: see \`count\` and \`labels\``,
         );
     }
-    await this.startProcesses();
-  }
-
-  override get containers(): ContainerControl | undefined {
-    const mesh = this.#mesh;
-    if (mesh === undefined) return undefined;
-    const disturb = (member: string, disturbance: Disturbance) => mesh.disturb(this.process(member).pod, disturbance);
-    return {
-      disconnect: async (member) => void this.#cutOff.set(member, await disturb(member, { kind: 'partition' })),
-      reconnect: async (member) => {
-        await this.#cutOff.get(member)?.lift();
-        this.#cutOff.delete(member);
-      },
-      isConnected: async (member) => (await this.#cutOff.get(member)?.isInForce()) !== true,
-      cannotDropPackets: 'nothing counts them',
-      dropPackets: (member) => Promise.reject(new LaunchError(`packets of ${member} cannot be dropped: nothing counts them`)),
-      delayPackets: (member, delay) => disturb(member, { kind: 'delay', ...delay }),
-    };
+    await this.startServers();
   }
 
   /** Takes the next pod of a service that is not a member yet. Undefined while there is none. */

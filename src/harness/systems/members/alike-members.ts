@@ -1,9 +1,10 @@
 import type { z } from 'zod';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { integer, trueOrFalse } from '../../options/options.ts';
-import type { Lacks, LaunchContext, SystemData, SystemFacts } from '../system-kind.ts';
+import type { RunningSystem } from '../running-system.ts';
+import type { LaunchContext, Launched, Offers, SystemAddresses, SystemData, SystemFacts } from '../system-kind.ts';
 
-export interface LinkedNodes extends SystemData {
+export interface AlikeMembers extends SystemData {
   /** 1 to 9. */
   readonly nodes: number;
   readonly links: boolean;
@@ -14,23 +15,40 @@ export const LINKED = {
   links: trueOrFalse().default(true),
 } satisfies z.ZodRawShape;
 
-/** @param service service name shared by all nodes */
-export function alikeNodes({ nodes }: LinkedNodes, service: string): Pick<SystemFacts, 'members' | 'services'> {
+/** @param service service name shared by all members */
+export function alikeMembers({ nodes }: AlikeMembers, service: string): Pick<SystemFacts, 'members' | 'services'> {
   return {
     members: Array.from({ length: nodes }, (_, at) => ({ id: `n${at + 1}`, service, hasRoles: true })),
     services: [],
   };
 }
 
-export function lacksLinks({ links }: LinkedNodes): Lacks {
-  return links ? {} : { links: 'needs links: the system must not have links: false, nor the command line --links off' };
+export function offersOfAlike({ links }: AlikeMembers): Offers {
+  return {
+    roles: true,
+    network: links || 'needs links: the system must not have links: false, nor the command line --links off',
+  };
 }
 
-export function launchedWithLinks({ nodes, links }: LinkedNodes, { seed }: LaunchContext) {
+export function launchedWithLinks({ nodes, links }: AlikeMembers, { seed }: LaunchContext) {
   return {
     nodes,
     links: links ? { seed } : undefined,
     // Ignores the run's seed: a repeated run must not compete for the ports of the first.
     random: new Random(freshSeed()),
+  };
+}
+
+export function launchedAlike(system: RunningSystem, more: Pick<SystemAddresses, 'reads'> = {}): Launched {
+  const { members } = system;
+  return {
+    system,
+    metrics: members.map(({ id, directHttpEndpoint }) => ({ instance: id, endpoint: directHttpEndpoint })),
+    addresses: {
+      endpoints: members.map(({ endpoint }) => endpoint),
+      httpEndpoints: members.map(({ httpEndpoint }) => httpEndpoint),
+      names: members.map(({ id }) => id),
+      ...more,
+    },
   };
 }

@@ -10,7 +10,7 @@ import { known } from '../../../runtime/assert.ts';
 import { beginFault } from '../../faults/begin-fault.ts';
 import { CLIENT } from '../../links/rule.ts';
 import { surroundingsOf } from '../testing/surroundings.ts';
-import type { Cluster } from '../running-system.ts';
+import type { NodeCluster } from '../reference/node-cluster.ts';
 import { LinkProcess } from './link-process.ts';
 import { windtunnelBody } from './server-body.ts';
 import { launchProcesses } from '../reference/as-processes.ts';
@@ -20,7 +20,7 @@ const PATIENCE_MS = 60_000;
 const clock = systemClock;
 
 let folder: string;
-let cluster: Cluster | undefined;
+let cluster: NodeCluster | undefined;
 const clients: ConnectedClient[] = [];
 
 beforeEach(async () => {
@@ -36,7 +36,7 @@ afterEach(async () => {
 
 async function launch() {
   const launched = await launchProcesses({
-    clusterId: 'links-test',
+    systemId: 'links-test',
     nodes: 3,
     dataFolder: folder,
     logFolder: join(folder, 'logs'),
@@ -45,7 +45,7 @@ async function launch() {
     links: { seed: 1 },
   });
   cluster = launched;
-  const leader = await launched.waitForLeader(PATIENCE_MS);
+  const leader = await launched.roles.waitForLeader(PATIENCE_MS);
   return { launched, leader };
 }
 
@@ -71,7 +71,7 @@ describe('a cluster behind links', () => {
     { timeout: 2 * PATIENCE_MS },
     async (mode) => {
       const { launched, leader } = await launch();
-      const everybody = await connect(launched.nodes.map(({ endpoint }) => endpoint));
+      const everybody = await connect(launched.members.map(({ endpoint }) => endpoint));
       await everybody.execute('create table t (k text primary key, v integer)');
       await everybody.execute("insert into t values ('k', 1)");
 
@@ -82,11 +82,11 @@ describe('a cluster behind links', () => {
         () =>
           launched.events
             .slice(before)
-            .some((event) => event.type === 'role' && event.role === 'leader' && event.node !== leader),
+            .some((event) => event.type === 'role' && event.role === 'leader' && event.member !== leader),
         'another leader',
       );
       // Clients still reach the old leader, which must not answer from its old state.
-      const old = known(launched.nodes.find(({ id }) => id === leader)?.endpoint, 'the leader is a node');
+      const old = known(launched.members.find(({ id }) => id === leader)?.endpoint, 'the leader is a node');
       await everybody.execute("update t set v = 2 where k = 'k'");
       const asked = await connect([old], 'any');
       const answer = asked.execute("select v from t where k = 'k'", [], { timeoutMs: 1_000 }).then(
@@ -108,9 +108,9 @@ describe('a cluster behind links', () => {
     { timeout: PATIENCE_MS },
     async () => {
       const { launched, leader } = await launch();
-      const links = known(launched.links, 'launched with links');
+      const links = known(launched.network, 'launched with links');
       const follower = known(
-        launched.nodes.find(({ id }) => id !== leader),
+        launched.members.find(({ id }) => id !== leader),
         'there are three',
       );
       const client = await connect([follower.endpoint]);
@@ -121,7 +121,7 @@ describe('a cluster behind links', () => {
           counters.find((each) => each.from === from && each.to === to),
           `${from}->${to}`,
         ).bytesForwarded;
-      for (const { id } of launched.nodes.filter((node) => node.id !== leader)) {
+      for (const { id } of launched.members.filter((node) => node.id !== leader)) {
         expect(forwarded(leader, id)).toBeGreaterThan(0);
         expect(forwarded(id, leader)).toBeGreaterThan(0);
       }
@@ -130,13 +130,13 @@ describe('a cluster behind links', () => {
       expect(forwarded(leader, CLIENT)).toBeGreaterThan(0);
       const answer = await fetch(`http://${follower.httpEndpoint}/healthz`);
       expect(answer.ok).toBe(true);
-      expect(new Set(launched.nodes.flatMap((node) => [node.endpoint, node.httpEndpoint, node.directEndpoint])).size).toBe(9);
+      expect(new Set(launched.members.flatMap((node) => [node.endpoint, node.httpEndpoint, node.directEndpoint])).size).toBe(9);
     },
   );
 
   test('a slow follower is proven by probes', { timeout: PATIENCE_MS }, async () => {
     const { launched, leader } = await launch();
-    const slow = known(launched.nodes.find(({ id }) => id !== leader)?.id, 'there are three');
+    const slow = known(launched.members.find(({ id }) => id !== leader)?.id, 'there are three');
     const latency = { kind: 'latency', target: slow, links: 'peers', delay: 40, jitter: 5 };
     const fault = await beginFault(latency, surroundingsOf(launched));
     await fault.end();

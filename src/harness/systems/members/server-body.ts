@@ -19,9 +19,9 @@ export interface ServerBody {
   readonly ended: Promise<BodyEnd>;
   /** Does nothing if the server is gone. */
   kill(signal: StopSignal | 'SIGKILL'): void;
-  /** Freezes the server, which continues if the harness dies. @throws LaunchError */
-  pause(): Promise<PausedProcess>;
-  isPaused(): Promise<boolean>;
+  /** Freezes the server, which continues if the harness dies. Missing in pods. @throws LaunchError */
+  pause?(): Promise<PausedProcess>;
+  isPaused?(): Promise<boolean>;
 }
 
 export interface BodyEnd {

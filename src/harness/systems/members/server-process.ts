@@ -1,9 +1,10 @@
-// One server of a cluster across its restarts. The subclass knows the kind of server, and the body
+// One member of a system across its restarts. The subclass knows the kind of server, and the body
 // whether it is a process or a container.
 
 import type { Writable } from 'node:stream';
+import { assert } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { type ClusterEvent, LaunchError } from '../running-system.ts';
+import { type Happening, LaunchError, type SystemEvent } from '../running-system.ts';
 import { LogFile, sayCut } from './log-file.ts';
 import { LastLines, readLines } from './output-lines.ts';
 import type { PausedProcess } from './process-pause.ts';
@@ -14,7 +15,7 @@ export interface ServerProcessOptions {
   /** Receives all output, across restarts. */
   readonly logFile: string;
   readonly clock: Clock;
-  readonly onEvent: (event: ClusterEvent) => void;
+  readonly onEvent: (event: SystemEvent) => void;
   /** Default 20 s. */
   readonly startTimeoutMs?: number;
   /** Default SIGTERM. */
@@ -80,8 +81,8 @@ export abstract class ServerProcess {
   /** Describes a failed start. @param end undefined if the server still runs */
   protected problem(lastWords: string, end?: BodyEnd): string {
     return end
-      ? `node ${this.id} ended before it listened (${this.ending(end)}): ${lastWords}`
-      : `node ${this.id} did not listen within ${this.#startTimeoutMs} ms: ${lastWords}`;
+      ? `${this.id} ended before it listened (${this.ending(end)}): ${lastWords}`
+      : `${this.id} did not listen within ${this.#startTimeoutMs} ms: ${lastWords}`;
   }
 
   protected log(line: string): void {
@@ -103,7 +104,7 @@ export abstract class ServerProcess {
 
   /** Resolves when the server is ready. @throws LaunchError with its last output */
   async start(): Promise<void> {
-    if (this.#life) throw new LaunchError(`node ${this.id} is running already`);
+    if (this.#life) throw new LaunchError(`${this.id} is running already`);
     this.exitExpected = false;
     this.#lastWords = new LastLines();
     this.#life = this.embody();
@@ -149,8 +150,9 @@ export abstract class ServerProcess {
 
   /** Freezes the server. @throws LaunchError */
   async pause(): Promise<void> {
-    if (this.#pause) throw new LaunchError(`node ${this.id} is paused already`);
-    if (!this.#body) throw new LaunchError(`node ${this.id} is not running, so it cannot be paused`);
+    if (this.#pause) throw new LaunchError(`${this.id} is paused already`);
+    if (!this.#body) throw new LaunchError(`${this.id} is not running, so it cannot be paused`);
+    assert(this.#body.pause !== undefined, 'only systems that offer pausing pause');
     this.#pause = await this.#body.pause();
   }
 
@@ -162,7 +164,7 @@ export abstract class ServerProcess {
   }
 
   async isPaused(): Promise<boolean> {
-    return (await this.#body?.isPaused()) ?? false;
+    return (await this.#body?.isPaused?.()) ?? false;
   }
 
   /** Sends SIGKILL. Resolves with how the server ended. */
@@ -184,7 +186,7 @@ export abstract class ServerProcess {
 
   /**
    * Asks the server to end, and kills it after `stopTimeoutMs`. Resolves with how it ended.
-   * @param withAll whether the whole cluster ends
+   * @param withAll whether the whole system ends
    */
   async stop(withAll = false): Promise<string> {
     this.exitExpected = true;
@@ -205,14 +207,8 @@ export abstract class ServerProcess {
     return this.#log.close();
   }
 
-  protected emit(
-    event:
-      | { type: 'started' }
-      | { type: 'wiped' }
-      | { type: 'log-cut'; note: string }
-      | { type: 'exited'; expected: boolean; how: string },
-  ): void {
-    this.#options.onEvent({ ...event, node: this.id, wallMs: this.clock.wallTime() });
+  protected emit(what: Happening, wallMs = this.clock.wallTime()): void {
+    this.#options.onEvent({ ...what, member: this.id, wallMs });
   }
 
   /** A body that is still being made cannot be signalled. */

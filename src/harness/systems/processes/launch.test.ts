@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { processes, processesSchema, type Service } from './options.ts';
-import type { Cluster } from '../running-system.ts';
+import type { RunningSystem } from '../running-system.ts';
 import { membersOfFamily } from '../members/process-family.ts';
 import { launchSystem } from './launch.ts';
 import { systemContract } from '../testing/system-contract.ts';
@@ -19,8 +19,8 @@ function systemOf(services: Readonly<Record<string, Service>>) {
   return processesSchema.parse(processes(services));
 }
 
-function left(clusterId: string, members: readonly string[]): string[] {
-  return members.flatMap((member) => membersOfFamily({ mark: `${process.pid}-${clusterId}/${member}` }).map(String));
+function left(systemId: string, members: readonly string[]): string[] {
+  return members.flatMap((member) => membersOfFamily({ mark: `${process.pid}-${systemId}/${member}` }).map(String));
 }
 
 systemContract('processes', {
@@ -43,12 +43,12 @@ systemContract('processes', {
         },
       }),
     }),
-  remains: (clusterId) => Promise.resolve(left(clusterId, ['store', 'front-1', 'front-2'])),
+  remains: (systemId) => Promise.resolve(left(systemId, ['store', 'front-1', 'front-2'])),
 });
 
 describe('a system of programs', () => {
   let folder: string;
-  let system: Cluster | undefined;
+  let system: RunningSystem | undefined;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'windtunnel-programs-'));
   });
@@ -61,7 +61,7 @@ describe('a system of programs', () => {
   const launch = async (services: Readonly<Record<string, Service>>) => {
     system = await launchSystem({
       system: systemOf(services),
-      clusterId: 'programs',
+      systemId: 'programs',
       folder,
       dataFolder: folder,
       logFolder: join(folder, 'logs'),
@@ -78,8 +78,8 @@ describe('a system of programs', () => {
     );
 
   test('members know their ports, their service and where spans go', async () => {
-    const { nodes } = await launch({ api: { command, ports: ['peer'], env: ({ ports }) => ({ PEER_PORT: ports['peer'] }) } });
-    const [api] = nodes;
+    const { members } = await launch({ api: { command, ports: ['peer'], env: ({ ports }) => ({ PEER_PORT: ports['peer'] }) } });
+    const [api] = members;
     const answer = (await (await fetch(`http://${api?.endpoint}/environment`)).json()) as Record<string, string>;
     expect(`127.0.0.1:${answer['PORT']}`).toBe(api?.directEndpoint);
     expect(Number(answer['PEER_PORT'])).toBeGreaterThan(0);
@@ -151,7 +151,7 @@ describe('a system of programs', () => {
       const folder = ${JSON.stringify(folder)};
       const command = ['sh', '-c', 'setsid sleep 600 & exec sleep 600'];
       const system = processesSchema.parse({ kind: 'processes', services: { api: { command, ready: 'started' } } });
-      await launchSystem({ system, clusterId: 'killed', folder, dataFolder: folder, logFolder: folder, clock: systemClock, random: new Random(${freshSeed()}) });
+      await launchSystem({ system, systemId: 'killed', folder, dataFolder: folder, logFolder: folder, clock: systemClock, random: new Random(${freshSeed()}) });
       process.stdout.write('started');`;
     const harness = spawn(process.execPath, ['--input-type=module', '--eval', script], { stdio: ['ignore', 'pipe', 'inherit'] });
     await new Promise((resolve) => {

@@ -4,7 +4,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ValidProcesses } from './options.ts';
 import { definition } from '../services/options.ts';
-import { type Cluster, LaunchError } from '../running-system.ts';
+import { LaunchError } from '../running-system.ts';
 import { isFree } from '../members/free-ports.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { type ProcessPlace, ProcessSystem, type ProcessSystemOptions } from './system.ts';
@@ -20,7 +20,7 @@ export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environmen
 }
 
 /** Resolves when every member is ready. @throws LaunchError; then nothing is left running */
-export async function launchSystem(options: ProcessesOptions): Promise<Cluster> {
+export async function launchSystem(options: ProcessesOptions): Promise<ProcessSystem> {
   const { system, dataFolder, random, traceReceiver } = options;
   const places = system.services.flatMap((service) => placesOf(service, dataFolder));
   for (const { name, fixedPort } of places)

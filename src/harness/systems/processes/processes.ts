@@ -1,5 +1,5 @@
 import { processesSchema, type ValidProcesses } from './options.ts';
-import { lacksOfLocalProcesses, type SystemKind } from '../system-kind.ts';
+import { offersOfLocalProcesses, type SystemKind } from '../system-kind.ts';
 import { commonOptions, launchedServices, serviceFacts } from '../services/facts.ts';
 
 export const processesKind: SystemKind<ValidProcesses> = {
@@ -7,19 +7,7 @@ export const processesKind: SystemKind<ValidProcesses> = {
   kind: 'processes',
   summary: 'programs of any kind, started on this machine for the run',
   schema: processesSchema,
-  facts: (system) => {
-    const facts = serviceFacts(system);
-    return {
-      ...facts,
-      lacks: {
-        ...facts.lacks,
-        ...lacksOfLocalProcesses(),
-        containers: 'needs members in containers: containers({...}) makes them',
-      },
-      comesFrom: 'folder',
-      needs: [],
-    };
-  },
+  facts: (system) => ({ ...serviceFacts(system, offersOfLocalProcesses()), comesFrom: 'folder', needs: [] }),
   async launch(system, context) {
     const { launchSystem } = await import('./launch.ts');
     const { folder, dataFolder, tracing } = context;

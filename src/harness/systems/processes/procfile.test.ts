@@ -32,19 +32,19 @@ test('its programs run with a port each, and requests go to web, after release h
   ]);
   expect(factsOf(system).members.map(({ id }) => id)).toEqual(['mail-worker', 'web']);
   const context = {
-    clusterId: 'procfile',
+    systemId: 'procfile',
     seed: 1,
     dataFolder: folder,
     logFolder: folder,
     clock: systemClock,
     faultControl: false,
   };
-  const { cluster, addresses } = await launch(system, { ...context, folder });
+  const { system: running, addresses } = await launch(system, { ...context, folder });
   try {
     const answer = await fetch(`http://${addresses.httpEndpoints[0]}/`);
     expect(await answer.text()).toBe('released and hello');
   } finally {
-    await cluster.stop();
+    await running.stop();
   }
 });
 

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { Member } from '../services/options.ts';
+import type { LocalSystemOptions } from '../members/launched-system.ts';
 import { MemberProcess } from './member.ts';
-import { type Place, ServiceSystem, type ServiceSystemOptions } from '../services/service-system.ts';
+import { type Place, ServiceSystem } from '../services/service-system.ts';
 
-export interface ProcessSystemOptions extends ServiceSystemOptions {
+export interface ProcessSystemOptions extends LocalSystemOptions {
   /** Base folder for the scenario's relative paths. */
   readonly folder: string;
   /** By service. */
@@ -35,18 +36,18 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
     return `127.0.0.1:${ports[port]}`;
   }
 
-  protected server({ name, service, definition }: ProcessPlace, member: ProcessMember): MemberProcess {
-    const { clusterId, folder, logFolder, environment } = this.#options;
+  protected makeServer({ name, service, definition }: ProcessPlace, member: ProcessMember): MemberProcess {
+    const { systemId, folder, logFolder, environment } = this.#options;
     return new MemberProcess({
       member,
       service: definition,
       folder,
-      run: `${process.pid}-${clusterId}`,
+      run: `${process.pid}-${systemId}`,
       guard: this.guard,
       environment: environment(service),
       logFile: join(logFolder, `${name}.log`),
       clock: this.clock,
-      onEvent: (event) => this.handle(event),
+      onEvent: this.report,
     });
   }
 }

@@ -4,14 +4,15 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
-import type { Cluster, ClusterEvent } from '../running-system.ts';
+import type { NodeCluster } from './node-cluster.ts';
+import type { ClusterEvent } from './node-process.ts';
 import { checkNode, launchProcesses } from './as-processes.ts';
 
 const TIMEOUT_MS = 120_000;
 const PATIENCE = { timeout: 30_000, interval: 50 };
 
 let folder: string;
-let cluster: Cluster | undefined;
+let cluster: NodeCluster | undefined;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-launcher-'));
 });
@@ -20,9 +21,9 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function oneNode(faultControl: boolean): Promise<Cluster> {
+async function oneNode(faultControl: boolean): Promise<NodeCluster> {
   cluster = await launchProcesses({
-    clusterId: 'test',
+    systemId: 'test',
     nodes: 1,
     dataFolder: join(folder, 'data'),
     logFolder: join(folder, 'logs'),
@@ -30,22 +31,22 @@ async function oneNode(faultControl: boolean): Promise<Cluster> {
     random: new Random(freshSeed()),
     faultControl,
   });
-  await cluster.waitForLeader(PATIENCE.timeout);
+  await cluster.roles.waitForLeader(PATIENCE.timeout);
   return cluster;
 }
 
 function sql(query: string): Promise<Response> {
   const headers = { 'content-type': 'application/json' };
-  return fetch(`http://${cluster?.nodes[0]?.httpEndpoint}/query`, { method: 'POST', headers, body: JSON.stringify({ query }) });
+  return fetch(`http://${cluster?.members[0]?.httpEndpoint}/query`, { method: 'POST', headers, body: JSON.stringify({ query }) });
 }
 
 const of = <T extends ClusterEvent['type']>(type: T) =>
-  (cluster?.events ?? []).filter((event): event is Extract<ClusterEvent, { type: T }> => event.type === type);
+  (cluster?.reports.all ?? []).filter((event): event is Extract<ClusterEvent, { type: T }> => event.type === type);
 
 test(
   'a node ends in good order, and says the same of what it applied when it is back',
   async () => {
-    const { shutDown, restart } = bound(await oneNode(false));
+    const { shutDown, restart } = (await oneNode(false)).processes;
     for (const query of ['create table t (a)', 'insert into t values (1)']) expect((await sql(query)).status).toBe(200);
     expect(await shutDown('n1')).toBe('exit code 0');
     expect(of('exited')).toMatchObject([{ expected: true, how: 'exit code 0' }]);
@@ -64,7 +65,7 @@ test(
 test(
   'a clock is skewed and right again, and what is no injection is refused',
   async () => {
-    const { inject } = bound(await oneNode(true));
+    const { inject } = (await oneNode(true)).disks;
     const ahead = (wallMs: number) => wallMs - systemClock.wallTime();
     const begun = await inject('n1', { inject: 'clock-skew', offsetMs: 3_600_000, drift: 1 });
     expect(ahead(begun.before.wallMs)).toBeLessThan(1_800_000);
@@ -83,7 +84,10 @@ test(
 test(
   'a node whose disk is full ends by itself with its reason, which is no surprise, and comes back on its data',
   async () => {
-    const { inject, ended, restart } = bound(await oneNode(true));
+    const {
+      disks: { inject },
+      processes: { ended, restart },
+    } = await oneNode(true);
     expect((await sql('create table t (a)')).status).toBe(200);
     await inject('n1', { inject: 'full-disk' });
     const end = ended('n1');
@@ -92,7 +96,7 @@ test(
     expect(of('exited')).toMatchObject([{ expected: true }]);
     await expect(inject('n1', { inject: 'full-disk' })).rejects.toThrow('node n1 is not running');
     await restart('n1');
-    await cluster?.waitForLeader(PATIENCE.timeout);
+    await cluster?.roles.waitForLeader(PATIENCE.timeout);
     expect((await sql('select * from t')).status).toBe(200);
     // Injections end with the process. So does the expectation that it ends.
     expect((await sql('insert into t values (2)')).status).toBe(200);
@@ -103,21 +107,12 @@ test(
 test(
   'a node that was not started for it refuses injections and works on',
   async () => {
-    const { inject } = bound(await oneNode(false));
+    const { inject } = (await oneNode(false)).disks;
     await expect(inject('n1', { inject: 'full-disk' })).rejects.toThrow('started without --fault-control');
     expect((await sql('create table t (a)')).status).toBe(200);
   },
   TIMEOUT_MS,
 );
-
-function bound(of: Cluster): Pick<Cluster, 'shutDown' | 'restart' | 'inject' | 'ended'> {
-  return {
-    shutDown: (node) => of.shutDown(node),
-    restart: (node) => of.restart(node),
-    inject: (node, injection) => of.inject(node, injection),
-    ended: (node) => of.ended(node),
-  };
-}
 
 test.each(['22.19.0', '24.14.1'])('our own nodes refuse Node %s, and say what to do', (version) => {
   expect(() => checkNode(version)).toThrow(`and this is Node ${version}: install the newest LTS release`);

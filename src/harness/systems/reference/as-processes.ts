@@ -3,7 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LinkPlan } from '../../links/link-table.ts';
-import { type Cluster, LaunchError } from '../running-system.ts';
+import { LaunchError } from '../running-system.ts';
 import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from '../members/launched-system.ts';
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
@@ -19,7 +19,7 @@ export interface ProcessClusterOptions extends NodeClusterOptions {
 }
 
 /** Resolves when every node listens. @throws LaunchError; then nothing is left running */
-export async function launchProcesses(options: ProcessClusterOptions): Promise<Cluster> {
+export async function launchProcesses(options: ProcessClusterOptions): Promise<NodeCluster> {
   checkNode(process.versions.node);
   const { firstPort, nodes, random } = options;
   const start = (ports: readonly number[]) => {

@@ -3,14 +3,11 @@
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { Role } from '../../../reference/raft/protocol.ts';
-import type { ClusterEvent } from '../running-system.ts';
-import { LaunchError } from '../running-system.ts';
+import { LaunchError, type Role } from '../running-system.ts';
 import { ContainerBody } from '../docker/docker-body.ts';
-import { NodeProcess } from './node-process.ts';
-import type { ServerProcessOptions } from '../members/server-process.ts';
+import { NodeProcess, type NodeProcessOptions } from './node-process.ts';
 
-export interface ComposeNodeOptions extends Omit<ServerProcessOptions, 'logFile'> {
+export interface ComposeNodeOptions extends Omit<NodeProcessOptions, 'logFile' | 'arguments' | 'embody'> {
   readonly engine: ContainerRuntimeClient;
   readonly container: string;
   readonly http: string;
@@ -32,11 +29,8 @@ export class ComposeNode extends NodeProcess {
       ...options,
       logFile: join(options.logFolder, `${options.id}.log`),
       arguments: [],
-      home: {
-        embody: async () => this.#keep(await ContainerBody.join(engine, container)),
-        deleteData: () => Promise.reject(new LaunchError(`the volume of ${options.id} is not ours to delete`)),
-      },
-      onEvent: (event: ClusterEvent) => {
+      embody: async () => this.#keep(await ContainerBody.join(engine, container)),
+      onEvent: (event) => {
         this.#hasSaidRole ||= event.type === 'role';
         onEvent(event);
       },
@@ -46,12 +40,12 @@ export class ComposeNode extends NodeProcess {
 
   /** Reports the role from before the harness attached, unless it changed. @throws LaunchError */
   async sayRole(): Promise<void> {
-    const { id, http, clock, onEvent } = this.#options;
+    const { id, http } = this.#options;
     const status = await this.#status();
     if (status.nodeId !== id) throw new LaunchError(`the node at http://${http} is ${status.nodeId}, not ${id}`);
     if (this.#hasSaidRole) return;
     const { role, term, leaderId } = status;
-    onEvent({ type: 'role', node: id, wallMs: clock.wallTime(), role, term, ...(leaderId !== '' && { leader: leaderId }) });
+    this.emit({ type: 'role', role, term, ...(leaderId !== '' && { leader: leaderId }) });
   }
 
   async leave(): Promise<string | undefined> {

@@ -3,12 +3,17 @@
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { AttachedCluster } from '../found/attached-system.ts';
-import { type Cluster, LaunchError } from '../running-system.ts';
+import { AttachedSystem } from '../found/attached-system.ts';
+import { type RunningSystem, LaunchError } from '../running-system.ts';
 import { ComposeNode } from './compose-node.ts';
 import { dockerEngine } from '../docker/docker-engine.ts';
 import { IMAGE_PORTS } from './image.ts';
-import { startedOrStopped } from '../members/launched-system.ts';
+import { pausingOf, startedOrStopped } from '../members/launched-system.ts';
+import type { ClusterEvent } from './node-process.ts';
+import { EventLog } from '../members/event-log.ts';
+import { reportedRoles } from '../members/reported-roles.ts';
+import { nodeSpansAt } from './node-spans.ts';
+import { invariantsOf } from './raft-invariants.ts';
 
 export interface ComposeClusterOptions {
   /** Name of the compose project. Default: the only one that has nodes here. */
@@ -27,7 +32,7 @@ const IMAGE_LABEL = 'windtunnel.image';
  * Resolves when the role of every node is known.
  * @throws LaunchError if it fails; the cluster is left untouched
  */
-export async function attachCompose(options: ComposeClusterOptions): Promise<Cluster> {
+export async function attachCompose(options: ComposeClusterOptions): Promise<RunningSystem> {
   const engine = await dockerEngine();
   const found = await findNodes(engine, options);
   const cluster = new ComposeCluster(engine, found, options);
@@ -42,27 +47,33 @@ interface FoundNode {
   readonly http: string;
 }
 
-class ComposeCluster extends AttachedCluster<ComposeNode> {
+class ComposeCluster extends AttachedSystem<ComposeNode> {
+  readonly roles = reportedRoles(this.log, this.clock, { elects: true });
+  readonly pausing = pausingOf((node) => this.server(node));
+  readonly reports = new EventLog<ClusterEvent>();
+  readonly spans = () => nodeSpansAt(this.members.map(({ directEndpoint }) => directEndpoint));
+  readonly invariants = () => invariantsOf(this.reports.all);
+
   constructor(engine: ContainerRuntimeClient, found: readonly FoundNode[], { logFolder, clock }: ComposeClusterOptions) {
     super(clock);
-    this.nodes = found.map(({ id, grpc, http }) => ({
+    this.members = found.map(({ id, grpc, http }) => ({
       id,
       endpoint: grpc,
       httpEndpoint: http,
       directEndpoint: grpc,
       directHttpEndpoint: http,
     }));
-    this.processes = new Map(
+    this.servers = new Map(
       found.map(({ id, container, http }) => [
         id,
-        new ComposeNode({ id, engine, container, http, logFolder, clock, onEvent: (event) => this.handle(event) }),
+        new ComposeNode({ id, engine, container, http, logFolder, clock, onEvent: this.report, reports: this.reports }),
       ]),
     );
   }
 
   async listen(): Promise<void> {
-    await this.startProcesses();
-    await Promise.all([...this.processes.values()].map((node) => node.sayRole()));
+    await this.startServers();
+    await Promise.all([...this.servers.values()].map((node) => node.sayRole()));
   }
 }
 

@@ -6,16 +6,17 @@ import { mkdirSync } from 'node:fs';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { ContainerControl } from '../../faults/system-control.ts';
 import type { LinkPlan } from '../../links/link-table.ts';
 import { CLIENT } from '../../links/rule.ts';
-import { type Cluster, LaunchError } from '../running-system.ts';
+import type { Parts } from '../parts.ts';
+import { LaunchError, type RunningSystem } from '../running-system.ts';
+import type { MemberTracing } from '../system-kind.ts';
 import { type ContainerBody, type ContainerLimits, type ContainerPlan, startOwnContainer } from '../docker/docker-body.ts';
 import { controlGroupOf, dockerEngine, labelsOf } from '../docker/docker-engine.ts';
 import { IMAGE_PORTS, imageOfCheckout } from './image.ts';
 import { ContainerNetwork } from '../docker/docker-network.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
-import { NodeCluster, type NodeClusterOptions, type NodeTracing } from './node-cluster.ts';
+import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
 import type { ServerBody } from '../members/server-body.ts';
 
@@ -35,7 +36,7 @@ const LINKS_ALIAS = 'links';
 const HOST_ALIAS = 'host.docker.internal';
 
 /** Resolves when every node listens. @throws LaunchError; then nothing is left running */
-export async function launchContainers(options: DockerClusterOptions): Promise<Cluster> {
+export async function launchContainers(options: DockerClusterOptions): Promise<DockerCluster> {
   const { nodes, random, onStep } = options;
   mkdirSync(options.logFolder, { recursive: true });
   const engine = await dockerEngine();
@@ -56,7 +57,10 @@ interface Means {
   readonly ports: readonly number[];
 }
 
-class DockerCluster extends NodeCluster {
+export class DockerCluster extends NodeCluster {
+  disconnecting: Parts['disconnecting'];
+  packetFilter: Parts['packetFilter'];
+  unavailable: RunningSystem['unavailable'];
   readonly #options: DockerClusterOptions;
   readonly #means: Means;
   readonly #name: string;
@@ -78,21 +82,20 @@ class DockerCluster extends NodeCluster {
     this.#options = options;
     this.#means = means;
     // The port makes the name unique on this machine.
-    this.#name = `windtunnel-${options.clusterId}-${means.ports[0]}`;
+    this.#name = `windtunnel-${options.systemId}-${means.ports[0]}`;
   }
 
   async start(): Promise<void> {
-    const { engine } = this.#means;
-    this.#network = await ContainerNetwork.create(engine, this.#name, {
-      labels: labelsOf(this.#options.clusterId),
-      netAdmin: this.#options.netAdmin,
-    });
-    await this.startNodes(fromContainers(this.#options.tracing));
-    for (const { id } of this.#bodies.values()) await this.#network.tryPacketFilter(id);
-  }
-
-  override get containers(): ContainerControl | undefined {
-    return this.#network?.control((node) => this.#bodies.get(node)?.id);
+    const { systemId, tracing, netAdmin } = this.#options;
+    const network = await ContainerNetwork.create(this.#means.engine, this.#name, labelsOf(systemId));
+    this.#network = network;
+    await this.startNodes(fromContainers(tracing));
+    const container = (node: string) => known(this.#bodies.get(node), `no such node: ${node}`).id;
+    this.disconnecting = network.disconnecting(container);
+    if (!netAdmin) return;
+    this.packetFilter = (node, probability) => network.dropPackets(container(node), probability);
+    const reason = await network.whyNoPacketFilter(container('n1'));
+    if (reason !== undefined) this.unavailable = { packetFilter: `packets cannot be dropped: ${reason}` };
   }
 
   override async stop(): Promise<void> {
@@ -179,13 +182,13 @@ class DockerCluster extends NodeCluster {
       environment: {},
       hostAlias: HOST_ALIAS,
       controlGroup,
-      labels: labelsOf(this.#options.clusterId),
+      labels: labelsOf(this.#options.systemId),
     };
   }
 
   async #createVolume(name: string): Promise<void> {
     if (this.#volumes.includes(name)) return;
-    await this.#means.engine.container.dockerode.createVolume({ Name: name, Labels: labelsOf(this.#options.clusterId) });
+    await this.#means.engine.container.dockerode.createVolume({ Name: name, Labels: labelsOf(this.#options.systemId) });
     this.#volumes.push(name);
   }
 
@@ -206,7 +209,7 @@ function addresses(host: string, grpc: number, http: number) {
 }
 
 /** Points loopback URLs at the host, since a container has its own loopback. @throws LaunchError */
-function fromContainers(tracing: NodeTracing | undefined): NodeTracing | undefined {
+function fromContainers(tracing: MemberTracing | undefined): MemberTracing | undefined {
   const destination = tracing?.destination;
   switch (destination?.kind) {
     case undefined:

@@ -1,27 +1,29 @@
 // A cluster of our own nodes, in processes or containers.
 
-import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
-import { formatTraceDestination, type TraceDestination } from '../../../telemetry/trace-destination.ts';
+import type { Injection } from '../../../reference/rpc/injection.ts';
+import { formatTraceDestination } from '../../../telemetry/trace-destination.ts';
 import type { LinkPlan } from '../../links/link-table.ts';
-import {
-  type DirectAddresses,
-  directRoutes,
-  linkPlans,
-  type NodePlace,
-  type Routes,
-  routesThrough,
-} from './link-plans.ts';
-import { LocalCluster, type LocalClusterOptions } from '../members/launched-system.ts';
-import { type NodeHome, NodeProcess } from './node-process.ts';
+import { type DirectAddresses, directRoutes, linkPlans, type NodePlace, type Routes, routesThrough } from './link-plans.ts';
+import { LocalSystem, type LocalSystemOptions, pausingOf } from '../members/launched-system.ts';
+import type { DataControl, Roles } from '../parts.ts';
+import { LaunchError } from '../running-system.ts';
+import type { MemberTracing } from '../system-kind.ts';
+import { EventLog } from '../members/event-log.ts';
+import { reportedRoles } from '../members/reported-roles.ts';
+import { nodeSpansAt } from './node-spans.ts';
+import { invariantsOf } from './raft-invariants.ts';
+import { type ClusterEvent, type NodeHome, NodeProcess } from './node-process.ts';
 import { join } from 'node:path';
 
-export interface NodeClusterOptions extends LocalClusterOptions {
+export interface NodeClusterOptions extends LocalSystemOptions {
+  /** 1 to 9. */
+  readonly nodes: number;
   /** For known-bad variants in tests. */
   readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** Whether faults may be injected. Default false: nodes that are only measured refuse them. */
   readonly faultControl?: boolean;
   /** Default: nothing is traced. */
-  readonly tracing?: NodeTracing | undefined;
+  readonly tracing?: MemberTracing | undefined;
   /** Number of initial voters, counting from n1. Others can be added later. Default: all. */
   readonly voters?: number | undefined;
   readonly nodeArguments?: readonly string[] | undefined;
@@ -29,13 +31,22 @@ export interface NodeClusterOptions extends LocalClusterOptions {
   readonly onFailedStart?: ((node: string, error: Error) => void) | undefined;
 }
 
-/** With tracing, nodes also keep the spans of the last seconds for anyone who asks. */
-export interface NodeTracing {
-  /** Where the spans of sampled traces go. */
-  readonly destination: TraceDestination | undefined;
-}
-
-export abstract class NodeCluster extends LocalCluster<NodeProcess> {
+export abstract class NodeCluster extends LocalSystem<NodeProcess> {
+  readonly roles: Roles;
+  readonly pausing = pausingOf((node) => this.server(node));
+  readonly reports = new EventLog<ClusterEvent>();
+  readonly spans = () => nodeSpansAt(this.members.map(({ directEndpoint }) => directEndpoint));
+  readonly invariants = () => invariantsOf(this.reports.all);
+  readonly clocks = { inject: (node: string, injection: Injection) => this.server(node).inject(injection) };
+  readonly disks = this.clocks;
+  /** After its next start, a wiped node does not vote before it has caught up. */
+  readonly data: Required<DataControl> = {
+    wipe: (node) => this.server(node).wipe(() => this.home(node).deleteData()),
+    waitForRejoin: async (node, timeoutMs) => {
+      if (await this.reports.until(() => this.server(node).rejoined, this.clock, timeoutMs)) return;
+      throw new LaunchError(`node ${node} did not catch up within ${timeoutMs} ms after the loss of its data; its log says why`);
+    },
+  };
   readonly #options: NodeClusterOptions;
   readonly #places: readonly NodePlace[];
 
@@ -43,11 +54,8 @@ export abstract class NodeCluster extends LocalCluster<NodeProcess> {
     super(options.clock);
     this.#options = options;
     this.#places = places;
-  }
-
-  /** The harness does not follow who votes. If only some nodes do, it cannot expect an election. */
-  get elects(): boolean {
-    return (this.#options.voters ?? Infinity) >= this.#places.length;
+    // The harness does not follow who votes. If only some nodes do, it cannot expect an election.
+    this.roles = reportedRoles(this.log, this.clock, { elects: (options.voters ?? Infinity) >= places.length });
   }
 
   protected abstract home(id: string): NodeHome;
@@ -59,18 +67,18 @@ export abstract class NodeCluster extends LocalCluster<NodeProcess> {
   protected abstract addressOfLink(plan: LinkPlan, listens: string): string;
 
   /** @param tracing with addresses that the nodes can reach */
-  protected async startNodes(tracing: NodeTracing | undefined): Promise<void> {
+  protected async startNodes(tracing: MemberTracing | undefined): Promise<void> {
     const { links } = this.#options;
     const routes = links ? await this.#routesThroughLinks(links.seed) : directRoutes(this.#places);
-    this.nodes = this.#places.map(({ id, outside: { grpc: directEndpoint, http: directHttpEndpoint } }) => ({
+    this.members = this.#places.map(({ id, outside: { grpc: directEndpoint, http: directHttpEndpoint } }) => ({
       id,
       endpoint: routes.client(id),
       httpEndpoint: routes.clientHttp(id),
       directEndpoint,
       directHttpEndpoint,
     }));
-    this.processes = new Map(this.#places.map((place) => [place.id, this.#node(place, routes, tracing)]));
-    await this.startProcesses(this.#options.onFailedStart);
+    this.servers = new Map(this.#places.map((place) => [place.id, this.#node(place, routes, tracing)]));
+    await this.startServers(this.#options.onFailedStart);
   }
 
   /** Must come before the nodes, whose arguments contain the links' addresses. */
@@ -84,15 +92,15 @@ export abstract class NodeCluster extends LocalCluster<NodeProcess> {
     );
   }
 
-  #node({ id, listen }: NodePlace, routes: Routes, tracing: NodeTracing | undefined): NodeProcess {
-    const { clusterId, faultControl, logFolder, clock, voters, nodeArguments = [] } = this.#options;
+  #node({ id, listen }: NodePlace, routes: Routes, tracing: MemberTracing | undefined): NodeProcess {
+    const { systemId, faultControl, logFolder, clock, voters, nodeArguments = [] } = this.#options;
     const founders = this.#places.slice(0, voters).map((place) => place.id);
     const peers = this.#places.filter((peer) => peer.id !== id);
     return new NodeProcess({
       id,
       arguments: [
         `--id=${id}`,
-        `--cluster=${clusterId}`,
+        `--cluster=${systemId}`,
         `--listen=${listen.grpc}`,
         `--http=${listen.http}`,
         `--founders=${founders.join(',')}`,
@@ -103,28 +111,16 @@ export abstract class NodeCluster extends LocalCluster<NodeProcess> {
         ...this.#places.map((node) => `--advertise=${node.id}=${routes.client(node.id)}`),
         ...nodeArguments,
       ],
-      home: this.home(id),
+      embody: (words) => this.home(id).embody(words),
+      reports: this.reports,
       logFile: join(logFolder, `${id}.log`),
       clock,
-      onEvent: (event) => this.handle(event),
+      onEvent: this.report,
     });
-  }
-
-  wipe(node: string): Promise<string> {
-    return this.process(node).wipe();
-  }
-
-  waitForRejoin(node: string, timeoutMs: number): Promise<void> {
-    const problem = `node ${node} did not catch up within ${timeoutMs} ms after the loss of its data; its log says why`;
-    return this.waitFor(() => this.process(node).rejoined, timeoutMs, problem);
-  }
-
-  inject(node: string, injection: Injection): Promise<InjectionReport> {
-    return this.process(node).inject(injection);
   }
 }
 
-function tracingArguments(tracing: NodeTracing | undefined): string[] {
+function tracingArguments(tracing: MemberTracing | undefined): string[] {
   if (tracing === undefined) return [];
   const { destination } = tracing;
   return [destination === undefined ? '--keep-spans' : `--traces=${formatTraceDestination(destination)}`];

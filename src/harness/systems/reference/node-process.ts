@@ -2,14 +2,45 @@
 
 import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
 import type { NodeEvent } from '../../../reference/rpc/node-event.ts';
-import { LaunchError } from '../running-system.ts';
+import type { EventLog } from '../members/event-log.ts';
+import { type Happening, LaunchError, type SystemEvent } from '../running-system.ts';
 import { type BodyEnd, endingOf, type ServerBody } from '../members/server-body.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 
+/** What only our nodes report. */
+type NodeReport =
+  /**
+   * The node has applied everything up to `index`, or nothing if that is 0. `term` belongs to that
+   * entry, and `checksum` covers all up to it. `digest`, a hash of the database, comes at a stop.
+   */
+  | {
+      readonly type: 'applied';
+      readonly index: number;
+      readonly term: number;
+      readonly checksum: number;
+      readonly digest?: string;
+    }
+  /** The node noticed that its data is gone. It does not vote until it reports `rejoined`. */
+  | { readonly type: 'recovering' }
+  /** The node has recovered everything up to `index` after losing its data, and votes again. */
+  | { readonly type: 'rejoined'; readonly index: number }
+  /** The node copied the database of `from`, because no log still had all that it lacked. */
+  | {
+      readonly type: 'got-snapshot';
+      readonly from: string;
+      readonly index: number;
+      readonly bytes: number;
+      readonly seconds: number;
+    };
+
+export type ClusterEvent = SystemEvent<Happening | NodeReport>;
+
 export interface NodeProcessOptions extends ServerProcessOptions {
+  /** Receives every event, and what only our nodes report. */
+  readonly reports: EventLog<ClusterEvent>;
   /** Arguments after `windtunnel node`. */
   readonly arguments: readonly string[];
-  readonly home: NodeHome;
+  readonly embody: NodeHome['embody'];
 }
 
 /** Where a node runs. Its data persists there across restarts. */
@@ -32,14 +63,20 @@ export class NodeProcess extends ServerProcess {
   readonly #requests = new Map<number, PromiseWithResolvers<InjectionReport>>();
 
   constructor(options: NodeProcessOptions) {
-    super(options);
+    super({
+      ...options,
+      onEvent(event) {
+        options.reports.add(event);
+        options.onEvent(event);
+      },
+    });
     this.#options = options;
   }
 
   /** The node notices the loss of its data at its next start. */
-  async wipe(): Promise<string> {
+  async wipe(deleteData: () => Promise<void>): Promise<string> {
     const how = await this.kill();
-    await this.#options.home.deleteData();
+    await deleteData();
     this.emit({ type: 'wiped' });
     this.#recovering = true;
     return how;
@@ -50,7 +87,7 @@ export class NodeProcess extends ServerProcess {
     return !this.#recovering;
   }
 
-  /** See Cluster.inject. @throws LaunchError */
+  /** See Injector. @throws LaunchError */
   async inject(injection: Injection): Promise<InjectionReport> {
     const { input } = this;
     if (!input) throw new LaunchError(`node ${this.id} is not running, so nothing can be injected into it`);
@@ -79,10 +116,10 @@ export class NodeProcess extends ServerProcess {
   }
 
   protected embody(): Promise<ServerBody> {
-    const { arguments: words, home } = this.#options;
+    const { arguments: words, embody } = this.#options;
     this.#fatal = undefined;
     this.#listening = Promise.withResolvers();
-    return home.embody(['node', ...words]);
+    return embody(['node', ...words]);
   }
 
   /** A signal would first make the node hand over its leadership, to a node that is ending too. */
@@ -108,26 +145,26 @@ export class NodeProcess extends ServerProcess {
   }
 
   #hearEvent(event: NodeEvent): void {
-    const { onEvent } = this.#options;
     const { time: wallMs } = event;
+    const report = (what: NodeReport) => this.#options.reports.add({ ...what, member: this.id, wallMs });
     if (event.event === 'role') {
       const { role, term, leader } = event;
-      onEvent({ type: 'role', node: this.id, wallMs, role, term, ...(leader !== undefined && { leader }) });
+      this.emit({ type: 'role', role, term, ...(leader !== undefined && { leader }) }, wallMs);
     } else if (event.event === 'applied') {
       const { index, term, checksum, digest } = event;
-      onEvent({ type: 'applied', node: this.id, wallMs, index, term, checksum, ...(digest !== undefined && { digest }) });
+      report({ type: 'applied', index, term, checksum, ...(digest !== undefined && { digest }) });
     } else if (event.event === 'recovered' && event.recovers === true) {
       this.#recovering = true;
-      onEvent({ type: 'recovering', node: this.id, wallMs });
+      report({ type: 'recovering' });
     } else if (event.event === 'rejoined') {
       this.#recovering = false;
-      onEvent({ type: 'rejoined', node: this.id, wallMs, index: event.index });
+      report({ type: 'rejoined', index: event.index });
     } else if (event.event === 'snapshot-received') {
       const { peer: from, index, bytes, seconds } = event;
-      onEvent({ type: 'got-snapshot', node: this.id, wallMs, from, index, bytes, seconds });
+      report({ type: 'got-snapshot', from, index, bytes, seconds });
     } else if (event.event === 'traces') {
       const { exported, dropped, problem } = event;
-      onEvent({ type: 'traces', node: this.id, wallMs, exported, dropped, ...(problem !== undefined && { problem }) });
+      this.emit({ type: 'traces', exported, dropped, ...(problem !== undefined && { problem }) }, wallMs);
     } else if (event.event === 'listening') {
       this.#listening.resolve();
     } else if (event.event === 'fatal') {

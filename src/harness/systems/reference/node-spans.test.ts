@@ -5,15 +5,16 @@ import { encodeOtlp } from '../../../telemetry/otlp-encoder.ts';
 import { outgoingSpan, resourceOf } from '../../../telemetry/readable-span.ts';
 import type { Span } from '../../../telemetry/span.ts';
 import { spanOf } from '../../../telemetry/testing/spans.ts';
+import { otlpSource, type SpanSource } from '../../traces/span-sources.ts';
 import { NodeSpans } from './node-spans.ts';
 
 const RESOURCE = { 'service.name': 'windtunnel-node', 'service.instance.id': 'n1' };
 const TRACES = ['a', 'b'].map((digit) => digit.repeat(32));
 
-function spansOf(endpoint: string, token?: string): NodeSpans {
+function spansOf(endpoint: string, token?: string): SpanSource {
   const node = new NodeSpans(endpoint, { token });
   onTestFinished(() => node.close());
-  return node;
+  return otlpSource(node);
 }
 
 test('a node gives out what it keeps, to those who may call it', async () => {

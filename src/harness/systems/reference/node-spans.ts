@@ -3,13 +3,8 @@
 import { Client, type ServiceError, status } from '@grpc/grpc-js';
 import { type ClientAccess, metadataOf, secureChannel } from '../../../runtime/grpc-access.ts';
 import { queryService, type WireSpans } from '../../../reference/rpc/contract.ts';
-import { readAccess } from '../../../reference/rpc/access-files.ts';
-import type { Cluster } from '../running-system.ts';
-import type { SystemAddresses, SystemFacts } from '../system-kind.ts';
-import { decodeProtobuf } from '../../traces/otlp-protobuf.ts';
-import { spansOf } from '../../traces/otlp-spans.ts';
-import type { ReceivedSpan } from '../../traces/received-span.ts';
-import type { SpanSource } from '../../traces/span-sources.ts';
+import { type AccessFiles, readAccess } from '../../../reference/rpc/access-files.ts';
+import type { KeptSpans } from '../running-system.ts';
 
 /** Without keepalive, because a paused node answers when it continues. */
 const CHANNEL_OPTIONS = {
@@ -18,7 +13,7 @@ const CHANNEL_OPTIONS = {
   'grpc.max_reconnect_backoff_ms': 1_000,
 };
 
-export class NodeSpans implements SpanSource {
+export class NodeSpans implements KeptSpans {
   readonly #client: Client;
   readonly #access: ClientAccess;
   #isNode = true;
@@ -30,8 +25,8 @@ export class NodeSpans implements SpanSource {
     this.#access = access;
   }
 
-  async take(traceIds: readonly string[]): Promise<readonly ReceivedSpan[]> {
-    if (!this.#isNode) return [];
+  async *take(traceIds: readonly string[]): AsyncIterable<Buffer> {
+    if (!this.#isNode) return;
     const { path, requestSerialize, responseDeserialize } = queryService.TakeSpans;
     const call: AsyncIterable<WireSpans> = this.#client.makeServerStreamRequest(
       path,
@@ -40,10 +35,8 @@ export class NodeSpans implements SpanSource {
       { traceIds },
       metadataOf(this.#access),
     );
-    const spans: ReceivedSpan[] = [];
     try {
-      for await (const { otlp = [] } of call) spans.push(...spansOf(decodeProtobuf(Buffer.from(otlp))));
-      return spans;
+      for await (const { otlp = [] } of call) yield Buffer.from(otlp);
     } catch (error) {
       // Another gRPC server, or an older node.
       this.#isNode = (error as ServiceError).code !== status.UNIMPLEMENTED;
@@ -56,14 +49,8 @@ export class NodeSpans implements SpanSource {
   }
 }
 
-/** Returns a source for each node of ours, whoever started them. @throws AccessFileError */
-export async function nodeSpansOf(
-  { store, hasOurNodes }: SystemFacts,
-  cluster: Cluster,
-  addresses: SystemAddresses,
-): Promise<readonly NodeSpans[]> {
-  if (store?.protocol !== 'sql') return [];
-  const endpoints = hasOurNodes ? cluster.nodes.map(({ directEndpoint }) => directEndpoint) : addresses.endpoints;
-  const access = await readAccess(addresses.access ?? {});
+/** @throws AccessFileError */
+export async function nodeSpansAt(endpoints: readonly string[], files: AccessFiles = {}): Promise<readonly NodeSpans[]> {
+  const access = await readAccess(files);
   return endpoints.map((endpoint) => new NodeSpans(endpoint, access));
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Role } from '../running-system.ts';
 import type { NodeEvent } from './raft-invariants.ts';
 import { checkRaftInvariants } from './raft-invariants.ts';
 
@@ -9,15 +10,16 @@ import { checkRaftInvariants } from './raft-invariants.ts';
 function events(text: string): NodeEvent[] {
   return text.split(/\s*\n\s*/).map((line, at) => {
     const [node, what, ...rest] = line.trim().split(' ') as [string, string, ...string[]];
-    const base = { node, wallMs: 1_000_000 + at * 1_000 };
-    if (what === 'started' || what === 'exited') return { ...base, type: what };
-    if (what !== 'applied') return { ...base, type: 'role', role: what, term: Number(rest[0]) };
+    const base = { member: node, wallMs: 1_000_000 + at * 1_000 };
+    if (what === 'started') return { ...base, type: what };
+    if (what === 'exited') return { ...base, type: what, expected: true, how: 'SIGKILL' };
+    if (what !== 'applied') return { ...base, type: 'role', role: what as Role, term: Number(rest[0]) };
     return {
       ...base,
       type: 'applied',
       index: Number(rest[0]),
       term: Number(rest[1]),
-      checksum: rest[2] as string,
+      checksum: Number.parseInt(rest[2] as string, 16),
       ...(rest[3] !== undefined && { digest: rest[3] }),
     };
   });
@@ -61,7 +63,7 @@ describe('what nodes say about themselves', () => {
       'the applied index of n2 fell from 2000 to 1500',
       'n2: applied up to 1500',
     ],
-    ['another entry at an index', 'n1 applied 2000 2 ff', 'n2 and n1 applied different entries up to 2000', 'checksum ff'],
+    ['another entry at an index', 'n1 applied 2000 2 ff', 'n2 and n1 applied different entries up to 2000', 'checksum 255'],
     ['another term at an index', 'n1 applied 2000 3 bb', 'the entry at 2000 has term 2 on n2 and 3 on n1', 'of term 3'],
     [
       'a term that falls along the log',

@@ -1,35 +1,11 @@
 // Checks reports from a cluster's nodes against Raft's guarantees (Ongaro, Ousterhout: In search of
 // an understandable consensus algorithm, ATC 2014, figure 3).
 
-import type { CheckerVerdict } from '../../check/verdict.ts';
+import type { InvariantVerdict } from '../running-system.ts';
+import type { ClusterEvent } from './node-process.ts';
 
-/**
- * A report from a node. Each node's reports are sorted by time. The wall-clock time, in
- * milliseconds, is used only in explanations.
- */
-export type NodeEvent =
-  | { readonly type: 'role'; readonly node: string; readonly wallMs: number; readonly role: string; readonly term: number }
-  /**
-   * `wiped`: lost everything, even its term and vote. `recovering`: knows it. `rejoined`: caught
-   * up.
-   */
-  | {
-      readonly type: 'started' | 'exited' | 'wiped' | 'recovering' | 'rejoined';
-      readonly node: string;
-      readonly wallMs: number;
-    }
-  | {
-      readonly type: 'applied';
-      readonly node: string;
-      readonly wallMs: number;
-      /** Index of the last applied log entry, from 1. 0 if there is none. */
-      readonly index: number;
-      readonly term: number;
-      /** Checksum of everything that was applied up to that index. */
-      readonly checksum: string | number;
-      /** Hash of the resulting database. Reported only when a node stops. */
-      readonly digest?: string;
-    };
+/** Each node's reports are sorted by time. The time is used only in explanations. */
+export type NodeEvent = Exclude<ClusterEvent, { type: 'traces' | 'got-snapshot' | 'log-cut' }>;
 
 type Applied = NodeEvent & { readonly type: 'applied' };
 type RoleChange = NodeEvent & { readonly type: 'role' };
@@ -44,7 +20,7 @@ type RoleChange = NodeEvent & { readonly type: 'role' };
  *
  * Returns `unknown` if no node reported a role or an applied entry.
  */
-export function checkRaftInvariants(events: readonly NodeEvent[]): CheckerVerdict {
+export function checkRaftInvariants(events: readonly NodeEvent[]): InvariantVerdict {
   const check = new InvariantCheck();
   let found: Finding | undefined;
   for (const event of events) found ??= check.add(event);
@@ -55,6 +31,12 @@ export function checkRaftInvariants(events: readonly NodeEvent[]): CheckerVerdic
     return { checker: 'raft-invariants', counts, verdict: 'unknown', reason: 'no node reported a role or an applied entry' };
   }
   return { checker: 'raft-invariants', counts, verdict: 'valid' };
+}
+
+/** The part `invariants` of a cluster. */
+export function invariantsOf(reports: readonly ClusterEvent[]): InvariantVerdict & { readonly operations: number } {
+  const events = reports.filter((event) => event.type !== 'traces' && event.type !== 'got-snapshot' && event.type !== 'log-cut');
+  return { ...checkRaftInvariants(events), operations: events.length };
 }
 
 interface Finding {
@@ -75,12 +57,12 @@ class InvariantCheck {
 
   add(event: NodeEvent): Finding | undefined {
     this.#firstMs ??= event.wallMs;
-    this.#nodes.add(event.node);
+    this.#nodes.add(event.member);
     this.counts.nodes = this.#nodes.size;
     if (event.type === 'role') return this.#addRole(event);
     if (event.type === 'applied') return this.#addApplied(event);
-    if (event.type !== 'rejoined' && event.type !== 'recovering') this.#latestApplied.delete(event.node);
-    if (event.type === 'wiped') this.#latestRole.delete(event.node);
+    if (event.type !== 'rejoined' && event.type !== 'recovering') this.#latestApplied.delete(event.member);
+    if (event.type === 'wiped') this.#latestRole.delete(event.member);
     return undefined;
   }
 
@@ -102,15 +84,15 @@ class InvariantCheck {
 
   #addRole(event: RoleChange): Finding | undefined {
     this.counts.roles++;
-    const before = this.#latestRole.get(event.node);
-    this.#latestRole.set(event.node, event);
+    const before = this.#latestRole.get(event.member);
+    this.#latestRole.set(event.member, event);
     if (before !== undefined && event.term < before.term) {
-      return this.#finding(`the term of ${event.node} fell from ${before.term} to ${event.term}`, before, event);
+      return this.#finding(`the term of ${event.member} fell from ${before.term} to ${event.term}`, before, event);
     }
     if (event.role !== 'leader') return undefined;
     const leader = this.#leaders.get(event.term);
-    if (leader !== undefined && leader.node !== event.node) {
-      return this.#finding(`two leaders in term ${event.term}: ${leader.node} and ${event.node}`, leader, event);
+    if (leader !== undefined && leader.member !== event.member) {
+      return this.#finding(`two leaders in term ${event.term}: ${leader.member} and ${event.member}`, leader, event);
     }
     this.#leaders.set(event.term, leader ?? event);
     this.counts.terms = this.#leaders.size;
@@ -119,27 +101,31 @@ class InvariantCheck {
 
   #addApplied(event: Applied): Finding | undefined {
     this.counts.applied++;
-    const before = this.#latestApplied.get(event.node);
-    this.#latestApplied.set(event.node, event);
+    const before = this.#latestApplied.get(event.member);
+    this.#latestApplied.set(event.member, event);
     if (before !== undefined && event.index < before.index) {
-      return this.#finding(`the applied index of ${event.node} fell from ${before.index} to ${event.index}`, before, event);
+      return this.#finding(`the applied index of ${event.member} fell from ${before.index} to ${event.index}`, before, event);
     }
     if (event.digest !== undefined) {
       const twin = this.#digested.get(event.index);
       if (twin === undefined) this.#digested.set(event.index, event);
       else if (twin.digest !== event.digest)
-        return this.#finding(`the databases of ${twin.node} and ${event.node} differ after entry ${event.index}`, twin, event);
+        return this.#finding(
+          `the databases of ${twin.member} and ${event.member} differ after entry ${event.index}`,
+          twin,
+          event,
+        );
     }
     const other = this.#byIndex.get(event.index);
     if (other === undefined) this.#byIndex.set(event.index, event);
     else if (other.term !== event.term) {
       return this.#finding(
-        `the entry at ${event.index} has term ${other.term} on ${other.node} and ${event.term} on ${event.node}`,
+        `the entry at ${event.index} has term ${other.term} on ${other.member} and ${event.term} on ${event.member}`,
         other,
         event,
       );
     } else if (other.checksum !== event.checksum) {
-      return this.#finding(`${other.node} and ${event.node} applied different entries up to ${event.index}`, other, event);
+      return this.#finding(`${other.member} and ${event.member} applied different entries up to ${event.index}`, other, event);
     }
     return undefined;
   }
@@ -149,7 +135,7 @@ class InvariantCheck {
   }
 
   #line(event: NodeEvent): string {
-    const at = `${((event.wallMs - (this.#firstMs ?? 0)) / 1000).toFixed(3)} s, ${event.node}: `;
+    const at = `${((event.wallMs - (this.#firstMs ?? 0)) / 1000).toFixed(3)} s, ${event.member}: `;
     if (event.type === 'role') return `${at}${event.role} in term ${event.term}`;
     if (event.type === 'applied') {
       const database = event.digest === undefined ? '' : `, database ${event.digest.slice(0, 12)}`;

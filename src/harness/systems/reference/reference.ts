@@ -1,17 +1,23 @@
 import { z } from 'zod';
 import { withPackage } from '../../../runtime/optional-package.ts';
 import { between, byteSize, integer, oneOf, options, positive, text, trueOrFalse } from '../../options/options.ts';
+import type { KeptSpans } from '../running-system.ts';
 import {
-  type Capability,
   type LaunchContext,
-  lacksOfLocalProcesses,
-  launchedNodes,
-  type Lacks,
-  NO_PACKET_DELAY,
+  type Offers,
+  offersOfLocalProcesses,
+  type SystemAddresses,
   type SystemKind,
 } from '../system-kind.ts';
 import { nodeEnvironment } from '../members/tracing-environment.ts';
-import { alikeNodes, lacksLinks, launchedWithLinks, LINKED, type LinkedNodes } from '../members/alike-members.ts';
+import {
+  alikeMembers,
+  launchedAlike,
+  launchedWithLinks,
+  offersOfAlike,
+  LINKED,
+  type AlikeMembers,
+} from '../members/alike-members.ts';
 
 export interface ReferenceOptions {
   /** Number of nodes, 1 to 9. Default 3. */
@@ -68,7 +74,7 @@ export function reference(system: ReferenceOptions = {}): Reference {
   return { ...system, kind: 'reference' };
 }
 
-interface ValidReference extends LinkedNodes {
+interface ValidReference extends AlikeMembers {
   readonly kind: 'reference';
   readonly voters?: number | undefined;
   readonly reads: 'leader' | 'any';
@@ -120,20 +126,27 @@ const LAUNCHED = 'which a run puts there when it launches them (--target process
 const NEEDS_ORDERS =
   'is not available with compose: it needs a node that the run launches (--target process or docker), which takes orders from it';
 
-function lacksOf(system: ValidReference, place: Place): Lacks {
-  const noFilter =
-    system.containers?.netAdmin === true ? {} : { 'packet-filter': 'needs the capability NET_ADMIN (--net-admin)' };
-  const noDelay = { 'packet-delay': NO_PACKET_DELAY };
-  if (place === 'docker') return { ...lacksLinks(system), ...noFilter, ...noDelay };
-  const noContainers = `needs nodes in containers (--target docker), not ${place}`;
-  const lacks: Lacks = { ...lacksLinks(system), ...noDelay, containers: noContainers, 'packet-filter': noContainers };
-  if (place === 'process') return { ...lacks, ...lacksOfLocalProcesses() };
-  const orders: readonly Capability[] = ['data-folder', 'clock', 'disk'];
+function offersOf(system: ValidReference, place: Place): Offers {
+  const { nodes, containers: inside } = system;
+  const inContainers = place === 'docker' || `needs nodes in containers (--target docker), not ${place}`;
+  const takesOrders = place !== 'compose' || NEEDS_ORDERS;
+  const isCopied = nodes >= 3 || `must not wipe a node in a cluster of ${nodes}: no other node has all of its data`;
   return {
-    ...lacks,
-    ...Object.fromEntries(orders.map((capability) => [capability, NEEDS_ORDERS])),
-    links: `is not available with compose: it needs links between the nodes, ${LAUNCHED}`,
+    ...offersOfAlike(system),
+    ...(place === 'process' ? offersOfLocalProcesses() : { processes: true, pausing: true }),
+    ...(place === 'compose' && { network: `is not available with compose: it needs links between the nodes, ${LAUNCHED}` }),
+    data: takesOrders === true ? isCopied : takesOrders,
+    clocks: takesOrders,
+    disks: takesOrders,
+    disconnecting: inContainers,
+    packetFilter:
+      inContainers === true ? inside?.netAdmin === true || 'needs the capability NET_ADMIN (--net-admin)' : inContainers,
   };
+}
+
+/** For nodes that something else has started. gRPC is loaded only when spans are wanted. */
+export async function spansOfNodes({ endpoints, access }: SystemAddresses): Promise<readonly KeptSpans[]> {
+  return (await import('./node-spans.ts')).nodeSpansAt(endpoints, access);
 }
 
 const NEEDS: Readonly<Record<Place, readonly string[]>> = {
@@ -150,19 +163,18 @@ export const referenceKind: SystemKind<ValidReference> = {
   facts(system) {
     const place = placeOf(system);
     return {
-      ...alikeNodes(system, 'node'),
+      ...alikeMembers(system, 'node'),
       name: place,
       isLaunched: place !== 'compose',
-      lacks: lacksOf(system, place),
+      offers: offersOf(system, place),
       store: { protocol: 'sql', warmUp: place !== 'compose' },
-      hasOurNodes: true,
       comesFrom: place === 'process' ? 'windtunnel' : undefined,
       needs: NEEDS[place],
     };
   },
   async launch(system, context) {
     const cluster = await launch(system, context);
-    return launchedNodes(cluster, { reads: system.reads });
+    return launchedAlike(cluster, { reads: system.reads });
   },
 };
 

@@ -1,9 +1,9 @@
 // Finds the leader of a service, by polling the service's own `role` function.
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
-import type { ClusterEvent } from '../running-system.ts';
+import type { SystemEvent } from '../running-system.ts';
 
-type RoleEvent = Extract<ClusterEvent, { type: 'role' }>;
+type RoleEvent = Extract<SystemEvent, { type: 'role' }>;
 type Role = 'leader' | 'follower';
 
 export interface RoleWatchOptions {
@@ -51,6 +51,6 @@ export class RoleWatch {
     if (this.#last.get(member) === role) return;
     this.#last.set(member, role);
     if (role === 'leader') this.#term++;
-    this.#options.onEvent({ type: 'role', node: member, wallMs: this.#options.clock.wallTime(), role, term: this.#term });
+    this.#options.onEvent({ type: 'role', member, wallMs: this.#options.clock.wallTime(), role, term: this.#term });
   }
 }

@@ -1,19 +1,18 @@
 // A running system of services. Subclasses decide whether members are programs or containers.
 
 import { known } from '../../../runtime/assert.ts';
-import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
 import { CLIENT } from '../../links/rule.ts';
 import type { LinkPlan } from '../../links/link-table.ts';
 import { command, type CommonDefinition, environment, type ForMember, type Member } from './options.ts';
-import { type ClusterEvent, LaunchError } from '../running-system.ts';
+import type { DataControl, Roles } from '../parts.ts';
+import { LaunchError, memberAt } from '../running-system.ts';
 import { Guard } from '../members/guard.ts';
-import { LINKS_LISTEN, LocalCluster, type LocalClusterOptions } from '../members/launched-system.ts';
+import { LINKS_LISTEN, LocalSystem, type LocalSystemOptions, pausingOf } from '../members/launched-system.ts';
+import { reportedRoles } from '../members/reported-roles.ts';
 import { valueFor } from './member-values.ts';
 import { RoleWatch } from './role-watch.ts';
 import type { ServerProcess } from '../members/server-process.ts';
 import { startOrder } from './start-order.ts';
-
-export type ServiceSystemOptions = Omit<LocalClusterOptions, 'nodes'>;
 
 type Definition<M> = CommonDefinition<M> & { readonly command?: ForMember<readonly string[], M> | undefined };
 
@@ -37,8 +36,11 @@ export abstract class ServiceSystem<
   M extends Member,
   P extends Place<M>,
   Server extends MemberServer,
-> extends LocalCluster<Server> {
-  readonly #options: ServiceSystemOptions;
+> extends LocalSystem<Server> {
+  readonly pausing = pausingOf((member) => this.server(member));
+  readonly data: DataControl = { wipe: (member) => this.server(member).wipe() };
+  readonly roles: Roles | undefined;
+  readonly #options: LocalSystemOptions;
   readonly #places: readonly P[];
   protected readonly guard = new Guard();
   /** host:port, by `linkKey`. */
@@ -46,21 +48,22 @@ export abstract class ServiceSystem<
   /** For each service, the services that must be ready first. */
   #order = new Map<string, string[]>();
   #roles: RoleWatch | undefined;
-  /** By service. */
-  readonly #leaders = new Map<string, string>();
   #isStopping = false;
-  /** The system under test decides whether it replaces a lost leader. */
-  readonly elects = false;
 
-  constructor(options: ServiceSystemOptions, places: readonly P[]) {
+  constructor(options: LocalSystemOptions, places: readonly P[]) {
     super(options.clock);
     this.#options = options;
     this.#places = places;
+    const serviceOf = (member: string) => places.find(({ name }) => name === member)?.service;
+    // The system under test decides whether it replaces a lost leader.
+    if (places.some(({ definition }) => definition.role))
+      this.roles = reportedRoles(this.log, this.clock, { elects: false, serviceOf });
+    this.log.on(({ type, member }) => type === 'exited' && this.#roles?.forget(member));
   }
 
   protected abstract memberOf(place: P, common: Member): M;
 
-  protected abstract server(place: P, member: M): Server;
+  protected abstract makeServer(place: P, member: M): Server;
 
   /** The port as seen from inside the member's process or container. */
   protected abstract portOf(place: P, port: string): number;
@@ -80,14 +83,13 @@ export abstract class ServiceSystem<
 
   async start(): Promise<void> {
     await this.#openLinks();
-    this.nodes = this.#places.map((place) => {
-      const isReached = place.ports[MAIN_PORT] !== undefined;
-      const endpoint = isReached ? this.#address(CLIENT, place, MAIN_PORT) : '';
-      const directEndpoint = isReached ? directAddress(place, MAIN_PORT) : '';
-      return { id: place.name, endpoint, httpEndpoint: endpoint, directEndpoint, directHttpEndpoint: directEndpoint };
-    });
+    this.members = this.#places.map((place) =>
+      place.ports[MAIN_PORT] === undefined
+        ? memberAt(place.name, '')
+        : memberAt(place.name, this.#address(CLIENT, place, MAIN_PORT), directAddress(place, MAIN_PORT)),
+    );
     this.#order = startOrder(this.#needs());
-    this.processes = new Map(this.#places.map((place) => [place.name, this.server(place, this.#member(place))]));
+    this.servers = new Map(this.#places.map((place) => [place.name, this.makeServer(place, this.#member(place))]));
     await this.#inOrder(this.#order, (service) => this.#each(service, (member) => this.#startMember(member)));
     this.#watchRoles();
   }
@@ -95,19 +97,6 @@ export abstract class ServiceSystem<
   /** The system may be stopping, because another member failed. */
   async #startMember(member: Server): Promise<void> {
     if (!this.#isStopping) await member.start();
-  }
-
-  async wipe(node: string): Promise<string> {
-    return this.process(node).wipe();
-  }
-
-  /** Resolves at once: a started member is ready. */
-  waitForRejoin(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  inject(node: string, { inject }: Injection): Promise<InjectionReport> {
-    return Promise.reject(new LaunchError(`${inject} cannot be injected into ${node}, which is not a Windtunnel node`));
   }
 
   /** Stops members in reverse dependency order. */
@@ -118,23 +107,6 @@ export abstract class ServiceSystem<
     await this.#inOrder(reversed, (service) => this.#each(service, (member) => member.stop()));
     await super.stop();
     await this.guard.close();
-  }
-
-  override leader(service?: string): string | undefined {
-    return service === undefined ? super.leader() : this.#leaders.get(service);
-  }
-
-  protected override handle(event: ClusterEvent): void {
-    if (event.type === 'exited') this.#roles?.forget(event.node);
-    if (event.type === 'role' || event.type === 'exited') this.#hearOfLeader(event);
-    super.handle(event);
-  }
-
-  #hearOfLeader(event: Extract<ClusterEvent, { type: 'role' | 'exited' }>): void {
-    const service = this.#places.find(({ name }) => name === event.node)?.service;
-    if (service === undefined) return;
-    if (event.type === 'role' && event.role === 'leader') this.#leaders.set(service, event.node);
-    else if (this.#leaders.get(service) === event.node) this.#leaders.delete(service);
   }
 
   async #openLinks(): Promise<void> {
@@ -241,7 +213,7 @@ export abstract class ServiceSystem<
   }
 
   #each(service: string, act: (member: Server) => Promise<unknown>): Promise<unknown> {
-    return Promise.all(this.#membersOf(service).map(({ name }) => act(this.process(name))));
+    return Promise.all(this.#membersOf(service).map(({ name }) => act(this.server(name))));
   }
 
   #watchRoles(): void {
@@ -250,8 +222,7 @@ export abstract class ServiceSystem<
       const member = this.#member(place);
       return role === undefined ? [] : [[place.name, async () => role(member)] as const];
     });
-    if (roles.length > 0)
-      this.#roles = new RoleWatch({ roles: new Map(roles), clock: this.clock, onEvent: (event) => this.handle(event) });
+    if (roles.length > 0) this.#roles = new RoleWatch({ roles: new Map(roles), clock: this.clock, onEvent: this.report });
   }
 }
 

@@ -8,12 +8,17 @@ import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { beginFault } from '../../faults/begin-fault.ts';
-import type { Cluster } from '../running-system.ts';
-import type { LocalClusterOptions } from '../members/launched-system.ts';
+import type { With } from '../parts.ts';
+import type { RunningSystem } from '../running-system.ts';
+import type { LocalSystemOptions } from '../members/launched-system.ts';
 import { surroundingsOf } from './surroundings.ts';
 
+type Cluster = RunningSystem & With<'processes' | 'pausing' | 'roles'>;
+
 export interface LauncherUnderTest {
-  launch(options: LocalClusterOptions & { readonly dataFolder: string; readonly faultControl: boolean }): Promise<Cluster>;
+  launch(
+    options: LocalSystemOptions & { readonly nodes: number; readonly dataFolder: string; readonly faultControl: boolean },
+  ): Promise<Cluster>;
   /** Resolves when a majority has the new key. Rejects if that fails. */
   write(cluster: Cluster, key: string): Promise<void>;
   /** Asks the node directly, bypassing links. Rejects if it is silent or has no value yet. */
@@ -22,10 +27,9 @@ export interface LauncherUnderTest {
   readonly unreachable: RegExp;
   /** How a server reports an orderly end. */
   readonly goodOrder: RegExp;
-  /** Why there is no wipe, if there is none. */
-  readonly cannotWipe?: RegExp;
+  readonly cannotWipe?: true;
   /** What is left of the cluster: processes, containers, networks, volumes. */
-  remains(clusterId: string): Promise<string[]>;
+  remains(systemId: string): Promise<string[]>;
 }
 
 const TIMEOUT_MS = 120_000;
@@ -33,7 +37,7 @@ const PATIENCE = { timeout: 60_000, interval: 100 };
 
 export function launcherContract(name: string, launcher: LauncherUnderTest): void {
   describe(`the contract of launchers: ${name}`, () => {
-    const clusterId = `contract-${process.pid}-${name.replaceAll(/\W/g, '')}`;
+    const systemId = `contract-${process.pid}-${name.replaceAll(/\W/g, '')}`;
     const clock = systemClock;
     let folder: string;
     let cluster: Cluster;
@@ -42,7 +46,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       folder = mkdtempSync(join(tmpdir(), 'windtunnel-contract-'));
       const startedMs = clock.now();
       cluster = await launcher.launch({
-        clusterId,
+        systemId,
         nodes: 3,
         dataFolder: join(folder, 'data'),
         logFolder: join(folder, 'logs'),
@@ -51,7 +55,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
         links: { seed: 1 },
         faultControl: true,
       });
-      await cluster.waitForLeader(PATIENCE.timeout);
+      await cluster.roles.waitForLeader(PATIENCE.timeout);
       process.stdout.write(`${name}: three nodes and a leader after ${Math.round(clock.now() - startedMs)} ms\n`);
     }, TIMEOUT_MS * 2);
 
@@ -60,25 +64,25 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       rmSync(folder, { recursive: true, force: true });
     }, TIMEOUT_MS);
 
-    const leader = () => known(cluster.leader(), 'it was waited for');
+    const leader = () => known(cluster.roles.leader(), 'it was waited for');
     const otherLeader = (than: string) =>
       vi.waitFor(() => {
-        expect(cluster.leader()).toBeDefined();
-        expect(cluster.leader()).not.toBe(than);
+        expect(cluster.roles.leader()).toBeDefined();
+        expect(cluster.roles.leader()).not.toBe(than);
       }, PATIENCE);
     const everywhere = (key: string) =>
       vi.waitFor(async () => {
-        for (const { id } of cluster.nodes) expect(await launcher.has(cluster, id, key), `${key} on ${id}`).toBe(true);
+        for (const { id } of cluster.members) expect(await launcher.has(cluster, id, key), `${key} on ${id}`).toBe(true);
       }, PATIENCE);
     const write = (key: string) => vi.waitFor(() => launcher.write(cluster, key), PATIENCE);
-    const exits = (node: string) => cluster.events.filter((event) => event.type === 'exited' && event.node === node);
+    const exits = (node: string) => cluster.events.filter((event) => event.type === 'exited' && event.member === node);
 
     test(
       'starts every node, one of them leads, and what is written reaches all',
       async () => {
-        expect(cluster.nodes.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);
+        expect(cluster.members.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);
         expect(cluster.events.filter(({ type }) => type === 'started')).toHaveLength(3);
-        expect(['n1', 'n2', 'n3']).toContain(cluster.leader());
+        expect(['n1', 'n2', 'n3']).toContain(cluster.roles.leader());
         await write('first');
         await everywhere('first');
       },
@@ -88,7 +92,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'what a node prints is in its log',
       () => {
-        for (const { id } of cluster.nodes) {
+        for (const { id } of cluster.members) {
           const file = join(folder, 'logs', `${id}.log`);
           expect(existsSync(file), file).toBe(true);
           expect(readFileSync(file, 'utf8').length).toBeGreaterThan(0);
@@ -101,12 +105,12 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       'a leader that is killed is replaced, and comes back on its data',
       async () => {
         const killed = leader();
-        expect(await cluster.crash(killed)).toBe('SIGKILL');
+        expect(await cluster.processes.crash(killed)).toBe('SIGKILL');
         expect(exits(killed)).toMatchObject([{ expected: true, how: 'SIGKILL' }]);
         await otherLeader(killed);
         await expect(launcher.has(cluster, killed, 'first')).rejects.toThrow(launcher.unreachable);
         await write('without it');
-        await cluster.restart(killed);
+        await cluster.processes.restart(killed);
         await everywhere('first');
         await everywhere('without it');
       },
@@ -117,14 +121,14 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       'a leader that is paused neither answers nor ends; it is replaced, and goes on when it is resumed',
       async () => {
         const paused = leader();
-        expect(await cluster.isPaused(paused)).toBe(false);
-        await cluster.pause(paused);
-        expect(await cluster.isPaused(paused)).toBe(true);
-        await expect(cluster.pause(paused)).rejects.toThrow(`node ${paused} is paused already`);
+        expect(await cluster.pausing.isPaused(paused)).toBe(false);
+        await cluster.pausing.pause(paused);
+        expect(await cluster.pausing.isPaused(paused)).toBe(true);
+        await expect(cluster.pausing.pause(paused)).rejects.toThrow(`${paused} is paused already`);
         const before = exits(paused).length;
         await otherLeader(paused);
-        await cluster.resume(paused);
-        expect(await cluster.isPaused(paused)).toBe(false);
+        await cluster.pausing.resume(paused);
+        expect(await cluster.pausing.isPaused(paused)).toBe(false);
         expect(exits(paused)).toHaveLength(before);
         await write('after the pause');
         await everywhere('after the pause');
@@ -135,14 +139,14 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'a node ends in good order when it is asked to, is killed when paused, and starts again',
       async () => {
-        const node = cluster.nodes.map(({ id }) => id).find((id) => id !== cluster.leader()) as string;
-        expect(await cluster.shutDown(node)).toMatch(launcher.goodOrder);
-        await cluster.restart(node);
-        await expect(cluster.restart(node)).rejects.toThrow(`node ${node} is running already`);
-        await cluster.pause(node);
-        expect(await cluster.crash(node)).toBe('SIGKILL');
-        await cluster.resume(node);
-        await cluster.restart(node);
+        const node = cluster.members.map(({ id }) => id).find((id) => id !== cluster.roles.leader()) as string;
+        expect(await cluster.processes.shutDown(node)).toMatch(launcher.goodOrder);
+        await cluster.processes.restart(node);
+        await expect(cluster.processes.restart(node)).rejects.toThrow(`${node} is running already`);
+        await cluster.pausing.pause(node);
+        expect(await cluster.processes.crash(node)).toBe('SIGKILL');
+        await cluster.pausing.resume(node);
+        await cluster.processes.restart(node);
         await write('after all that');
         await everywhere('after all that');
       },
@@ -152,14 +156,12 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'a node whose data was deleted has it again when it has caught up',
       async () => {
-        const node = cluster.nodes.map(({ id }) => id).find((id) => id !== cluster.leader()) as string;
-        if (launcher.cannotWipe !== undefined) {
-          await expect(cluster.wipe(node)).rejects.toThrow(launcher.cannotWipe);
-          return;
-        }
-        expect(await cluster.wipe(node)).toBe('SIGKILL');
-        await cluster.restart(node);
-        await cluster.waitForRejoin(node, PATIENCE.timeout);
+        const node = cluster.members.map(({ id }) => id).find((id) => id !== cluster.roles.leader()) as string;
+        expect(cluster.data === undefined).toBe(launcher.cannotWipe === true);
+        if (cluster.data === undefined) return;
+        expect(await cluster.data.wipe(node)).toBe('SIGKILL');
+        await cluster.processes.restart(node);
+        await cluster.data.waitForRejoin?.(node, PATIENCE.timeout);
         await everywhere('after all that');
       },
       TIMEOUT_MS,
@@ -184,11 +186,11 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'what cannot be done is said: to a node that is down, or that there is not',
       async () => {
-        const node = cluster.nodes[0]?.id as string;
-        await cluster.crash(node);
-        await expect(cluster.pause(node)).rejects.toThrow(`node ${node} is not running`);
-        await expect(cluster.inject(node, { inject: 'full-disk' })).rejects.toThrow(/n1/);
-        expect(() => cluster.crash('n9')).toThrow('no such node: n9');
+        const node = cluster.members[0]?.id as string;
+        await cluster.processes.crash(node);
+        await expect(cluster.pausing.pause(node)).rejects.toThrow(`${node} is not running`);
+        if (cluster.disks) await expect(cluster.disks.inject(node, { inject: 'full-disk' })).rejects.toThrow(/n1/);
+        expect(() => cluster.processes.crash('n9')).toThrow('no such member: n9');
       },
       TIMEOUT_MS,
     );
@@ -196,9 +198,9 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'when it is stopped nothing is left',
       async () => {
-        expect(await launcher.remains(clusterId)).not.toEqual([]);
+        expect(await launcher.remains(systemId)).not.toEqual([]);
         await cluster.stop();
-        await vi.waitFor(async () => expect(await launcher.remains(clusterId)).toEqual([]), PATIENCE);
+        await vi.waitFor(async () => expect(await launcher.remains(systemId)).toEqual([]), PATIENCE);
       },
       TIMEOUT_MS,
     );

@@ -1,17 +1,17 @@
-// Fault surroundings for a cluster without load.
+// Fault surroundings for a system without load.
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import type { FaultSurroundings } from '../../faults/system-control.ts';
-import { ClusterWatch } from '../watch.ts';
-import type { Cluster } from '../running-system.ts';
+import type { FaultSurroundings } from '../../faults/fault-kind.ts';
+import { SystemWatch } from '../watch.ts';
+import type { RunningSystem } from '../running-system.ts';
 
-export function surroundingsOf(cluster: Cluster): FaultSurroundings {
-  const watch = new ClusterWatch(cluster.events);
+export function surroundingsOf(system: RunningSystem): FaultSurroundings {
+  const watch = new SystemWatch(system.events);
   return {
     clock: systemClock,
-    system: cluster,
-    everybody: cluster.nodes.map(({ id }) => ({ id, service: 'node', hasRoles: true })),
+    system,
+    everybody: system.members.map(({ id }) => ({ id, service: 'node', hasRoles: true })),
     witness: { operationsSucceeded: () => 1, highestLeaderTerm: () => watch.highestLeaderTerm },
     random: new Random(1),
     signal: new AbortController().signal,

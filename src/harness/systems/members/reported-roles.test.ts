@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { systemClock } from '../../../runtime/clock.ts';
+import type { SystemEvent } from '../running-system.ts';
+import { EventLog } from './event-log.ts';
+import { reportedRoles } from './reported-roles.ts';
+
+const leads = (member: string, term: number): SystemEvent => ({ type: 'role', member, wallMs: 0, role: 'leader', term });
+const exits = (member: string): SystemEvent => ({ type: 'exited', member, wallMs: 0, expected: false, how: 'out of memory' });
+
+test('when no leader is elected, the error names the members that ended', async () => {
+  const log = new EventLog<SystemEvent>();
+  const roles = reportedRoles(log, systemClock, { elects: true });
+  await expect(roles.waitForLeader(1)).rejects.toThrow("no leader was elected within 1 ms; the members' logs say why");
+  log.add(exits('n2'));
+  await expect(roles.waitForLeader(1)).rejects.toThrow('within 1 ms; n2 ended by itself (out of memory)');
+});
+
+test('the leader is the running one of the highest term', async () => {
+  const log = new EventLog<SystemEvent>();
+  const roles = reportedRoles(log, systemClock, { elects: true });
+  const first = roles.waitForLeader(60_000);
+  log.add(leads('n1', 2));
+  log.add(leads('n2', 1));
+  expect([await first, roles.leader(), roles.leader('node')]).toEqual(['n1', 'n1', 'n1']);
+  log.add(exits('n1'));
+  expect(roles.leader()).toBeUndefined();
+});
+
+test('each service may have a leader', () => {
+  const log = new EventLog<SystemEvent>();
+  const roles = reportedRoles(log, systemClock, { elects: false, serviceOf: (member) => member.split('-')[0] });
+  log.add(leads('db-1', 1));
+  log.add(leads('queue-2', 2));
+  expect([roles.leader('db'), roles.leader('queue')]).toEqual(['db-1', 'queue-2']);
+  log.add(exits('queue-2'));
+  expect([roles.leader('db'), roles.leader('queue')]).toEqual(['db-1', undefined]);
+});

@@ -1,0 +1,142 @@
+// What can be done to a system. A fault asks for a part, and does not know who provides it. Members
+// are named by their ids.
+
+import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from '../links/rule.ts';
+
+/** A system has only the parts that it can provide. */
+export interface Parts {
+  readonly processes?: ProcessControl | undefined;
+  readonly pausing?: PauseControl | undefined;
+  readonly data?: DataControl | undefined;
+  readonly network?: NetworkControl | undefined;
+  readonly roles?: Roles | undefined;
+  readonly clocks?: Injector<ClockInjection, ClockState> | undefined;
+  readonly disks?: Injector<DiskInjection, DiskState> | undefined;
+  readonly disconnecting?: DisconnectControl | undefined;
+  /** Drops packets from and to a member, each with probability 0 < p <= 1. */
+  readonly packetFilter?: ((member: string, probability: number) => Promise<PacketFilter>) | undefined;
+  /** Delays the packets that a member sends. */
+  readonly packetDelay?: ((member: string, delay: Delay) => Promise<PacketDelay>) | undefined;
+}
+
+export type Part = keyof Parts;
+
+/** The parts of a system that is known to have some. */
+export type With<Some extends Part> = Parts & { readonly [P in Some]: NonNullable<Parts[P]> };
+
+/** What each part takes. Users read it if a kind of system neither offers it nor says why. */
+export const PARTS: Readonly<Record<Part, string>> = {
+  processes: 'members that can be killed and started',
+  pausing: 'members that can be paused',
+  data: 'members whose data can be deleted',
+  network: 'links between the members',
+  roles: 'to know who leads',
+  clocks: 'a program that lets its clock be set',
+  disks: 'a program whose writes can be delayed or made to fail',
+  disconnecting: 'members in containers, which containers({...}) makes',
+  packetFilter: 'Windtunnel nodes in containers (--target docker), which have iptables',
+  packetDelay: 'pods and Chaos Mesh: kubernetes({ chaosMesh: true })',
+};
+
+export interface ProcessControl {
+  /** Kills a member with SIGKILL. Resolves with the signal or the exit code that ended it. */
+  crash(member: string): Promise<string>;
+  /** Asks a member to end. Resolves with 'exit code 0', 'in good order, ...' or the failure. */
+  shutDown(member: string): Promise<string>;
+  /** Starts a member on the data that it left. Resolves when it is ready. */
+  restart(member: string): Promise<void>;
+  /** Resolves with how the member's process ended, when it does. */
+  ended(member: string): Promise<string>;
+}
+
+export interface PauseControl {
+  /** Freezes a member. Resolves when the operating system reports it as stopped. */
+  pause(member: string): Promise<void>;
+  /** Resolves when the member runs. */
+  resume(member: string): Promise<void>;
+  isPaused(member: string): Promise<boolean>;
+}
+
+export interface DataControl {
+  /** Kills a member and deletes its data. Resolves with how it ended. */
+  wipe(member: string): Promise<string>;
+  /**
+   * Resolves when a wiped and restarted member has caught up. Rejects after `timeoutMs`. Missing if
+   * a member that is ready has nothing to catch up on.
+   */
+  waitForRejoin?(member: string, timeoutMs: number): Promise<void>;
+}
+
+/** The traffic between members, and from the load. Every method rejects if its carrier is gone. */
+export interface NetworkControl {
+  /** Adds rules to those of other faults. Resolves when they take effect. */
+  apply(rules: readonly DirectedRule[]): Promise<AppliedRules>;
+  /** Resets every connection that carries one of the directions. Returns their number. */
+  reset(directions: readonly Direction[]): Promise<number>;
+  counters(): Promise<readonly DirectionCounters[]>;
+  /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
+  probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]>;
+}
+
+export interface Roles {
+  /** Whether the system must replace a leader that is out. */
+  readonly elects: boolean;
+  /** The running leader of the highest term. @param service default: the only one with leaders */
+  leader(service?: string): string | undefined;
+  /** Resolves with the first leader. Rejects with LaunchError after `timeoutMs`. */
+  waitForLeader(timeoutMs: number): Promise<string>;
+}
+
+export interface Injector<Injection, State> {
+  /**
+   * Resolves with the member's state before and after, when the injection is in effect.
+   * @throws LaunchError if the member is down, refuses or is silent. If it is silent, the injection
+   * may be in effect.
+   */
+  inject(member: string, injection: Injection): Promise<{ readonly before: State; readonly after: State }>;
+}
+
+export type ClockInjection =
+  | { readonly inject: 'clock-skew'; readonly offsetMs: number; readonly drift: number }
+  | { readonly inject: 'none'; readonly of: 'clock-skew' };
+
+export interface ClockState {
+  readonly wallMs: number;
+  readonly monotonicMs: number;
+}
+
+/** A member with a full disk is expected to end. */
+export type DiskInjection =
+  | { readonly inject: 'slow-disk'; readonly delayMs: number }
+  | { readonly inject: 'full-disk' }
+  | { readonly inject: 'none'; readonly of: 'slow-disk' | 'full-disk' };
+
+/** A member's syncs since its disk became slow. */
+export interface DiskState {
+  readonly syncs: number;
+  readonly shortestSyncMs: number;
+  readonly longestSyncMs: number;
+}
+
+/** Takes members off their network. Every method rejects for a member that does not run. */
+export interface DisconnectControl {
+  disconnect(member: string): Promise<void>;
+  reconnect(member: string): Promise<void>;
+  isConnected(member: string): Promise<boolean>;
+}
+
+export interface PacketFilter {
+  /** Number of dropped packets, as the kernel counts them. */
+  dropped(): Promise<number>;
+  lift(): Promise<void>;
+}
+
+export interface Delay {
+  readonly delayMs: number;
+  readonly jitterMs: number;
+}
+
+export interface PacketDelay {
+  isInForce(): Promise<boolean>;
+  lift(): Promise<void>;
+}
