@@ -23,12 +23,12 @@ const FLOORS: Record<string, number> = {
   'src/reference/raft': 2,
   'src/reference/store': 2,
   'src/harness/etcd': 2,
-  'src/harness/faults': 2,
   'src/harness/executors': 2,
   'src/reference/rpc': 3,
   'src/harness/kubernetes': 3,
   'src/reference/node': 4,
   'src/harness/systems': 4,
+  'src/harness/faults': 5,
   'src/harness/workloads': 5,
   'src/harness/scenario': 6,
   'src/harness/statistics': 7,
@@ -180,5 +180,36 @@ describe('a workload owns its driver', () => {
         else if (!specifier.startsWith('node:')) packages.add(specifier);
     expect([...loaded].filter((file) => file.endsWith('driver.ts'))).toEqual([]);
     expect([...packages]).toEqual(['zod']);
+  });
+});
+
+describe('systems', () => {
+  const SYSTEMS = 'src/harness/systems/';
+  /** Folders that kinds of systems share. Every other folder is a kind. */
+  const SHARED = ['members', 'services', 'docker', 'found', 'testing'];
+  const kindOf = (file: string) => {
+    const [folder = '', inside] = file.slice(SYSTEMS.length).split('/');
+    return file.startsWith(SYSTEMS) && inside !== undefined && !SHARED.includes(folder) ? folder : undefined;
+  };
+  const importsWhere = (isWrong: (file: string, imported: string) => boolean) =>
+    files
+      .filter((file) => /^src\/(harness|cli)\//.test(file) && !isTest(file))
+      .flatMap((file) => importsOf(file).flatMap((imported) => (isWrong(file, imported) ? [`${file} imports ${imported}`] : [])));
+
+  test('nothing generic imports Raft, our RPC, our nodes or their store', () => {
+    const mayImport =
+      /^src\/(harness\/(systems\/reference|workloads\/sql)\/|cli\/(commands\/(node|cluster|query)|running-cluster|cluster-access)\.ts)/;
+    expect(
+      importsWhere((file, imported) => /^src\/reference\/(raft|rpc|node|store)\//.test(imported) && !mayImport.test(file)),
+    ).toEqual([]);
+  });
+
+  test('a kind imports no other kind, and in the harness only the registry and the scenario API import a kind', () => {
+    const mayImport = /^src\/(cli\/|harness\/(systems\/registry|scenario\/(scenario|discover))\.ts)/;
+    expect(
+      importsWhere(
+        (file, imported) => kindOf(imported) !== undefined && kindOf(imported) !== kindOf(file) && !mayImport.test(file),
+      ),
+    ).toEqual([]);
   });
 });
