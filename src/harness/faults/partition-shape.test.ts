@@ -7,11 +7,11 @@ import { type PartitionRequest, planPartition } from './partition-shape.ts';
 
 const SEEDS = Array.from({ length: 20 }, (_, at) => at);
 
-function plan(request: Partial<PartitionRequest> & Pick<PartitionRequest, 'shape'>, nodes: number, seed = 1) {
-  const names = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
+function plan(request: Partial<PartitionRequest> & Pick<PartitionRequest, 'shape'>, members: number, seed = 1) {
+  const names = Array.from({ length: members }, (_, at) => `n${at + 1}`);
   return {
     names,
-    ...planPartition({ nodes: names, leader: 'n1', target: undefined, clients: false, random: new Random(seed), ...request }),
+    ...planPartition({ members: names, leader: 'n1', target: undefined, clients: false, random: new Random(seed), ...request }),
   };
 }
 
@@ -22,50 +22,50 @@ function reach(names: readonly string[], blocked: readonly { from: string; to: s
 }
 
 describe('a partition', () => {
-  test.each([3, 4, 5, 9].flatMap((nodes) => SEEDS.map((seed) => [nodes, seed] as const)))(
-    'into halves of %i nodes leaves a bare majority together and the others apart from it: seed %i',
-    (nodes, seed) => {
-      const { names, nodes: minority, blocked } = plan({ shape: 'halves' }, nodes, seed);
-      expect(minority.length).toBe(nodes - majorityOf(nodes));
+  test.each([3, 4, 5, 9].flatMap((members) => SEEDS.map((seed) => [members, seed] as const)))(
+    'into halves of %i members leaves a bare majority together and the others apart from it: seed %i',
+    (members, seed) => {
+      const { names, members: minority, blocked } = plan({ shape: 'halves' }, members, seed);
+      expect(minority.length).toBe(members - majorityOf(members));
       for (const [at, reached] of reach(names, blocked).entries())
-        expect(reached.length).toBe(minority.includes(names[at] as string) ? minority.length : majorityOf(nodes));
-      expect(new Set(blocked.map(directionKey)).size).toBe(2 * minority.length * majorityOf(nodes));
+        expect(reached.length).toBe(minority.includes(names[at] as string) ? minority.length : majorityOf(members));
+      expect(new Set(blocked.map(directionKey)).size).toBe(2 * minority.length * majorityOf(members));
     },
   );
 
-  test('into halves befalls different nodes', () => {
-    expect(new Set(SEEDS.map((seed) => plan({ shape: 'halves' }, 3, seed).nodes.join())).size).toBe(3);
+  test('into halves befalls different members', () => {
+    expect(new Set(SEEDS.map((seed) => plan({ shape: 'halves' }, 3, seed).members.join())).size).toBe(3);
   });
 
   test.each(SEEDS)('puts the leader where its shape says: seed %i', (seed) => {
-    for (const nodes of [3, 5, 6]) {
-      expect(plan({ shape: 'majority' }, nodes, seed).nodes).not.toContain('n1');
-      expect(plan({ shape: 'majority' }, nodes, seed).nodes.length).toBe(nodes - majorityOf(nodes));
-      expect(plan({ shape: 'minority' }, nodes, seed).nodes).toContain('n1');
-      expect(plan({ shape: 'minority' }, nodes, seed).nodes.length).toBe(nodes - majorityOf(nodes));
-      expect(plan({ shape: 'isolate-leader' }, nodes, seed).nodes).toEqual(['n1']);
+    for (const members of [3, 5, 6]) {
+      expect(plan({ shape: 'majority' }, members, seed).members).not.toContain('n1');
+      expect(plan({ shape: 'majority' }, members, seed).members.length).toBe(members - majorityOf(members));
+      expect(plan({ shape: 'minority' }, members, seed).members).toContain('n1');
+      expect(plan({ shape: 'minority' }, members, seed).members.length).toBe(members - majorityOf(members));
+      expect(plan({ shape: 'isolate-leader' }, members, seed).members).toEqual(['n1']);
     }
   });
 
-  test.each([4, 5, 6, 7, 8, 9].flatMap((nodes) => SEEDS.slice(0, 5).map((seed) => [nodes, seed] as const)))(
+  test.each([4, 5, 6, 7, 8, 9].flatMap((members) => SEEDS.slice(0, 5).map((seed) => [members, seed] as const)))(
     'in a ring of %i lets everybody reach a majority, no two the same: seed %i',
-    (nodes, seed) => {
-      const { names, blocked } = plan({ shape: 'majorities-ring', leader: undefined }, nodes, seed);
+    (members, seed) => {
+      const { names, blocked } = plan({ shape: 'majorities-ring', leader: undefined }, members, seed);
       const reached = reach(names, blocked);
       for (const [at, others] of reached.entries()) {
-        expect(others.length).toBeGreaterThanOrEqual(majorityOf(nodes));
-        expect(others.length).toBeLessThan(nodes);
+        expect(others.length).toBeGreaterThanOrEqual(majorityOf(members));
+        expect(others.length).toBeLessThan(members);
         expect(reachesMajority(names[at] as string, names, along(blocked))).toBe(true);
       }
-      expect(new Set(reached.map((others) => others.join())).size).toBe(nodes);
+      expect(new Set(reached.map((others) => others.join())).size).toBe(members);
     },
   );
 
-  test.each([3, 4, 5, 9])('with a bridge in %i nodes leaves one that reaches everybody', (nodes) => {
-    const { names, blocked } = plan({ shape: 'bridge', leader: undefined }, nodes);
+  test.each([3, 4, 5, 9])('with a bridge in %i members leaves one that reaches everybody', (members) => {
+    const { names, blocked } = plan({ shape: 'bridge', leader: undefined }, members);
     const reached = reach(names, blocked).map((others) => others.length);
-    expect(reached.filter((count) => count === nodes).length).toBe(1);
-    expect(Math.max(...reached.filter((count) => count < nodes))).toBe(Math.ceil((nodes - 1) / 2) + 1);
+    expect(reached.filter((count) => count === members).length).toBe(1);
+    expect(Math.max(...reached.filter((count) => count < members))).toBe(Math.ceil((members - 1) / 2) + 1);
   });
 
   test('that is one-way blocks what the target says, and nothing else', () => {

@@ -20,7 +20,7 @@ export const FEWEST_MEMBERS: Readonly<Record<PartitionShape, number>> = {
 
 export interface PartitionRequest {
   readonly shape: PartitionShape;
-  readonly nodes: readonly string[];
+  readonly members: readonly string[];
   readonly leader: string | undefined;
   /** The member whose messages are lost in a one-way partition. */
   readonly target: string | undefined;
@@ -33,7 +33,7 @@ export interface PartitionPlan {
   /** Says who cannot reach whom. */
   readonly description: string;
   /** The members without a majority. For a ring or a bridge, all members. */
-  readonly nodes: readonly string[];
+  readonly members: readonly string[];
   readonly blocked: readonly Direction[];
 }
 
@@ -41,16 +41,16 @@ export interface PartitionPlan {
 export function planPartition(request: PartitionRequest): PartitionPlan {
   switch (request.shape) {
     case 'halves':
-      return sides(request, request.random.shuffle(request.nodes).slice(majorityOf(request.nodes.length)));
+      return sides(request, request.random.shuffle(request.members).slice(majorityOf(request.members.length)));
     case 'majority': {
       const leader = leaderOf(request);
-      const others = request.random.shuffle(request.nodes.filter((node) => node !== leader));
-      return sides(request, others.slice(majorityOf(request.nodes.length) - 1));
+      const others = request.random.shuffle(request.members.filter((member) => member !== leader));
+      return sides(request, others.slice(majorityOf(request.members.length) - 1));
     }
     case 'minority': {
       const leader = leaderOf(request);
-      const others = request.random.shuffle(request.nodes.filter((node) => node !== leader));
-      return sides(request, [leader, ...others.slice(majorityOf(request.nodes.length))]);
+      const others = request.random.shuffle(request.members.filter((member) => member !== leader));
+      return sides(request, [leader, ...others.slice(majorityOf(request.members.length))]);
     }
     case 'isolate-leader':
       return sides(request, [leaderOf(request)]);
@@ -67,44 +67,44 @@ function leaderOf({ leader, shape }: PartitionRequest): string {
   return known(leader, `a partition of the shape '${shape}' begins only while there is a leader`);
 }
 
-function sides({ nodes, clients }: PartitionRequest, minority: readonly string[]): PartitionPlan {
-  const majority = nodes.filter((node) => !minority.includes(node));
+function sides({ members, clients }: PartitionRequest, minority: readonly string[]): PartitionPlan {
+  const majority = members.filter((member) => !minority.includes(member));
   return {
     description: `${minority.join(', ')} cut off from ${majority.join(', ')}${clients ? ' and from clients' : ''}`,
-    nodes: minority,
+    members: minority,
     blocked: bothWays(minority, clients ? [...majority, CLIENT] : majority),
   };
 }
 
-function oneWay({ nodes, clients }: PartitionRequest, target: string): PartitionPlan {
-  const others = [...nodes.filter((node) => node !== target), ...(clients ? [CLIENT] : [])];
+function oneWay({ members, clients }: PartitionRequest, target: string): PartitionPlan {
+  const others = [...members.filter((member) => member !== target), ...(clients ? [CLIENT] : [])];
   return {
     description: `nothing from ${target} reaches ${others.join(', ')}`,
-    nodes: [target],
+    members: [target],
     blocked: others.map((to) => ({ from: target, to })),
   };
 }
 
-function bridge({ nodes, random }: PartitionRequest): PartitionPlan {
-  const [middle, ...rest] = random.shuffle(nodes);
+function bridge({ members, random }: PartitionRequest): PartitionPlan {
+  const [middle, ...rest] = random.shuffle(members);
   const half = Math.ceil(rest.length / 2);
   const [left, right] = [rest.slice(0, half), rest.slice(half)];
   return {
     description: `${left.join(', ')} and ${right.join(', ')} joined by ${middle} only`,
-    nodes,
+    members,
     blocked: bothWays(left, right),
   };
 }
 
 /** Each member reaches only as many neighbours on either side of a circle as a majority needs. */
-function ring({ nodes, random }: PartitionRequest): PartitionPlan {
-  const circle = random.shuffle(nodes);
+function ring({ members, random }: PartitionRequest): PartitionPlan {
+  const circle = random.shuffle(members);
   const reach = Math.ceil((majorityOf(circle.length) - 1) / 2);
   const distance = (a: number, b: number) => Math.min(Math.abs(a - b), circle.length - Math.abs(a - b));
   const blocked = circle.flatMap((from, a) => circle.flatMap((to, b) => (distance(a, b) > reach ? [{ from, to }] : [])));
   return {
     description: `in the circle ${circle.join(', ')} everybody reaches ${reach === 1 ? 'the next one' : `the next ${reach}`} to either side only`,
-    nodes,
+    members,
     blocked,
   };
 }

@@ -64,13 +64,13 @@ export const partition = defineFault({
     }
     const problems: string[] = [];
     if (members.length < FEWEST_MEMBERS[shape])
-      problems.push(`${path}.shape '${shape}' needs at least ${FEWEST_MEMBERS[shape]} nodes, not ${members.length}`);
+      problems.push(`${path}.shape '${shape}' needs at least ${FEWEST_MEMBERS[shape]} members, not ${members.length}`);
     if (target !== undefined && shape !== 'one-way')
       problems.push(`${path}.target has no meaning for the shape '${shape}', which chooses the members itself`);
     else if (shape === 'one-way')
       problems.push(...selectorProblems(`${path}.target`, target ?? 'leader', members, { one: true }));
     if (clients && WITHOUT_MAJORITY.includes(shape))
-      problems.push(`${path}.clients has no meaning for the shape '${shape}', which leaves no node without a majority`);
+      problems.push(`${path}.clients has no meaning for the shape '${shape}', which leaves no member without a majority`);
     return problems;
   },
 
@@ -85,13 +85,13 @@ export const partition = defineFault({
     const members = divided(service, everybody) ?? [];
     const plan = planPartition({
       shape,
-      nodes: members.map(({ id }) => id),
+      members: members.map(({ id }) => id),
       leader: system.roles?.leader(members[0]?.service),
       target: shape === 'one-way' ? chooseMembers(target, { ...context, everybody: members })[0] : undefined,
       clients,
       random,
     });
-    return { ...(await beginBlockage({ ...plan, mode }, context)), members: plan.nodes };
+    return { ...(await beginBlockage({ ...plan, mode }, context)), members: plan.members };
   },
 });
 

@@ -8,7 +8,7 @@ export function isBearable(lasting: UntimedFault, fault: UntimedFault): boolean 
   return faultKind(lasting.kind).impact === 'slower' && lasting.kind !== fault.kind;
 }
 
-/** A cluster survives only one such fault at a time, until the member has all its data again. */
+/** A system survives only one such fault at a time, until the member has all its data again. */
 export function deletesData({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.includes('data');
 }

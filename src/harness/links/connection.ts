@@ -72,7 +72,7 @@ export class Connection implements Resettable {
   }
 
   /**
-   * Connects to the node as soon as neither direction is blocked, because TCP's handshake needs
+   * Connects to the member as soon as neither direction is blocked, because TCP's handshake needs
    * both. The dialler is already connected to the link, and waits for an answer.
    */
   reconsider(): void {

@@ -12,26 +12,26 @@ import { acceptSocks } from './socks.ts';
 export interface LinkPlan {
   /** The end that dials. */
   readonly from: string;
-  /** The node that is dialled. */
+  /** The member that is dialled. */
   readonly to: string;
   /** host:port to listen on. Port 0 chooses a free one. */
   readonly listen: string;
-  /** host:port of the node. */
+  /** host:port of the member. */
   readonly upstream: string;
 }
 
-/** All links from one end, as one SOCKS 5 proxy. For programs with one address for each node. */
+/** All links from one end, as one SOCKS 5 proxy. For programs with one address for each member. */
 export interface SocksPlan {
   /** The end that dials. */
   readonly from: string;
   /** host:port to listen on. Port 0 chooses a free one. */
   readonly listen: string;
   readonly routes: readonly {
-    /** The node that is dialled. */
+    /** The member that is dialled. */
     readonly to: string;
-    /** The node's host:port as the dialler knows it. It need not exist. */
+    /** The member's host:port as the dialler knows it. It need not exist. */
     readonly address: string;
-    /** host:port of the node. */
+    /** host:port of the member. */
     readonly upstream: string;
   }[];
 }
@@ -41,7 +41,7 @@ export class LinkError extends ExpectedError {
   override readonly name = 'LinkError';
 }
 
-/** All links of a cluster. Several may carry one direction, such as those for gRPC and for HTTP. */
+/** All links of a system. Several may carry one direction, such as those for gRPC and for HTTP. */
 export class LinkTable {
   readonly #clock: Clock;
   readonly #random: Random;

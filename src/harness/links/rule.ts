@@ -1,4 +1,4 @@
-/** Stands for all clients. Nodes are called n1, n2 and so on. */
+/** Stands for all clients. Members go by their ids. */
 export const CLIENT = 'client';
 
 /**

@@ -15,7 +15,7 @@ const COMMAND_NOT_SUPPORTED = 7;
 const ADDRESS_TYPE_NOT_SUPPORTED = 8;
 
 /**
- * Asks a dialler for its destination. Says that it is connected before the node is, as other links
+ * Asks a dialler for its destination. Says that it is connected before the member is, as other links
  * do, and calls `carry`. Refuses unsupported requests and unknown addresses.
  * @param dialler not read before
  * @param find returns the route to an address, host:port

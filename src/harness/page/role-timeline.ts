@@ -1,4 +1,4 @@
-// Timeline of each node's role, below the charts and with the same time axis.
+// Timeline of each member's role, below the charts and with the same time axis.
 
 import type { RoleChange, ScenarioResult } from '../result/schema.ts';
 import { formatDuration } from '../../runtime/duration.ts';
@@ -42,12 +42,12 @@ export function roleTimeline(scenario: ScenarioResult, moments: Moments, group: 
 ${moments.faults.map(({ fromS, toS }) => markup`<rect class="fault" x="${fromS}" width="${Math.max(0, toS - fromS)}" y="0" height="${height}"/>`)}
 ${kinds.map((role) => markup`<path class="role ${role}" d="${outline(role, names, scenario)}"/>`)}
 </svg></div>
-${names.length < all.length && markup`<p class="note">${formatCount(names.length)} of ${formatCount(all.length)} nodes: those that changed their role most often</p>`}
+${names.length < all.length && markup`<p class="note">${formatCount(names.length)} of ${formatCount(all.length)} members: those that changed their role most often</p>`}
 <details class="numbers"><summary>Numbers<span class="unseen"> of the roles</span></summary>${roleTable(roles)}</details>
 </figure>`;
 }
 
-/** Chooses the nodes with the most changes. Hundreds of empty rows would hide the others. */
+/** Chooses the members with the most changes. Hundreds of empty rows would hide the others. */
 function busiest(names: readonly string[], roles: readonly RoleChange[]): readonly string[] {
   if (names.length <= MOST_ROWS) return names;
   const changes = Map.groupBy(roles, ({ node }) => node);
@@ -78,9 +78,9 @@ function inSeconds(ms: number): number {
   return Math.round(ms) / 1_000;
 }
 
-/** Returns a node's roles. Before its first change, the role is unknown. */
-function stretchesOf(node: string, roles: readonly RoleChange[], durationMs: number): Stretch[] {
-  const own = roles.filter((change) => change.node === node).sort((a, b) => a.atMs - b.atMs);
+/** Returns a member's roles. Before its first change, the role is unknown. */
+function stretchesOf(member: string, roles: readonly RoleChange[], durationMs: number): Stretch[] {
+  const own = roles.filter((change) => change.node === member).sort((a, b) => a.atMs - b.atMs);
   const changes = own.filter(({ role }, at) => role !== own[at - 1]?.role);
   return changes
     .map(({ role, atMs }, at) => ({
@@ -104,7 +104,7 @@ function roleTable(roles: readonly RoleChange[]): Markup {
   const left = roles.length - LISTED;
   return markup`<div class="scroll tall" tabindex="0" role="region" aria-label="Numbers: roles"><table>
 <caption>Roles</caption>
-<thead><tr><th scope="col">at</th><th scope="col">node</th><th scope="col">role</th><th scope="col" class="n">term</th></tr></thead>
+<thead><tr><th scope="col">at</th><th scope="col">member</th><th scope="col">role</th><th scope="col" class="n">term</th></tr></thead>
 <tbody>${roles.slice(0, LISTED).map(({ atMs, node, role, term }) => markup`<tr><th scope="row">${atMs < 0 ? 'before the start' : formatDuration(atMs)}</th><td>${node}</td><td>${role}</td><td class="n">${term}</td></tr>`)}</tbody>
 </table>${left > 0 && markup`<p class="note">${formatCount(left)} more are in run.json.</p>`}</div>`;
 }

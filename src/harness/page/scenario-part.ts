@@ -104,8 +104,8 @@ function totalsPart(scenario: ScenarioResult): Markup {
     ['operations lost', lost === undefined ? undefined : formatCount(lost), lost === 0 ? '' : 'bad'],
     ['duration', formatDuration(durationMs)],
     ['warm-up', warmUpWords(scenario)],
-    ['nodes', nodes.length === 0 ? undefined : String(nodes.length)],
-    ['target', target],
+    ['members', nodes.length === 0 ? undefined : String(nodes.length)],
+    ['system', target],
     ['seed', String(seed)],
   ])}${conditions !== undefined && markup`<p class="note">${conditions}</p>`}</section>`;
 }

@@ -103,7 +103,7 @@ export function methodText(gate: Gate): string {
   const has = (kind: GateSubject['kind']) => gate.subjects.some((each) => each.kind === kind);
   return [
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
-    ...(has('scenario') ? ['Scenarios: fresh clusters of either side in turn, at the same load.'] : []),
+    ...(has('scenario') ? ['Scenarios: fresh systems of either side in turn, at the same load.'] : []),
     'Judged after 10, 20 and 30 rounds, and huge changes after 4. A rerun must confirm a slowdown.',
     `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,
   ].join(' ');

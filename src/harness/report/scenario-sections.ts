@@ -55,9 +55,9 @@ function heading(scenario: ScenarioResult, style: Style, width: number): string[
   const { name, description, target, nodes, seed, durationMs } = scenario;
   const warmUp = warmUpWords(scenario);
   const facts = [
-    `${target} target`,
+    `${target} system`,
     // Only the address of an external service is known.
-    ...(nodes.length === 0 ? [] : [`${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`]),
+    ...(nodes.length === 0 ? [] : [`${nodes.length} ${nodes.length === 1 ? 'member' : 'members'}`]),
     `seed ${seed}`,
     formatDuration(durationMs),
     ...(warmUp === undefined ? [] : [warmUp]),

@@ -194,7 +194,7 @@ class Measurement {
       soFar: () =>
         provisionalResult(this.#scenario, {
           seed: this.#options.seed,
-          nodes: this.#parts.system.members.map(({ id }) => id),
+          members: this.#parts.system.members.map(({ id }) => id),
           startedWallMs: this.#startedWallMs,
           recorder: this.#recorder,
           network: this.#network,

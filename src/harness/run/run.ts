@@ -34,8 +34,8 @@ export interface RunScenarioOptions extends MeasurementOptions {
   readonly onStep: (step: string) => void;
   /** Awaited when system and generators are ready. Delays the start of the scenario. */
   readonly beforeLoad?: () => Promise<void>;
-  /** Environment variables of each node, for known-bad variants. */
-  readonly environment?: (node: string) => Readonly<Record<string, string>>;
+  /** Environment variables of each member, for known-bad variants. */
+  readonly environment?: (member: string) => Readonly<Record<string, string>>;
   /** Default: nothing is traced. */
   readonly traces?: TraceOptions | undefined;
   /** Path of the bin/windtunnel.js that starts node processes. Default: ours. */
@@ -152,7 +152,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   const result = resultOf(scenario, {
     ...measured,
     seed: options.seed,
-    nodes: system.members.map(({ id }) => id),
+    members: system.members.map(({ id }) => id),
     watch,
     checks: await checkAnswers(scenario, options, { histories, historyFiles, system, measured }),
     interrupted: options.signal.aborted,

@@ -70,7 +70,7 @@ export interface Measured {
 
 export interface ResultParts extends Measured {
   readonly seed: number;
-  readonly nodes: readonly string[];
+  readonly members: readonly string[];
   readonly watch: SystemWatch;
   readonly checks: CheckResult[];
   readonly interrupted: boolean;
@@ -102,7 +102,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...statusOf(parts, own),
     seed: parts.seed,
     ...(variables.length > 0 && { variables }),
-    nodes: [...parts.nodes],
+    nodes: [...parts.members],
     configuration: configurationOf(scenario),
     startedAt: new Date(parts.startedWallMs).toISOString(),
     durationMs,
@@ -283,7 +283,7 @@ function configurationOf({ module: _module, ...scenario }: ValidScenario): Recor
 
 export interface KnownSoFar {
   readonly seed: number;
-  readonly nodes: readonly string[];
+  readonly members: readonly string[];
   readonly startedWallMs: number;
   /** Milliseconds since the start of the scenario. */
   readonly elapsedMs: number;
@@ -296,13 +296,13 @@ export interface KnownSoFar {
 
 /** Returns the entry of a scenario that is still running. Nothing in it is checked yet. */
 export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): ScenarioResult {
-  const { recorder, tracker, watch, startedWallMs, elapsedMs, nodes } = known;
+  const { recorder, tracker, watch, startedWallMs, elapsedMs, members } = known;
   const seconds = recorder.timeline();
   const phases = tracker.windows(elapsedMs);
   return {
     ...failedResult(scenario, known.seed, startedWallMs, 'it has not ended'),
     status: 'interrupted',
-    nodes: [...nodes],
+    nodes: [...members],
     durationMs: elapsedMs,
     phases,
     ...countedOf(scenario, known, phases),

@@ -119,13 +119,13 @@ function overlapProblems(scenario: ScenarioData): string[] {
   });
 }
 
-/** A cluster survives one wiped member at a time. The nemesis only checks its own faults. */
+/** A system survives one wiped member at a time. The nemesis only checks its own faults. */
 function secondWipeProblems({ faults, nemesis }: ScenarioData): string[] {
   const paths = (all: readonly UntimedFault[], name: string) =>
     all.flatMap((fault, at) => (deletesData(fault) ? [`${name}[${at}]`] : []));
   const [first, ...others] = paths(faults, 'faults');
   const drawn = first === undefined ? [] : paths(nemesis?.mix ?? [], 'nemesis.mix');
-  return [...others, ...drawn].map((path) => `${path} must not be a second wipe: a cluster survives one loss at a time`);
+  return [...others, ...drawn].map((path) => `${path} must not be a second wipe: a system survives one loss at a time`);
 }
 
 /** Minimum interval between faults. With more faults, nobody could follow a day-long run. */

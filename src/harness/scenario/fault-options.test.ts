@@ -70,11 +70,11 @@ describe('a fault of the network', () => {
     ],
     [
       { kind: 'partition', ...timed, shape: 'bridge', clients: true },
-      "faulty: faults[0].clients has no meaning for the shape 'bridge', which leaves no node without a majority",
+      "faulty: faults[0].clients has no meaning for the shape 'bridge', which leaves no member without a majority",
     ],
     [
       { kind: 'partition', ...timed, shape: 'majorities-ring' },
-      "faulty: faults[0].shape 'majorities-ring' needs at least 4 nodes, not 3",
+      "faulty: faults[0].shape 'majorities-ring' needs at least 4 members, not 3",
     ],
     [
       { kind: 'partition', ...timed, shape: 'one-way', target: 'n7' },
@@ -99,7 +99,7 @@ describe('a fault of the network', () => {
     ['one-way', 1],
     ['bridge', 2],
   ])('the shape %s is refused for %i nodes', (shape, nodes) => {
-    expect(problemsOf({ kind: 'partition', ...timed, shape }, { nodes })).toMatch(/needs at least \d nodes/);
+    expect(problemsOf({ kind: 'partition', ...timed, shape }, { nodes })).toMatch(/needs at least \d members/);
   });
 
   test('a cluster of one node has no peers to keep away, but clients', () => {

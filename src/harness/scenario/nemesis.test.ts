@@ -155,7 +155,7 @@ describe('a nemesis that cannot be is refused', () => {
     [mix({ kind: 'partition', shape: 'bridge', clients: true }), "nemesis.mix[1].clients has no meaning for the shape 'bridge'"],
     [
       mix({ kind: 'partition', shape: 'majorities-ring' }),
-      "nemesis.mix[1].shape 'majorities-ring' needs at least 4 nodes, not 3",
+      "nemesis.mix[1].shape 'majorities-ring' needs at least 4 members, not 3",
     ],
     [mix({ kind: 'clock-skew', target: 'n1' }), 'nemesis.mix[1] must have an offset other than 0 or a drift other than 1'],
     [mix({ kind: 'wipe', target: 'all' }), "nemesis.mix[1].target must be one member, not 'all'"],
@@ -186,7 +186,7 @@ describe('a nemesis that cannot be is refused', () => {
   test('with a wipe, when the scenario has one already', () => {
     const wipe: Fault = { kind: 'wipe', target: 'n1', at: '3s', duration: '1s' };
     expect(problemsOf(mix({ kind: 'wipe', target: 'random' }), { faults: [wipe] })).toEqual([
-      'random: nemesis.mix[1] must not be a second wipe: a cluster survives one loss at a time',
+      'random: nemesis.mix[1] must not be a second wipe: a system survives one loss at a time',
     ]);
   });
 

@@ -79,7 +79,7 @@ export function needsLinks({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.includes('network');
 }
 
-/** Whether a node causes the fault itself. It must be started with permission for that. */
+/** Whether a member causes the fault itself. It must be started with permission for that. */
 export function needsFaultControl({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.some((part) => part === 'clocks' || part === 'disks');
 }

@@ -7,8 +7,8 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { isRunning, processNamespace, startTimeOf } from '../../../runtime/process-identity.ts';
 import { LaunchError } from '../running-system.ts';
 
-/** Label on everything that we create. Holds the cluster id. */
-const CLUSTER_LABEL = 'windtunnel.cluster';
+/** Label on everything that we create. Holds the id of the system. */
+const SYSTEM_LABEL = 'windtunnel.cluster';
 /** Label on everything that we create. Names the process that owns it and will remove it. */
 const HARNESS_LABEL = 'windtunnel.harness';
 /** Label on every image that the Dockerfile builds, including its build stage. */
@@ -51,7 +51,7 @@ export async function dockerEngine(): Promise<ContainerRuntimeClient> {
  * Control group for our containers. Undefined leaves the choice to the engine.
  *
  * The driver "cgroupfs" puts all containers into one group with the processor share of a single
- * process, so all nodes together would get as much as the harness alone. On two busy cores that
+ * process, so all members together would get as much as the harness alone. On two busy cores that
  * meant a median of 89 ms and 11 to 29 % failed operations, against 33 ms and none with a group for
  * each container. The driver "systemd" weighs all containers against all user processes, and takes
  * no other group by its path.
@@ -64,7 +64,7 @@ export async function controlGroupOf({ container: { dockerode } }: ContainerRunt
 const chosenByUser = process.env['TESTCONTAINERS_RYUK_DISABLED'] !== undefined;
 
 export function labelsOf(systemId: string): Record<string, string> {
-  return { [CLUSTER_LABEL]: systemId, [HARNESS_LABEL]: thisHarness() };
+  return { [SYSTEM_LABEL]: systemId, [HARNESS_LABEL]: thisHarness() };
 }
 
 export interface Leftover {

@@ -23,7 +23,7 @@ import {
   startedOrStopped,
 } from '../members/launched-system.ts';
 
-export interface EtcdClusterOptions extends LocalSystemOptions {
+export interface EtcdSystemOptions extends LocalSystemOptions {
   /** Number of members, 1 to 9. */
   readonly nodes: number;
   /** Contains a folder for each server. */
@@ -36,11 +36,11 @@ export interface EtcdClusterOptions extends LocalSystemOptions {
  * Resolves when every server has joined and answers.
  * @throws LaunchError; then nothing is left running
  */
-export function launchEtcd(options: EtcdClusterOptions): Promise<EtcdCluster> {
+export function launchEtcd(options: EtcdSystemOptions): Promise<EtcdSystem> {
   const binary = findEtcd(options.binary);
   return launchOnFreePorts(options.nodes * 2, options.random, (ports) => {
-    const cluster = new EtcdCluster({ ...options, binary }, ports);
-    return startedOrStopped(cluster, () => cluster.start());
+    const system = new EtcdSystem({ ...options, binary }, ports);
+    return startedOrStopped(system, () => system.start());
   });
 }
 
@@ -52,15 +52,15 @@ interface Addresses {
   readonly advertisedPeer: string;
 }
 
-export class EtcdCluster extends LocalSystem<EtcdProcess> {
+export class EtcdSystem extends LocalSystem<EtcdProcess> {
   readonly pausing = pausingOf((member) => this.server(member));
   readonly roles = reportedRoles(this.log, this.clock, { elects: true });
-  readonly #options: EtcdClusterOptions;
+  readonly #options: EtcdSystemOptions;
   readonly #direct: readonly Addresses[];
   readonly #endpoints: ReadonlyMap<string, EtcdEndpoint>;
   #roles: EtcdRoles | undefined;
 
-  constructor(options: EtcdClusterOptions, ports: readonly number[]) {
+  constructor(options: EtcdSystemOptions, ports: readonly number[]) {
     super(options.clock);
     this.#options = options;
     this.#direct = Array.from({ length: options.nodes }, (_, at) => {
