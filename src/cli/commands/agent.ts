@@ -5,7 +5,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
-import { readSecret, userSecret } from '../../reference/node/cluster-secret.ts';
+import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
 import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
 import { version } from '../version.ts';

@@ -7,7 +7,7 @@ import { freshSeed, Random } from '../../runtime/random.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
 import { canariesOf } from '../../reference/node/canary.ts';
 import { Injections, obey } from '../../reference/node/injections.ts';
-import { readSecret, userSecret } from '../../reference/node/cluster-secret.ts';
+import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../reference/node/node.ts';
 import { DamagedStoreError } from '../../reference/node/replica.ts';
 import type { NodeEvent } from '../../reference/rpc/node-event.ts';

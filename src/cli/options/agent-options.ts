@@ -2,7 +2,7 @@
 
 import type { AgentsSource } from '../../harness/generators/agents/agents.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
-import { userSecret } from '../../reference/node/cluster-secret.ts';
+import { userSecret } from '../../runtime/shared-secret.ts';
 import { grouped, type Invocation, text, UsageError } from '../command.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
 import { version } from '../version.ts';

@@ -6,9 +6,9 @@ import { existsSync } from 'node:fs';
 import { link, lstat, mkdir, unlink, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { ExpectedError } from '../../runtime/exit-code.ts';
-import { errorMessage } from '../../runtime/error-message.ts';
-import { readSavedText } from '../../runtime/saved-text.ts';
+import { ExpectedError } from './exit-code.ts';
+import { errorMessage } from './error-message.ts';
+import { readSavedText } from './saved-text.ts';
 
 /** The secret cannot be read or made. The message says which file. */
 export class SecretError extends ExpectedError {

@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readAccess } from '../rpc/access-files.ts';
-import { readOrMakeSecret, readSecret, userSecret } from './cluster-secret.ts';
+import { readAccess } from '../reference/rpc/access-files.ts';
+import { readOrMakeSecret, readSecret, userSecret } from './shared-secret.ts';
 
 let folder: string;
 beforeEach(() => {
