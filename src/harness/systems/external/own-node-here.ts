@@ -1,6 +1,7 @@
 // Recognises a Windtunnel node of this machine by its process, so that nothing has to be sent to it.
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { attempt } from '../../../runtime/attempt.ts';
 
 const LOOPBACK = /^(?:127\.0\.0\.1|localhost|\[::1\]):(\d+)$/;
 /** State of a listening socket in /proc/net/tcp. */
@@ -33,9 +34,5 @@ function socketsAt(port: number): string[] {
 
 /** A process may end, or belong to another user. */
 function or<T>(otherwise: T, read: () => T): T {
-  try {
-    return read();
-  } catch {
-    return otherwise;
-  }
+  return attempt(read) ?? otherwise;
 }

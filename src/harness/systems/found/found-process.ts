@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, statSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
+import { attempt } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
@@ -76,12 +77,8 @@ export class FoundProcess implements ServerBody {
 
 /** Reads a PID file. Undefined if it contains no process id. */
 export function pidIn(file: string): number | undefined {
-  try {
-    const pid = Number(/^\s*(\d+)/.exec(readSavedTextSync(file))?.[1]);
-    return pid > 1 ? pid : undefined;
-  } catch {
-    return undefined;
-  }
+  const pid = Number(/^\s*(\d+)/.exec(attempt(() => readSavedTextSync(file)) ?? '')?.[1]);
+  return pid > 1 ? pid : undefined;
 }
 
 /** Allows for coarse file times and small steps of the clock. */

@@ -3,6 +3,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { attempt } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { isRunning } from '../../../runtime/process-identity.ts';
 import { LaunchError } from '../running-system.ts';
@@ -63,13 +64,9 @@ export function isStopped(pid: number): boolean {
 }
 
 function stateOf(pid: number): string | undefined {
-  try {
-    const line = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The second field, the program's name in parentheses, may hold anything.
-    return line[line.lastIndexOf(')') + 2];
-  } catch {
-    return undefined;
-  }
+  const line = attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
+  // The second field, the program's name in parentheses, may hold anything.
+  return line?.[line.lastIndexOf(')') + 2];
 }
 
 function ended(child: ChildProcess): Promise<void> {

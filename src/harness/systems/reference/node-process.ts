@@ -1,5 +1,6 @@
 // One of our nodes, in a process or a container.
 
+import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
 import type { NodeEvent } from '../../../reference/rpc/node-event.ts';
 import type { EventLog } from '../members/event-log.ts';
@@ -178,10 +179,5 @@ export class NodeProcess extends ServerProcess {
 }
 
 function parseEvent(line: string): NodeEvent | undefined {
-  if (!line.startsWith('{')) return undefined;
-  try {
-    return JSON.parse(line) as NodeEvent;
-  } catch {
-    return undefined;
-  }
+  return line.startsWith('{') ? (jsonObjectIn(line) as NodeEvent | undefined) : undefined;
 }

@@ -1,6 +1,5 @@
 // protobufjs parses .proto files, and the results become descriptors.
 
-import { accessSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { create, createFileRegistry, type MessageInitShape } from '@bufbuild/protobuf';
@@ -16,6 +15,7 @@ import {
   type ServiceDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt';
 import protobuf from 'protobufjs';
+import { existsSync } from 'node:fs';
 import { readSavedText } from '../../../runtime/saved-text.ts';
 import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
 
@@ -35,7 +35,7 @@ export async function readProto(path: string, importPaths: readonly string[]): P
 /** Returns the paths of a .proto file and its imports. Throws as `readProto` does. */
 export async function protoFiles(path: string, importPaths: readonly string[]): Promise<readonly string[]> {
   const { files } = await loadProto(path, importPaths);
-  return files.filter(isReadable);
+  return files.filter(existsSync);
 }
 
 async function loadProto(path: string, importPaths: readonly string[]): Promise<protobuf.Root> {
@@ -46,7 +46,7 @@ async function loadProto(path: string, importPaths: readonly string[]): Promise<
   protobuf.common('google/protobuf/descriptor.proto', descriptors);
   const root = new protobuf.Root();
   root.resolvePath = (_, wanted) =>
-    isAbsolute(wanted) ? wanted : (folders.map((folder) => join(folder, wanted)).find(isReadable) ?? wanted);
+    isAbsolute(wanted) ? wanted : (folders.map((folder) => join(folder, wanted)).find(existsSync) ?? wanted);
   root.fetch = (wanted, done) =>
     void readSavedText(wanted).then(
       (text) => done(null as never, text),
@@ -150,13 +150,4 @@ function typeOf({ type, resolvedType, delimited }: protobuf.Field): Pick<Field, 
 /** @param name such as 'sfixed64' */
 function scalarOf(name: string): FieldType {
   return FieldType[name.toUpperCase() as keyof typeof FieldType];
-}
-
-function isReadable(path: string): boolean {
-  try {
-    accessSync(path);
-    return true;
-  } catch {
-    return false;
-  }
 }

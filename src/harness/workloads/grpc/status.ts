@@ -3,6 +3,7 @@
 
 import { constants, type IncomingHttpHeaders, type IncomingHttpStatusHeader } from 'node:http2';
 import { status as grpcStatus } from '@grpc/grpc-js';
+import { attempt } from '../../../runtime/attempt.ts';
 
 export interface Status {
   readonly code: grpcStatus;
@@ -86,11 +87,7 @@ export function statusOfBreak(errorCode: string | undefined): Status {
 
 /** grpc-message is percent-encoded. */
 function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return attempt(() => decodeURIComponent(text)) ?? text;
 }
 
 function shortened(text: string): string {
