@@ -9,7 +9,7 @@ import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
 import { guardTerminal } from './terminal-guard.ts';
 import { widthOf } from './terminal.ts';
-import { version } from './version.ts';
+import { version } from '../runtime/version.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
   outliveReaders();

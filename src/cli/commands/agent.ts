@@ -8,7 +8,7 @@ import { readSavedText } from '../../runtime/saved-text.ts';
 import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
 import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
-import { version } from '../version.ts';
+import { version } from '../../runtime/version.ts';
 
 const LISTEN = '127.0.0.1:7480';
 

@@ -5,7 +5,7 @@ import { readSavedText } from '../../runtime/saved-text.ts';
 import { userSecret } from '../../runtime/shared-secret.ts';
 import { grouped, type Invocation, text, UsageError } from '../command.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
-import { version } from '../version.ts';
+import { version } from '../../runtime/version.ts';
 
 export const AGENT_OPTIONS = grouped('Load from other machines', {
   agents: {

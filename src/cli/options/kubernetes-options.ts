@@ -6,7 +6,7 @@ import type { AgentJob } from '../../harness/kubernetes/manifests.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { type Invocation, type OptionSpec, text, UsageError, wholeNumber } from '../command.ts';
-import { version } from '../version.ts';
+import { version } from '../../runtime/version.ts';
 
 const [CPU, MEMORY] = ['1', '512Mi'];
 

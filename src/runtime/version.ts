@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 
 export function version(): string {
-  // package.json is two folders up from src/cli, three from dist/src/cli.
+  // package.json is two folders up from src/runtime, three from dist/src/runtime.
   for (const path of ['../../package.json', '../../../package.json']) {
     try {
       return (JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as { version: string }).version;
