@@ -1,12 +1,11 @@
 // Describes what a run ran on, which decides whether results can be compared.
 
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import * as os from 'node:os';
-import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { version } from '../../runtime/version.ts';
 import { attempt } from '../../runtime/attempt.ts';
-import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Environment } from './schema.ts';
 
@@ -40,7 +39,7 @@ export async function captureEnvironment(clock: Clock, options: EnvironmentOptio
     ...(governor ? { governor } : {}),
     containerised: isContainerised(readSystemFile),
     ci: isCi(variables),
-    harnessVersion: harnessVersion(),
+    harnessVersion: version(),
     ...(git === undefined ? {} : { git }),
   };
 }
@@ -89,14 +88,6 @@ function isContainerised(readSystemFile: (path: string) => string | undefined): 
 function isCi(variables: Readonly<Record<string, string | undefined>>): boolean {
   const value = variables['CI'] ?? '';
   return value !== '' && value !== '0' && value.toLowerCase() !== 'false';
-}
-
-/** From the nearest package.json above, because this file runs from src/ or from dist/. */
-function harnessVersion(): string {
-  let folder = import.meta.dirname;
-  while (!existsSync(join(folder, 'package.json')) && dirname(folder) !== folder) folder = dirname(folder);
-  const manifest = readTextFile(join(folder, 'package.json'));
-  return (JSON.parse(known(manifest, `no package.json above ${import.meta.dirname}`)) as { version: string }).version;
 }
 
 function readTextFile(path: string): string | undefined {
