@@ -168,10 +168,10 @@ describe('commands', () => {
     );
     const shipped = await listScenarios(join(ROOT, 'scenarios'));
     if (name === 'run') expect(shipped).toEqual(expect.arrayContaining(positionals.filter((word) => /^[a-z-]+$/.test(word))));
-    // `latest` is a word for some commands, and no folder. An id stands for one of the reader's.
+    // Committed results must exist. An id, or `latest`, stands for one of the reader's.
     const results = [...positionals, ...Object.values(options)]
       .map(String)
-      .filter((word) => /^results\/[a-z][\w./-]+$/.test(word));
+      .filter((word) => /^results\/(?!latest)[a-z][\w./-]+$/.test(word));
     expect(results.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
