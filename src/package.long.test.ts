@@ -21,6 +21,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { prepareTls } from './cli/cluster-access.ts';
 import { freePortRow } from './cli/testing/free-port-row.ts';
+import { followTutorial } from './cli/testing/tutorial.ts';
 import { BLOCKS, PROJECT, USE } from './cli/testing/users-project.ts';
 import { start } from './cli/testing/windtunnel.ts';
 import { gateSchema } from './harness/result/gate.ts';
@@ -241,6 +242,12 @@ test('a scenario with nodes of our own runs, with its workers, protocol files an
   expect(readdirSync(join(folder, 'node-compile-cache'), { recursive: true }).length).toBeGreaterThan(0);
   expect((await windtunnel('24.15.0', 'run', '--list')).out).toMatch(/steady[^]*leader-crash|leader-crash[^]*steady/);
 }, 120_000);
+
+test('the tutorial works word for word', () => {
+  const empty = join(folder, 'tickets');
+  mkdirSync(empty);
+  expect(followTutorial(empty, `ln -s '${join(project, 'node_modules')}' node_modules`)).toEqual([0, 99, 95, 95, 0]);
+}, 600_000);
 
 test('what is missing is named, and how to get it', async () => {
   const on22 = await windtunnel('22.19.0', 'run', 'steady');
