@@ -16,6 +16,7 @@ import { readRun } from '../harness/result/files.ts';
 import { freePortRow } from './testing/free-port-row.ts';
 import { windtunnel } from './testing/windtunnel.ts';
 import { light } from './testing/scenario-folder.ts';
+import { isNightly } from '../runtime/testing/nightly.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PROJECT = `windtunnel-test-${process.pid}`;
@@ -175,7 +176,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     RUN_TIMEOUT_MS,
   );
 
-  test(
+  test.runIf(isNightly)(
     'keep their data, which the next run does not meet',
     async () => {
       const endpoint = ['--endpoints', `localhost:${ports['WINDTUNNEL_N2_PORT']}`];

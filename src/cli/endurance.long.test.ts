@@ -15,6 +15,7 @@ import { freshSeed, Random } from '../runtime/random.ts';
 import { createClient } from '../reference/rpc/client.ts';
 import { appliedIndexes, expectAlike } from './testing/applied-alike.ts';
 import { BulkCluster } from './testing/bulk-cluster.ts';
+import { isNightly } from '../runtime/testing/nightly.ts';
 
 const WRITES = Number(process.env['ENDURANCE_WRITES'] ?? 200_000);
 /** Writes that the follower misses. */
@@ -167,7 +168,7 @@ test(`${WRITES.toLocaleString('en')} writes: memory and disk stay flat, restarts
       ['ended in good order', (id: string) => cluster.processes.shutDown(id)],
     ] as const) {
       const seconds: string[] = [];
-      for (const id of IDS) {
+      for (const id of isNightly ? IDS : [AWAY]) {
         await end(id);
         const startMs = systemClock.now();
         await cluster.processes.restart(id);

@@ -5,32 +5,37 @@ import { expect, test } from 'vitest';
 import { scenarioFolder } from './testing/scenario-folder.ts';
 import { processesNaming } from '../harness/systems/testing/processes.ts';
 import { windtunnel } from './testing/windtunnel.ts';
+import { isNightly } from '../runtime/testing/nightly.ts';
 
 const folder = scenarioFolder('measured');
 
-test('every node is killed once, under load, and nothing acknowledged is lost', async () => {
-  const results = join(folder.path, 'results');
-  // By name, because at a given moment a busy machine may have no leader.
-  const crashes = ['n1', 'n2', 'n3'].map(
-    (target, at) => `{ kind: 'crash', target: '${target}', at: '${1 + at * 4}s', duration: '1s' }`,
-  );
-  const path = folder.write({ duration: '14s', more: `faults: [${crashes.join(', ')}]` });
-  const { code, out, err } = await windtunnel('run', path, '--results', results);
-  const [result] = (await folder.resultOf(results)).scenarios;
-  expect([0, 96, 99], out + err).toContain(code);
-  // Elections may be late on a busy machine, but every node must have died and come back.
-  expect(result?.faults.map((fault) => fault.target)).toEqual(['n1', 'n2', 'n3']);
-  for (const fault of result?.faults ?? []) {
-    const observed = fault.proof.observations.join('; ');
-    expect(observed).toMatch(/ended by SIGKILL/);
-    expect(observed).toMatch(/came back on its data/);
-    expect(fault.firstWriteMs).toBeGreaterThan(0);
-  }
-  expect(result?.verdicts.correct).toBe('valid');
-  expect(result?.checks[1]?.counts['lost']).toBe(0);
-  expect(result?.checks[1]?.counts['acknowledged']).toBeGreaterThan(50);
-  expect(result?.roles.filter((change) => change.role === 'down').length).toBeGreaterThanOrEqual(3);
-}, 180_000);
+test.runIf(isNightly)(
+  'every node is killed once, under load, and nothing acknowledged is lost',
+  async () => {
+    const results = join(folder.path, 'results');
+    // By name, because at a given moment a busy machine may have no leader.
+    const crashes = ['n1', 'n2', 'n3'].map(
+      (target, at) => `{ kind: 'crash', target: '${target}', at: '${1 + at * 4}s', duration: '1s' }`,
+    );
+    const path = folder.write({ duration: '14s', more: `faults: [${crashes.join(', ')}]` });
+    const { code, out, err } = await windtunnel('run', path, '--results', results);
+    const [result] = (await folder.resultOf(results)).scenarios;
+    expect([0, 96, 99], out + err).toContain(code);
+    // Elections may be late on a busy machine, but every node must have died and come back.
+    expect(result?.faults.map((fault) => fault.target)).toEqual(['n1', 'n2', 'n3']);
+    for (const fault of result?.faults ?? []) {
+      const observed = fault.proof.observations.join('; ');
+      expect(observed).toMatch(/ended by SIGKILL/);
+      expect(observed).toMatch(/came back on its data/);
+      expect(fault.firstWriteMs).toBeGreaterThan(0);
+    }
+    expect(result?.verdicts.correct).toBe('valid');
+    expect(result?.checks[1]?.counts['lost']).toBe(0);
+    expect(result?.checks[1]?.counts['acknowledged']).toBeGreaterThan(50);
+    expect(result?.roles.filter((change) => change.role === 'down').length).toBeGreaterThanOrEqual(3);
+  },
+  180_000,
+);
 
 test('a partition of a running cluster is carried out, proven and undone; killed meanwhile, the run leaves nothing behind', async () => {
   const results = join(folder.path, 'results');

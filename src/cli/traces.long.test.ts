@@ -29,6 +29,8 @@ const folder = scenarioFolder('traces');
 
 async function run(options: {
   seconds?: number;
+  /** Default 3. One starts faster. */
+  nodes?: number;
   /** Replaces the checked workloads on our own nodes. */
   loads?: string;
   /** One more load beside the checked workloads. */
@@ -37,7 +39,7 @@ async function run(options: {
   flags?: readonly string[];
   env?: Record<string, string>;
 }) {
-  const { seconds = 4, faults = [], flags = [], env = {}, extraLoad = '' } = options;
+  const { seconds = 4, nodes = 3, faults = [], flags = [], env = {}, extraLoad = '' } = options;
   const duration = `${seconds}s`;
   const {
     loads = `{
@@ -47,7 +49,7 @@ async function run(options: {
       }`,
   } = options;
   const path = folder.writeOwn(
-    `warmup: '1s', warmupLimit: '1s', recovery: '1s', loads: ${loads}, faults: ${JSON.stringify(faults)}`,
+    `system: { kind: 'reference', nodes: ${nodes} }, warmup: '1s', warmupLimit: '1s', recovery: '1s', loads: ${loads}, faults: ${JSON.stringify(faults)}`,
   );
   const results = join(folder.path, 'results');
   const running = folder.start(['run', path, '--results', results, ...flags], { env });
@@ -284,6 +286,7 @@ test(
   async () => {
     const method = 'windtunnel.v1.QueryService/ExecuteQuery';
     const { code, printed, kept } = await run({
+      nodes: 1,
       loads: `{ calls: { executor: 'constant-vus', vus: 1, duration: '3s',
         workload: { kind: 'grpc', proto: '${PROTO}', method: '${method}', request: { query: 'select 1' } } } }`,
     });
@@ -326,6 +329,7 @@ test(
     const { origin } = await openCollector((before) => (before === 0 ? 200 : 500));
     const { code, result, traces, printed } = await run({
       seconds: 3,
+      nodes: 1,
       flags: ['--traces', `jaeger=${origin}`, '--sample', '0.5'],
     });
     expect([0, 96, 99], printed).toContain(code);
@@ -341,7 +345,7 @@ test(
 test(
   'with --traces off nothing is traced',
   async () => {
-    const { code, result, traces, printed } = await run({ seconds: 2, flags: ['--traces', 'off'] });
+    const { code, result, traces, printed } = await run({ seconds: 1, nodes: 1, flags: ['--traces', 'off'] });
     expect([0, 96, 99], printed).toContain(code);
     expect(traces).toBeUndefined();
     expect(result?.verdicts.explained).toBe('partial');

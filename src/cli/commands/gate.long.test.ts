@@ -10,6 +10,7 @@ import { GatedRepository, type GatedSuite } from '../../harness/gate/testing/gat
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
 import { type Gate, gateSchema } from '../../harness/result/gate.ts';
 import { start } from '../testing/windtunnel.ts';
+import { isNightly } from '../../runtime/testing/nightly.ts';
 
 // Other tests remove what killed runs left in the machine's temporary folder.
 const temporary = mkdtempSync(join(tmpdir(), 'gates-'));
@@ -173,22 +174,26 @@ describe('scenarios', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test('clusters of both take turns at the same load; what the budget cuts short is undecided, and nothing is left', async () => {
-    const there = leftovers();
-    const running = here(['--scenarios', 'closed-loop', '--budget', '25s', '--strict']);
-    expect([(await running.ended).code, running.err()]).toEqual([96, expect.any(String)]);
-    const { subjects } = gateSchema.parse(JSON.parse(running.out()));
-    expect(subjects).toMatchObject([
-      { kind: 'scenario', id: 'closed-loop throughput', unit: 'per second', better: 'higher', verdict: 'undecided' },
-    ]);
-    const { base, head, first, reason } = subjects[0] as Gate['subjects'][number];
-    // On a busy machine windows are invalid, and there may be nothing to compare.
-    if (first.rounds.length === 0) expect([base, head]).toEqual([undefined, undefined]);
-    else expect(known(base, 'of a round') * known(head, 'of a round')).toBeGreaterThan(0);
-    expect(reason).toMatch(/cut short by the budget|the generator|the instrument/);
-    expect(running.err()).not.toContain('installing the dependencies');
-    expect(leftovers()).toEqual(there);
-  }, 120_000);
+  test.runIf(isNightly)(
+    'clusters of both take turns at the same load; what the budget cuts short is undecided, and nothing is left',
+    async () => {
+      const there = leftovers();
+      const running = here(['--scenarios', 'closed-loop', '--budget', '25s', '--strict']);
+      expect([(await running.ended).code, running.err()]).toEqual([96, expect.any(String)]);
+      const { subjects } = gateSchema.parse(JSON.parse(running.out()));
+      expect(subjects).toMatchObject([
+        { kind: 'scenario', id: 'closed-loop throughput', unit: 'per second', better: 'higher', verdict: 'undecided' },
+      ]);
+      const { base, head, first, reason } = subjects[0] as Gate['subjects'][number];
+      // On a busy machine windows are invalid, and there may be nothing to compare.
+      if (first.rounds.length === 0) expect([base, head]).toEqual([undefined, undefined]);
+      else expect(known(base, 'of a round') * known(head, 'of a round')).toBeGreaterThan(0);
+      expect(reason).toMatch(/cut short by the budget|the generator|the instrument/);
+      expect(running.err()).not.toContain('installing the dependencies');
+      expect(leftovers()).toEqual(there);
+    },
+    120_000,
+  );
 
   test('of a project start its own service from both commits', async ({ skip }) => {
     using repository = new GatedRepository();

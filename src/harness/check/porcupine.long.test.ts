@@ -14,7 +14,7 @@ import { pairOperations } from './operation.ts';
 import { registerModel } from './register.ts';
 import type { SimulationOptions } from './testing/simulated-register.ts';
 import { simulateRegisters } from './testing/simulated-register.ts';
-import { isNightly } from '../../runtime/testing/nightly.ts';
+import { isNightly, nightly } from '../../runtime/testing/nightly.ts';
 
 const VERSION = 'v1.3.1';
 const PROGRAM = resolve(import.meta.dirname, 'testing/porcupine/main.go');
@@ -32,7 +32,7 @@ type Shape = Omit<SimulationOptions, 'random'>;
 const HISTORIES: readonly (readonly [name: string, options: Shape])[] = [
   ['1 key, 5 clients', { operations: 5_000, clients: 5, values: 5 }],
   ['1 key, 10 clients, some unknown', { operations: 1_000, clients: 10, values: 5, unknownRate: 0.005 }],
-  ['1,000 keys, 50 clients', { operations: 200_000, clients: 50, keys: 1_000, values: 1_000 }],
+  ...nightly(['1,000 keys, 50 clients', { operations: 200_000, clients: 50, keys: 1_000, values: 1_000 }]),
 ];
 
 describe.skipIf(skipped !== undefined)(`Porcupine ${VERSION}${skipped === undefined ? '' : ` (skipped: ${skipped})`}`, () => {
