@@ -345,7 +345,7 @@ test(
 test(
   'with --traces off nothing is traced',
   async () => {
-    const { code, result, traces, printed } = await run({ seconds: 1, nodes: 1, flags: ['--traces', 'off'] });
+    const { code, result, traces, printed } = await run({ seconds: 2, nodes: 1, flags: ['--traces', 'off'] });
     expect([0, 96, 99], printed).toContain(code);
     expect(traces).toBeUndefined();
     expect(result?.verdicts.explained).toBe('partial');
