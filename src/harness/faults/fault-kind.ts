@@ -1,17 +1,16 @@
 // Each kind of fault has a descriptor, in a file beside this one, and a line in the registry.
 
 import type { z } from 'zod';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Random } from '../../runtime/random.ts';
 import type { Duration } from '../../runtime/duration.ts';
 import type { Direction } from '../links/rule.ts';
 import type { OptionsInput } from '../options/options.ts';
 import type { Evidence } from './evidence.ts';
 import type { Leaders } from './leaders.ts';
 import type { Selector } from './selector.ts';
-import type { Part, Parts, With } from '../systems/parts.ts';
-import type { Member, RunningMember, RunningSystem } from '../systems/running-system.ts';
+import type { Part, With } from '../systems/parts.ts';
+import type { Member } from '../systems/running-system.ts';
 import { type OLD_NEEDS, type OldNames, partNamed } from './old-names.ts';
+import type { FaultSurroundings } from './surroundings.ts';
 import type { LinkScope } from './traffic.ts';
 
 /** The scope of a fault. If omitted, it affects the whole system and has no `target` option. */
@@ -22,25 +21,6 @@ export type Befalls =
   | 'member'
   /** Traffic, either of the `target` with others or `between` two sides. */
   | 'links';
-
-/** What the run sees during a fault. */
-interface FaultWitness {
-  operationsSucceeded(): number;
-  /** The highest term in which a member said that it leads, or 0. */
-  highestLeaderTerm(): number;
-}
-
-export interface FaultSurroundings {
-  readonly system: Parts &
-    Pick<RunningSystem, 'unavailable'> & { readonly members: readonly Pick<RunningMember, 'id' | 'directHttpEndpoint'>[] };
-  readonly everybody: readonly Member[];
-  readonly witness: FaultWitness;
-  readonly clock: Clock;
-  /** Seeded. Each fault has a stream of its own. */
-  readonly random: Random;
-  /** Aborted when the run is to end. Anything that takes long should stop then. */
-  readonly signal: AbortSignal;
-}
 
 type Needs = readonly (Part | keyof typeof OLD_NEEDS)[];
 /** The parts in a list that is written out. A list of unknown length promises none. */
@@ -144,7 +124,7 @@ export function defineFault<
   const N extends Needs = Needs,
 >(definition: FaultDefinition<Kind, Shape, B, N>): FaultKind<Kind, Shape, B> {
   const { options = {} as Shape, needs = [], impact = 'disturbed' } = definition;
-  return { ...definition, describes: 'fault', options, needs: needs.map(partNamed), impact } as FaultKind<Kind, Shape, B>;
+  return { ...definition, describes: 'fault', options, needs: needs.map(partNamed), impact };
 }
 
 /** One end of the traffic that a fault acts on. 'load' stands for the load. */

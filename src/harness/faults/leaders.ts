@@ -2,7 +2,7 @@ import { majorityOf } from '../../runtime/majority.ts';
 import type { Direction } from '../links/rule.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import { servicesOf } from './selector.ts';
-import type { FaultSurroundings } from './fault-kind.ts';
+import type { FaultSurroundings } from './surroundings.ts';
 
 /** Whether `from` cannot reach `to`. */
 export type IsCut = (from: string, to: string) => boolean;

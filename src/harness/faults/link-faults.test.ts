@@ -3,7 +3,8 @@ import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { CLIENT } from '../links/rule.ts';
 import { beginFault, subjectOf } from './begin-fault.ts';
-import type { FaultSurroundings, UntimedFault } from './fault-kind.ts';
+import type { UntimedFault } from './fault-kind.ts';
+import type { FaultSurroundings } from './surroundings.ts';
 import { fakeLinks } from './testing/fake-links.ts';
 import { membersOf, rolesOf } from './testing/world.ts';
 

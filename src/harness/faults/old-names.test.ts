@@ -14,9 +14,8 @@ const everything: FaultDefinition<'old-fault', Record<string, never>, 'members'>
   befalls: 'members',
   needs: ['process-control', 'pausing', 'data-folder', 'links', 'roles', 'clock', 'disk', 'containers', 'packet-filter'],
   async begin({ system }: FaultContext) {
-    const { crash, restart } = system;
-    const answers = [system.nodes[1]?.directHttpEndpoint, system.leader(), system.elects, await crash('n1')];
-    await restart('n1');
+    const answers = [system.nodes[1]?.directHttpEndpoint, system.leader(), system.elects, await system.crash('n1')];
+    await system.restart('n1');
     await system.pause('n2');
     answers.push(await system.isPaused('n2'), (await system.links?.counters())?.length === 2);
     await system.resume('n2');

@@ -1,15 +1,8 @@
 // Faults that users wrote for earlier releases know a system by these names.
 
-import type {
-  ClockInjection,
-  ClockState,
-  DisconnectControl,
-  DiskInjection,
-  DiskState,
-  NetworkControl,
-} from '../systems/parts.ts';
+import type { ClockInjection, ClockState, DisconnectControl, DiskInjection, DiskState } from '../systems/parts.ts';
 import { type DataControl, type Part, PARTS, type Parts, type PauseControl, type ProcessControl } from '../systems/parts.ts';
-import type { FaultSurroundings } from './fault-kind.ts';
+import type { FaultSurroundings } from './surroundings.ts';
 
 export const OLD_NEEDS = {
   'process-control': 'processes',
@@ -32,7 +25,7 @@ type State = ClockState & DiskState;
 export interface OldNames extends ProcessControl, PauseControl, Required<DataControl> {
   readonly nodes: readonly { readonly id: string; readonly directHttpEndpoint?: string }[];
   readonly elects?: boolean;
-  readonly links: NetworkControl | undefined;
+  readonly links: Parts['network'];
   readonly containers?:
     | (DisconnectControl & {
         readonly cannotDropPackets: string | undefined;

@@ -2,7 +2,8 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
-import type { FaultSurroundings, ValidFault } from './fault-kind.ts';
+import type { ValidFault } from './fault-kind.ts';
+import type { FaultSurroundings } from './surroundings.ts';
 import { faultKind } from './registry.ts';
 import { isBearable } from './together.ts';
 

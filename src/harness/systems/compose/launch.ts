@@ -30,16 +30,11 @@ export interface ComposeFileOptions extends FoundSystemOptions {
 /** Does not include building and pulling images. */
 const READY_TIMEOUT_MS = 60_000;
 
-export interface LaunchedComposeFile {
-  readonly running: FoundSystem;
-  readonly members: readonly FoundPlace[];
-}
-
 /**
  * Resolves when all services that the scenario names accept connections.
  * @throws LaunchError; then nothing is left running
  */
-export async function launchComposeFile(options: ComposeFileOptions): Promise<LaunchedComposeFile> {
+export async function launchComposeFile(options: ComposeFileOptions): Promise<{ running: FoundSystem; members: FoundPlace[] }> {
   const { system, systemId, folder } = options;
   const program = await composeProgram();
   if (program === undefined)

@@ -1,14 +1,7 @@
 import { z } from 'zod';
 import { options, text } from '../../options/options.ts';
 import { offersOfLocalProcesses, type SystemKind } from '../system-kind.ts';
-import {
-  alikeMembers,
-  launchedAlike,
-  launchedWithLinks,
-  offersOfAlike,
-  LINKED,
-  type AlikeMembers,
-} from '../members/alike-members.ts';
+import { alikeMembers, launchedAlike, launchedWithLinks, offersOfAlike, LINKED } from '../members/alike-members.ts';
 
 export interface EtcdOptions {
   /** Number of members, 1 to 9. Default 3. */
@@ -36,16 +29,13 @@ export function etcd(system: EtcdOptions = {}): Etcd {
   return { ...system, kind: 'etcd' };
 }
 
-interface ValidEtcd extends AlikeMembers {
-  readonly kind: 'etcd';
-  readonly binary: string;
-}
+const schema = options({ kind: z.literal('etcd'), ...LINKED, binary: text('a program').default('etcd') });
 
-export const etcdKind: SystemKind<ValidEtcd> = {
+export const etcdKind: SystemKind<z.output<typeof schema>> = {
   describes: 'system',
   kind: 'etcd',
   summary: "an etcd v3 cluster with etcd's own defaults, as processes",
-  schema: options({ kind: z.literal('etcd'), ...LINKED, binary: text('a program').default('etcd') }),
+  schema,
   facts: (system) => ({
     ...alikeMembers(system, 'etcd'),
     name: 'etcd',

@@ -46,15 +46,15 @@ const of = <T extends ClusterEvent['type']>(type: T) =>
 test(
   'a node ends in good order, and says the same of what it applied when it is back',
   async () => {
-    const { shutDown, restart } = (await oneNode(false)).processes;
+    const { processes } = await oneNode(false);
     for (const query of ['create table t (a)', 'insert into t values (1)']) expect((await sql(query)).status).toBe(200);
-    expect(await shutDown('n1')).toBe('exit code 0');
+    expect(await processes.shutDown('n1')).toBe('exit code 0');
     expect(of('exited')).toMatchObject([{ expected: true, how: 'exit code 0' }]);
     const last = of('applied').at(-1);
     // The leader's no-op entry and two writes.
     expect(last?.index).toBeGreaterThanOrEqual(3);
     const known = of('applied').length;
-    await restart('n1');
+    await processes.restart('n1');
     await vi.waitFor(() => expect(of('applied').length).toBeGreaterThan(known), PATIENCE);
     // The node reports this at its first change of role. It has applied nothing since.
     expect(of('applied')[known]).toMatchObject({ index: last?.index, term: last?.term, checksum: last?.checksum });
@@ -86,16 +86,16 @@ test(
   async () => {
     const {
       disks: { inject },
-      processes: { ended, restart },
+      processes,
     } = await oneNode(true);
     expect((await sql('create table t (a)')).status).toBe(200);
     await inject('n1', { inject: 'full-disk' });
-    const end = ended('n1');
+    const end = processes.ended('n1');
     await sql('insert into t values (1)').catch(() => {});
     expect(await end).toMatch(/^exit code 1, the disk is full: .*ENOSPC/);
     expect(of('exited')).toMatchObject([{ expected: true }]);
     await expect(inject('n1', { inject: 'full-disk' })).rejects.toThrow('node n1 is not running');
-    await restart('n1');
+    await processes.restart('n1');
     await cluster?.roles.waitForLeader(PATIENCE.timeout);
     expect((await sql('select * from t')).status).toBe(200);
     // Injections end with the process. So does the expectation that it ends.

@@ -10,14 +10,7 @@ import {
   type SystemKind,
 } from '../system-kind.ts';
 import { nodeEnvironment } from '../members/tracing-environment.ts';
-import {
-  alikeMembers,
-  launchedAlike,
-  launchedWithLinks,
-  offersOfAlike,
-  LINKED,
-  type AlikeMembers,
-} from '../members/alike-members.ts';
+import { alikeMembers, launchedAlike, launchedWithLinks, offersOfAlike, LINKED } from '../members/alike-members.ts';
 
 export interface ReferenceOptions {
   /** Number of nodes, 1 to 9. Default 3. */
@@ -74,25 +67,6 @@ export function reference(system: ReferenceOptions = {}): Reference {
   return { ...system, kind: 'reference' };
 }
 
-interface ValidReference extends AlikeMembers {
-  readonly kind: 'reference';
-  readonly voters?: number | undefined;
-  readonly reads: 'leader' | 'any';
-  /** Bytes. */
-  readonly keptLog?: number | undefined;
-  readonly leaseClockRatio?: number | undefined;
-  readonly containers?:
-    | {
-        readonly image?: string | undefined;
-        readonly cpus?: number | undefined;
-        /** Bytes. */
-        readonly memory?: number | undefined;
-        readonly netAdmin: boolean;
-      }
-    | undefined;
-  readonly compose?: string | true | undefined;
-}
-
 const containers = options({
   image: text('the name of an image').optional(),
   cpus: positive().optional(),
@@ -115,6 +89,7 @@ const schema = options({
     if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
 });
 
+type ValidReference = z.output<typeof schema>;
 type Place = 'process' | 'docker' | 'compose';
 
 function placeOf({ containers: inside, compose }: ValidReference): Place {
