@@ -74,23 +74,13 @@ export interface PanelOptions {
 }
 
 /** Shows lines over time. @param max end of the scale, for shares of a whole */
-export function graph(options: PanelOptions, { max }: { readonly max?: number } = {}): Builder<Panel> {
-  const panel = new TimeSeriesBuilder()
-    .title(options.title)
-    .description(options.description)
-    .datasource(DATASOURCE)
-    .unit(options.unit)
+export function graph({ max, ...options }: PanelOptions & { readonly max?: number }): Builder<Panel> {
+  const panel = titled(new TimeSeriesBuilder(), options)
     .min(0)
     .lineWidth(1)
     .fillOpacity(8)
     .showPoints(VisibilityMode.Never)
-    .legend(
-      new VizLegendOptionsBuilder()
-        .displayMode(LegendDisplayMode.List)
-        .placement(LegendPlacement.Bottom)
-        .showLegend(true)
-        .calcs([]),
-    )
+    .legend(legendOf(true))
     .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi).sort(SortOrder.Descending))
     .height(8)
     .span(options.width ?? 8)
@@ -107,11 +97,7 @@ export const NEUTRAL: Colours = ['text'];
 /** Shows the last value in large type on its colour. */
 export function stat(options: PanelOptions, [lowest, ...others]: Colours): Builder<Panel> {
   const steps = [{ value: null, color: lowest }, ...others.map(([value, color]) => ({ value, color }))];
-  return new StatBuilder()
-    .title(options.title)
-    .description(options.description)
-    .datasource(DATASOURCE)
-    .unit(options.unit)
+  return titled(new StatBuilder(), options)
     .thresholds(new ThresholdsConfigBuilder().mode(ThresholdsMode.Absolute).steps(steps))
     .colorMode(others.length === 0 ? BigValueColorMode.None : BigValueColorMode.Background)
     .mappings([IDLE])
@@ -134,23 +120,13 @@ export function states(
   named: Readonly<Record<number, { readonly text: string; readonly color: string }>>,
 ): Builder<Panel> {
   const mapping: ValueMapping = { type: MappingType.ValueToText, options: { ...named } };
-  return new StateTimelineBuilder()
-    .title(options.title)
-    .description(options.description)
-    .datasource(DATASOURCE)
-    .unit('none')
+  return titled(new StateTimelineBuilder(), { ...options, unit: 'none' })
     .mappings([mapping])
     .showValue(VisibilityMode.Auto)
     .mergeValues(true)
     .rowHeight(0.9)
     .fillOpacity(70)
-    .legend(
-      new VizLegendOptionsBuilder()
-        .displayMode(LegendDisplayMode.List)
-        .placement(LegendPlacement.Bottom)
-        .showLegend(false)
-        .calcs([]),
-    )
+    .legend(legendOf(false))
     .height(8)
     .span(options.width ?? 12)
     .targets(targetsOf(options));
@@ -158,11 +134,7 @@ export function states(
 
 /** Shows a histogram over time. The panel's only query must sum the buckets by `le`. */
 export function heatmap(options: PanelOptions): Builder<Panel> {
-  return new HeatmapBuilder()
-    .title(options.title)
-    .description(options.description)
-    .datasource(DATASOURCE)
-    .unit(options.unit)
+  return titled(new HeatmapBuilder(), options)
     .calculate(false)
     .yAxis(new YAxisConfigBuilder().unit(options.unit))
     .height(8)
@@ -185,6 +157,17 @@ export function current(metric: string, target: string, own = ''): string {
 export function quantile(q: number, metric: string, matchers: string, by: readonly string[]): string {
   const labels = ['le', ...by].join(', ');
   return `histogram_quantile(${q}, sum by (${labels}) (rate(${metric}_bucket{${matchers}}[$__rate_interval])))`;
+}
+
+/** Lines for the median and the 99th percentile of a histogram, for each value of a label. */
+export function percentiles(metric: string, matchers: string, label: string): Query[] {
+  return [50, 99].map((p) => ({ expr: quantile(p / 100, metric, matchers, [label]), legend: `{{${label}}} p${p}` }));
+}
+
+/** A line for each combination of the labels, named after them. @param words follow that name */
+export function lines(aggregate: 'sum' | 'max', labels: readonly string[], expr: string, ...words: string[]): Query {
+  const legend = [...labels.map((label) => `{{${label}}}`), ...words].join(' ');
+  return { expr: `${aggregate} by (${labels.join(', ')}) (${expr})`, legend };
 }
 
 export function mean(metric: string, matchers: string, by: readonly string[]): string {
@@ -228,6 +211,18 @@ export function board({ uid, title, description, rows }: BoardOptions): Dashboar
   // The builders hide links and switches in a menu. Without a placement they are visible.
   for (const hidden of [...(built.links ?? []), ...(built.annotations?.list ?? [])]) delete hidden.placement;
   return built;
+}
+
+function titled<T extends TimeSeriesBuilder | StatBuilder | StateTimelineBuilder | HeatmapBuilder>(
+  panel: T,
+  { title, description, unit }: PanelOptions,
+): T {
+  return panel.title(title).description(description).datasource(DATASOURCE).unit(unit) as T;
+}
+
+function legendOf(isShown: boolean): VizLegendOptionsBuilder {
+  const legend = new VizLegendOptionsBuilder().displayMode(LegendDisplayMode.List).placement(LegendPlacement.Bottom);
+  return legend.showLegend(isShown).calcs([]);
 }
 
 function targetsOf({ queries }: Pick<PanelOptions, 'queries'>): DataqueryBuilder[] {

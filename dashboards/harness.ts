@@ -1,6 +1,20 @@
 // Dashboard of the harness: its load, the answers, and whether its measurements are reliable.
 
-import { board, current, EVERYBODY, graph, HARNESS, heatmap, NEUTRAL, quantile, rate, stat, states } from './dashboard.ts';
+import {
+  board,
+  current,
+  EVERYBODY,
+  graph,
+  HARNESS,
+  heatmap,
+  lines,
+  NEUTRAL,
+  percentiles,
+  quantile,
+  rate,
+  stat,
+  states,
+} from './dashboard.ts';
 
 const RESPONSE = 'distributed_load_response_time_seconds';
 const SERVICE = 'distributed_load_service_time_seconds';
@@ -130,9 +144,7 @@ export const harness = board({
           {
             title: 'Faults',
             description: 'Which fault lasted, from its beginning until the cluster was whole again.',
-            queries: [
-              { expr: `max by (kind, target) (${current('distributed_fault_active', HARNESS)})`, legend: '{{kind}} {{target}}' },
-            ],
+            queries: [lines('max', ['kind', 'target'], current('distributed_fault_active', HARNESS))],
           },
           { 0: { text: 'none', color: 'transparent' }, 1: { text: 'active', color: 'red' } },
         ),
@@ -146,19 +158,13 @@ export const harness = board({
           description:
             'Of successful operations, from the instant the schedule wanted them: what a user would have waited. Reports have exact percentiles.',
           unit: 's',
-          queries: [
-            { expr: quantile(0.5, RESPONSE, HARNESS, ['operation']), legend: '{{operation}} p50' },
-            { expr: quantile(0.99, RESPONSE, HARNESS, ['operation']), legend: '{{operation}} p99' },
-          ],
+          queries: percentiles(RESPONSE, HARNESS, 'operation'),
         }),
         graph({
           title: 'Service time',
           description: 'From the actual send. If it is shorter than the response time, operations waited before they were sent.',
           unit: 's',
-          queries: [
-            { expr: quantile(0.5, SERVICE, HARNESS, ['operation']), legend: '{{operation}} p50' },
-            { expr: quantile(0.99, SERVICE, HARNESS, ['operation']), legend: '{{operation}} p99' },
-          ],
+          queries: percentiles(SERVICE, HARNESS, 'operation'),
         }),
         heatmap({
           title: 'Distribution of response times',
@@ -213,20 +219,18 @@ export const harness = board({
             },
           ],
         }),
-        graph(
-          {
-            title: 'Event loop utilisation',
-            description: 'Share of time in which each event loop was busy.',
-            unit: 'percentunit',
-            queries: [
-              {
-                expr: `max by (generator) (${current('distributed_event_loop_utilization_ratio', HARNESS)})`,
-                legend: 'generator {{generator}}',
-              },
-            ],
-          },
-          { max: 1 },
-        ),
+        graph({
+          title: 'Event loop utilisation',
+          description: 'Share of time in which each event loop was busy.',
+          unit: 'percentunit',
+          queries: [
+            {
+              expr: `max by (generator) (${current('distributed_event_loop_utilization_ratio', HARNESS)})`,
+              legend: 'generator {{generator}}',
+            },
+          ],
+          max: 1,
+        }),
       ],
     },
     {

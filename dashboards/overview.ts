@@ -7,6 +7,7 @@ import {
   current,
   graph,
   heatmap,
+  lines,
   NEUTRAL,
   NODES,
   quantile,
@@ -177,12 +178,7 @@ export const overview = board({
           description: 'Open now, by what they are for.',
           unit: 'short',
           width: 12,
-          queries: [
-            {
-              expr: `sum by (instance, transport) (${current('distributed_active_connections', NODES)})`,
-              legend: '{{instance}} {{transport}}',
-            },
-          ],
+          queries: [lines('sum', ['instance', 'transport'], current('distributed_active_connections', NODES))],
         }),
         graph({
           title: 'Writes that wait',
@@ -190,11 +186,8 @@ export const overview = board({
           unit: 'short',
           width: 12,
           queries: [
-            {
-              expr: `sum by (instance) (${current('distributed_raft_in_flight_proposals', NODES)})`,
-              legend: '{{instance}} proposals',
-            },
-            { expr: `sum by (instance) (${current('distributed_actor_mailbox_depth', NODES)})`, legend: '{{instance}} messages' },
+            lines('sum', ['instance'], current('distributed_raft_in_flight_proposals', NODES), 'proposals'),
+            lines('sum', ['instance'], current('distributed_actor_mailbox_depth', NODES), 'messages'),
           ],
         }),
       ],

@@ -1,6 +1,6 @@
 // Dashboard of consensus: leaders, logs and disks.
 
-import { board, current, graph, mean, NODES, quantile, rate, states } from './dashboard.ts';
+import { board, current, graph, lines, mean, NODES, percentiles, rate, states } from './dashboard.ts';
 
 const role = (name: string) => `sum by (instance) (${current('distributed_raft_role', NODES, `role="${name}"`)})`;
 
@@ -36,7 +36,7 @@ export const raft = board({
           description: 'Rises with every election that is stood for. Nodes that disagree for long do not hear one another.',
           unit: 'short',
           width: 6,
-          queries: [{ expr: `max by (instance) (${current('distributed_raft_term', NODES)})`, legend: '{{instance}}' }],
+          queries: [lines('max', ['instance'], current('distributed_raft_term', NODES))],
         }),
         graph({
           title: 'Leader changes',
@@ -66,15 +66,13 @@ export const raft = board({
           title: 'In flight',
           description: 'Proposals of the leader that are not applied yet. They grow when disk or network cannot keep up.',
           unit: 'short',
-          queries: [
-            { expr: `max by (instance) (${current('distributed_raft_in_flight_proposals', NODES)})`, legend: '{{instance}}' },
-          ],
+          queries: [lines('max', ['instance'], current('distributed_raft_in_flight_proposals', NODES))],
         }),
         graph({
           title: 'Reads that wait',
           description: 'For a read index that a quorum confirms, or until it is applied here.',
           unit: 'short',
-          queries: [{ expr: `max by (instance) (${current('distributed_raft_pending_reads', NODES)})`, legend: '{{instance}}' }],
+          queries: [lines('max', ['instance'], current('distributed_raft_pending_reads', NODES))],
         }),
       ],
     },
@@ -86,43 +84,34 @@ export const raft = board({
           description: 'Index of the last entry, the last committed and the last applied one.',
           unit: 'short',
           queries: [
-            { expr: `max by (instance) (${current('distributed_raft_last_index', NODES)})`, legend: '{{instance}} last' },
-            { expr: `max by (instance) (${current('distributed_raft_commit_index', NODES)})`, legend: '{{instance}} committed' },
-            { expr: `max by (instance) (${current('distributed_raft_applied_index', NODES)})`, legend: '{{instance}} applied' },
+            lines('max', ['instance'], current('distributed_raft_last_index', NODES), 'last'),
+            lines('max', ['instance'], current('distributed_raft_commit_index', NODES), 'committed'),
+            lines('max', ['instance'], current('distributed_raft_applied_index', NODES), 'applied'),
           ],
         }),
         graph({
           title: 'Memory of the log',
           description: 'It rises until the log is compacted, and stays high while another node fetches a snapshot.',
           unit: 'bytes',
-          queries: [{ expr: `max by (instance) (${current('distributed_raft_log_bytes', NODES)})`, legend: '{{instance}}' }],
+          queries: [lines('max', ['instance'], current('distributed_raft_log_bytes', NODES))],
         }),
         graph({
           title: 'Snapshots fetched',
           description: 'Copies of the database from another node, for a node that lacked more than any log has.',
           unit: 'short',
-          queries: [
-            {
-              expr: `max by (instance, result) (${current('distributed_snapshots_total', NODES)})`,
-              legend: '{{instance}} {{result}}',
-            },
-          ],
+          queries: [lines('max', ['instance', 'result'], current('distributed_snapshots_total', NODES))],
         }),
         graph({
           title: 'Commit lag',
           description: 'Entries of the log that are not known to be committed. A leader without a majority lets them grow.',
           unit: 'short',
-          queries: [
-            { expr: `max by (instance) (${current('distributed_raft_commit_lag_entries', NODES)})`, legend: '{{instance}}' },
-          ],
+          queries: [lines('max', ['instance'], current('distributed_raft_commit_lag_entries', NODES))],
         }),
         graph({
           title: 'Apply lag',
           description: 'Committed entries that are not applied yet. The store is slower than the log when they grow.',
           unit: 'short',
-          queries: [
-            { expr: `max by (instance) (${current('distributed_raft_apply_lag_entries', NODES)})`, legend: '{{instance}}' },
-          ],
+          queries: [lines('max', ['instance'], current('distributed_raft_apply_lag_entries', NODES))],
         }),
       ],
     },
@@ -133,19 +122,13 @@ export const raft = board({
           title: 'fdatasync',
           description: 'Time of one fdatasync of the log. No write is acknowledged before one, so it is a floor of every write.',
           unit: 's',
-          queries: [
-            { expr: quantile(0.5, 'distributed_raft_fsync_seconds', NODES, ['instance']), legend: '{{instance}} p50' },
-            { expr: quantile(0.99, 'distributed_raft_fsync_seconds', NODES, ['instance']), legend: '{{instance}} p99' },
-          ],
+          queries: percentiles('distributed_raft_fsync_seconds', NODES, 'instance'),
         }),
         graph({
           title: 'Append',
           description: 'Time to append one batch of entries and make it durable, the wait for the batch before it not included.',
           unit: 's',
-          queries: [
-            { expr: quantile(0.5, 'distributed_raft_append_seconds', NODES, ['instance']), legend: '{{instance}} p50' },
-            { expr: quantile(0.99, 'distributed_raft_append_seconds', NODES, ['instance']), legend: '{{instance}} p99' },
-          ],
+          queries: percentiles('distributed_raft_append_seconds', NODES, 'instance'),
         }),
         graph({
           title: 'Entries per append',
@@ -158,14 +141,8 @@ export const raft = board({
           description: 'Nodes compare their databases at one applied index. One that differs, or is damaged, is made again.',
           unit: 'short',
           queries: [
-            {
-              expr: `max by (instance) (${current('distributed_store_differences_total', NODES)})`,
-              legend: '{{instance}} differed',
-            },
-            {
-              expr: `max by (instance) (${current('distributed_store_rebuilds_total', NODES)})`,
-              legend: '{{instance}} made again',
-            },
+            lines('max', ['instance'], current('distributed_store_differences_total', NODES), 'differed'),
+            lines('max', ['instance'], current('distributed_store_rebuilds_total', NODES), 'made again'),
           ],
         }),
       ],

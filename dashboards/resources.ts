@@ -1,8 +1,6 @@
 // Dashboard of a node's resources: actors, store and process.
 
-import { board, current, graph, mean, NODES, quantile, rate } from './dashboard.ts';
-
-const by = (metric: string, ...labels: string[]) => `max by (${labels.join(', ')}) (${current(metric, NODES)})`;
+import { board, current, graph, lines, mean, NODES, percentiles, quantile, rate } from './dashboard.ts';
 
 export const resources = board({
   uid: 'windtunnel-resources',
@@ -16,7 +14,7 @@ export const resources = board({
           title: 'Mailbox depth',
           description: 'Messages that wait. The Raft actor takes everything that waits in one turn, so that depth is batch size.',
           unit: 'short',
-          queries: [{ expr: by('distributed_actor_mailbox_depth', 'instance', 'actor'), legend: '{{instance}} {{actor}}' }],
+          queries: [lines('max', ['instance', 'actor'], current('distributed_actor_mailbox_depth', NODES))],
         }),
         graph({
           title: 'Mailbox wait',
@@ -47,10 +45,7 @@ export const resources = board({
           title: 'Apply',
           description: 'Time of one transaction that applies committed entries.',
           unit: 's',
-          queries: [
-            { expr: quantile(0.5, 'distributed_store_apply_seconds', NODES, ['instance']), legend: '{{instance}} p50' },
-            { expr: quantile(0.99, 'distributed_store_apply_seconds', NODES, ['instance']), legend: '{{instance}} p99' },
-          ],
+          queries: percentiles('distributed_store_apply_seconds', NODES, 'instance'),
         }),
         graph({
           title: 'Entries per transaction',
@@ -62,10 +57,7 @@ export const resources = board({
           title: 'Reads',
           description: 'Time of one read on a reader, the wait for the reader not included.',
           unit: 's',
-          queries: [
-            { expr: quantile(0.5, 'distributed_store_read_seconds', NODES, ['instance']), legend: '{{instance}} p50' },
-            { expr: quantile(0.99, 'distributed_store_read_seconds', NODES, ['instance']), legend: '{{instance}} p99' },
-          ],
+          queries: percentiles('distributed_store_read_seconds', NODES, 'instance'),
         }),
       ],
     },
@@ -78,21 +70,20 @@ export const resources = board({
             'How late the event loop was between two scrapes, at the 99th percentile and at most. A limit of processor time shows here first.',
           unit: 's',
           queries: [
-            {
-              expr: `max by (instance, statistic) (${current('distributed_event_loop_delay_seconds', NODES, 'statistic=~"p99|max"')})`,
-              legend: '{{instance}} {{statistic}}',
-            },
+            lines(
+              'max',
+              ['instance', 'statistic'],
+              current('distributed_event_loop_delay_seconds', NODES, 'statistic=~"p99|max"'),
+            ),
           ],
         }),
-        graph(
-          {
-            title: 'Event loop utilisation',
-            description: 'Share of time in which the event loop was busy. Near 1 everything waits.',
-            unit: 'percentunit',
-            queries: [{ expr: by('distributed_event_loop_utilization_ratio', 'instance'), legend: '{{instance}}' }],
-          },
-          { max: 1 },
-        ),
+        graph({
+          title: 'Event loop utilisation',
+          description: 'Share of time in which the event loop was busy. Near 1 everything waits.',
+          unit: 'percentunit',
+          queries: [lines('max', ['instance'], current('distributed_event_loop_utilization_ratio', NODES))],
+          max: 1,
+        }),
         graph({
           title: 'Processor',
           description: 'Cores that each node uses, its threads together. Readers are processes of their own and not in it.',
@@ -117,15 +108,15 @@ export const resources = board({
           description: 'Resident memory of the process, and the part of the JavaScript heap that is in use.',
           unit: 'bytes',
           queries: [
-            { expr: by('process_resident_memory_bytes', 'instance'), legend: '{{instance}} resident' },
-            { expr: by('nodejs_heap_size_used_bytes', 'instance'), legend: '{{instance}} heap' },
+            lines('max', ['instance'], current('process_resident_memory_bytes', NODES), 'resident'),
+            lines('max', ['instance'], current('nodejs_heap_size_used_bytes', NODES), 'heap'),
           ],
         }),
         graph({
           title: 'Open files',
           description: 'File descriptors, sockets included.',
           unit: 'short',
-          queries: [{ expr: by('process_open_fds', 'instance'), legend: '{{instance}}' }],
+          queries: [lines('max', ['instance'], current('process_open_fds', NODES))],
         }),
       ],
     },
@@ -144,7 +135,7 @@ export const resources = board({
           description: 'How long a node took to say all this.',
           unit: 's',
           width: 12,
-          queries: [{ expr: by('scrape_duration_seconds', 'instance'), legend: '{{instance}}' }],
+          queries: [lines('max', ['instance'], current('scrape_duration_seconds', NODES))],
         }),
       ],
     },
