@@ -2,7 +2,7 @@
 // through the links' process. The difference is two passages, one each way.
 
 import { rmSync } from 'node:fs';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { LinkProcess } from '../src/harness/systems/members/link-process.ts';
@@ -11,6 +11,7 @@ import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { known } from '../src/runtime/assert.ts';
 import { systemClock } from '../src/runtime/clock.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';
+import { listen } from '../src/runtime/listen.ts';
 
 const MESSAGE = Buffer.alloc(64, 7);
 
@@ -28,7 +29,7 @@ async function prepare(): Promise<PreparedSuite> {
     for (const socket of accepted) socket.destroy();
     echo.close();
   });
-  const direct = await portOf(echo);
+  const direct = await listen(echo);
 
   const folder = makeTemporaryFolder('bench-links');
   cleanup.defer(() => rmSync(folder, { recursive: true }));
@@ -78,13 +79,6 @@ function pingPong(socket: Socket): PingPong {
       done = resolve;
       socket.write(MESSAGE);
     });
-}
-
-async function portOf(server: Server): Promise<number> {
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  return known(typeof address === 'object' ? address?.port : undefined, 'a TCP server has a port');
 }
 
 export default { name: 'links', prepare } satisfies Suite;

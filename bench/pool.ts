@@ -1,10 +1,10 @@
 // What acquiring costs: with and without a promise, as a waiter, and for a TCP connection.
 
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import type { Benchmark, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
 import { Pool } from '../src/reference/pool/pool.ts';
 import { tcpManager } from '../src/reference/pool/tcp-manager.ts';
+import { listen } from '../src/runtime/listen.ts';
 
 const WAITERS = 64;
 
@@ -35,9 +35,7 @@ async function prepare(): Promise<PreparedSuite> {
   for (const pool of [fast, checked, single]) (await pool.acquire()).release();
 
   const server = createServer((socket) => socket.on('error', () => {}).resume());
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
+  const port = await listen(server);
   const sockets = new Pool(tcpManager({ endpoints: [`127.0.0.1:${port}`] }), { max: 1 });
 
   return {

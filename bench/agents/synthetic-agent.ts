@@ -2,6 +2,7 @@
 // time for load, so it shows how much a run can take from its agents.
 
 import { availableParallelism, hostname } from 'node:os';
+import { promisify } from 'node:util';
 import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { assert } from '../../src/runtime/assert.ts';
 import { type Cancel, type Clock, machineTimeMs } from '../../src/runtime/clock.ts';
@@ -78,10 +79,7 @@ export async function startSyntheticAgent(version: string, clock: Clock): Promis
     say({ type: 'hello', version, host: hostname(), cores: availableParallelism() });
   };
   server.addService(agentService, { run: begin });
-  const port = await new Promise<number>((done, fail) => {
-    const credentials = ServerCredentials.createInsecure();
-    server.bindAsync('127.0.0.1:0', credentials, (error, bound) => (error === null ? done(bound) : fail(error)));
-  });
+  const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', ServerCredentials.createInsecure());
   return { port, close: () => server.forceShutdown() };
 }
 

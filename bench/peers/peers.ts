@@ -1,11 +1,12 @@
 // The load generators to compare, as users would start them, each time in a new process.
 
 import { spawn } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import type { Run, ScenarioResult } from '../../src/harness/result/schema.ts';
 import type { Measurement } from './result.ts';
+import { findProgram } from '../../src/harness/systems/members/find-program.ts';
 
 export interface Load {
   readonly url: string;
@@ -49,10 +50,6 @@ export function printed(command: string, args: readonly string[], seconds: numbe
     });
     child.stdin.on('error', () => {}).end(input);
   });
-}
-
-function isOnPath(program: string): boolean {
-  return (process.env['PATH'] ?? '').split(delimiter).some((folder) => folder !== '' && existsSync(join(folder, program)));
 }
 
 const windtunnel: Peer = {
@@ -170,4 +167,9 @@ export function ofVegeta(output: string): Measurement {
 }
 
 /** Some are not npm packages, and may be missing. */
-export const PEERS: readonly Peer[] = [windtunnel, undici, autocannon, ...[wrk, vegeta].filter(({ name }) => isOnPath(name))];
+export const PEERS: readonly Peer[] = [
+  windtunnel,
+  undici,
+  autocannon,
+  ...[wrk, vegeta].filter(({ name }) => findProgram(name, process.env['PATH'] ?? '', ROOT) !== undefined),
+];

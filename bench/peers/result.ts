@@ -148,7 +148,7 @@ function storeLines(contests: readonly Contest[]): string[] {
 }
 
 function lines(rows: readonly (readonly string[])[], align: string): string[] {
-  return table(rows, { align, indent: 0, width: 200 }).map((line) => line.trimEnd());
+  return table(rows, { align, indent: 0, width: 200 });
 }
 
 export function problems(rounds: readonly Measurement[]): string {
