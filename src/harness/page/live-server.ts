@@ -185,7 +185,7 @@ export class LiveServer {
   }
 }
 
-function optionsOf({ run, live }: LiveView): Parameters<typeof renderContent> {
+function optionsOf({ run, live }: LiveView): Parameters<typeof renderPage> {
   return [run, { isBesideResult: false, live }];
 }
 

@@ -40,7 +40,7 @@ export function renderPage(run: Run, options: PageOptions): string {
   const traced = spans.filter((each) => each !== undefined).length;
   if (traced === 0) return page;
   const traceBytes = Math.max(0, MOST_CHARACTERS - page.length) / traced;
-  return pageOf(contentOf(run, options, traceBytes), options);
+  return pageOf(renderContent(run, options, traceBytes), options);
 }
 
 function pageOf(content: PageContent, { live }: PageOptions): string {
@@ -48,13 +48,8 @@ function pageOf(content: PageContent, { live }: PageOptions): string {
   return renderDocument(content, { skipTo, ...(live && { alsoAllowed: "connect-src 'self'" }) });
 }
 
-/** Returns the content without waterfalls. */
-export function renderContent(run: Run, { isBesideResult, live }: Omit<PageOptions, 'spans'>): PageContent {
-  return contentOf(run, { isBesideResult, ...(live && { live }) }, 0);
-}
-
-/** @param traceBytes space for the waterfalls of each scenario */
-function contentOf(original: Run, { isBesideResult, live, spans = [] }: PageOptions, traceBytes: number): PageContent {
+/** @param traceBytes space for the waterfalls of each scenario, if there are `spans` */
+export function renderContent(original: Run, { isBesideResult, live, spans = [] }: PageOptions, traceBytes = 0): PageContent {
   const run = plainRun(original);
   const running = live?.kind === 'running' ? live : undefined;
   const charts = new ChartPlaces();

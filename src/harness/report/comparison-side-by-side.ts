@@ -4,8 +4,7 @@ import type { Comparison, Measurement } from '../result/comparison.ts';
 import type { ComparisonTextOptions } from './comparison-text.ts';
 import { quantityText, ratioText, sideText } from './comparison-words.ts';
 import { rule } from './scenario-sections.ts';
-import { NARROWEST, WIDEST } from './summary.ts';
-import { type Cell, hang, plainDeep, styleOf, table } from './text.ts';
+import { type Cell, hang, layoutOf, plainDeep, table } from './text.ts';
 
 /** Effects below this are shown only on request. */
 const CLOSELY = Math.log(1.25);
@@ -13,8 +12,7 @@ const CLOSELY = Math.log(1.25);
 /** @param comparisons the same BASE with each of the others */
 export function renderSideBySide(comparisons: readonly Comparison[], options: ComparisonTextOptions): string {
   const all = comparisons.map((each) => plainDeep(each));
-  const style = styleOf(options.colour);
-  const width = Math.min(WIDEST, Math.max(NARROWEST, Math.floor(options.width)));
+  const { style, width } = layoutOf(options);
   const rows = rowsOf(all);
   const shown = options.all === true ? rows : rows.filter(({ effect }) => effect > CLOSELY);
   const cells = shown.map(({ label, others }): (Cell | string)[] => [

@@ -1,6 +1,6 @@
 // Renders a comparison for the terminal.
 
-import { type Comparison, type Measurement, perOperation, type VerdictWord } from '../result/comparison.ts';
+import { type Comparison, type Measurement, perOperation } from '../result/comparison.ts';
 import {
   correctnessTexts,
   countsText,
@@ -14,8 +14,7 @@ import {
 } from './comparison-words.ts';
 import { formatBytes } from './numbers.ts';
 import { rule } from './scenario-sections.ts';
-import { NARROWEST, WIDEST } from './summary.ts';
-import { type Cell, hang, type Paint, plainDeep, type Style, styleOf, table, wrap } from './text.ts';
+import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions, wrap } from './text.ts';
 
 /** Smaller differences in allocated bytes are noise and not shown. */
 const ALLOCATION_SCATTER = 0.05;
@@ -30,10 +29,9 @@ const MOST_MISSING = 20;
 const MOST_UNCLEAR = 10;
 const CLOSELY = Math.log(1.25);
 
-export interface ComparisonTextOptions {
-  readonly colour: boolean;
-  /** Columns of the terminal. Limited to 72 to 140. */
-  readonly width: number;
+const MOODS = { slower: 'bad', faster: 'good', same: 'faint', inconclusive: 'faint', incomparable: 'doubtful' } as const;
+
+export interface ComparisonTextOptions extends TextOptions {
   /** Whether to list times without a clear change. Default: false, which only counts them. */
   readonly all?: boolean;
 }
@@ -41,13 +39,12 @@ export interface ComparisonTextOptions {
 /** Ends in a newline. Text from results cannot contain terminal escapes. */
 export function renderComparison(original: Comparison, options: ComparisonTextOptions): string {
   const comparison = plainDeep(original);
-  const style = styleOf(options.colour);
-  const width = Math.min(WIDEST, Math.max(NARROWEST, Math.floor(options.width)));
+  const { style, width } = layoutOf(options);
   const changed = byEffect(comparison.measurements.filter(isChange));
   const unclear = byEffect(comparison.measurements.filter(({ verdict }) => verdict === 'inconclusive'));
   const largest = options.all === true ? [] : unclear.filter((each) => effectOf(each) > CLOSELY).slice(0, MOST_UNCLEAR);
   const rest = comparison.measurements.filter((each) => !isChange(each) && !largest.includes(each));
-  const sections = [
+  return joinSections([
     heading(comparison, style, width),
     summary(comparison, style, width),
     times('changed', changed, style, width),
@@ -56,11 +53,7 @@ export function renderComparison(original: Comparison, options: ComparisonTextOp
     counts(comparison, options.all === true, style, width),
     allocations(comparison, style, width),
     missing(comparison, style, width),
-  ];
-  return `\n${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  ]);
 }
 
 /** Whether the change is clear. Everything else is folded away. */
@@ -119,7 +112,7 @@ function times(title: string, measurements: readonly Measurement[], style: Style
     ratioText(each.ratio),
     ...(isCorrected ? [ratioText(each.corrected)] : []),
     ...(hasRoom ? [ratioIntervalText(each.ratioInterval)] : []),
-    { text: each.verdict, paint: paintOf(each.verdict, style) },
+    { text: each.verdict, paint: style[MOODS[each.verdict]] },
   ]);
   return [
     rule(title, style, width),
@@ -134,30 +127,24 @@ function labelOf({ kind, name, metric }: Measurement): string {
 }
 
 function reasons(measurements: readonly Measurement[], style: Style, width: number): string[] {
-  const all = new Map<string, string[]>();
-  for (const each of measurements) {
-    if (each.reason === undefined) continue;
-    all.set(each.reason, [...(all.get(each.reason) ?? []), labelOf(each)]);
-  }
-  return [...all].flatMap(([reason, labels]) => {
+  return [...Map.groupBy(measurements, ({ reason }) => reason)].flatMap(([reason, same]) => {
+    if (reason === undefined) return [];
+    const labels = same.map(labelOf);
     const whose =
       labels.length === measurements.length ? 'all' : labels.length > 3 ? `${labels.length} of them` : labels.join(', ');
     return hang('  ', `${whose}: ${reason}`, width).map(style.faint);
   });
 }
 
-function paintOf(verdict: VerdictWord, style: Style): Paint {
-  const paints = {
-    slower: style.bad,
-    faster: style.good,
-    same: style.faint,
-    inconclusive: style.faint,
-    incomparable: style.doubtful,
-  };
-  return paints[verdict];
+function counts({ counts }: Comparison, isWhole: boolean, style: Style, width: number): string[] {
+  const lines = countsTable(counts, isWhole, style, width);
+  return lines.length === 0
+    ? []
+    : [...lines, `  ${style.faint('deterministic, compared exactly: one that rose is a regression')}`];
 }
 
-function counts({ counts }: Comparison, isWhole: boolean, style: Style, width: number): string[] {
+/** @param isWhole whether to list the counts that stayed the same, too */
+export function countsTable(counts: Comparison['counts'], isWhole: boolean, style: Style, width: number): string[] {
   const all = isWhole ? counts : counts.filter(({ verdict }) => verdict !== 'same');
   if (all.length === 0) return [];
   const heads = ['', 'BASE', 'HEAD', ''].map((text) => ({ text, paint: style.faint }));
@@ -168,11 +155,7 @@ function counts({ counts }: Comparison, isWhole: boolean, style: Style, width: n
     perOperation(head),
     { text: verdict, paint: paints[verdict] },
   ]);
-  return [
-    rule('counts per operation', style, width),
-    ...table([heads, ...rows], { align: 'lrrl', indent: 2, width }),
-    `  ${style.faint('deterministic, compared exactly: one that rose is a regression')}`,
-  ];
+  return [rule('counts per operation', style, width), ...table([heads, ...rows], { align: 'lrrl', indent: 2, width })];
 }
 
 function allocations({ allocations: all }: Comparison, style: Style, width: number): string[] {

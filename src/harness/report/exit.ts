@@ -66,12 +66,11 @@ function ofScenario(scenario: ScenarioResult): Reason[] {
   const violations = ofChecks(scenario, 'violated');
   const invalid = scenario.invalid.map((text) => ({ code: EXIT.invalid, text: `invalid: ${text}` }));
   // A failed scenario needs no other reasons. If its generator failed, its numbers are invalid too.
-  if (scenario.status === 'failed')
-    return [
-      ...violations,
-      ...invalid,
-      { code: EXIT.error, text: `failed: ${firstLine(scenario.statusReason) ?? 'no reason given'}` },
-    ];
+  if (scenario.status === 'failed') {
+    // Other lines may contain a program's output, which is shown with the scenario.
+    const [why = 'no reason given'] = scenario.statusReason?.split('\n') ?? [];
+    return [...violations, ...invalid, { code: EXIT.error, text: `failed: ${why}` }];
+  }
   return [
     ...violations,
     ...invalid,
@@ -82,11 +81,6 @@ function ofScenario(scenario: ScenarioResult): Reason[] {
       ? [{ code: EXIT.regression, text: 'slower than the commit it was compared with' }]
       : []),
   ];
-}
-
-/** Other lines may contain a program's output, which is shown with the scenario. */
-function firstLine(text: string | undefined): string | undefined {
-  return text?.split('\n')[0];
 }
 
 function ofObserverCost({ rounds, observers, invalidRuns }: ObserverCost): Reason[] {

@@ -99,11 +99,7 @@ export function phasesOfFailures(rows: readonly FailureRow[]): Phase[] {
 
 /** Groups rows by load. The load with the most failures comes first. */
 function grouped(failures: readonly Failure[]): FailureRow[] {
-  const rows = new Map<string, Failure[]>();
-  for (const failure of failures) {
-    const key = JSON.stringify([failure.load, failure.outcome, failure.code]);
-    rows.set(key, [...(rows.get(key) ?? []), failure]);
-  }
+  const rows = Map.groupBy(failures, ({ load, outcome, code }) => JSON.stringify([load, outcome, code]));
   const perLoad = sums(failures, ({ load }) => load);
   return [...rows.values()]
     .flatMap((same) => (same[0] === undefined ? [] : [rowOf(same[0], same)]))

@@ -1,7 +1,6 @@
 // Renders a gate for the terminal.
 
-import { perOperation } from '../result/comparison.ts';
-import { type Gate, type GateSubject, type GateWordShown } from '../result/gate.ts';
+import { type Gate, type GateSubject } from '../result/gate.ts';
 import { countsText, quantityText } from './comparison-words.ts';
 import {
   adviceText,
@@ -19,31 +18,27 @@ import {
 } from './gate-words.ts';
 import { formatNanoseconds } from './numbers.ts';
 import { rule } from './scenario-sections.ts';
-import { NARROWEST, WIDEST } from './summary.ts';
-import { type Cell, hang, type Paint, plainDeep, type Style, styleOf, table } from './text.ts';
+import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from './text.ts';
+import { countsTable } from './comparison-text.ts';
 
-export interface GateTextOptions {
-  readonly colour: boolean;
-  /** Columns of the terminal. Limited to 72 to 140. */
-  readonly width: number;
+const MOODS = { slower: 'bad', accepted: 'doubtful', faster: 'good', undecided: 'faint', failed: 'bad', same: 'faint' } as const;
+
+export interface GateTextOptions extends TextOptions {
   readonly path?: string;
 }
 
 /** Ends in a newline. Text from results cannot contain terminal escapes. */
 export function renderGate(original: Gate, options: GateTextOptions): string {
   const gate = plainDeep(original);
-  const style = styleOf(options.colour);
-  const width = Math.min(WIDEST, Math.max(NARROWEST, Math.floor(options.width)));
-  const sections = [
+  const { style, width } = layoutOf(options);
+  return joinSections([
     [`BASE  ${treeText(gate.base)}`, `HEAD  ${treeText(gate.head)}`].map(style.strong),
     subjects(gate, style, width),
     grown(gate, style, width),
-    counts(gate, style, width),
+    countsTable(gate.counts, false, style, width),
     remarks(gate, style, width),
     ending(gate, style, width, options.path),
-  ];
-  const shown = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
-  return `\n${shown.join('\n\n')}\n`;
+  ]);
 }
 
 function subjects({ subjects: all }: Gate, style: Style, width: number): string[] {
@@ -59,7 +54,7 @@ function subjects({ subjects: all }: Gate, style: Style, width: number): string[
     changeText(each.first.ratio),
     intervalText(each.first),
     roundsText(each),
-    { text: wordText(each), paint: paintOf(each.verdict, style) },
+    { text: wordText(each), paint: style[MOODS[each.verdict]] },
   ]);
   return [
     rule('gate', style, width),
@@ -88,31 +83,6 @@ function grown({ subjects: all }: Gate, style: Style, width: number): string[] {
 /** Such as '10', or '20+10' with a rerun of 10 rounds. */
 function roundsText({ first, rerun }: GateSubject): string {
   return `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
-}
-
-function paintOf(verdict: GateWordShown, style: Style): Paint {
-  const paints = {
-    slower: style.bad,
-    accepted: style.doubtful,
-    faster: style.good,
-    undecided: style.faint,
-    failed: style.bad,
-    same: style.faint,
-  };
-  return paints[verdict];
-}
-
-function counts({ counts: all }: Gate, style: Style, width: number): string[] {
-  const moved = all.filter(({ verdict }) => verdict !== 'same');
-  if (moved.length === 0) return [];
-  const heads = ['', 'BASE', 'HEAD', ''].map((text) => ({ text, paint: style.faint }));
-  const rows = moved.map(({ benchmark, count, base, head, verdict }): (Cell | string)[] => [
-    `${benchmark} ${count}`,
-    perOperation(base),
-    perOperation(head),
-    { text: verdict, paint: verdict === 'more' ? style.bad : style.good },
-  ]);
-  return [rule('counts per operation', style, width), ...table([heads, ...rows], { align: 'lrrl', indent: 2, width })];
 }
 
 function remarks(gate: Gate, style: Style, width: number): string[] {

@@ -5,7 +5,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import type { Second } from '../result/schema.ts';
 import { formatCount } from './numbers.ts';
 import { tailOf } from './seconds.ts';
-import { fit, type Paint, plain, type Style, styleOf } from './text.ts';
+import { type Cell, fit, plain, type Style, styleOf } from './text.ts';
 
 const REDRAW_MS = 200;
 const LINE_MS = 1_000;
@@ -152,17 +152,12 @@ class LoggedProgress implements Progress {
   }
 }
 
-interface Fact {
-  readonly text: string;
-  readonly paint?: Paint;
-}
-
 /** Such as 'leader-crash ━━━━━━──────  12.0s/25.0s'. A narrow terminal drops the bar first. */
 function liveLine(title: string, totalMs: number, state: ProgressState, style: Style, columns: number): string {
-  const facts: Fact[] = [{ text: timeOf(state, totalMs) }, ...factsOf(state, style)];
+  const facts: Cell[] = [{ text: timeOf(state, totalMs) }, ...factsOf(state, style)];
   const factsLength = facts.reduce((sum, { text }) => sum + text.length + 2, 0);
   const room = Math.min(LONGEST_BAR, columns - title.length - 1 - factsLength);
-  const pieces: Fact[] = [{ text: title, paint: style.strong }];
+  const pieces: Cell[] = [{ text: title, paint: style.strong }];
   if (totalMs > 0 && room >= SHORTEST_BAR) {
     const done = Math.round(room * Math.min(1, Math.max(0, state.elapsedMs / totalMs)));
     pieces.push(
@@ -175,7 +170,7 @@ function liveLine(title: string, totalMs: number, state: ProgressState, style: S
   return cut(pieces, columns);
 }
 
-function cut(pieces: readonly Fact[], columns: number): string {
+function cut(pieces: readonly Cell[], columns: number): string {
   let left = columns;
   let line = '';
   for (const { text, paint } of pieces) {
@@ -191,8 +186,8 @@ function timeOf({ elapsedMs }: ProgressState, totalMs: number): string {
   return totalMs > 0 ? `${formatDuration(elapsedMs)}/${formatDuration(totalMs)}` : formatDuration(elapsedMs);
 }
 
-function factsOf({ second, failed, dropped, phase, fault }: ProgressState, style: Style): Fact[] {
-  const facts: Fact[] = [];
+function factsOf({ second, failed, dropped, phase, fault }: ProgressState, style: Style): Cell[] {
+  const facts: Cell[] = [];
   if (second !== undefined) {
     facts.push({ text: `${formatCount(second.ok + second.fail + second.info)}/s` });
     const tail = tailOf(second);

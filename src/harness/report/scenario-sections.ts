@@ -220,16 +220,11 @@ function faultLines(
     ...hang(`      ${proof.proven ? 'proven:     ' : 'NOT PROVEN: '}`, observations, width).map((line) =>
       proof.proven ? line : style.bad(line),
     ),
-    ...(recovery.length === 0 ? [] : hang('      recovery:   ', recovery, width)),
-    ...operationLines(times, width),
-    ...latencyLines(times, width),
+    ...hang('      recovery:   ', recovery, width),
+    ...hang('      operations: ', operationFacts(times), width),
+    ...hang('      latency:    ', recoveryWords(times) ?? '', width),
     ...(times.overlaps === true ? hang('      shared:     ', SHARED_FIGURES, width) : []),
   ];
-}
-
-function operationLines(fault: Partial<FaultWindow>, width: number): string[] {
-  const facts = operationFacts(fault);
-  return facts.length === 0 ? [] : hang('      operations: ', facts, width);
 }
 
 /** Counts the operations in a fault's window. Empty for results of older versions. */
@@ -248,11 +243,6 @@ export function operationFacts({ operations, errors: failed, windowEndMs, ...tim
             : `unavailable for ${formatDuration(unavailableMs)}`,
         ]),
   ];
-}
-
-function latencyLines(fault: Partial<FaultWindow>, width: number): string[] {
-  const words = recoveryWords(fault);
-  return words === undefined ? [] : hang('      latency:    ', words, width);
 }
 
 /** Explains whether p99 recovered after a fault. Undefined for results of older versions. */

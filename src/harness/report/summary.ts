@@ -9,16 +9,21 @@ import { observerSection } from './observer-section.ts';
 import { outcomeOf } from './outcome.ts';
 import { reasonsOf } from './reasons.ts';
 import { rule, scenarioSections } from './scenario-sections.ts';
-import { type Cell, fit, hang, plainDeep, type Style, styleOf, table, wrapFacts } from './text.ts';
+import {
+  type Cell,
+  fit,
+  hang,
+  joinSections,
+  layoutOf,
+  plainDeep,
+  type Style,
+  table,
+  type TextOptions,
+  wrapFacts,
+} from './text.ts';
 import { verdictLines } from './verdict-lines.ts';
 
-export const NARROWEST = 72;
-export const WIDEST = 140;
-
-export interface SummaryOptions {
-  readonly colour: boolean;
-  /** Columns of the terminal. Limited to 72 to 140. */
-  readonly width: number;
+export interface SummaryOptions extends TextOptions {
   /** Path of the result, as shown to the user. */
   readonly path: string;
   /** Path of the result's page, if there is one. */
@@ -30,20 +35,15 @@ export interface SummaryOptions {
 /** Ends in a newline. Text from the run cannot contain terminal escapes. */
 export function renderSummary(original: Run, options: SummaryOptions): string {
   const run = plainDeep(original);
-  const style = styleOf(options.colour);
-  const width = Math.min(WIDEST, Math.max(NARROWEST, Math.floor(options.width)));
-  const sections = [
+  const { style, width } = layoutOf(options);
+  return joinSections([
     heading(run, style, width),
     ...run.scenarios.map((scenario) => scenarioSections(scenario, style, width, dirname(plainDeep(options.path)))),
     microbenchmarks(run.microbenchmarks, style, width),
     observerSection(run.observerCost, style, width),
     verdicts(run, style, width),
     ending(run, plainDeep({ ...options, next: options.next ?? nextSteps(run) }), style, width),
-  ];
-  return `\n${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  ]);
 }
 
 function heading({ id, profile, status, unfinished, environment: on }: Run, style: Style, width: number): string[] {
@@ -129,13 +129,7 @@ function verdicts({ scenarios }: Run, style: Style, width: number): string[] {
   ];
 }
 
-interface Whereabouts {
-  readonly path: string;
-  readonly page?: string;
-  readonly next: readonly NextStep[];
-}
-
-function ending(run: Run, { path, page, next }: Whereabouts, style: Style, width: number): string[] {
+function ending(run: Run, { path, page, next = [] }: SummaryOptions, style: Style, width: number): string[] {
   const { passed, words, reasons } = outcomeOf(run);
   const outcome = passed ? style.good(`✓ ${words}`) : style.bad(`✗ ${words}`);
   const indent = 2 + 'result  '.length;

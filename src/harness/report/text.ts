@@ -62,6 +62,22 @@ export function styleOf(colour: boolean): Style {
   return colour ? COLOUR : NO_COLOUR;
 }
 
+export interface TextOptions {
+  readonly colour: boolean;
+  /** Columns of the terminal. Limited to 72 to 140. */
+  readonly width: number;
+}
+
+export function layoutOf({ colour, width }: TextOptions): { readonly style: Style; readonly width: number } {
+  return { style: styleOf(colour), width: Math.min(140, Math.max(72, Math.floor(width))) };
+}
+
+/** Puts an empty line before each section that has lines. Ends in a newline. */
+export function joinSections(sections: readonly (readonly string[])[]): string {
+  const shown = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
+  return `\n${shown.join('\n\n')}\n`;
+}
+
 function sgr(on: string, off: string): Paint {
   return (text) => (text === '' ? '' : `\u001b[${on}m${text}\u001b[${off}m`);
 }

@@ -21,7 +21,8 @@ export function timelineChart({ timeline, durationMs }: ScenarioResult, style: S
   const ok = columns.map((seconds) => seconds.reduce((sum, second) => sum + second.ok, 0) / seconds.length);
   const name = tailNameOf(whole);
   const tail = columns.map((seconds) => Math.max(0, ...seconds.map((second) => (name && second[name]) ?? 0)));
-  const faulty = columns.map((seconds) => seconds.some(({ phase }) => phase === 'fault'));
+  const faulty = columns.map((seconds) => (seconds.some(({ phase }) => phase === 'fault') ? '▔' : ' '));
+  const marks = faulty.join('').trimEnd();
   const line = (label: string, chart: string, range: string) =>
     `    ${style.faint(label.padEnd(LABEL))}${chart}  ${style.faint(range)}`.trimEnd();
   const measured = tail.filter((ms) => ms > 0);
@@ -36,20 +37,7 @@ export function timelineChart({ timeline, durationMs }: ScenarioResult, style: S
     ...(name === undefined
       ? []
       : [line(name, sparkline(tail), `${formatDuration(Math.min(...measured))} – ${formatDuration(Math.max(...measured))}`)]),
-    ...(faulty.includes(true)
-      ? [
-          line(
-            'fault',
-            style.bad(
-              faulty
-                .map((is) => (is ? '▔' : ' '))
-                .join('')
-                .trimEnd(),
-            ),
-            '',
-          ),
-        ]
-      : []),
+    ...(marks === '' ? [] : [line('fault', style.bad(marks), '')]),
   ];
 }
 

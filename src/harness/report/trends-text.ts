@@ -4,8 +4,7 @@ import type { Trend, Trends } from '../result/trends.ts';
 import { bar } from './bars.ts';
 import { ratioText } from './comparison-words.ts';
 import { rule } from './scenario-sections.ts';
-import { NARROWEST, WIDEST } from './summary.ts';
-import { type Cell, hang, plainDeep, type Style, styleOf, table } from './text.ts';
+import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from './text.ts';
 import { trendName, trendValueText } from './trend-words.ts';
 
 /** Maximum number of points in a sparkline. Shows the latest. */
@@ -13,26 +12,15 @@ const MOST_BARS = 24;
 const CHANGE = '┊';
 const ROUNDING = 1e-9;
 
-export interface TrendsTextOptions {
-  readonly colour: boolean;
-  /** Columns of the terminal. Limited to 72 to 140. */
-  readonly width: number;
-}
-
 /** Ends in a newline. Text from results cannot contain terminal escapes. */
-export function renderTrends(original: Trends, options: TrendsTextOptions): string {
+export function renderTrends(original: Trends, options: TextOptions): string {
   const trends = plainDeep(original);
-  const style = styleOf(options.colour);
-  const width = Math.min(WIDEST, Math.max(NARROWEST, Math.floor(options.width)));
-  const sections = [
+  const { style, width } = layoutOf(options);
+  return joinSections([
     ...trends.machines.map((_, machine) => ofMachine(trends, machine, style, width)),
     refusals(trends, style, width),
     howToRead(trends, style, width),
-  ];
-  return `\n${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  ]);
 }
 
 function ofMachine({ machines, results, series: all }: Trends, machine: number, style: Style, width: number): string[] {
