@@ -21,18 +21,11 @@ interface AcknowledgedWritesCounts {
   readonly duplicated: number;
 }
 
-interface AcknowledgedWritesSamples {
-  readonly lost: readonly unknown[];
-  readonly phantom: readonly unknown[];
-  readonly unexpected: readonly unknown[];
-  readonly duplicated: readonly unknown[];
-}
-
 interface Examined {
   readonly checker: 'acknowledged-writes';
   readonly counts: AcknowledgedWritesCounts;
   /** Up to ten elements of each kind of error. */
-  readonly samples: AcknowledgedWritesSamples;
+  readonly samples: Readonly<Record<(typeof KINDS)[number], readonly unknown[]>>;
 }
 
 interface Explained {

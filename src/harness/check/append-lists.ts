@@ -5,24 +5,15 @@
 // Comparing pairs is enough. Place each operation at the latest call among itself and those that
 // must precede it. This is before its return, unless one of those was called after that return.
 
-import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { breathe } from '../../runtime/breathe.ts';
 import type { ExplainedOperation, Explanation } from './explanation.ts';
-import type { LinearizabilityProgress, LinearizabilityResult } from './linearizability.ts';
+import type { LinearizabilityOptions, LinearizabilityResult } from './linearizability.ts';
 import { describeValue } from './model.ts';
 import type { Operation } from './operation.ts';
 import { HistoryStructureError } from './operation.ts';
 import { agreement, describeListOperation, elementOf, lengthOf, listOf, ListPrefix, ReadLists } from './read-lists.ts';
-
-export interface AppendListsOptions {
-  /** Milliseconds, > 0. Default: no limit. */
-  readonly timeLimitMs?: number;
-  readonly clock?: Clock;
-  readonly signal?: AbortSignal;
-  readonly onProgress?: (progress: LinearizabilityProgress) => void;
-}
 
 /** One list, with its operations in the order of their calls. */
 interface List {
@@ -50,7 +41,7 @@ const BREATHE_AFTER_OPERATIONS = 20_000;
  */
 export async function checkAppendLists(
   operations: readonly Operation[],
-  options: AppendListsOptions = {},
+  options: Pick<LinearizabilityOptions, 'timeLimitMs' | 'clock' | 'signal' | 'onProgress'> = {},
 ): Promise<LinearizabilityResult> {
   const clock = options.clock ?? systemClock;
   const { timeLimitMs = Number.POSITIVE_INFINITY } = options;
@@ -80,8 +71,7 @@ export async function checkAppendLists(
     progress.steps += list.operations;
     if (contradiction !== undefined) {
       const explanation = explanationOf(list, contradiction);
-      const { note } = explanation;
-      return { ...examined(), verdict: 'violated', explanation, ...(note !== undefined && { reason: note }) };
+      return { ...examined(), verdict: 'violated', explanation, reason: contradiction.note };
     }
     sinceBreath += list.operations;
     if (sinceBreath < BREATHE_AFTER_OPERATIONS) continue;

@@ -3,27 +3,22 @@
 // from the previous read. This finds wrong transfers that keep the total, and balances that go back
 // in time.
 
-import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
 import { breathe } from '../../runtime/breathe.ts';
 import { nameOf } from '../history/value.ts';
-import { checkLinearizability } from './linearizability.ts';
+import { checkLinearizability, type LinearizabilityOptions } from './linearizability.ts';
 import { describeValue, type Model } from './model.ts';
 import { objectModel, roleOfChange } from './object-model.ts';
 import type { Operation } from './operation.ts';
 import { HistoryStructureError } from './operation.ts';
 import { type CheckerVerdict, contradicted } from './verdict.ts';
+import { firstWhere } from '../../runtime/bisect.ts';
 
 /** Initial balance of each account, by name. Integers, at least 0. */
 export type BankStart = ReadonlyMap<string, number>;
 
-export interface BankOptions {
-  /** Milliseconds, > 0. Default: no limit. */
-  readonly timeLimitMs?: number;
-  readonly clock?: Clock;
-  readonly signal?: AbortSignal;
-}
+type BankOptions = Pick<LinearizabilityOptions, 'timeLimitMs' | 'clock' | 'signal'>;
 
 /** The accounts. Amounts and balances are counted in coins, so that they are whole numbers. */
 interface Money {
@@ -132,12 +127,7 @@ function possibleStarts(operations: readonly Operation[], money: Money) {
   const seen = money.names.map((name) => coinsIn((first?.output as Record<string, unknown> | undefined)?.[name], money) ?? 0);
   if (first === undefined) return { starts: [seen], isComplete: true };
   const transfers = transfersOf(operations, money);
-  const undone = (start: readonly number[], { from, to, amount }: Transfer) => {
-    const balances = [...start];
-    balances[from] = (balances[from] as number) + amount;
-    balances[to] = (balances[to] as number) - amount;
-    return balances;
-  };
+  const undone = (start: readonly number[], transfer: Transfer) => move([...start], transfer, -1);
   const settled = transfers.filter(({ operation }) => operation.returnedAt < first.calledAt);
   const underWay = transfers.filter(
     ({ operation }) => operation.returnedAt > first.calledAt && operation.calledAt < first.returnedAt,
@@ -253,11 +243,7 @@ class Bank {
           const seen = this.#balancesOf(operation);
           return balances.every((balance, account) => balance === seen[account]) ? balances : undefined;
         }
-        const { from, to, amount } = transferOf(operation, this.#money);
-        const next = [...balances];
-        next[from] = (next[from] as number) - amount;
-        next[to] = (next[to] as number) + amount;
-        return next;
+        return move([...balances], transferOf(operation, this.#money));
       },
       describe,
     });
@@ -313,6 +299,13 @@ function transferOf(operation: Operation, money: Money): Transfer {
   throw new HistoryStructureError(operation.index, reason);
 }
 
+/** Applies a transfer to `balances` in place, or undoes it, and returns them. */
+function move(balances: number[], { from, to, amount }: Transfer, direction: 1 | -1 = 1): number[] {
+  balances[from] = (balances[from] as number) - direction * amount;
+  balances[to] = (balances[to] as number) + direction * amount;
+  return balances;
+}
+
 /** Computes possible balances. Ask about reads in the order of their calls. */
 class Ledger {
   /** Successful transfers, in the order of their returns. */
@@ -347,10 +340,7 @@ class Ledger {
   leadsTo(earlier: Read, later: Read): boolean | undefined {
     const { certain, possible } = this.between(earlier.operation, later.operation);
     const missing = later.balances.map((balance, account) => balance - (earlier.balances[account] as number));
-    for (const { from, to, amount } of certain) {
-      missing[from] = (missing[from] as number) + amount;
-      missing[to] = (missing[to] as number) - amount;
-    }
+    for (const transfer of certain) move(missing, transfer, -1);
     return choose(possible, missing);
   }
 
@@ -368,23 +358,15 @@ class Ledger {
 
   /** Returns the index in `#byReturn` of the first transfer that returned after `position`. */
   #firstReturnedAfter(position: number): number {
-    let low = 0;
-    let high = this.#byReturn.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#byReturn[middle] as Transfer).operation.returnedAt > position) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstWhere(this.#byReturn, ({ operation }) => operation.returnedAt > position);
   }
 
   /** Applies the transfers that returned before `read` was called. Returns other possible ones. */
   #advance(read: Operation): Transfer[] {
     for (; this.#applied < this.#byReturn.length; this.#applied++) {
-      const { operation, from, to, amount } = this.#byReturn[this.#applied] as Transfer;
-      if (operation.returnedAt > read.calledAt) break;
-      this.#settled[from] = (this.#settled[from] as number) - amount;
-      this.#settled[to] = (this.#settled[to] as number) + amount;
+      const transfer = this.#byReturn[this.#applied] as Transfer;
+      if (transfer.operation.returnedAt > read.calledAt) break;
+      move(this.#settled, transfer);
     }
     for (; this.#called < this.#byCall.length; this.#called++) {
       const transfer = this.#byCall[this.#called] as Transfer;
@@ -415,12 +397,9 @@ function choose(transfers: readonly Transfer[], missing: number[]): boolean | un
     if (tries++ > MAX_TRIES) return false;
     const settled = () => (settledAfter[at] as number[]).every((account) => missing[account] === 0);
     if (settled() && decide(at + 1)) return true;
-    const { from, to, amount } = transfer;
-    missing[from] = (missing[from] as number) + amount;
-    missing[to] = (missing[to] as number) - amount;
+    move(missing, transfer, -1);
     if (settled() && decide(at + 1)) return true;
-    missing[from] -= amount;
-    missing[to] += amount;
+    move(missing, transfer);
     return false;
   };
   const found = decide(0);

@@ -127,7 +127,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
     await help?.stop();
   }
   const { operations, succeeded } = progress.evidence;
-  const worst = worstOf(results);
+  const worst = worstOf(results) ?? 'valid';
   const isThin = worst === 'valid' && succeeded < operations * LEAST_SUCCESSES;
   const reason = `only ${succeeded.toLocaleString('en-US')} of ${operations.toLocaleString('en-US')} operations succeeded`;
   const summary = results.map((result) => summaryOf(result)).join('\n');
@@ -235,9 +235,9 @@ function askedIn(options: CheckFileOptions): AskedOfFile {
   return Object.fromEntries(names.filter((name) => name in options).map((name) => [name, options[name]]));
 }
 
-function worstOf(results: readonly CheckerResult[]): CheckedFile['verdict'] {
-  const has = (verdict: CheckedFile['verdict']) => results.some((result) => result.verdict === verdict);
-  return has('violated') ? 'violated' : has('unknown') ? 'unknown' : 'valid';
+/** Undefined without any result. */
+export function worstOf(results: readonly Pick<CheckedFile, 'verdict'>[]): CheckedFile['verdict'] | undefined {
+  return (['violated', 'unknown', 'valid'] as const).find((verdict) => results.some((result) => result.verdict === verdict));
 }
 
 /** Formats a result as text. @param mostShown operations to print; default: about a screen */

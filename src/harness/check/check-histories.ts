@@ -11,7 +11,7 @@ import { checksOf } from '../scenario/discover.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { workloadKind } from '../workloads/registry.ts';
 import type { CheckerResult } from './checkers/checker.ts';
-import { checkFile, countsOf, LEAST_SUCCESSES, summaryOf } from './check-file.ts';
+import { checkFile, countsOf, LEAST_SUCCESSES, summaryOf, worstOf } from './check-file.ts';
 import { HistoryStructureError } from './operation.ts';
 import { type Limits, readOperations, runOwnCheck } from './own-checks.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
@@ -139,8 +139,4 @@ export function answersVerdict(
 /** Verdict on the events that the nodes reported. Undefined if there were none. */
 export function nodesVerdict(checks: readonly CheckResult[]): ScenarioResult['verdicts']['nodes'] {
   return worstOf(checks.filter(isAboutNodes));
-}
-
-function worstOf(checks: readonly CheckResult[]): CheckResult['verdict'] | undefined {
-  return (['violated', 'unknown', 'valid'] as const).find((verdict) => checks.some((check) => check.verdict === verdict));
 }

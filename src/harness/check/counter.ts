@@ -4,6 +4,7 @@
 import { describeValue } from './model.ts';
 import type { Operation } from './operation.ts';
 import { type CheckerVerdict, contradicted } from './verdict.ts';
+import { firstWhere } from '../../runtime/bisect.ts';
 
 /** A change of a bound, at a position in the history. */
 interface Move {
@@ -47,15 +48,7 @@ function sums(moves: readonly Move[]): (position: number) => number {
   const inOrder = moves.filter(({ at, by }) => by !== 0 && at !== Number.POSITIVE_INFINITY).toSorted((a, b) => a.at - b.at);
   const totals = [0];
   for (const { by } of inOrder) totals.push((totals.at(-1) as number) + by);
-  return (position) => {
-    let [low, high] = [0, inOrder.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((inOrder[middle] as Move).at < position) low = middle + 1;
-      else high = middle;
-    }
-    return totals[low] as number;
-  };
+  return (position) => totals[firstWhere(inOrder, ({ at }) => at >= position)] as number;
 }
 
 /** Returns an earlier read that saw more, otherwise the last acknowledged addition. */

@@ -67,7 +67,8 @@ interface Part {
 
 /** Explains a violation. Takes a few seconds at most, whatever the time limit of the check was. */
 export async function explainViolation(violation: Violation): Promise<Explanation> {
-  return new Explainer(violation).explain();
+  const explainer = new Explainer(violation);
+  return violation.conflict === undefined ? explainer.explainSearch() : explainer.explainConflict(violation.conflict);
 }
 
 class Explainer {
@@ -79,12 +80,7 @@ class Explainer {
     this.#violation = violation;
   }
 
-  async explain(): Promise<Explanation> {
-    const { conflict } = this.#violation;
-    return conflict === undefined ? this.#explainSearch() : this.#explainConflict(conflict);
-  }
-
-  async #explainConflict(conflict: ZoneConflict): Promise<Explanation> {
+  async explainConflict(conflict: ZoneConflict): Promise<Explanation> {
     const by = {
       nothing: 'nothing produces',
       'one operation': 'only one operation produces',
@@ -94,7 +90,7 @@ class Explainer {
     return this.#explanation(conflict.stuck, conflict, { note, selfContained: false });
   }
 
-  async #explainSearch(): Promise<Explanation> {
+  async explainSearch(): Promise<Explanation> {
     const stuck = await this.#firstStuck();
     this.#refill();
     const upTo = this.#cutEnd(stuck.returnedAt + 1);

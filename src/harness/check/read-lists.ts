@@ -68,13 +68,15 @@ export function lengthOf({ output }: Operation): number {
   return Array.isArray(output) ? output.length : 0;
 }
 
-/** Formats an operation on a list. Shows only the end of a long list. */
 export function describeListOperation(operation: Operation): string {
   if (operation.f === 'append') return `append ${describeValue(operation.input)}`;
-  if (operation.outcome !== 'ok') return 'read -> ?';
-  const length = lengthOf(operation);
-  const shown = length > 8 ? describeValue(listOf(operation).slice(-6)).replace('[', '[..., ') : describeValue(listOf(operation));
-  return length > 8 ? `read -> ${shown} (${length} elements)` : `read -> ${shown}`;
+  return `read -> ${operation.outcome === 'ok' ? describeList(listOf(operation)) : '?'}`;
+}
+
+/** Shows only the end of a long list. */
+export function describeList(list: readonly unknown[]): string {
+  if (list.length <= 8) return describeValue(list);
+  return `${describeValue(list.slice(-6)).replace('[', '[..., ')} (${list.length} elements)`;
 }
 
 /** Returns the appended element. @throws HistoryStructureError unless it is a number or a text */

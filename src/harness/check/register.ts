@@ -34,7 +34,8 @@ export function registerModel(options: RegisterOptions = {}): Model {
 
 function roleOf(operation: Operation, nilReadIsUnknown: boolean): Role {
   const { f, outcome } = operation;
-  if (f === 'read') return outcome === 'ok' && !(nilReadIsUnknown && isNil(operation.output)) ? 'required' : 'ignored';
+  if (f === 'read')
+    return outcome === 'ok' && !(nilReadIsUnknown && (operation.output ?? null) === null) ? 'required' : 'ignored';
   if (f === 'cas') {
     pairOf(operation);
     if (outcome === 'fail') return operation.error === MISMATCH ? 'required' : 'ignored';
@@ -42,10 +43,6 @@ function roleOf(operation: Operation, nilReadIsUnknown: boolean): Role {
     throw new HistoryStructureError(operation.index, `a register has read, write and cas, not ${f}`);
   }
   return outcome === 'ok' ? 'required' : outcome === 'unknown' ? 'optional' : 'ignored';
-}
-
-function isNil(value: unknown): boolean {
-  return value === null || value === undefined;
 }
 
 function pairOf(operation: Operation): [from: unknown, to: unknown] {

@@ -39,7 +39,7 @@ function violationLines(
 }
 
 /** Returns the operations nearest to the stuck one, if there are too many to show. */
-function around(
+export function around(
   witness: readonly ExplainedOperation[],
   stuck: ExplainedOperation,
   mostShown: number,

@@ -7,6 +7,7 @@ import { countsOf, summaryOf } from './check-file.ts';
 import type { CheckerResult } from './checkers/checker.ts';
 import type { ExplainedOperation } from './explanation.ts';
 import type { Operation } from './operation.ts';
+import { around } from './render.ts';
 
 export function reportOf(checked: CheckedFile, durationMs: number): CheckedHistory {
   const { path, verdict, reason, note, format, model, consistency, evidence, results } = checked;
@@ -87,13 +88,12 @@ function picturesOf(result: CheckerResult): ViolationPicture[] {
   }
   if (!('steps' in result)) return [];
   const { key, witness, stuck, note } = result.explanation;
-  const at = witness.findIndex(({ operation }) => operation === stuck.operation);
-  const end = Math.min(witness.length, Math.max(at + MOST_DRAWN / 4, MOST_DRAWN));
-  const shown = witness.slice(Math.max(0, end - MOST_DRAWN), end);
   const where = key === undefined ? '' : ` on key ${key}`;
   const what = `Process ${stuck.operation.process}, ${stuck.text}`;
   const title = `${what}: no order of these operations${where} allows it${note === undefined ? '' : `; ${note}`}`;
-  const operations = shown.map(({ operation, text }) => involved(operation, text, operation === stuck.operation));
+  const operations = around(witness, stuck, MOST_DRAWN).map(({ operation, text }) =>
+    involved(operation, text, operation === stuck.operation),
+  );
   return [{ title, operations, dependencies: [] }];
 }
 

@@ -2,6 +2,7 @@
 // blocked everyone, and when the first success came afterwards.
 
 import { InstantSet } from './instants.ts';
+import { firstWhere } from '../../runtime/bisect.ts';
 
 /** All are kept up to this number, 4 MB, then only those sent 1 ms apart, then 2 ms, and so on. */
 const MAX_FIRSTS = 262_144;
@@ -78,10 +79,5 @@ function firstIndex(ascending: readonly number[], isLate: (ms: number) => boolea
     high = low - 1;
     low = Math.max(0, low - step);
   }
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isLate(ascending[middle] as number)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return firstWhere(ascending, isLate, low, high);
 }

@@ -164,13 +164,11 @@ class Check {
   }
 
   #explanationOf(anomalies: readonly (Anomaly | Cycle)[]): string[] {
-    return anomalies
-      .slice(0, MAX_EXPLAINED)
-      .flatMap(({ name, meaning, involved, steps }) => [
-        `${name} (${meaning}):`,
-        ...ends(involved.map((at, number) => `  T${number + 1} = ${lineOf(this.#transactions.at(at), this.#data.describe(at))}`)),
-        ...ends(steps.map((step) => `  ${step}`)),
-      ]);
+    return anomalies.flatMap(({ name, meaning, involved, steps }) => [
+      `${name} (${meaning}):`,
+      ...ends(involved.map((at, number) => `  T${number + 1} = ${lineOf(this.#transactions.at(at), this.#data.describe(at))}`)),
+      ...ends(steps.map((step) => `  ${step}`)),
+    ]);
   }
 }
 

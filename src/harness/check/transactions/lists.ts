@@ -10,7 +10,7 @@ import { nameOf, showName } from '../../history/value.ts';
 import { describeValue } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
-import { agreement } from '../read-lists.ts';
+import { agreement, describeList } from '../read-lists.ts';
 import type { Anomaly, Reason, TransactionData } from './data.ts';
 import { ONWARD, RW, WR, WW, type DependencyGraph } from './dependency-graph.ts';
 import { StepTable } from './step-table.ts';
@@ -448,9 +448,4 @@ export class ListTransactions implements TransactionData {
     if (at < 0 || (behind >= 0 && behind < at)) return undefined;
     return `${second} appended ${this.#elementAt(later)} to ${shown} after what ${first} had appended (ww)`;
   }
-}
-
-function describeList(list: readonly unknown[]): string {
-  if (list.length <= 8) return describeValue(list);
-  return `${describeValue(list.slice(-6)).replace('[', '[..., ')} (${list.length} elements)`;
 }
