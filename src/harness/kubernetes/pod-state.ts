@@ -1,6 +1,6 @@
 // Reads from a pod's status whether it is ready, and what prevents that.
 
-import type { V1Pod } from '@kubernetes/client-node';
+import type { V1ContainerStateTerminated, V1Pod } from '@kubernetes/client-node';
 
 export interface Obstacle {
   /** A sentence without its full stop. */
@@ -37,12 +37,8 @@ export function obstacleTo({ metadata, spec, status }: V1Pod): Obstacle | undefi
   return status?.phase === 'Failed' ? { reason: `${name} failed: ${status.message ?? status.reason}`, isFinal: true } : undefined;
 }
 
-type Terminated = NonNullable<
-  NonNullable<NonNullable<NonNullable<V1Pod['status']>['containerStatuses']>[number]['state']>['terminated']
->;
-
 /** 'OOMKilled, exit code 137', followed by the last output of a failed program. */
-function endingOf({ reason, exitCode, message }: Terminated): string {
+function endingOf({ reason, exitCode, message }: V1ContainerStateTerminated): string {
   const why = reason === undefined || reason === 'Error' || reason === 'Completed' ? '' : `${reason}, `;
   return `${why}exit code ${exitCode}${message === undefined ? '' : `\n${message.trimEnd()}`}`;
 }

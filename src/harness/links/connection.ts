@@ -10,13 +10,17 @@ export interface Way {
   readonly counters: MutableCounters;
 }
 
-export interface ConnectionOptions {
-  /** An accepted socket that allows half-open ends and has not been read. */
-  readonly dialler: Socket;
+/** Where a connection goes, and the directions that it carries. */
+export interface Route {
   readonly upstream: Address;
   /** From the end that dialled. */
   readonly forward: Way;
   readonly backward: Way;
+}
+
+export interface ConnectionOptions extends Route {
+  /** An accepted socket that allows half-open ends and has not been read. */
+  readonly dialler: Socket;
   readonly clock: Clock;
   /** Whether resets spare this connection and do not count it. */
   readonly forProbe: boolean;

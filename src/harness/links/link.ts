@@ -1,14 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { listen } from '../../runtime/listen.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { type Address, Connection, resetSocket, type Way } from './connection.ts';
-
-/** Where a connection goes, and the directions that it carries. */
-export interface Route {
-  readonly upstream: Address;
-  readonly forward: Way;
-  readonly backward: Way;
-}
+import { type Address, Connection, resetSocket, type Route } from './connection.ts';
 
 export interface LinkOptions {
   readonly listen: Address;

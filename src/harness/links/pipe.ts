@@ -1,5 +1,5 @@
 import type { Cancel, Clock } from '../../runtime/clock.ts';
-import { known, unreachable } from '../../runtime/assert.ts';
+import { known } from '../../runtime/assert.ts';
 import { RingQueue } from '../../runtime/ring-queue.ts';
 import type { DirectionState, MutableCounters, RuleFollower } from './direction-state.ts';
 
@@ -145,27 +145,16 @@ export class Pipe implements RuleFollower {
   }
 
   #pass(head: Item): void {
-    switch (head.kind) {
-      case 'bytes': {
-        const piece = head.bytes.subarray(0, this.#reservation?.bytes ?? head.bytes.length);
-        this.#reservation = undefined;
-        if (piece.length === head.bytes.length) this.#queue.shift();
-        else head.bytes = head.bytes.subarray(piece.length);
-        this.#hold(-piece.length);
-        this.#forward(piece);
-        return;
-      }
-      case 'end':
-        this.#queue.shift();
-        this.#sink.end();
-        return;
-      case 'abort':
-        this.#queue.shift();
-        this.#sink.abort();
-        return;
-      default:
-        unreachable(head);
+    if (head.kind !== 'bytes') {
+      this.#queue.shift();
+      return head.kind === 'end' ? this.#sink.end() : this.#sink.abort();
     }
+    const piece = head.bytes.subarray(0, this.#reservation?.bytes ?? head.bytes.length);
+    this.#reservation = undefined;
+    if (piece.length === head.bytes.length) this.#queue.shift();
+    else head.bytes = head.bytes.subarray(piece.length);
+    this.#hold(-piece.length);
+    this.#forward(piece);
   }
 
   /** Returns when bandwidth lets the first piece leave. Reserves it only when `head` is due. */

@@ -24,15 +24,10 @@ export function rootOf(spans: readonly ReceivedSpan[]): ReceivedSpan | undefined
 }
 
 export class SpanChildren {
-  readonly #children = new Map<string, ReceivedSpan[]>();
+  readonly #children: ReadonlyMap<string | undefined, readonly ReceivedSpan[]>;
 
   constructor(spans: readonly ReceivedSpan[]) {
-    for (const span of byStart(spans)) {
-      if (span.parentSpanId === undefined) continue;
-      const siblings = this.#children.get(span.parentSpanId);
-      if (siblings === undefined) this.#children.set(span.parentSpanId, [span]);
-      else siblings.push(span);
-    }
+    this.#children = Map.groupBy(byStart(spans), ({ parentSpanId }) => parentSpanId);
   }
 
   of(span: ReceivedSpan): readonly ReceivedSpan[] {

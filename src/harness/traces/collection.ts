@@ -181,10 +181,6 @@ export class TraceCollection {
     await Promise.all([this.#receiver, ...this.#others].map((receiver) => receiver.close()));
   }
 
-  #assemble(traceId: string): AssembledTrace {
-    return assemble(traceId, this.#store.spansOf(traceId));
-  }
-
   #shownSpansOf(traceId: string): ReceivedSpan[] {
     return this.#store.spansOf(traceId).map((span) => {
       const resource = this.#shownResources.get(span.resource) ?? attributesWithoutSecrets(span.resource);
@@ -203,7 +199,7 @@ export class TraceCollection {
       const nowMs = this.#clock.now();
       const { counts } = this.#store;
       if (counts.received !== received) [received, quietSinceMs] = [counts.received, nowMs];
-      open = open.filter(({ traceId }) => this.#assemble(traceId).missing.length > 0);
+      open = open.filter(({ traceId }) => assemble(traceId, this.#store.spansOf(traceId)).missing.length > 0);
       if (nowMs - quietSinceMs >= QUIET_MS || nowMs >= untilMs) return;
       await sleep(this.#clock, POLL_MS, signal);
     }

@@ -1,29 +1,19 @@
 // OTLP as protobuf. Decodes requests to the same plain objects as OTLP's JSON, and encodes answers.
 
 import { fileURLToPath } from 'node:url';
-import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
+import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { OtlpError } from './otlp-error.ts';
 
 type MessageName = 'ExportTraceServiceRequest' | 'ExportTraceServiceResponse' | 'Problem';
 type Message = MessageTypeDefinition<object, object>;
 
-let messages: Record<MessageName, Message> | undefined;
+let definitions: PackageDefinition | undefined;
 
 /** Loaded on first use, because most commands never receive a trace. */
 function message(name: MessageName): Message {
-  messages ??= load();
-  return messages[name];
-}
-
-function load(): Record<MessageName, Message> {
-  const definitions = loadSync(fileURLToPath(new URL('./otlp.proto', import.meta.url)), { longs: String });
-  const of = (name: MessageName) => definitions[`windtunnel.otlp.${name}`] as unknown as Message;
-  return {
-    ExportTraceServiceRequest: of('ExportTraceServiceRequest'),
-    ExportTraceServiceResponse: of('ExportTraceServiceResponse'),
-    Problem: of('Problem'),
-  };
+  definitions ??= loadSync(fileURLToPath(new URL('./otlp.proto', import.meta.url)), { longs: String });
+  return definitions[`windtunnel.otlp.${name}`] as unknown as Message;
 }
 
 /** Ids become bytes, and 64-bit numbers text. @throws OtlpError */
