@@ -4,12 +4,12 @@ import { parseArgs } from 'node:util';
 import { ExpectedError } from '../runtime/exit-code.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
+import { readSavedText } from '../runtime/saved-text.ts';
 
 export interface OptionSpec {
-  readonly type: 'string' | 'boolean';
   readonly short?: string;
   readonly multiple?: boolean;
-  /** Stands for the value in the help text: 'N', 'DIR'. */
+  /** Stands for the value in the help text: 'N', 'DIR'. An option without it takes no value. */
   readonly placeholder?: string;
   /**
    * The value may be omitted, and is then ''. The next word is the value only if it matches;
@@ -65,9 +65,9 @@ export class UsageError extends ExpectedError {
 /** @throws UsageError that names the wrong flag and perhaps the intended one */
 export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, argv: readonly string[]): Invocation {
   const options = Object.fromEntries(
-    Object.entries(command.options).map(([name, spec]) => [
+    Object.entries(command.options).map(([name, { placeholder, short, multiple = false }]) => [
       name,
-      { type: spec.type, ...(spec.short && { short: spec.short }), ...(spec.multiple && { multiple: true }) },
+      { type: placeholder === undefined ? 'boolean' : 'string', multiple, ...(short && { short }) } as const,
     ]),
   );
   const single = beforeDashes(argv).find((word) => command.options[/^-([a-z][a-z-]+)(=|$)/.exec(word)?.[1] ?? ''] !== undefined);
@@ -92,7 +92,7 @@ export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, 
 }
 
 /** Words after '--' are not options. */
-function beforeDashes(argv: readonly string[]): readonly string[] {
+export function beforeDashes(argv: readonly string[]): readonly string[] {
   return argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
 }
 
@@ -122,6 +122,13 @@ export function wholeNumber(invocation: Invocation, name: string, low: number, h
 export function text(invocation: Invocation, name: string): string | undefined {
   const value = invocation.options[name];
   return typeof value === 'string' ? value : undefined;
+}
+
+/** Reads a file that an option names. @throws UsageError */
+export function readNamedFile(path: string): Promise<string> {
+  return readSavedText(path).catch((error: Error) => {
+    throw new UsageError(`cannot read ${path}: ${error.message}`);
+  });
 }
 
 export function flag(invocation: Invocation, name: string): boolean {

@@ -1,12 +1,11 @@
 // Finds this package's folders and the results.
 
-import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join, relative } from 'node:path';
 
 /** Returns this package's `bench` or `scenarios` folder, in the sources or the build. */
 export function packageFolder(name: 'bench' | 'scenarios'): string {
   // src/cli/folders.ts or dist/src/cli/folders.js: the folder is two levels up in both cases.
-  return join(dirname(fileURLToPath(import.meta.url)), '..', '..', name);
+  return join(import.meta.dirname, '..', '..', name);
 }
 
 /** Returns the folder for results, in the working directory. */

@@ -34,33 +34,27 @@ export async function runValidation(invocation: Invocation): Promise<number> {
     if (text(invocation, name) !== undefined)
       throw new UsageError(`--validate measures HEAD against itself: it takes no --${name}`);
   const note = (line: string) => process.stderr.write(`${line}\n`);
-  const interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the gates that have ended'));
+  using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the gates that have ended'));
   const folder = join(text(invocation, 'results') ?? resultsFolder(), 'gate-validation');
   await mkdir(folder, { recursive: true });
   const commit = (await git(process.cwd(), systemClock, 'rev-parse', 'HEAD')) ?? '';
   const path = join(folder, `${resultId(systemClock.wallTime(), { commit, dirty: false })}.json`);
-  try {
-    const validation = await validateGate({
-      checkout: process.cwd(),
-      filter: text(invocation, 'filter'),
-      gates: wholeNumber(invocation, 'gates', 1, 10_000) ?? DEFAULT_GATES,
-      budgetMs: parseDuration(text(invocation, 'budget') ?? '10m'),
-      seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
-      clock: systemClock,
-      signal: interruption.signal,
-      onStep: note,
-      onGate: (soFar) => writeWhole(path, (file) => file.writeFile(layOutValidation(soFar))),
-    });
-    process.stdout.write(`${renderValidation(summariseValidation(validation))}\n${shortPath(path)}\n`);
-    if (interruption.signal.aborted) return EXIT.interrupted;
-    if (validation.gates.length > 0) return EXIT.passed;
-    note(
-      'no gate ended within its time, and what was cut short does not count: give it a longer --budget, or a narrower --filter',
-    );
-    return EXIT.invalid;
-  } finally {
-    interruption.dispose();
-  }
+  const validation = await validateGate({
+    checkout: process.cwd(),
+    filter: text(invocation, 'filter'),
+    gates: wholeNumber(invocation, 'gates', 1, 10_000) ?? DEFAULT_GATES,
+    budgetMs: parseDuration(text(invocation, 'budget') ?? '10m'),
+    seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
+    clock: systemClock,
+    signal: interruption.signal,
+    onStep: note,
+    onGate: (soFar) => writeWhole(path, (file) => file.writeFile(layOutValidation(soFar))),
+  });
+  process.stdout.write(`${renderValidation(summariseValidation(validation))}\n${shortPath(path)}\n`);
+  if (interruption.signal.aborted) return EXIT.interrupted;
+  if (validation.gates.length > 0) return EXIT.passed;
+  note('no gate ended within its time, and what was cut short does not count: give it a longer --budget, or a narrower --filter');
+  return EXIT.invalid;
 }
 
 /** Writes one gate per line, because each has many numbers. */

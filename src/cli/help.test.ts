@@ -8,10 +8,10 @@ const command: Command = {
   summary: 'Paint a wall',
   arguments: 'WALL',
   options: {
-    colour: { type: 'string', short: 'c', description: 'which one it gets, of those that are there', defaultText: 'white' },
+    colour: { short: 'c', placeholder: 'VALUE', description: 'which one it gets, of those that are there', defaultText: 'white' },
     ...grouped('Tools', {
-      'brush-from-the-cupboard': { type: 'string', placeholder: 'NAME', description: 'a brush' },
-      roller: { type: 'boolean', description: 'no brush' },
+      'brush-from-the-cupboard': { placeholder: 'NAME', description: 'a brush' },
+      roller: { description: 'no brush' },
     }),
   },
   notes: 'A wall is dry after\nan hour.\n\nExamples:\n  windtunnel paint north',

@@ -23,9 +23,9 @@ export function helpOf(command: Command, width: number): string {
   ].join('\n');
 }
 
-function flagOf([name, { type, short, placeholder = 'VALUE', valueIfMatches }]: [string, OptionSpec]): string {
+function flagOf([name, { short, placeholder, valueIfMatches }]: [string, OptionSpec]): string {
   const value = valueIfMatches === undefined ? placeholder : `[${placeholder}]`;
-  return `  ${short ? `-${short}, ` : '    '}--${name}${type === 'string' ? ` ${value}` : ''}`;
+  return `  ${short ? `-${short}, ` : '    '}--${name}${placeholder === undefined ? '' : ` ${value}`}`;
 }
 
 function row(option: [string, OptionSpec], left: number, width: number): string[] {

@@ -7,7 +7,7 @@ test('a signal that arrives twice at once ends the work, and only a later one en
   const exit = vi.fn<() => void>();
   const [clock, onFirst] = [new VirtualClock(), vi.fn<() => void>()];
   const interruption = catchInterrupts(onFirst, clock, exit);
-  onTestFinished(() => interruption.dispose());
+  onTestFinished(() => interruption[Symbol.dispose]());
   const onSignal = known(process.listeners('SIGINT').at(-1), 'it listens');
   onSignal('SIGINT');
   clock.advance(20);

@@ -4,10 +4,9 @@ import { EXIT } from '../runtime/exit-code.ts';
 import { type Clock, systemClock } from '../runtime/clock.ts';
 import { exitWithoutThreads } from '../runtime/exit-at-once.ts';
 
-export interface Interruption {
+/** Disposing of it restores the default behaviour. */
+export interface Interruption extends Disposable {
   readonly signal: AbortSignal;
-  /** Restores the default behaviour. */
-  dispose(): void;
 }
 
 /**
@@ -33,7 +32,7 @@ export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock,
   for (const name of signals) process.on(name, onSignal);
   return {
     signal: controller.signal,
-    dispose: () => {
+    [Symbol.dispose]: () => {
       for (const name of signals) process.off(name, onSignal);
     },
   };

@@ -3,7 +3,7 @@
 import '../runtime/node-22.ts';
 import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
-import { type Command, parseInvocation, UsageError } from './command.ts';
+import { beforeDashes, type Command, parseInvocation, UsageError } from './command.ts';
 import { COMMANDS } from './commands/registry.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
@@ -38,8 +38,7 @@ async function dispatch(argv: readonly string[]): Promise<number> {
     return EXIT.passed;
   }
   const command = await load(name);
-  const beforeDashes = rest.includes('--') ? rest.slice(0, rest.indexOf('--')) : rest;
-  if (beforeDashes.includes('--help') || beforeDashes.includes('-h')) {
+  if (beforeDashes(rest).some((word) => word === '--help' || word === '-h')) {
     process.stdout.write(helpOf(command, widthOf(process.stdout)));
     return EXIT.passed;
   }

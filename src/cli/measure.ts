@@ -86,11 +86,10 @@ export async function measure(plan: Plan): Promise<number> {
   const stream = process.stderr;
   const progress = createProgress({ stream, clock: systemClock, colour: wantsColour(stream) });
   let isOver = false;
-  const interruption = catchInterrupts(() => {
+  using interruption = catchInterrupts(() => {
     if (!isOver && (record.underWay !== undefined || !record.isEmpty)) record.saveUnfinished();
     progress.note('interrupted: stopping, and keeping what has been measured (press Ctrl-C again to exit at once)');
   });
-  cleanup.defer(() => interruption.dispose());
   const { signal } = interruption;
   if (metrics) progress.note(`the harness's own metrics: ${metrics.url}`);
   if (ui !== undefined) {
@@ -117,7 +116,7 @@ export async function measure(plan: Plan): Promise<number> {
   let hasReports = true;
   for (const report of reports)
     if (!(await attempt(`--reporter ${report.reporter.name}`, () => makeReport(report, run, context)))) hasReports = false;
-  interruption.dispose();
+  interruption[Symbol.dispose]();
   await ui?.finish(run, hasPage ? shortPath(record.page) : undefined);
   return run.exit.code === EXIT.passed && !(hasResult && hasRequests && hasReports) ? EXIT.error : run.exit.code;
 }

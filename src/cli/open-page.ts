@@ -1,6 +1,7 @@
 // Shows a file in the user's browser.
 
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { UsageError } from './command.ts';
 
 /** Programs that open a file with the user's preferred application. */
@@ -17,11 +18,8 @@ export async function openPage(path: string): Promise<void> {
   const browser = process.env['BROWSER'];
   const [program, ...words] = browser ? [browser] : (OPENERS[process.platform] ?? ['xdg-open']);
   const child = spawn(program, [...words, path], { stdio: 'ignore', detached: true });
-  await new Promise<void>((opened, failed) => {
-    child.once('spawn', opened);
-    child.once('error', (error) =>
-      failed(new UsageError(`cannot open a browser (${error.message}): set BROWSER to one, or open ${path} yourself`)),
-    );
+  await once(child, 'spawn').catch((error: Error) => {
+    throw new UsageError(`cannot open a browser (${error.message}): set BROWSER to one, or open ${path} yourself`);
   });
   child.unref();
 }

@@ -21,7 +21,6 @@ export interface Report {
 const FORMATS = REPORTERS.map(({ name, makes, defaultFile = 'printed' }) => `${name} (${makes}, ${defaultFile})`);
 
 export const REPORTER_OPTION: OptionSpec = {
-  type: 'string',
   multiple: true,
   placeholder: 'NAME[=FILE]',
   description: `make a report: ${FORMATS.join(', ')}; without FILE, files lie beside the result; FILE - prints; may be repeated`,

@@ -32,43 +32,36 @@ const MOST_VUS = 10_000;
 export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   ...grouped('Load', {
     rate: {
-      type: 'string',
       placeholder: 'N[/s|/m]',
       description: 'start N requests a second, however long answers take',
       defaultText: `${DEFAULT_RATE}, without --vus and --iterations`,
     },
     vus: {
-      type: 'string',
       short: 'c',
       placeholder: 'N',
       description: 'N users, who send the next request after the last answer; with --rate, the limit on concurrent requests',
     },
     duration: {
-      type: 'string',
       placeholder: 'D',
       description: "how long the load lasts: '30s', '5m'",
       defaultText: DEFAULT_DURATION,
     },
     iterations: {
-      type: 'string',
       short: 'n',
       placeholder: 'N',
       description: `send N requests in all, by ${DEFAULT_VUS} users or --vus`,
     },
     timeout: {
-      type: 'string',
       placeholder: 'D',
       description: 'a request without an answer after D has failed',
       defaultText: DEFAULT_TIMEOUT,
     },
     warmup: {
-      type: 'string',
       placeholder: 'D',
       description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
       defaultText: '2s or less, and longer while response times fall; none with --iterations',
     },
     threshold: {
-      type: 'string',
       multiple: true,
       placeholder: '[METRIC:]EXPR',
       description: "what must hold, or the exit code is 99: 'p(99)<250', 'operations_failed:rate<0.001'",
@@ -83,7 +76,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   ...OUTPUT_OPTIONS,
   requests: REQUESTS_OPTION,
   ...grouped('Result', {
-    write: { type: 'string', placeholder: 'FILE.ts', description: 'also save this load as a scenario, for windtunnel run' },
+    write: { placeholder: 'FILE.ts', description: 'also save this load as a scenario, for windtunnel run' },
   }),
 };
 

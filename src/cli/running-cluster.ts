@@ -20,18 +20,16 @@ export interface RunningCluster {
 
 export const ACCESS_OPTIONS = {
   endpoints: {
-    type: 'string',
     short: 'e',
     placeholder: 'LIST',
     description: 'host:port of some nodes, separated by commas',
     defaultText: 'the cluster that `cluster up` started here',
   },
   ca: {
-    type: 'string',
     placeholder: 'FILE',
     description: 'authority (PEM) that signed the certificates of the nodes; turns TLS on',
   },
-  'token-file': { type: 'string', placeholder: 'FILE', description: 'token that the nodes ask for' },
+  'token-file': { placeholder: 'FILE', description: 'token that the nodes ask for' },
 } as const satisfies Record<string, OptionSpec>;
 
 /** Reads ACCESS_OPTIONS and `--data`. @throws UsageError, AccessFileError */

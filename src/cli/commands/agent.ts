@@ -1,12 +1,12 @@
 // `windtunnel agent`: issues load for runs that another machine controls.
 
+import { aborted } from 'node:util';
 import { AgentServer } from '../../harness/generators/agents/agent-server.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
-import { readSavedText } from '../../runtime/saved-text.ts';
 import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
-import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, readNamedFile, text, UsageError } from '../command.ts';
 import { catchInterrupts } from '../interrupt.ts';
 import { version } from '../../runtime/version.ts';
 
@@ -14,22 +14,20 @@ const LISTEN = '127.0.0.1:7480';
 
 export const agent: CommandDefinition = {
   options: {
-    listen: { type: 'string', placeholder: 'HOST:PORT', description: 'address to listen on', defaultText: LISTEN },
+    listen: { placeholder: 'HOST:PORT', description: 'address to listen on', defaultText: LISTEN },
     'token-file': {
-      type: 'string',
       placeholder: 'FILE',
       description: 'token that runs must present',
       defaultText: "this user's local token",
     },
-    'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate (PEM); turns TLS on' },
-    'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
+    'tls-cert': { placeholder: 'FILE', description: 'certificate (PEM); turns TLS on' },
+    'tls-key': { placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
     'idle-limit': {
-      type: 'string',
       placeholder: 'D',
       description: "exit after this long without a run: '10m'",
       defaultText: 'never',
     },
-    insecure: { type: 'boolean', description: 'listen on any address without TLS; for closed networks' },
+    insecure: { description: 'listen on any address without TLS; for closed networks' },
   },
   notes: `A run brings its scenario with it, and the agent executes its code: whoever has the token can run any program here.
 Scenarios find the packages that are installed in the agent's working directory.
@@ -48,15 +46,12 @@ Examples:
       throw new UsageError(`an agent at ${listen} needs --tls-cert and --tls-key, or --insecure in a closed network`);
     const tokenFile = text(invocation, 'token-file');
     const token = tokenFile === undefined ? await userSecret(process.env) : await readSecret(tokenFile);
-    const read = (path: string) =>
-      readSavedText(path).catch((error: Error) => {
-        throw new UsageError(`cannot read ${path}: ${error.message}`);
-      });
     const idleLimit = text(invocation, 'idle-limit');
     const server = await AgentServer.start({
       listen,
       token,
-      tls: cert === undefined || key === undefined ? undefined : { cert: await read(cert), key: await read(key) },
+      tls:
+        cert === undefined || key === undefined ? undefined : { cert: await readNamedFile(cert), key: await readNamedFile(key) },
       version: version(),
       clock: systemClock,
       idleLimitMs: idleLimit === undefined ? undefined : parseDuration(idleLimit),
@@ -64,12 +59,10 @@ Examples:
     }).catch((error: Error) => {
       throw new UsageError(`cannot listen at ${listen}: ${error.message}`);
     });
-    const interruption = catchInterrupts(() => {});
+    using interruption = catchInterrupts(() => {});
     process.stderr.write(`agent on ${listen.replace(/:\d+$/, '')}:${server.port}; Ctrl-C ends it\n`);
-    const interrupted = new Promise((ended) => interruption.signal.addEventListener('abort', ended, { once: true }));
-    await Promise.race([interrupted, server.idle]);
+    await Promise.race([aborted(interruption.signal, server), server.idle]);
     await server.close();
-    interruption.dispose();
     return EXIT.passed;
   },
 };

@@ -34,7 +34,6 @@ const OBSERVER_ROUNDS = 6;
 export const bench: CommandDefinition = {
   options: {
     profile: {
-      type: 'string',
       placeholder: 'NAME',
       description: 'quick (under two minutes) or full (several)',
       defaultText: 'quick',
@@ -43,12 +42,10 @@ export const bench: CommandDefinition = {
     benchmarks: BENCHMARKS_OPTION,
     generators: GENERATORS_OPTION,
     'observer-cost': {
-      type: 'boolean',
       description:
         'measure what tracing costs instead: run the same load with no, 1 % and 100 % tracing in turn; a round takes over two minutes',
     },
     rounds: {
-      type: 'string',
       placeholder: 'N',
       description: 'with --observer-cost: number of rounds, 3 to 50',
       defaultText: String(OBSERVER_ROUNDS),

@@ -5,7 +5,6 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { parseDuration } from '../../runtime/duration.ts';
-import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { memoryRelief } from '../../runtime/relieve-memory.ts';
@@ -26,6 +25,7 @@ import type { ConsistencyModel } from '../../harness/check/transactions/consiste
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';
+import { attempt } from '../../runtime/attempt.ts';
 
 const DEFAULT_TIME_LIMIT = '5m';
 const NAMES = Math.max(...HISTORY_MODELS.map((model) => model.length)) + 2;
@@ -33,38 +33,33 @@ const NAMES = Math.max(...HISTORY_MODELS.map((model) => model.length)) + 2;
 export const check: CommandDefinition = {
   options: {
     model: {
-      type: 'string',
       short: 'm',
       placeholder: 'MODEL',
       description: 'what the operations worked on, see below',
       defaultText: 'what the file says, or the shape of its values',
     },
     'consistency-model': {
-      type: 'string',
       placeholder: 'NAME',
       description: `what the history has to satisfy: ${CONSISTENCY_MODELS.join(', ')}`,
       defaultText: 'strict-serializable',
     },
     initial: {
-      type: 'string',
       placeholder: 'VALUE',
       description: 'initial value of the object, as JSON',
       defaultText: 'nothing; 0 where only that fits',
     },
     nil: {
-      type: 'string',
       placeholder: 'absent|unknown',
       description: 'whether a read that answered nil found no value, or says nothing',
       defaultText: "absent in Windtunnel's format and in transactions, else unknown",
     },
     'time-limit': {
-      type: 'string',
       placeholder: 'D',
       description: 'give up, with the verdict unknown, after this long for one file',
       defaultText: DEFAULT_TIME_LIMIT,
     },
-    json: { type: 'boolean', description: 'print JSON, one object per file' },
-    html: { type: 'string', placeholder: 'FILE', description: 'draw the violations on one page' },
+    json: { description: 'print JSON, one object per file' },
+    html: { placeholder: 'FILE', description: 'draw the violations on one page' },
   },
   notes: `HISTORY is a file, a folder such as Jepsen's store/, 'latest' for the newest result, or - for standard input; each may be compressed with gzip. Supported formats are
 Windtunnel's own format (results/*/*/history-*.jsonl), Jepsen's history.edn and its logs, and operations as JSON.
@@ -83,7 +78,7 @@ Exit codes: 0 all valid, 95 one is violated, 96 one could not be decided, 1 one 
     const html = text(invocation, 'html');
     // Fails before the work, which may take minutes.
     if (html !== undefined) write(html, '');
-    const interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
+    using interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
     const reports: CheckedHistory[] = [];
     try {
       for await (const { report, text: lines } of judgements(paths, options, interruption.signal)) {
@@ -94,8 +89,6 @@ Exit codes: 0 all valid, 95 one is violated, 96 one could not be decided, 1 one 
     } catch (error) {
       if (interruption.signal.aborted) return EXIT.interrupted;
       throw error;
-    } finally {
-      interruption.dispose();
     }
     if (html !== undefined) write(html, violationPage(reports));
     return exitOf(reports);
@@ -134,11 +127,8 @@ function optionsOf(invocation: Invocation): AskedOfFile {
 /** Reads JSON. Anything else is text, so that users need not quote twice. */
 function valueOf(written: string): unknown {
   if (written === 'nil') return null;
-  try {
-    return parseJson(written);
-  } catch {
-    return written;
-  }
+  const value = attempt(() => parseJson(written));
+  return value === undefined ? written : value;
 }
 
 async function historiesOf(word: string): Promise<string[]> {
@@ -162,7 +152,7 @@ async function* judgements(paths: readonly string[], options: AskedOfFile, signa
   }
   const relieve = memoryRelief();
   for (const path of paths) {
-    const progress = new Progress(path, systemClock);
+    const progress = progressOf(path);
     const judgement = await judge(path, {
       ...options,
       help: helpWith(path, availableParallelism()),
@@ -192,26 +182,18 @@ export function exitOf(reports: readonly CheckedHistory[]): number {
 /** Interval between progress lines when stderr is not a terminal. */
 const QUIET_MS = 10_000;
 
-class Progress {
-  readonly #path: string;
-  readonly #clock: Clock;
-  #shownAt: number;
-
-  constructor(path: string, clock: Clock) {
-    this.#path = path;
-    this.#clock = clock;
-    this.#shownAt = clock.now();
-  }
-
-  show(progress: string): void {
-    if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${this.#path}: ${progress}`);
-    else if (this.#clock.now() - this.#shownAt >= QUIET_MS) {
-      this.#shownAt = this.#clock.now();
-      process.stderr.write(`${this.#path}: ${progress}\n`);
-    }
-  }
-
-  clear(): void {
-    if (process.stderr.isTTY) process.stderr.write('\r\u001b[K');
-  }
+function progressOf(path: string): { show(progress: string): void; clear(): void } {
+  let shownAt = systemClock.now();
+  return {
+    show(progress) {
+      if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${path}: ${progress}`);
+      else if (systemClock.now() - shownAt >= QUIET_MS) {
+        shownAt = systemClock.now();
+        process.stderr.write(`${path}: ${progress}\n`);
+      }
+    },
+    clear() {
+      if (process.stderr.isTTY) process.stderr.write('\r\u001b[K');
+    },
+  };
 }

@@ -26,33 +26,29 @@ const DEFAULT_PORT = 7_401;
 export const cluster: CommandDefinition = {
   options: {
     nodes: {
-      type: 'string',
       short: 'n',
       placeholder: 'N',
       description: 'how many nodes, 1 to 9',
       defaultText: String(DEFAULT_NODES),
     },
     voters: {
-      type: 'string',
       placeholder: 'N',
       description: 'how many of them start as voters; the others wait to be added',
       defaultText: 'all',
     },
     data: {
-      type: 'string',
       short: 'd',
       placeholder: 'DIR',
       description: 'where the nodes keep their data',
       defaultText: DEFAULT_DATA_FOLDER,
     },
     port: {
-      type: 'string',
       short: 'p',
       placeholder: 'PORT',
       description: 'gRPC port of the first node; the other nodes and then their HTTP ports follow it',
       defaultText: String(DEFAULT_PORT),
     },
-    tls: { type: 'boolean', description: 'encrypt everything, and require a token from clients' },
+    tls: { description: 'encrypt everything, and require a token from clients' },
     ...ACCESS_OPTIONS,
   },
   notes: `'up' starts the cluster. The other actions change a running cluster:
@@ -108,30 +104,26 @@ async function up(invocation: Invocation): Promise<number> {
   await mkdir(data, { recursive: true });
   const isNew = await refuseOtherSize(data, nodes);
   const print = (line: string) => process.stdout.write(`${line}\n`);
-  const interruption = catchInterrupts(() => print('\nstopping the nodes'));
+  using interruption = catchInterrupts(() => print('\nstopping the nodes'));
+  const running = await launchProcesses({
+    systemId: 'local',
+    nodes,
+    voters,
+    dataFolder: data,
+    logFolder: join(data, 'logs'),
+    firstPort,
+    clock: systemClock,
+    random: new Random(freshSeed()),
+    nodeArguments: tls?.nodeArguments,
+    tracing: { destination: undefined },
+    // Nobody can tell a new cluster from one that lost its data before all nodes have answered.
+    onFailedStart: isNew ? undefined : (_, error) => print(`${error.message}\nThe other nodes serve without it.`),
+  });
   try {
-    const running = await launchProcesses({
-      systemId: 'local',
-      nodes,
-      voters,
-      dataFolder: data,
-      logFolder: join(data, 'logs'),
-      firstPort,
-      clock: systemClock,
-      random: new Random(freshSeed()),
-      nodeArguments: tls?.nodeArguments,
-      tracing: { destination: undefined },
-      // Nobody can tell a new cluster from one that lost its data before all nodes have answered.
-      onFailedStart: isNew ? undefined : (_, error) => print(`${error.message}\nThe other nodes serve without it.`),
-    });
-    try {
-      await serve(running, data, tls?.access, interruption.signal, print);
-    } finally {
-      await running.stop();
-      await rm(join(data, ENDPOINTS_FILE), { force: true });
-    }
+    await serve(running, data, tls?.access, interruption.signal, print);
   } finally {
-    interruption.dispose();
+    await running.stop();
+    await rm(join(data, ENDPOINTS_FILE), { force: true });
   }
   print('stopped');
   return EXIT.passed;

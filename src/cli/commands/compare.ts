@@ -8,7 +8,6 @@ import { writePageFile } from '../../harness/page/write-page.ts';
 import { renderComparisonMarkdown } from '../../harness/report/comparison-markdown.ts';
 import { renderComparison } from '../../harness/report/comparison-text.ts';
 import { renderSideBySide } from '../../harness/report/comparison-side-by-side.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
 import type { Comparison } from '../../harness/result/comparison.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { findRun } from '../../harness/result/find.ts';
@@ -22,20 +21,18 @@ const FORMATS = ['text', 'json', 'markdown'] as const;
 export const compare: CommandDefinition = {
   options: {
     format: {
-      type: 'string',
       placeholder: 'FORMAT',
       description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
       defaultText: 'text',
     },
-    all: { type: 'boolean', short: 'a', description: 'list what did not change, too' },
+    all: { short: 'a', description: 'list what did not change, too' },
     html: {
-      type: 'string',
       placeholder: 'PATH',
       valueIfMatches: /\.html?$/i,
       description: 'write a page that draws the ratios',
       defaultText: 'comparison.html beside the results',
     },
-    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+    results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
   },
   notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'.
 
@@ -69,8 +66,7 @@ Examples:
     };
     const first = await read(base);
     const comparisons: Comparison[] = [];
-    const codes = { regressionCode: EXIT.regression, violatedCode: EXIT.violated };
-    for (const head of heads) comparisons.push(compareRuns(first, await read(head), codes));
+    for (const head of heads) comparisons.push(compareRuns(first, await read(head)));
     const [comparison] = comparisons as [Comparison, ...Comparison[]];
     const isOne = comparisons.length === 1;
     const code = Math.max(...comparisons.map(({ exit }) => exit.code));

@@ -25,9 +25,8 @@ interface Finding {
 
 export const doctor: CommandDefinition = {
   options: {
-    json: { type: 'boolean', description: 'print JSON' },
+    json: { description: 'print JSON' },
     clean: {
-      type: 'boolean',
       description:
         'remove what killed runs and failed builds have left in the temporary folder and the Docker engine, and images of earlier states of this checkout',
     },

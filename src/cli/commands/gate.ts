@@ -30,88 +30,74 @@ const LOG_EVERY_MS = 10_000;
 
 export const gate: CommandDefinition = {
   options: {
-    base: { type: 'string', placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
+    base: { placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
     head: {
-      type: 'string',
       placeholder: 'REF',
       description: 'the commit, branch or tag to judge',
       defaultText: 'the working tree, uncommitted changes included',
     },
-    filter: { type: 'string', placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
+    filter: { placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
     benchmarks: {
       ...BENCHMARKS_OPTION,
       description: `${BENCHMARKS_OPTION.description}; 'off': none`,
     },
     suites: {
-      type: 'string',
       placeholder: 'own|head',
       description: "whose benchmarks BASE runs; 'head': those of HEAD, also where BASE has none",
       defaultText: 'own',
     },
     profile: {
-      type: 'boolean',
       description: 'profile the benchmarks that got slower, and name the functions that take more time',
     },
     prepare: {
-      type: 'string',
       placeholder: 'COMMAND',
       description: "run in both trees before anything is measured: 'npm run build'",
       defaultText: 'none',
     },
     scenarios: {
-      type: 'string',
       placeholder: 'NAMES',
       description: "scenarios to measure on the systems of both: 'steady,leader-crash,closed-loop', paths work too",
       defaultText: 'none',
     },
     window: {
-      type: 'string',
       placeholder: 'DURATION',
       description: 'how long the load of a scenario lasts, for each side in each round',
       defaultText: "the scenario's",
     },
     budget: {
-      type: 'string',
       placeholder: 'DURATION',
       description: 'time limit for measuring; the gate ends earlier when everything is decided',
       defaultText: 'as long as the measurements need, at least 10m; with --validate 10m',
     },
     format: {
-      type: 'string',
       placeholder: 'FORMAT',
       description: `one of ${FORMATS.join(', ')}; markdown is for a comment on a pull request`,
       defaultText: 'text',
     },
-    strict: { type: 'boolean', description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
+    strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
     seed: {
-      type: 'string',
       placeholder: 'N',
       description: 'seed for the order of rounds and samples',
       defaultText: 'a fresh one',
     },
     accepted: {
-      type: 'string',
       placeholder: 'FILE',
       description: 'file that lists accepted slowdowns',
       defaultText: 'results/accepted.json of the working tree',
     },
     inject: {
-      type: 'string',
       placeholder: '[KIND:]SHARE',
       description: `make HEAD slower on purpose, to test the gate: 20%, or ${INJECTION_KINDS.join(', ')}:20%`,
     },
     validate: {
-      type: 'boolean',
       description: 'measure how often the gate is right: compare HEAD with itself, and with a slowed copy',
     },
     gates: {
-      type: 'string',
       placeholder: 'N',
       description: 'with --validate: number of gates for each condition',
       defaultText: String(DEFAULT_GATES),
     },
     from: {
-      type: 'string',
       placeholder: 'PATH',
       description: 'with --validate: judge recorded validations again, from a file or a whole folder',
     },
@@ -195,7 +181,7 @@ Examples:
       throw error;
     } finally {
       progress.end();
-      interruption.dispose();
+      interruption[Symbol.dispose]();
     }
     const { path, gate: written } = await writeGate(results, measured);
     const out = process.stdout;

@@ -13,19 +13,16 @@ import { asScenarioName } from '../scenario-file.ts';
 export const grpc: CommandDefinition = {
   options: {
     proto: {
-      type: 'string',
       placeholder: 'FILE',
       description: 'the .proto file that describes the method',
       defaultText: 'ask the server, by reflection',
     },
     'import-path': {
-      type: 'string',
       multiple: true,
       placeholder: 'DIR',
       description: 'where imported .proto files are; may be repeated',
     },
     data: {
-      type: 'string',
       short: 'd',
       multiple: true,
       placeholder: 'JSON',
@@ -33,13 +30,12 @@ export const grpc: CommandDefinition = {
       defaultText: '{}',
     },
     header: {
-      type: 'string',
       short: 'H',
       multiple: true,
       placeholder: "'NAME: VALUE'",
       description: 'metadata; may be repeated',
     },
-    tls: { type: 'boolean', description: 'use TLS; --insecure, --cacert and --cert imply it' },
+    tls: { description: 'use TLS; --insecure, --cacert and --cert imply it' },
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
   },

@@ -21,22 +21,20 @@ const FORMATS = ['text', 'json'] as const;
 export const history: CommandDefinition = {
   options: {
     metric: {
-      type: 'string',
       short: 'm',
       placeholder: 'M',
       description: "only series whose name contains this text: 'raft/', 'p99', 'leader-crash'",
       defaultText: 'all',
     },
-    format: { type: 'string', placeholder: 'FORMAT', description: `one of ${FORMATS.join(', ')}`, defaultText: 'text' },
+    format: { placeholder: 'FORMAT', description: `one of ${FORMATS.join(', ')}`, defaultText: 'text' },
     html: {
-      type: 'string',
       placeholder: 'PATH',
       valueIfMatches: /\.html?$/i,
       description: 'write a page with a plot of each series',
       defaultText: `${HISTORY_PAGE} beside the results`,
     },
-    open: { type: 'boolean', description: 'write the page and show it in a browser' },
-    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+    open: { description: 'write the page and show it in a browser' },
+    results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
   },
   notes: `Results are those of runs and of gates. Medians are corrected by the yardstick of the run, for how fast the machine was. Results of
 different machines, and scenarios of different configurations, are different series. Change points are found by E-divisive with a permutation

@@ -14,43 +14,38 @@ import { asScenarioName } from '../scenario-file.ts';
 export const http: CommandDefinition = {
   options: {
     request: {
-      type: 'string',
       short: 'X',
       placeholder: 'METHOD',
       description: `the method: ${METHODS.join(', ')}`,
       defaultText: 'GET, or POST with -d',
     },
     header: {
-      type: 'string',
       short: 'H',
       multiple: true,
       placeholder: "'NAME: VALUE'",
       description: "a header, or '@FILE' with one on each line; may be repeated",
     },
     data: {
-      type: 'string',
       short: 'd',
       multiple: true,
       placeholder: 'BODY',
       description:
         "the body: JSON or a form, unless -H sets a Content-Type; '@FILE' reads a file, '@-' standard input; several are joined with &",
     },
-    'data-raw': { type: 'string', multiple: true, placeholder: 'BODY', description: "like --data, but '@' reads no file" },
+    'data-raw': { multiple: true, placeholder: 'BODY', description: "like --data, but '@' reads no file" },
     'data-binary': {
-      type: 'string',
       multiple: true,
       placeholder: 'BODY',
       description: "like --data, but '@FILE' is always sent byte for byte; --data puts JSON and forms on one line",
     },
-    user: { type: 'string', short: 'u', placeholder: 'NAME:PASSWORD', description: 'basic authentication' },
+    user: { short: 'u', placeholder: 'NAME:PASSWORD', description: 'basic authentication' },
     'expect-status': {
-      type: 'string',
       placeholder: 'LIST',
       description: "which answers are successes: '200,404'",
       defaultText: '200 to 299; redirections are not followed',
     },
-    http2: { type: 'boolean', description: 'speak HTTP/2, without TLS as well' },
-    'unix-socket': { type: 'string', placeholder: 'PATH', description: 'connect to this unix socket' },
+    http2: { description: 'speak HTTP/2, without TLS as well' },
+    'unix-socket': { placeholder: 'PATH', description: 'connect to this unix socket' },
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
   },

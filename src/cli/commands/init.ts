@@ -11,15 +11,13 @@ import { referenceTemplate, serviceTemplate } from '../scenario-template.ts';
 
 export const init: CommandDefinition = {
   options: {
-    http: { type: 'string', placeholder: 'URL', description: 'load a running HTTP service' },
+    http: { placeholder: 'URL', description: 'load a running HTTP service' },
     grpc: {
-      type: 'string',
       placeholder: 'HOST:PORT',
       description: 'load a running gRPC service; the method follows: package.Service/Method',
     },
-    reference: { type: 'boolean', description: "load on three nodes of Windtunnel's own store, with a crash of their leader" },
+    reference: { description: "load on three nodes of Windtunnel's own store, with a crash of their leader" },
     proto: {
-      type: 'string',
       placeholder: 'FILE',
       description: 'with --grpc: the .proto file that describes the method',
       defaultText: 'ask the server, by reflection',

@@ -10,8 +10,8 @@ import { type CommandDefinition, wholeNumber } from '../command.ts';
 
 export const links: CommandDefinition = {
   options: {
-    cluster: { type: 'string', placeholder: 'ID', description: 'name of the system, shown in the process list' },
-    seed: { type: 'string', placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },
+    cluster: { placeholder: 'ID', description: 'name of the system, shown in the process list' },
+    seed: { placeholder: 'N', description: 'seed for jitter and loss', defaultText: 'a fresh one' },
   },
   async run(invocation) {
     const seed = wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed();

@@ -15,36 +15,33 @@ import { exitOf } from './check.ts';
 import { type CommandDefinition, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';
+import { formatCount } from '../../harness/report/numbers.ts';
 
 export const maelstrom: CommandDefinition = {
   options: {
     nodes: {
-      type: 'string',
       short: 'n',
       placeholder: 'N',
       description: 'number of nodes, each a process of the program',
       defaultText: '3',
     },
-    duration: { type: 'string', short: 'd', placeholder: 'D', description: 'how long clients work', defaultText: '20s' },
-    rate: { type: 'string', placeholder: 'N', description: 'operations a second, of all clients', defaultText: '100' },
-    clients: { type: 'string', placeholder: 'N', description: 'number of clients', defaultText: '10' },
-    keys: { type: 'string', placeholder: 'N', description: 'how many keys they share', defaultText: '10' },
-    latency: { type: 'string', placeholder: 'D', description: 'mean delay of a message between nodes', defaultText: '5ms' },
-    loss: { type: 'string', placeholder: 'PERCENT', description: 'messages between nodes that are lost', defaultText: '0' },
+    duration: { short: 'd', placeholder: 'D', description: 'how long clients work', defaultText: '20s' },
+    rate: { placeholder: 'N', description: 'operations a second, of all clients', defaultText: '100' },
+    clients: { placeholder: 'N', description: 'number of clients', defaultText: '10' },
+    keys: { placeholder: 'N', description: 'how many keys they share', defaultText: '10' },
+    latency: { placeholder: 'D', description: 'mean delay of a message between nodes', defaultText: '5ms' },
+    loss: { placeholder: 'PERCENT', description: 'messages between nodes that are lost', defaultText: '0' },
     'partition-every': {
-      type: 'string',
       placeholder: 'D',
       description: 'how often the network breaks, each time for half as long; 0s: never',
       defaultText: '4s',
     },
     seed: {
-      type: 'string',
       placeholder: 'N',
       description: 'repeats operations, delays and partitions',
       defaultText: 'a new one',
     },
     results: {
-      type: 'string',
       placeholder: 'DIR',
       description: 'where history and logs go',
       defaultText: 'results/maelstrom-TIME',
@@ -68,7 +65,8 @@ Examples:
 
 Exit codes: 0 valid, 95 violated, 96 could not be decided, 1 a node broke the protocol or ended.`,
   async run(invocation) {
-    const command = commandOf(invocation);
+    const { positionals } = invocation;
+    const command = positionals.length > 0 ? positionals : [process.execPath, windtunnelProgram(), 'maelstrom-node'];
     const length = wholeNumber(invocation, 'nodes', 1, 25) ?? Number(defaultOf('nodes'));
     const nodes = Array.from({ length }, (_, at) => `n${at + 1}`);
     const random = new Random(wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed());
@@ -105,7 +103,7 @@ Exit codes: 0 valid, 95 violated, 96 could not be decided, 1 a node broke the pr
     } finally {
       await Promise.all(running.map((node) => node.stop()));
       await guard.close();
-      interruption.dispose();
+      interruption[Symbol.dispose]();
     }
     process.stdout.write(describe(outcome));
     const { report, text: verdict } = await judge(shortPath(history), { timeLimitMs: 300_000 });
@@ -113,10 +111,6 @@ Exit codes: 0 valid, 95 violated, 96 could not be decided, 1 a node broke the pr
     return exitOf([report]) || (outcome.unread.length > 0 ? EXIT.invalid : EXIT.passed);
   },
 };
-
-function commandOf({ positionals }: Invocation): readonly string[] {
-  return positionals.length > 0 ? positionals : [process.execPath, windtunnelProgram(), 'maelstrom-node'];
-}
 
 const defaultOf = (flag: string): string => maelstrom.options[flag]?.defaultText ?? '';
 
@@ -138,9 +132,8 @@ function loadOf(invocation: Invocation) {
 }
 
 function describe({ messages: { sent, arrived }, partitions, unread }: TestOutcome): string {
-  const number = (value: number) => value.toLocaleString('en-US');
   return [
-    `${number(sent)} messages between nodes, ${number(sent - arrived)} of them lost`,
+    `${formatCount(sent)} messages between nodes, ${formatCount(sent - arrived)} of them lost`,
     ...(partitions.length === 0 ? [] : [`${partitions.length} partitions: ${partitions.join('; ')}`]),
     ...(unread.length === 0
       ? []

@@ -8,7 +8,7 @@ const TIME = '1s';
 
 export const micro: CommandDefinition = {
   options: {
-    time: { type: 'string', short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: TIME },
+    time: { short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: TIME },
     benchmarks: BENCHMARKS_OPTION,
     ...OUTPUT_OPTIONS,
   },

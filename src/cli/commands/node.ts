@@ -4,7 +4,6 @@ import { createInterface } from 'node:readline';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
-import { readSavedText } from '../../runtime/saved-text.ts';
 import { canariesOf } from '../../reference/node/canary.ts';
 import { Injections, obey } from '../../reference/node/injections.ts';
 import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
@@ -16,69 +15,61 @@ import { outgoingSpan, resourceOf } from '../../telemetry/readable-span.ts';
 import { NODE_SERVICE, resourceFrom } from '../../telemetry/resource.ts';
 import { parseTraceDestination } from '../../telemetry/trace-destination.ts';
 import { type TraceCounts, Tracing } from '../../telemetry/tracing.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, readNamedFile, text, UsageError, wholeNumber } from '../command.ts';
 import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../node-trace-receiver.ts';
 
 export const node: CommandDefinition = {
   options: {
-    id: { type: 'string', placeholder: 'ID', description: 'name of this node' },
-    cluster: { type: 'string', placeholder: 'ID', description: 'name of the cluster; nodes of another one are refused' },
-    listen: { type: 'string', placeholder: 'HOST:PORT', description: 'where to serve gRPC' },
-    http: { type: 'string', placeholder: 'HOST:PORT', description: 'where to serve HTTP' },
-    data: { type: 'string', placeholder: 'DIR', description: 'data folder of this node' },
-    peer: { type: 'string', multiple: true, placeholder: 'ID=HOST:PORT', description: 'where another node is; once for each' },
+    id: { placeholder: 'ID', description: 'name of this node' },
+    cluster: { placeholder: 'ID', description: 'name of the cluster; nodes of another one are refused' },
+    listen: { placeholder: 'HOST:PORT', description: 'where to serve gRPC' },
+    http: { placeholder: 'HOST:PORT', description: 'where to serve HTTP' },
+    data: { placeholder: 'DIR', description: 'data folder of this node' },
+    peer: { multiple: true, placeholder: 'ID=HOST:PORT', description: 'where another node is; once for each' },
     founders: {
-      type: 'string',
       placeholder: 'LIST',
       description:
         'nodes that vote when the cluster is founded, separated by commas, the same for every node; others can be added later',
       defaultText: 'this node and its peers',
     },
     advertise: {
-      type: 'string',
       multiple: true,
       placeholder: 'ID=HOST:PORT,...',
       description:
         'where clients reach a node, when that is not where its peers do: an address for each network they come from, in the same order for every node',
     },
     'kept-log': {
-      type: 'string',
       placeholder: 'BYTES',
       description: 'how much log to keep for lagging followers; one that is further behind gets a copy of the database',
       defaultText: '8 MiB',
     },
     'lease-clock-ratio': {
-      type: 'string',
       placeholder: 'RATIO',
       description:
         'read under a lease, which is safe while no clock runs more than RATIO times as fast as another; the same for every node',
       defaultText: 'a majority confirms every read',
     },
     'secret-file': {
-      type: 'string',
       placeholder: 'FILE',
       description: 'secret that authenticates the nodes of a cluster, the same for all of them',
       defaultText: "this user's local secret",
     },
-    'tls-cert': { type: 'string', placeholder: 'FILE', description: 'certificate of this node (PEM); turns TLS on' },
-    'tls-key': { type: 'string', placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
-    'tls-ca': { type: 'string', placeholder: 'FILE', description: 'the authority that signed the certificates of all nodes' },
-    'token-file': { type: 'string', placeholder: 'FILE', description: 'token that clients must present' },
+    'tls-cert': { placeholder: 'FILE', description: 'certificate of this node (PEM); turns TLS on' },
+    'tls-key': { placeholder: 'FILE', description: 'private key of the certificate (PEM)' },
+    'tls-ca': { placeholder: 'FILE', description: 'the authority that signed the certificates of all nodes' },
+    'token-file': { placeholder: 'FILE', description: 'token that clients must present' },
     insecure: {
-      type: 'boolean',
       description: 'listen on any address without TLS, and trust every connection as a node; for closed networks',
     },
-    'exit-with-parent': { type: 'boolean', description: 'stop when standard input ends' },
-    'keep-spans': { type: 'boolean', description: 'keep the spans of the last seconds for clients that ask for them' },
+    'exit-with-parent': { description: 'stop when standard input ends' },
+    'keep-spans': { description: 'keep the spans of the last seconds for clients that ask for them' },
     traces: {
-      type: 'string',
       placeholder: 'KIND=WHERE',
       description: 'where the spans of sampled traces go; the others are kept as with --keep-spans',
     },
-    'fault-control': { type: 'boolean', description: 'let faults be injected through standard input (with --exit-with-parent)' },
-    recovering: { type: 'boolean', description: 'deprecated: the disk of this node was lost; a node finds that out by itself' },
+    'fault-control': { description: 'let faults be injected through standard input (with --exit-with-parent)' },
+    recovering: { description: 'deprecated: the disk of this node was lost; a node finds that out by itself' },
     'trace-receiver': {
-      type: 'string',
       placeholder: 'URL',
       description: 'deprecated, use --keep-spans: where the spans of traces go that are asked for through standard input',
     },
@@ -184,7 +175,7 @@ async function accessOf(invocation: Invocation): Promise<Pick<NodeOptions, 'secr
     tls:
       cert === undefined || key === undefined || ca === undefined
         ? undefined
-        : { cert: await pemOf(cert), key: await pemOf(key), ca: await pemOf(ca) },
+        : { cert: await readNamedFile(cert), key: await readNamedFile(key), ca: await readNamedFile(ca) },
   };
 }
 
@@ -193,12 +184,6 @@ function clockRatioOf(invocation: Invocation): number | undefined {
   if (given === undefined) return undefined;
   if (!(Number(given) >= 1)) throw new UsageError(`--lease-clock-ratio takes a number of at least 1, not '${given}'`);
   return Number(given);
-}
-
-function pemOf(path: string): Promise<string> {
-  return readSavedText(path).catch((error: Error) => {
-    throw new UsageError(`cannot read ${path}: ${error.message}`);
-  });
 }
 
 function isLoopback(address: string): boolean {

@@ -14,14 +14,13 @@ export const query: CommandDefinition = {
   options: {
     ...ACCESS_OPTIONS,
     data: {
-      type: 'string',
       short: 'd',
       placeholder: 'DIR',
       description: 'the data folder of `cluster up`',
       defaultText: DEFAULT_DATA_FOLDER,
     },
-    json: { type: 'boolean', description: 'print JSON' },
-    timeout: { type: 'string', placeholder: 'D', description: 'how long to try', defaultText: TIMEOUT },
+    json: { description: 'print JSON' },
+    timeout: { placeholder: 'D', description: 'how long to try', defaultText: TIMEOUT },
   },
   notes: `A parameter that looks like a number is sent as a number. All others are sent as text.
 

@@ -19,22 +19,20 @@ export const report: CommandDefinition = {
   options: {
     reporter: { ...REPORTER_OPTION, defaultText: 'text' },
     html: {
-      type: 'string',
       placeholder: 'PATH',
       valueIfMatches: /\.html?$/i,
       description: 'write the page',
       defaultText: `${html.defaultFile} beside the result`,
     },
     openmetrics: {
-      type: 'string',
       placeholder: 'PATH',
       valueIfMatches: /\.(txt|om|prom)$/i,
       description: 'write the metrics recorded during the run, for promtool tsdb create-blocks-from openmetrics',
       defaultText: `${openMetrics.defaultFile} beside the result`,
     },
-    open: { type: 'boolean', description: 'write the page and show it in a browser' },
-    json: { type: 'boolean', description: 'print the result itself' },
-    results: { type: 'string', placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
+    open: { description: 'write the page and show it in a browser' },
+    json: { description: 'print the result itself' },
+    results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
   },
   notes: `RESULT is a path, a commit or ref (its newest result), 'latest' (the default) or 'baseline'.
 

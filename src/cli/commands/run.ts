@@ -27,21 +27,18 @@ import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 export const run: CommandDefinition = {
   options: {
     list: {
-      type: 'boolean',
       short: 'l',
       description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
     },
     ...SYSTEM_OPTIONS,
     ...grouped('System', {
       nodes: {
-        type: 'string',
         short: 'n',
         placeholder: 'N',
         description: 'how many members, 1 to 9',
         defaultText: "the scenario's",
       },
       links: {
-        type: 'string',
         placeholder: 'on|off',
         description: 'whether traffic goes through links, which network faults need',
         defaultText: "the scenario's",
@@ -49,14 +46,12 @@ export const run: CommandDefinition = {
     }),
     ...grouped('Load', {
       duration: {
-        type: 'string',
         short: 'd',
         placeholder: 'D',
         description: "how long every load lasts: '30s', '5m'",
         defaultText: "the scenario's",
       },
       warmup: {
-        type: 'string',
         placeholder: 'D',
         description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
         defaultText: "the scenario's",

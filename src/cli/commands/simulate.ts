@@ -14,17 +14,16 @@ const MOST_NODES = 9;
 
 export const simulate: CommandDefinition = {
   options: {
-    seeds: { type: 'string', short: 'n', placeholder: 'N', description: 'how many seeds', defaultText: String(DEFAULT_SEEDS) },
+    seeds: { short: 'n', placeholder: 'N', description: 'how many seeds', defaultText: String(DEFAULT_SEEDS) },
     from: {
-      type: 'string',
       placeholder: 'SEED',
       description: "the first seed, or 'new' for a random one",
       defaultText: '1',
     },
-    nodes: { type: 'string', placeholder: 'N', description: 'size of the cluster', defaultText: '1 to 7, as the seed says' },
-    events: { type: 'boolean', description: 'print everything that happens' },
-    mutant: { type: 'string', placeholder: 'NAME', description: "plant a known defect, which must be found; 'all' tries each" },
-    'list-mutants': { type: 'boolean', description: 'list the defects' },
+    nodes: { placeholder: 'N', description: 'size of the cluster', defaultText: '1 to 7, as the seed says' },
+    events: { description: 'print everything that happens' },
+    mutant: { placeholder: 'NAME', description: "plant a known defect, which must be found; 'all' tries each" },
+    'list-mutants': { description: 'list the defects' },
   },
   notes: `Each seed is a small cluster of its own: the real consensus, log, database and sessions run on disks, networks and clocks that fail
 as the seed says. Every step is checked, and so is what the clients saw. When the faults have ended, the cluster must serve again.
@@ -61,14 +60,10 @@ function rangeOf(invocation: Invocation): Range {
 }
 
 async function find(invocation: Invocation, mutant?: string): Promise<SearchResult & { readonly isInterrupted: boolean }> {
-  const interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
-  try {
-    const onEvent = flag(invocation, 'events') ? (line: string) => void process.stdout.write(`${line}\n`) : undefined;
-    const result = await search({ ...rangeOf(invocation), mutant, onEvent, signal: interruption.signal });
-    return { ...result, isInterrupted: interruption.signal.aborted };
-  } finally {
-    interruption.dispose();
-  }
+  using interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
+  const onEvent = flag(invocation, 'events') ? (line: string) => void process.stdout.write(`${line}\n`) : undefined;
+  const result = await search({ ...rangeOf(invocation), mutant, onEvent, signal: interruption.signal });
+  return { ...result, isInterrupted: interruption.signal.aborted };
 }
 
 async function trust(invocation: Invocation): Promise<number> {

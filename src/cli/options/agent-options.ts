@@ -1,27 +1,23 @@
 // Flags that choose the machines that issue the load.
 
 import type { AgentsSource } from '../../harness/generators/agents/agents.ts';
-import { readSavedText } from '../../runtime/saved-text.ts';
 import { userSecret } from '../../runtime/shared-secret.ts';
-import { grouped, type Invocation, text, UsageError } from '../command.ts';
+import { grouped, type Invocation, readNamedFile, text, UsageError } from '../command.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
 import { version } from '../../runtime/version.ts';
 
 export const AGENT_OPTIONS = grouped('Load from other machines', {
   agents: {
-    type: 'string',
     placeholder: 'HOST:PORT,...',
     description: 'machines that run `windtunnel agent` and issue the load; with --on, the number of agents',
     defaultText: 'this one',
   },
   'agent-token-file': {
-    type: 'string',
     placeholder: 'FILE',
     description: 'token of the agents',
     defaultText: "this user's local token",
   },
   'agent-ca': {
-    type: 'string',
     placeholder: 'FILE',
     description: 'authority (PEM) that signed the certificates of the agents; turns TLS on',
   },
@@ -55,13 +51,9 @@ export async function agentsOf(invocation: Invocation, loadMs: number): Promise<
   const twice = endpoints.find((each, at) => endpoints.indexOf(each) !== at);
   if (twice !== undefined) throw new UsageError(`--agents names ${twice} twice`);
   const [tokenFile, ca] = [text(invocation, 'agent-token-file'), text(invocation, 'agent-ca')];
-  const read = async (path: string) =>
-    readSavedText(path).catch((error: Error) => {
-      throw new UsageError(`cannot read ${path}: ${error.message}`);
-    });
   const access = {
-    token: tokenFile === undefined ? await userSecret(process.env) : (await read(tokenFile)).trim(),
-    tls: ca === undefined ? undefined : { ca: await read(ca) },
+    token: tokenFile === undefined ? await userSecret(process.env) : (await readNamedFile(tokenFile)).trim(),
+    tls: ca === undefined ? undefined : { ca: await readNamedFile(ca) },
   };
   const addresses = endpoints.map((endpoint) => ({ endpoint, access }));
   // The run did not start these agents, so it does not stop them.

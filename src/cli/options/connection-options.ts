@@ -5,19 +5,17 @@ import { flag, type Invocation, text, wholeNumber, grouped } from '../command.ts
 
 export const CONNECTION_OPTIONS = grouped('Connection', {
   connections: {
-    type: 'string',
     placeholder: 'N',
     description: 'maximum number of connections; requests wait for one',
     defaultText: 'as many as it takes',
   },
-  insecure: { type: 'boolean', short: 'k', description: 'accept any server certificate' },
+  insecure: { short: 'k', description: 'accept any server certificate' },
   cacert: {
-    type: 'string',
     placeholder: 'FILE',
     description: 'trust the authorities in this PEM file instead of the usual ones',
   },
-  cert: { type: 'string', placeholder: 'FILE', description: "the client's certificate, PEM; goes with --key" },
-  key: { type: 'string', placeholder: 'FILE', description: 'its private key, PEM' },
+  cert: { placeholder: 'FILE', description: "the client's certificate, PEM; goes with --key" },
+  key: { placeholder: 'FILE', description: 'its private key, PEM' },
 });
 
 /** @throws UsageError */

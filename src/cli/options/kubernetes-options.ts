@@ -12,30 +12,26 @@ const [CPU, MEMORY] = ['1', '512Mi'];
 
 export const KUBERNETES_OPTIONS = {
   on: {
-    type: 'string',
     placeholder: 'kubernetes[=CONTEXT]',
     description: 'start the agents there, as many as --agents says, and remove them after the run',
   },
   'agent-image': {
-    type: 'string',
     placeholder: 'IMAGE',
     description: 'with --on: image of this Windtunnel; see `windtunnel image`',
   },
   namespace: {
-    type: 'string',
     placeholder: 'NAME',
     description: 'with --on: namespace of the agents',
     defaultText: "the context's",
   },
-  'agent-cpu': { type: 'string', placeholder: 'N', description: "with --on: cores of each agent: '500m'", defaultText: CPU },
-  'agent-memory': { type: 'string', placeholder: 'SIZE', description: 'with --on: memory of each agent', defaultText: MEMORY },
+  'agent-cpu': { placeholder: 'N', description: "with --on: cores of each agent: '500m'", defaultText: CPU },
+  'agent-memory': { placeholder: 'SIZE', description: 'with --on: memory of each agent', defaultText: MEMORY },
   'node-selector': {
-    type: 'string',
     multiple: true,
     placeholder: 'LABEL=VALUE',
     description: 'with --on: label that the nodes must have; may be repeated',
   },
-  'dry-run': { type: 'boolean', description: 'with --on: print the manifests as YAML, and run nothing' },
+  'dry-run': { description: 'with --on: print the manifests as YAML, and run nothing' },
 } satisfies Record<string, OptionSpec>;
 
 const MOST_AGENTS = 1_000;

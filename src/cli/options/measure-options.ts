@@ -8,34 +8,29 @@ import { type Report, REPORTER_OPTION, reportsOf } from '../reports.ts';
 
 export const SEED_OPTION: OptionSpec = {
   group: 'Load',
-  type: 'string',
   placeholder: 'N',
   description: 'repeats arrivals, keys and fault schedule of the run that printed it',
   defaultText: 'a fresh one',
 };
 export const GENERATORS_OPTION: OptionSpec = {
   group: 'Load',
-  type: 'string',
   placeholder: 'N',
   description: `how many threads issue the load, 1 to ${MAX_GENERATORS}`,
   defaultText: "the scenario's",
 };
 export const RESULTS_OPTION: OptionSpec = {
   group: 'Result',
-  type: 'string',
   placeholder: 'DIR',
   description: 'where to create the result folder',
   defaultText: 'results',
 };
 export const REQUESTS_OPTION: OptionSpec = {
   group: 'Result',
-  type: 'string',
   placeholder: 'FILE',
   description: 'write every request, with its times and outcome, to a file that ends in .csv or .jsonl',
 };
 const UI_OPTION: OptionSpec = {
   group: 'Result',
-  type: 'string',
   placeholder: 'PORT',
   valueIfMatches: /^\d+$/,
   description: 'show the page of the run while it is under way, on this machine only',
@@ -60,7 +55,6 @@ export function outputsOf(invocation: Invocation): { results: string; reports: R
 }
 
 export const BENCHMARKS_OPTION: OptionSpec = {
-  type: 'string',
   multiple: true,
   placeholder: 'GLOB',
   description: "files or folders of benchmarks, such as 'packages/*/bench'; may be repeated",

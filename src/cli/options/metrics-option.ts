@@ -7,7 +7,6 @@ const LOOPBACK = '127.0.0.1';
 
 export const METRICS_OPTION: OptionSpec = {
   group: 'Observation',
-  type: 'string',
   placeholder: '[HOST:]PORT',
   description: `serve the harness's own metrics at http://HOST:PORT/metrics while it runs; port 0 picks a free one, and HOST is ${LOOPBACK} by default`,
   defaultText: 'not served, only recorded',

@@ -12,7 +12,6 @@ const BELONGS: Readonly<Record<string, readonly string[]>> = {
 
 export const SYSTEM_OPTIONS = grouped('System', {
   target: {
-    type: 'string',
     short: 't',
     placeholder: 'KIND',
     description:
@@ -20,48 +19,41 @@ export const SYSTEM_OPTIONS = grouped('System', {
     defaultText: "the scenario's",
   },
   image: {
-    type: 'string',
     placeholder: 'NAME',
     description: 'container image of the nodes',
     defaultText: 'built from this checkout',
   },
   cpus: {
-    type: 'string',
     placeholder: 'N',
     description: 'CPU limit for each node container, in cores: 0.5',
     defaultText: 'no limit',
   },
   memory: {
-    type: 'string',
     placeholder: 'SIZE',
     description: "memory limit for each node container: '512MiB'",
     defaultText: 'no limit',
   },
-  'net-admin': { type: 'boolean', description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },
+  'net-admin': { description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },
   endpoint: {
-    type: 'string',
     multiple: true,
     placeholder: 'HOST:PORT',
     description: 'where an external system serves gRPC; once for each server',
   },
   'http-endpoint': {
-    type: 'string',
     multiple: true,
     placeholder: 'HOST:PORT',
     description: 'where an external system serves HTTP',
   },
   protocol: {
-    type: 'string',
     placeholder: 'windtunnel|etcd',
     description: 'protocol of an external system',
     defaultText: 'windtunnel',
   },
   ca: {
-    type: 'string',
     placeholder: 'FILE',
     description: 'authority (PEM) that signed the certificates of an external system that speaks windtunnel; turns TLS on',
   },
-  'token-file': { type: 'string', placeholder: 'FILE', description: 'file with the token for an external system' },
+  'token-file': { placeholder: 'FILE', description: 'file with the token for an external system' },
 });
 
 /** Undefined: use the scenario's system. @throws UsageError */

@@ -10,20 +10,17 @@ const DEFAULT_SAMPLE = 0.01;
 
 export const TRACE_OPTIONS = grouped('Observation', {
   traces: {
-    type: 'string',
     placeholder: 'WHERE',
     description:
       "where to send sampled traces and those of the slowest requests: 'otlp=URL', 'jaeger=URL', 'jaeger=udp://HOST:PORT', 'file=PATH'; 'off' traces nothing",
     defaultText: 'OTEL_TRACES_EXPORTER; those of the slowest requests are kept in the result anyway',
   },
   sample: {
-    type: 'string',
     placeholder: 'SHARE',
     description: 'share of the requests to sample for --traces, above 0 and at most 1',
     defaultText: `OTEL_TRACES_SAMPLER, or ${DEFAULT_SAMPLE}`,
   },
   'trace-page': {
-    type: 'string',
     placeholder: 'URL',
     description: "URL of a trace, for the links in the report: 'https://jaeger.example.com/trace/{traceId}'",
     defaultText: "Jaeger's own page, if it answers on port 16686 of the machine to which --traces go",

@@ -31,8 +31,8 @@ export function compareWithList(file: string, names: readonly Name[]): { removed
 
 /** A flag that takes a value ends in '='. */
 export function flagsOf({ name, options }: Command): Name[] {
-  const flags = Object.entries(options).flatMap(([long, { short, type }]) => {
-    const value = type === 'string' ? '=' : '';
+  const flags = Object.entries(options).flatMap(([long, { short, placeholder }]) => {
+    const value = placeholder === undefined ? '' : '=';
     return [`--${long}${value}`, ...(short === undefined ? [] : [`-${short}${value}`])];
   });
   return [`windtunnel: ${name}`, ...flags.map((flag): Name => `windtunnel ${name}: ${flag}`)];

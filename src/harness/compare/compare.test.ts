@@ -6,7 +6,7 @@ import { withoutSecrets } from '../result/secrets.ts';
 import { compareRuns } from './compare.ts';
 import { emptyRun, normal, recorded, responseTimes, sample } from './testing/recordings.ts';
 
-const compare = (base: Run, head: Run) => compareRuns(base, head, { regressionCode: 94, violatedCode: 95 });
+const compare = (base: Run, head: Run) => compareRuns(base, head);
 const words = ({ measurements }: Comparison) =>
   Object.fromEntries(measurements.map(({ name, metric, verdict }) => [`${name} ${metric}`, verdict]));
 

@@ -13,18 +13,13 @@ import { CLEARLY_WITHOUT_YARDSTICK, driftOf, judge, type MachineSpeed, withoutCh
 import { machineRatio, speedRatio } from './machine-speed.ts';
 import { compareAllocations, compareCounts, compareMicrobenchmark, countsMissing, mayBeNeighbours } from './microbenchmarks.ts';
 import { compareScenario } from './scenarios.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 
 const ON_TIMES =
   'Times are reported, never gated: the same code, recorded minutes apart, differs. Slower and faster is only what lies beyond a factor of 2.5, or of 3 without a yardstick.';
 
-export interface CompareOptions {
-  /** Exit codes for a deterministic count that rose, and for answers that became wrong. */
-  readonly regressionCode: number;
-  readonly violatedCode: number;
-}
-
 /** Both runs must come from `readRun`, which refuses other schemas. */
-export function compareRuns(base: Run, head: Run, { regressionCode, violatedCode }: CompareOptions): Comparison {
+export function compareRuns(base: Run, head: Run): Comparison {
   const differences = environmentDifferences(base.environment, head.environment);
   const micro = pair(base.microbenchmarks, head.microbenchmarks, ({ id }) => id);
   const scenarios = pair(base.scenarios, head.scenarios, ({ name }) => name);
@@ -75,7 +70,7 @@ export function compareRuns(base: Run, head: Run, { regressionCode, violatedCode
       ...scenarios.onlyInHead,
       ...compared.flatMap((each) => each.onlyInHead),
     ],
-    exit: { code: lost.length > 0 ? violatedCode : reasons.length > 0 ? regressionCode : 0, reasons },
+    exit: { code: lost.length > 0 ? EXIT.violated : reasons.length > 0 ? EXIT.regression : EXIT.passed, reasons },
   };
 }
 

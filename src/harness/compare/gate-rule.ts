@@ -108,12 +108,13 @@ export function judgeRounds(
   leaps: readonly Leap[] = [HUGE],
 ): Map<string, Judgement> {
   const states = new Map([...benchmarks].map(([id, rounds]) => [id, judgeLeap(rounds, benchmarks.size, leastChange(id), leaps)]));
+  const roundsOf = (id: string) => known(benchmarks.get(id), 'every state is of a benchmark');
   for (const look of LOOKS) {
     const due = [...states].filter(
-      ([id, { judgement }]) => judgement.verdict === 'undecided' && roundsOf(benchmarks, id).length >= look.rounds,
+      ([id, { judgement }]) => judgement.verdict === 'undecided' && roundsOf(id).length >= look.rounds,
     );
     for (const [id, state] of due) {
-      const { above, below } = signedRankTest(roundsOf(benchmarks, id).slice(0, look.rounds));
+      const { above, below } = signedRankTest(roundsOf(id).slice(0, look.rounds));
       state.pSlower = Math.min(state.pSlower, above / look.share);
       state.pFaster = Math.min(state.pFaster, below / look.share);
     }
@@ -121,7 +122,7 @@ export function judgeRounds(
     const faster = adjusted(states, 'pFaster');
     for (const [id, state] of due) {
       const [pSlower, pFaster] = [known(slower.get(id), 'each has one'), known(faster.get(id), 'each has one')];
-      state.judgement = judgeAt(look, roundsOf(benchmarks, id), pSlower, pFaster, leastChange(id));
+      state.judgement = judgeAt(look, roundsOf(id), pSlower, pFaster, leastChange(id));
     }
   }
   return new Map([...states].map(([id, { judgement }]) => [id, judgement]));
@@ -183,10 +184,6 @@ function percent(logarithm: number): string {
 /** Confidence of the interval at a look, for both directions of a change together. */
 function confidenceAt({ share }: Look): number {
   return 1 - 2 * CHANGE_LEVEL * share;
-}
-
-function roundsOf(benchmarks: ReadonlyMap<string, readonly number[]>, id: string): readonly number[] {
-  return known(benchmarks.get(id), 'every state is of a benchmark');
 }
 
 /** The state before the first look, when only a leap can decide. */

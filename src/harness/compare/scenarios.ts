@@ -83,22 +83,23 @@ function quantile(histogram: LatencyHistogram | undefined, percentile: number): 
 
 /** Figures that a run has only once. They have no interval, and so no verdict. */
 function singles(base: ScenarioResult, head: ScenarioResult): Compared[] {
-  const rate = { unit: 'per second', better: 'higher' } as const;
-  const time = { unit: 'ms', better: 'lower' } as const;
-  const all: readonly (Pick<Compared, 'metric' | 'unit' | 'better'> & {
-    of: (scenario: ScenarioResult) => number | undefined;
-  })[] = [
-    { metric: 'successes', ...rate, of: ({ totals }) => totals.okPerSecond },
-    { metric: 'knee', ...rate, of: ({ saturation }) => saturation?.knee },
-    ...base.faults.flatMap(({ kind }, at) => [
-      { metric: `${kind} ${at + 1}: election`, ...time, of: ({ faults }: ScenarioResult) => faults[at]?.electionMs },
-      { metric: `${kind} ${at + 1}: first write`, ...time, of: ({ faults }: ScenarioResult) => faults[at]?.firstWriteMs },
-      { metric: `${kind} ${at + 1}: recovered`, ...time, of: ({ faults }: ScenarioResult) => faults[at]?.recoveredMs },
-    ]),
-  ];
-  return all.flatMap(({ of, ...what }) => {
-    const [before, after] = [of(base), of(head)];
+  const both = (metric: string, unit: 'ms' | 'per second', before?: number, after?: number): Compared[] => {
     if (before === undefined || after === undefined) return [];
-    return [{ kind: 'scenario', name: base.name, ...what, base: { value: before }, head: { value: after } } as const];
-  });
+    const better = unit === 'ms' ? 'lower' : 'higher';
+    return [{ kind: 'scenario', name: base.name, metric, unit, better, base: { value: before }, head: { value: after } }];
+  };
+  const ofHead = faultTimes(head.faults);
+  return [
+    ...both('successes', 'per second', base.totals.okPerSecond, head.totals.okPerSecond),
+    ...both('knee', 'per second', base.saturation?.knee, head.saturation?.knee),
+    ...faultTimes(base.faults).flatMap(([metric, ms], at) => both(metric, 'ms', ms, ofHead[at]?.[1])),
+  ];
+}
+
+export function faultTimes(faults: ScenarioResult['faults']): (readonly [metric: string, ms: number | undefined])[] {
+  return faults.flatMap(({ kind, electionMs, firstWriteMs, recoveredMs }, at) => [
+    [`${kind} ${at + 1}: election`, electionMs],
+    [`${kind} ${at + 1}: first write`, firstWriteMs],
+    [`${kind} ${at + 1}: recovered`, recoveredMs],
+  ]);
 }

@@ -10,6 +10,7 @@ import { changePoints, FALSE_RATE, LEAST_POINTS } from './change-points.ts';
 import { loadOf } from './configurations.ts';
 import { fingerprintOf } from './environments.ts';
 import { speedRatio } from './machine-speed.ts';
+import { faultTimes } from './scenarios.ts';
 
 /** Fewer points give no useful deviation. */
 const LEAST_FOR_BAND = 5;
@@ -60,7 +61,8 @@ export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: Tr
     const { machine } = results[at] as { machine: number };
     const yardstick = 'yardstick' in run ? run.yardstick : undefined;
     if (yardstick !== undefined && !speeds.has(machine)) speeds.set(machine, yardstick);
-    for (const { value, condition = '', ...what } of readingsOf(run, speeds.get(machine))) {
+    const readings = run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, speeds.get(machine));
+    for (const { value, condition = '', ...what } of readings) {
       if (!what.metric.toLowerCase().includes(metric.toLowerCase())) continue;
       const name = JSON.stringify([machine, what.metric]);
       const key = JSON.stringify([name, condition]);
@@ -93,11 +95,6 @@ function nameOf({ id, startedAt, environment: { git } }: Recorded): Omit<TrendPo
   return { id, startedAt, ...(git !== undefined && { commit: git.commit }) };
 }
 
-/** @param usual usual speed of the machine, to which medians are converted */
-function readingsOf(recorded: Recorded, usual: Speed | undefined): Reading[] {
-  return recorded.schema === 'windtunnel-gate' ? ofGate(recorded) : ofRun(recorded, usual);
-}
-
 /** Times of HEAD. They are series of their own, because a gate measures in many fresh processes. */
 function ofGate({ subjects, injected }: Gate): Reading[] {
   if (injected !== undefined) return [];
@@ -106,6 +103,7 @@ function ofGate({ subjects, injected }: Gate): Reading[] {
   );
 }
 
+/** @param usual usual speed of the machine, to which medians are converted */
 function ofRun(run: Run, usual: Speed | undefined): Reading[] {
   const lower = { better: 'lower' } as const;
   const ofBenchmarks = run.microbenchmarks.flatMap(({ id, nanoseconds, speed, heapBytesPerOperation, counts }): Reading[] => [
@@ -131,15 +129,7 @@ function ofScenario(scenario: ScenarioResult): Reading[] {
     .flatMap(({ load, operation, phase, responseTime }) =>
       (['p50', 'p99'] as const).map((word) => [`${load} ${operation} ${phase} ${word}`, responseTime[word]] as const),
     );
-  const ofFaults = scenario.faults.flatMap(
-    ({ kind, electionMs, firstWriteMs, recoveredMs }, at) =>
-      [
-        [`${kind} ${at + 1}: election`, electionMs],
-        [`${kind} ${at + 1}: first write`, firstWriteMs],
-        [`${kind} ${at + 1}: recovered`, recoveredMs],
-      ] as const,
-  );
-  const inMs = [...times, ...ofFaults].flatMap(([name, value]) =>
+  const inMs = [...times, ...faultTimes(scenario.faults)].flatMap(([name, value]) =>
     value === undefined ? [] : [{ metric: `${scenario.name} ${name}`, unit: 'ms', better: 'lower', value, condition } as const],
   );
   const rate = { unit: 'per second', better: 'higher', condition } as const;

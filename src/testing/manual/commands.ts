@@ -29,10 +29,10 @@ function sectionOf({ name, summary, arguments: words, options, notes = '' }: Com
 }
 
 function rowOf([name, spec]: [string, OptionSpec]): string[] {
-  const { type, short, placeholder = 'VALUE', valueIfMatches, multiple, description, defaultText = '' } = spec;
+  const { short, placeholder, valueIfMatches, multiple, description, defaultText = '' } = spec;
   const value = valueIfMatches === undefined ? ` ${placeholder}` : ` [${placeholder}]`;
   return [
-    `${short === undefined ? '' : `${code(`-${short}`)}, `}${code(`--${name}${type === 'string' ? value : ''}`)}`,
+    `${short === undefined ? '' : `${code(`-${short}`)}, `}${code(`--${name}${placeholder === undefined ? '' : value}`)}`,
     prose(defaultText),
     prose(description) + (multiple === true && !/repeat|again|once/.test(description) ? '; may be repeated' : ''),
   ];
