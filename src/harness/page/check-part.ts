@@ -7,29 +7,14 @@ import { nameOfCheck } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
 import type { FileLink } from './file-link.ts';
 import { markup, type Part } from './markup.ts';
-import { dataTable, type Row } from './tables.ts';
-
-const LOOKS: Record<CheckResult['verdict'], { readonly symbol: string; readonly mood: string }> = {
-  valid: { symbol: '✓', mood: 'good' },
-  violated: { symbol: '✗', mood: 'bad' },
-  unknown: { symbol: '?', mood: 'doubtful' },
-};
+import { dataTable, numberColumns, type Row } from './tables.ts';
+import { LOOKS } from '../report/verdict-lines.ts';
 
 export function checkPart({ checks, historyFiles }: ScenarioResult, link: FileLink, id: string): Part {
   if (checks.length === 0) return undefined;
-  const columns = [
-    { head: 'checker' },
-    { head: 'verdict' },
-    { head: 'operations', isNumber: true },
-    { head: 'took', isNumber: true },
-    { head: 'counted' },
-  ];
+  const columns = [{ head: 'checker' }, { head: 'verdict' }, ...numberColumns(['operations', 'took']), { head: 'counted' }];
   return markup`<section class="part" id="${id}"><h3>Checks</h3>
-${dataTable(
-  'Checks',
-  columns,
-  checks.map((check) => checkRow(check)),
-)}
+${dataTable('Checks', columns, checks.map(checkRow))}
 ${historyFiles.length > 0 && markup`<p class="note">Histories: ${historyFiles.map((path, at) => [at > 0 && ', ', link(path)])}; <code>npx --no-install windtunnel check FILE</code> checks one again.</p>`}
 </section>`;
 }

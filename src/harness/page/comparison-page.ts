@@ -6,7 +6,7 @@ import { plainDeep } from '../report/text.ts';
 import type { Comparison, Measurement } from '../result/comparison.ts';
 import { renderDocument } from './document.ts';
 import { type Markup, markup } from './markup.ts';
-import { dataTable, figures } from './tables.ts';
+import { dataTable, figures, numberColumns } from './tables.ts';
 
 const WIDTH = 240;
 const HEIGHT = 14;
@@ -26,15 +26,7 @@ export function renderComparisonPage(originals: readonly Comparison[]): string {
 
 function section(comparison: Comparison): Markup {
   const { base, head, measurements, differences, exit } = comparison;
-  const columns = [
-    { head: '' },
-    { head: 'base', isNumber: true },
-    { head: 'head', isNumber: true },
-    { head: 'ratio', isNumber: true },
-    { head: 'corrected', isNumber: true },
-    { head: 'less · more' },
-    { head: '' },
-  ];
+  const columns = [{ head: '' }, ...numberColumns(['base', 'head', 'ratio', 'corrected']), { head: 'less · more' }, { head: '' }];
   const rows = byEffect(measurements).map((each) => ({
     cells: [
       `${each.name} ${each.metric}`,

@@ -9,7 +9,7 @@ import { CERTAINTY } from '../report/scenario-sections.ts';
 import { observedText, thresholdNote } from '../report/threshold-table.ts';
 import type { Instrument, Saturation, ScenarioResult } from '../result/schema.ts';
 import { markup, type Part } from './markup.ts';
-import { dataTable } from './tables.ts';
+import { dataTable, numberColumns } from './tables.ts';
 
 export function latencyPart(scenario: ScenarioResult): Part {
   const groups = groupsOf(scenario);
@@ -18,8 +18,8 @@ export function latencyPart(scenario: ScenarioResult): Part {
   const columns = [
     { head: '' },
     { head: 'count', isNumber: true },
-    ...heads.map((head) => ({ head, isNumber: true, above: 'response time' })),
-    ...heads.map((head) => ({ head, isNumber: true, above: 'service time' })),
+    ...numberColumns(heads, 'response time'),
+    ...numberColumns(heads, 'service time'),
   ];
   const rows = groups.map((each, at) => ({
     ...(each.group !== groups[at - 1]?.group && at > 0 && { mood: 'first' }),
@@ -115,7 +115,7 @@ export function errorPart(scenario: ScenarioResult): Part {
     { head: 'code' },
     { head: 'outcome' },
     { head: 'count', isNumber: true },
-    ...phases.map((head) => ({ head, isNumber: true, above: 'by phase' })),
+    ...numberColumns(phases, 'by phase'),
   ];
   return markup`<section class="part"><h3>Errors</h3>${dataTable('Errors', columns, rows)}</section>`;
 }
@@ -124,10 +124,7 @@ export function errorPart(scenario: ScenarioResult): Part {
 export function saturationPart(saturation: Saturation, chart: Part): Part {
   const { load, operation, limitMs, steps, outcome } = saturation;
   const of = operation === undefined ? load : `${operation} of ${load}`;
-  const columns = ['step', 'offered', 'achieved', 'p50', 'p99', 'max', 'errors', 'dropped'].map((head) => ({
-    head,
-    isNumber: head !== 'step',
-  }));
+  const columns = [{ head: 'step' }, ...numberColumns(['offered', 'achieved', 'p50', 'p99', 'max', 'errors', 'dropped'])];
   const rows = steps.map((step) => {
     const mood = step.held ? 'good' : 'bad';
     const why = [...step.reasons, ...(step.generator === undefined ? [] : [`generator: ${step.generator}`])].join(', ');
@@ -155,13 +152,9 @@ export function instrumentTable(instrument: Instrument): Part {
   const { generators = [] } = instrument;
   const columns = [
     { head: '' },
-    { head: 'p50', isNumber: true, above: 'started late' },
-    { head: 'p99', isNumber: true, above: 'started late' },
-    { head: 'max', isNumber: true, above: 'started late' },
-    { head: 'p99', isNumber: true, above: 'event loop late' },
-    { head: 'max', isNumber: true, above: 'event loop late' },
-    { head: 'cores', isNumber: true },
-    { head: 'dropped', isNumber: true },
+    ...numberColumns(['p50', 'p99', 'max'], 'started late'),
+    ...numberColumns(['p99', 'max'], 'event loop late'),
+    ...numberColumns(['cores', 'dropped']),
   ];
   const cells = (name: string, { lag, eventLoopDelay, cpu, dropped }: Omit<Instrument, 'generators'>) => [
     name,

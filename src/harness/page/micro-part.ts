@@ -4,7 +4,7 @@ import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } 
 import { spreadOf } from '../report/summary.ts';
 import type { Microbenchmark, Run } from '../result/schema.ts';
 import { type Markup, markup, type Part } from './markup.ts';
-import { dataTable, type Row } from './tables.ts';
+import { dataTable, numberColumns, type Row } from './tables.ts';
 
 type Nanoseconds = NonNullable<Microbenchmark['nanoseconds']>;
 
@@ -18,16 +18,9 @@ export function microPart({ microbenchmarks: all }: Run): Part {
   if (all.length === 0) return undefined;
   const columns = [
     { head: 'benchmark' },
-    { head: 'median', isNumber: true },
-    { head: '±', isNumber: true },
+    ...numberColumns(['median', '±']),
     { head: `spread, ${LEAST} to ${MOST} times the median` },
-    { head: 'min', isNumber: true },
-    { head: 'p75', isNumber: true },
-    { head: 'p99', isNumber: true },
-    { head: 'max', isNumber: true },
-    { head: 'ops/s', isNumber: true },
-    { head: 'heap/op', isNumber: true },
-    { head: 'samples', isNumber: true },
+    ...numberColumns(['min', 'p75', 'p99', 'max', 'ops/s', 'heap/op', 'samples']),
   ];
   return markup`<section id="microbenchmarks" aria-labelledby="micro-title"><h2 id="micro-title">Microbenchmarks</h2>
 ${dataTable('Microbenchmarks', columns, all.map(row))}

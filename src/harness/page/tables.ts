@@ -10,6 +10,10 @@ export interface Column {
   readonly isNumber?: boolean;
 }
 
+export function numberColumns(heads: readonly string[], above?: string): Column[] {
+  return heads.map((head) => ({ head, isNumber: true, ...(above !== undefined && { above }) }));
+}
+
 export interface Row {
   readonly cells: readonly Part[];
   /** Shown below the cells, across the whole table. */

@@ -9,7 +9,7 @@ import { ChartPlaces } from './chart-places.ts';
 import type { ChartData } from './client/chart-data.ts';
 import { renderDocument } from './document.ts';
 import { type Markup, markup, type Part } from './markup.ts';
-import { dataTable, figures } from './tables.ts';
+import { dataTable, figures, numberColumns } from './tables.ts';
 
 /** Maximum number of plots, because each takes milliseconds to draw. The table has all series. */
 const MOST_CHARTS = 60;
@@ -92,14 +92,7 @@ function chartOf(trend: Trend): ChartData {
 }
 
 function tableOf(series: readonly Trend[]): Markup {
-  const columns = [
-    { head: 'series' },
-    { head: 'points', isNumber: true },
-    { head: 'latest', isNumber: true },
-    { head: 'band from', isNumber: true },
-    { head: 'to', isNumber: true },
-    { head: 'suspected changes' },
-  ];
+  const columns = [{ head: 'series' }, ...numberColumns(['points', 'latest', 'band from', 'to']), { head: 'suspected changes' }];
   const rows = series.map((each) => {
     const { points, unit, band } = each;
     const shown = (value: number | undefined) => (value === undefined ? '–' : trendValueText(unit, value));

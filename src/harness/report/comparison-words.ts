@@ -1,14 +1,10 @@
 // Words that the text and markdown of a comparison share.
 
-import { formatDuration } from '../../runtime/duration.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../result/comparison.ts';
-import { formatBytes, formatNanoseconds, formatRate } from './numbers.ts';
+import { trendValueText } from './trend-words.ts';
 
 export function quantityText({ unit }: { readonly unit: Measurement['unit'] | 'bytes' }, value: number | undefined): string {
-  if (value === undefined) return '–';
-  if (unit === 'bytes') return formatBytes(value);
-  if (unit === 'ns') return formatNanoseconds(value);
-  return unit === 'ms' ? formatDuration(value) : `${formatRate(value)}/s`;
+  return value === undefined ? '–' : trendValueText(unit, value);
 }
 
 /** Formats a ratio, such as 'x1.42'. */

@@ -1,10 +1,22 @@
 // Formats names and values of trends.
 
+import { formatDuration } from '../../runtime/duration.ts';
 import type { Trend, TrendUnit } from '../result/trends.ts';
-import { quantityText } from './comparison-words.ts';
+import { formatBytes, formatNanoseconds, formatRate } from './numbers.ts';
 
 export function trendValueText(unit: TrendUnit, value: number): string {
-  return unit === 'per operation' ? String(Number(value.toPrecision(6))) : quantityText({ unit }, value);
+  switch (unit) {
+    case 'ns':
+      return formatNanoseconds(value);
+    case 'ms':
+      return formatDuration(value);
+    case 'bytes':
+      return formatBytes(value);
+    case 'per second':
+      return `${formatRate(value)}/s`;
+    case 'per operation':
+      return String(Number(value.toPrecision(6)));
+  }
 }
 
 export function trendName({ metric, variant }: Trend): string {

@@ -19,7 +19,7 @@ export interface ShownVerdict {
   readonly words: string;
 }
 
-const LOOKS: Record<Verdict, { readonly symbol: string; readonly mood: Mood }> = {
+export const LOOKS: Record<Verdict, { readonly symbol: string; readonly mood: Mood }> = {
   passed: { symbol: '✓', mood: 'good' },
   failed: { symbol: '✗', mood: 'bad' },
   invalid: { symbol: '!', mood: 'bad' },

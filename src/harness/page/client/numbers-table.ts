@@ -45,23 +45,14 @@ export function spreadOf(map: HeatMap, at: number) {
 
 function tableOf(title: string, heads: readonly string[], rows: readonly (readonly string[])[]): HTMLElement {
   const table = document.createElement('table');
-  const caption = document.createElement('caption');
-  caption.textContent = title;
-  table.append(caption);
+  table.createCaption().textContent = title;
+  const heading = (scope: string, textContent: string) => Object.assign(document.createElement('th'), { scope, textContent });
   const head = table.createTHead().insertRow();
-  for (const label of heads) {
-    const cell = document.createElement('th');
-    cell.scope = 'col';
-    cell.textContent = label;
-    head.append(cell);
-  }
+  for (const label of heads) head.append(heading('col', label));
   const body = table.createTBody();
   for (const [first = '', ...values] of rows) {
     const row = body.insertRow();
-    const cell = document.createElement('th');
-    cell.scope = 'row';
-    cell.textContent = first;
-    row.append(cell);
+    row.append(heading('row', first));
     for (const value of values) row.insertCell().textContent = value;
   }
   return table;
