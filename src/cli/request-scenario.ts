@@ -9,18 +9,9 @@ import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
 import { flag, grouped, type Invocation, type OptionSpec, text, UsageError, wholeNumber } from './command.ts';
 import { manifestsOf } from './options/kubernetes-options.ts';
-import {
-  GENERATORS_OPTION,
-  generatorsOf,
-  REQUESTS_OPTION,
-  OUTPUT_OPTIONS,
-  outputsOf,
-  SEED_OPTION,
-} from './options/measure-options.ts';
-import { METRICS_OPTION, metricsAddressOf } from './options/metrics-option.ts';
+import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from './scenario-file.ts';
 import { type PlainScenario, scenarioSource } from './scenario-source.ts';
-import { TRACE_OPTIONS, tracesOf } from './options/trace-options.ts';
 
 const DEFAULT_RATE = 100;
 const DEFAULT_DURATION = '20s';
@@ -71,10 +62,7 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   generators: { ...GENERATORS_OPTION, defaultText: 'as many as the load can use, on fewer than half of the cores' },
   seed: SEED_OPTION,
   ...AGENT_OPTIONS,
-  ...TRACE_OPTIONS,
-  'metrics-port': METRICS_OPTION,
-  ...OUTPUT_OPTIONS,
-  requests: REQUESTS_OPTION,
+  ...RECORDING_OPTIONS,
   ...grouped('Result', {
     write: { placeholder: 'FILE.ts', description: 'also save this load as a scenario, for windtunnel run' },
   }),
@@ -116,10 +104,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
   }
   const options = {
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
-    traces: tracesOf(invocation, process.env),
-    metricsAddress: metricsAddressOf(invocation),
-    ...outputsOf(invocation),
-    requests: text(invocation, 'requests'),
+    ...recordingOf(invocation),
     agents: await agentsOf(invocation, valid.totalDurationMs),
   };
   if (file !== undefined) {

@@ -3,22 +3,20 @@
 import { freshSeed } from '../../runtime/random.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
-import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, type Invocation, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder } from '../folders.ts';
 import type { Plan } from '../measure.ts';
 import {
   BENCHMARKS_OPTION,
   GENERATORS_OPTION,
   generatorsOf,
-  patternsOf,
-  REQUESTS_OPTION,
-  OUTPUT_OPTIONS,
   outputsOf,
+  patternsOf,
+  RECORDING_OPTIONS,
+  recordingOf,
   SEED_OPTION,
 } from '../options/measure-options.ts';
-import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
-import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 
 /** quick takes under two minutes on two cores. full is long enough for a stable p99.9. */
 const PROFILES = {
@@ -50,11 +48,8 @@ export const bench: CommandDefinition = {
       description: 'with --observer-cost: number of rounds, 3 to 50',
       defaultText: String(OBSERVER_ROUNDS),
     },
-    ...TRACE_OPTIONS,
-    'metrics-port': METRICS_OPTION,
     seed: SEED_OPTION,
-    ...OUTPUT_OPTIONS,
-    requests: REQUESTS_OPTION,
+    ...RECORDING_OPTIONS,
   },
   notes: `The standard scenarios: ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names; the microbenchmarks in this process. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
@@ -75,10 +70,7 @@ export const bench: CommandDefinition = {
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       scenarios: scenarios.map((scenario) => withOverrides(scenario, overrides)),
       micro: { timeBudgetMs, patterns: patternsOf(invocation) },
-      traces: tracesOf(invocation, process.env),
-      requests: text(invocation, 'requests'),
-      metricsAddress: metricsAddressOf(invocation),
-      ...outputsOf(invocation),
+      ...recordingOf(invocation),
     });
   },
 };

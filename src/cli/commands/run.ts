@@ -10,19 +10,10 @@ import { choice, type CommandDefinition, flag, grouped, text, UsageError, wholeN
 import { packageFolder } from '../folders.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
-import {
-  GENERATORS_OPTION,
-  generatorsOf,
-  REQUESTS_OPTION,
-  OUTPUT_OPTIONS,
-  outputsOf,
-  SEED_OPTION,
-} from '../options/measure-options.ts';
-import { METRICS_OPTION, metricsAddressOf } from '../options/metrics-option.ts';
+import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from '../options/measure-options.ts';
 import { scenarioList } from '../scenario-list.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
-import { TRACE_OPTIONS, tracesOf } from '../options/trace-options.ts';
 
 export const run: CommandDefinition = {
   options: {
@@ -60,10 +51,7 @@ export const run: CommandDefinition = {
     generators: GENERATORS_OPTION,
     seed: SEED_OPTION,
     ...AGENT_OPTIONS,
-    ...TRACE_OPTIONS,
-    'metrics-port': METRICS_OPTION,
-    ...OUTPUT_OPTIONS,
-    requests: REQUESTS_OPTION,
+    ...RECORDING_OPTIONS,
   },
   notes: `A scenario is a name from --list, or the path of a module; windtunnel init writes one to begin with.
 
@@ -95,7 +83,7 @@ Examples:
       generators: generatorsOf(invocation),
       system: systemOf(invocation),
     };
-    const metricsAddress = metricsAddressOf(invocation);
+    const recording = recordingOf(invocation);
     const loaded = await loadScenarios(invocation.positionals, folder);
     const scenarios = loaded.map((scenario) => withOverrides(scenario, overrides));
     const loadMs = scenarios.reduce((sum, { totalDurationMs }) => sum + totalDurationMs, 0);
@@ -109,10 +97,7 @@ Examples:
       agents,
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       scenarios,
-      traces: tracesOf(invocation, process.env),
-      requests: text(invocation, 'requests'),
-      metricsAddress,
-      ...outputsOf(invocation),
+      ...recording,
     });
   },
 };

@@ -4,7 +4,10 @@
 import { MAX_GENERATORS } from '../../harness/scenario/validate.ts';
 import { type Invocation, type OptionSpec, text, wholeNumber } from '../command.ts';
 import { resultsFolder } from '../folders.ts';
+import type { Plan } from '../measure.ts';
 import { type Report, REPORTER_OPTION, reportsOf } from '../reports.ts';
+import { METRICS_OPTION, metricsAddressOf } from './metrics-option.ts';
+import { TRACE_OPTIONS, tracesOf } from './trace-options.ts';
 
 export const SEED_OPTION: OptionSpec = {
   group: 'Load',
@@ -24,7 +27,7 @@ export const RESULTS_OPTION: OptionSpec = {
   description: 'where to create the result folder',
   defaultText: 'results',
 };
-export const REQUESTS_OPTION: OptionSpec = {
+const REQUESTS_OPTION: OptionSpec = {
   group: 'Result',
   placeholder: 'FILE',
   description: 'write every request, with its times and outcome, to a file that ends in .csv or .jsonl',
@@ -51,6 +54,24 @@ export function outputsOf(invocation: Invocation): { results: string; reports: R
     results: text(invocation, 'results') ?? resultsFolder(),
     reports: reportsOf(invocation),
     uiPort: text(invocation, 'ui') === '' ? 0 : wholeNumber(invocation, 'ui', 0, 65_535),
+  };
+}
+
+/** What a run of scenarios records, and where that goes. */
+export const RECORDING_OPTIONS = {
+  ...TRACE_OPTIONS,
+  'metrics-port': METRICS_OPTION,
+  ...OUTPUT_OPTIONS,
+  requests: REQUESTS_OPTION,
+};
+
+/** Reads RECORDING_OPTIONS. @throws UsageError, TraceDestinationError */
+export function recordingOf(invocation: Invocation): Omit<Plan, 'seed' | 'scenarios'> {
+  return {
+    traces: tracesOf(invocation, process.env),
+    metricsAddress: metricsAddressOf(invocation),
+    ...outputsOf(invocation),
+    requests: text(invocation, 'requests'),
   };
 }
 

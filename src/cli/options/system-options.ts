@@ -59,7 +59,7 @@ export const SYSTEM_OPTIONS = grouped('System', {
 /** Undefined: use the scenario's system. @throws UsageError */
 export function systemOf(invocation: Invocation): System | undefined {
   const word = text(invocation, 'target');
-  const [kind, detail] = word === undefined ? [] : splitOnce(word);
+  const [kind, detail] = word?.split(/=(.*)/s) ?? [];
   if (kind !== undefined && !KINDS.some((known) => known === kind))
     throw new UsageError(`--target takes one of ${KINDS.join(', ')}, not '${kind}'`);
   for (const [owner, names] of Object.entries(BELONGS)) {
@@ -105,9 +105,4 @@ export function systemOf(invocation: Invocation): System | undefined {
 
 function all(invocation: Invocation, name: string): readonly string[] {
   return (invocation.options[name] ?? []) as readonly string[];
-}
-
-function splitOnce(word: string): [string, string | undefined] {
-  const at = word.indexOf('=');
-  return at < 0 ? [word, undefined] : [word.slice(0, at), word.slice(at + 1)];
 }
