@@ -35,27 +35,10 @@ export interface HistoryEvent extends NewHistoryEvent {
 }
 
 /** The kind of object that operations worked on, which decides the checker. See MODELS. */
-export type HistoryModel =
-  | 'register'
-  | 'register-map'
-  | 'versioned-register'
-  | 'kv'
-  | 'counter'
-  | 'set'
-  | 'append'
-  | 'queue'
-  | 'fifo-queue'
-  | 'mutex'
-  | 'semaphore'
-  | 'unique-ids'
-  | 'timestamps'
-  | 'bank'
-  | 'list-append'
-  | 'rw-register'
-  | 'own';
+export type HistoryModel = keyof typeof MODELS;
 
 /** The functions of each model, with arguments and results. */
-export const MODELS: Readonly<Record<HistoryModel, string>> = {
+export const MODELS = {
   register: 'read, write, cas ([from, to]) of one value',
   'register-map': 'the same, by key',
   'versioned-register': 'the same, of [version, value]; every change adds 1 to the version',
@@ -73,7 +56,7 @@ export const MODELS: Readonly<Record<HistoryModel, string>> = {
   'list-append': 'txn of [append, key, element] and [r, key, list]',
   'rw-register': 'txn of [w, key, value] and [r, key, value]',
   own: 'any; only the scenario that recorded them has the checks',
-};
+} as const;
 
 export const HISTORY_MODELS = Object.keys(MODELS) as readonly HistoryModel[];
 

@@ -12,12 +12,7 @@ import type { HistorySource } from './source.ts';
 /** @throws HistoryFormatError with the line */
 export async function* readJsonLines(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
   for await (const batch of readLineBatches(source, last)) {
-    yield batch
-      .filter(({ text }) => text.trim() !== '')
-      .map((line) => {
-        const value = parse(source.name, line);
-        return eventAt(source.name, line, value);
-      });
+    yield batch.filter(({ text }) => text.trim() !== '').map((line) => eventAt(source.name, line));
   }
 }
 
@@ -53,7 +48,7 @@ export async function* readJsonObjects(source: HistorySource, last: boolean): As
     const line = { text: text.slice(begin, behind), number, terminated: text[behind - 1] === '}' };
     if (line.text.length > MAX_LINE_CHARACTERS)
       throw new HistoryFormatError(source.name, number, line.text, tooLong('an operation'));
-    events.push(eventAt(source.name, line, parse(source.name, line)));
+    events.push(eventAt(source.name, line));
     number += linesIn(line.text);
     end = behind;
     if (events.length < BATCH_EVENTS) continue;
@@ -92,9 +87,9 @@ function parse(name: string, line: Line): unknown {
   }
 }
 
-function eventAt(name: string, line: Line, value: unknown): HistoryEvent {
+function eventAt(name: string, line: Line): HistoryEvent {
   try {
-    return eventOf(value);
+    return eventOf(parse(name, line));
   } catch (error) {
     if (!(error instanceof NotAnEventError)) throw error;
     throw new HistoryFormatError(name, line.number, line.text, error.message);

@@ -4,6 +4,7 @@ import { LatencyHistogram } from '../result/histogram.ts';
 import type { NetworkResult, Phase } from '../result/schema.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
+import { percentilesMs } from '../result/latency.ts';
 
 const PARTS = ['wait', 'connect', 'tls', 'firstByte', 'body'] as const satisfies readonly (keyof NetworkResult)[];
 
@@ -58,12 +59,5 @@ export class NetworkRecorder implements Listener {
 }
 
 function timesOf(part: string, times: LatencyHistogram) {
-  if (times.count === 0) return [];
-  const [p50, p99] = [times.percentile(50), times.percentile(99)];
-  const summary = {
-    ...(p50 !== undefined && { p50: p50 / 1_000 }),
-    ...(p99 !== undefined && { p99: p99 / 1_000 }),
-    max: times.max / 1_000,
-  };
-  return [[part, summary] as const];
+  return times.count === 0 ? [] : [[part, { ...percentilesMs(times, 'p50', 'p99'), max: times.max / 1_000 }] as const];
 }

@@ -25,18 +25,13 @@ export async function writeTraces(path: string, traces: readonly AssembledTrace[
 
 /** The spans by trace. Rejects with OtlpError that names the line, or with a file error. */
 export async function readTraces(path: string): Promise<Map<string, ReceivedSpan[]>> {
-  const traces = new Map<string, ReceivedSpan[]>();
+  const lines: ReceivedSpan[][] = [];
   let number = 0;
   for await (const line of createInterface({ input: createReadStream(path, 'utf8'), crlfDelay: Infinity })) {
     number++;
-    if (line.trim() === '') continue;
-    for (const span of spansOfLine(line, `${path}:${number}`)) {
-      const own = traces.get(span.traceId);
-      if (own === undefined) traces.set(span.traceId, [span]);
-      else own.push(span);
-    }
+    if (line.trim() !== '') lines.push(spansOfLine(line, `${path}:${number}`));
   }
-  return traces;
+  return Map.groupBy(lines.flat(), ({ traceId }) => traceId);
 }
 
 function spansOfLine(line: string, place: string): ReceivedSpan[] {

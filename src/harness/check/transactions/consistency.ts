@@ -5,19 +5,7 @@
 import type { Gravity } from './data.ts';
 import { PROCESS, REAL_TIME, RW, WR, WW, type Walk } from './dependency-graph.ts';
 
-export type ConsistencyModel =
-  | 'strict-serializable'
-  | 'strong-session-serializable'
-  | 'serializable'
-  | 'repeatable-read'
-  | 'snapshot-isolation'
-  | 'read-committed'
-  | 'read-uncommitted'
-  | 'causal'
-  | 'read-your-writes'
-  | 'monotonic-reads'
-  | 'monotonic-writes'
-  | 'writes-follow-reads';
+export type ConsistencyModel = keyof typeof MODELS;
 
 /** The kinds of two transactions of one process whose order must be preserved. */
 export type SessionOrder = readonly [earlier: 'reads' | 'writes', later: 'reads' | 'writes'];
@@ -45,7 +33,7 @@ const session = (...sessions: readonly SessionOrder[]): Forbidden => ({
 });
 
 /** Strongest first. */
-export const FORBIDDEN: Readonly<Record<ConsistencyModel, Forbidden>> = {
+const MODELS = {
   'strict-serializable': { mask: DATA | RW | PROCESS | REAL_TIME, walk: 'free', gravity: ['all', 'committed', 'snapshot'] },
   'strong-session-serializable': { mask: DATA | RW | PROCESS, walk: 'free', gravity: ['all', 'committed', 'snapshot'] },
   serializable: { mask: DATA | RW, walk: 'free', gravity: ['all', 'committed', 'snapshot'] },
@@ -59,7 +47,9 @@ export const FORBIDDEN: Readonly<Record<ConsistencyModel, Forbidden>> = {
   'monotonic-reads': session(MR),
   'monotonic-writes': session(MW),
   'writes-follow-reads': session(WFR),
-};
+} satisfies Record<string, Forbidden>;
+
+export const FORBIDDEN: Readonly<Record<ConsistencyModel, Forbidden>> = MODELS;
 
 /** Other names. The first two are used for operations on single objects. */
 export const CONSISTENCY_ALIASES: Readonly<Record<string, ConsistencyModel>> = {
