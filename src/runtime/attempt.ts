@@ -1,4 +1,4 @@
-// For work whose failure needs no explanation, such as reading /proc, or text that may be JSON.
+// For work whose failure must not end the caller: reading /proc, text that may be JSON, observers.
 
 /** Returns the result of `work`, or undefined if it throws. */
 export function attempt<T>(work: () => T): T | undefined {
@@ -13,4 +13,15 @@ export function attempt<T>(work: () => T): T | undefined {
 export function jsonObjectIn(text: string): Record<string, unknown> | undefined {
   const value: unknown = attempt(() => JSON.parse(text));
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
+}
+
+/** Calls an observer. Its error becomes an uncaught exception and does not hide the outcome. */
+export function tell(notify: () => void): void {
+  try {
+    notify();
+  } catch (bug) {
+    queueMicrotask(() => {
+      throw bug;
+    });
+  }
 }

@@ -1,4 +1,5 @@
 import { unreachable } from '../../runtime/assert.ts';
+import { tell } from '../../runtime/attempt.ts';
 import type { CallTimeoutError } from './errors.ts';
 import { FailureWindow } from './failure-window.ts';
 import type { BreakerSettings } from './options.ts';
@@ -231,16 +232,5 @@ export class BreakerMachine {
       default:
         return unreachable(state);
     }
-  }
-}
-
-/** Calls a listener. Its error becomes an uncaught exception, not the result of a guarded call. */
-function tell(notify: () => void): void {
-  try {
-    notify();
-  } catch (bug) {
-    queueMicrotask(() => {
-      throw bug;
-    });
   }
 }

@@ -9,6 +9,7 @@ import { INTERRUPTED, Limit } from './limit.ts';
 import type { RetryBudget } from './retry-budget.ts';
 import { RetryError } from './retry-error.ts';
 import type { GiveUpReason } from './retry-error.ts';
+import { tell } from '../../runtime/attempt.ts';
 
 export type { BackoffOptions, Jitter } from './backoff.ts';
 export type { Classification } from './classify.ts';
@@ -133,7 +134,8 @@ export class RetryPolicy {
         const delayMs = hintMs ?? backoffMs;
         const cannotWait = this.#cannotWait(delayMs, limit);
         if (cannotWait !== undefined) throw new RetryError(cannotWait, number, maybeApplied, lastError);
-        if (this.#onRetry !== undefined) tell(this.#onRetry, { attempt: number, error: lastError, classification, delayMs });
+        const onRetry = this.#onRetry;
+        if (onRetry !== undefined) tell(() => onRetry({ attempt: number, error: lastError, classification, delayMs }));
         await limit.pause(delayMs);
         if (limit.check() !== undefined) throw endedBy(limit, number, maybeApplied, lastError, signal);
       }
@@ -213,15 +215,4 @@ function checkDeadline(deadlineMs: number): void {
 function endedBy(limit: Limit, attempts: number, maybeApplied: boolean, lastError: unknown, signal: AbortSignal | undefined) {
   const reason = known(limit.ended, 'the limit ended nothing');
   return new RetryError(reason, attempts, maybeApplied, lastError ?? signal?.reason);
-}
-
-/** Calls an observer. Its error becomes an uncaught exception and does not hide the outcome. */
-function tell(onRetry: (event: RetryEvent) => void, event: RetryEvent): void {
-  try {
-    onRetry(event);
-  } catch (bug) {
-    queueMicrotask(() => {
-      throw bug;
-    });
-  }
 }
