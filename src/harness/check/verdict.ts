@@ -1,5 +1,6 @@
 // Defines the result of a checker.
 
+import type { ViolationPicture } from '../result/checked-history.ts';
 import type { Operation } from './operation.ts';
 import { lineOf } from './operation-line.ts';
 
@@ -9,12 +10,7 @@ export interface Contradiction {
   readonly title: string;
   readonly operations: readonly { readonly name?: string; readonly operation: Operation; readonly text: string }[];
   /** Dependencies of a cycle, by the names of operations. Empty if there is no cycle. */
-  readonly dependencies: readonly {
-    readonly before: string;
-    readonly after: string;
-    readonly kind: 'ww' | 'wr' | 'rw' | 'process' | 'real time';
-    readonly text: string;
-  }[];
+  readonly dependencies: Readonly<ViolationPicture['dependencies']>;
 }
 
 interface Examined {

@@ -34,7 +34,7 @@ export async function createResultFolder(root: string, id: string): Promise<{ re
       await mkdir(folder);
       return { id: name, folder };
     } catch (error) {
-      if (codeOf(error) !== 'EEXIST') throw error;
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
   }
 }
@@ -94,8 +94,4 @@ async function runFile(path: string): Promise<string> {
   if (inside === undefined)
     throw new ResultError('missing', `no ${RUN_FILE} in the folder ${path}: the run may not have finished`);
   return file;
-}
-
-function codeOf(error: unknown): string | undefined {
-  return (error as NodeJS.ErrnoException).code;
 }

@@ -8,6 +8,7 @@ import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import type { Anomaly, Reason, TransactionData } from './data.ts';
 import { ONWARD, RW, WR, type DependencyGraph } from './dependency-graph.ts';
+import { describeList } from '../read-lists.ts';
 
 interface Element {
   readonly value: unknown;
@@ -211,9 +212,7 @@ export class SetTransactions implements TransactionData {
     if (element >= 0) return `add ${describeValue(set.elements[element]?.value)}${where}`;
     if (read === undefined) return `read-all${where} -> ?`;
     const values = [...read.elements].map((number) => set.elements[number]?.value);
-    return values.length <= 8
-      ? `read-all${where} -> ${describeValue(values)}`
-      : `read-all${where} -> ${describeValue(values.slice(-6)).replace('[', '[..., ')} (${values.length} elements)`;
+    return `read-all${where} -> ${describeList(values)}`;
   }
 
   #stepOf(transaction: number) {
