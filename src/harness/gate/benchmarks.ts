@@ -17,6 +17,8 @@ export interface CommonBenchmark {
   readonly id: string;
   /** File that defines the benchmark on each side, relative to the project. */
   readonly files: Readonly<Record<Side, string>>;
+  /** Name by which each side's file knows the benchmark. The id may be a short form of it. */
+  readonly names?: Readonly<Record<Side, string>>;
   /** Whether the two files differ, so that they may measure different operations. */
   readonly edited: boolean;
 }

@@ -12,11 +12,11 @@ import { assert, known, unreachable } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { batchOf, calibrate, emptySink, MOST_CALLS, primeLoops } from '../micro/batch.ts';
-import type { PreparedSuite } from '../micro/benchmark.ts';
 import { loadSuite } from '../micro/discover.ts';
+import { loadBenchmark, type LoadedBenchmark } from '../micro/load.ts';
 import { countTwice, doubtOf, failed } from '../micro/measure.ts';
 import { OwnTime } from '../micro/own-time.ts';
-import { getReady, type ReadyBenchmark } from '../micro/ready-benchmark.ts';
+import type { ReadyBenchmark } from '../micro/ready-benchmark.ts';
 import type { DuetAnswer, DuetCommand, Injected, ListedSuite, Memory, Sample } from './duet-protocol.ts';
 import { watchHelperThreads } from './helper-threads.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
@@ -43,8 +43,7 @@ const checkout = process.argv[3];
 const random = new Random(freshSeed());
 const never = new AbortController().signal;
 
-let prepared: PreparedSuite | undefined;
-let benchmark: ReadyBenchmark | undefined;
+let loaded: LoadedBenchmark | undefined;
 let operations = 0;
 let helperTimeMs = () => 0;
 
@@ -64,13 +63,9 @@ function canContain(suiteName: string, filter: string): boolean {
 }
 
 async function prepare(file: string, name: string): Promise<DuetAnswer> {
-  const suite = known(await loadSuite(folder, file, checkout), `${file} had a suite when it was listed`);
   primeLoops();
-  prepared = await suite.prepare();
-  const found = prepared.benchmarks.find((each) => each.name === name);
-  if (found === undefined) return { is: 'missing' };
-  benchmark = await getReady(found);
-  return { is: 'prepared' };
+  loaded = await loadBenchmark(folder, file, name, checkout);
+  return { is: loaded === undefined ? 'missing' : 'prepared' };
 }
 
 async function warm(calls: number, injected?: Injected): Promise<void> {
@@ -190,8 +185,8 @@ async function profile(calls: number): Promise<DuetAnswer> {
 }
 
 function theBenchmark(): ReadyBenchmark {
-  assert(benchmark !== undefined, 'it was prepared');
-  return benchmark;
+  assert(loaded !== undefined, 'it was prepared');
+  return loaded.benchmark;
 }
 
 async function carryOut(command: DuetCommand): Promise<DuetAnswer> {
@@ -234,7 +229,7 @@ async function carryOut(command: DuetCommand): Promise<DuetAnswer> {
       return profile(command.calls);
     case 'close':
       emptySink();
-      await prepared?.close?.();
+      await loaded?.close();
       return { is: 'closed' };
     default:
       return unreachable(command);
