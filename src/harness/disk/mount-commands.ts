@@ -1,0 +1,32 @@
+// Node cannot call mount(2), so the programs of util-linux do it.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+
+/** No helper program, no entry in the machine's table, and no look at a folder that nobody serves. */
+const PLAINLY = ['--internal-only', '--no-mtab', '--no-canonicalize'];
+
+/** With `default_permissions`, the kernel checks owners and modes as on any other disk. */
+export function mountDevice(device: number, folder: string): Promise<void> {
+  const options = `fd=3,rootmode=40000,user_id=${process.getuid?.()},group_id=${process.getgid?.()},allow_other,default_permissions`;
+  return run('mount', [...PLAINLY, '-t', 'fuse.windtunnel', '-o', options, 'windtunnel', folder], device);
+}
+
+export function detachMount(folder: string): Promise<void> {
+  return run('umount', [...PLAINLY, '--lazy', folder]);
+}
+
+/**
+ * Causes a request that no cache answers. Another process must do it: one that is killed while it
+ * waits for its own reply never ends.
+ */
+export function knockAt(folder: string): Promise<void> {
+  return run('stat', ['-f', folder]);
+}
+
+async function run(program: string, words: readonly string[], device?: number): Promise<void> {
+  const child = spawn(program, words, { cwd: '/', stdio: ['ignore', 'ignore', 'pipe', device ?? 'ignore'] });
+  const [[code], complaint] = await Promise.all([once(child, 'close'), child.stderr === null ? '' : text(child.stderr)]);
+  if (code !== 0) throw new Error(complaint.trim().split('\n')[0] || `${program} ended with ${code}`);
+}
