@@ -1,6 +1,7 @@
 // `--ui`: shows the run's page in the browser during the run.
 
 import { systemClock } from '../runtime/clock.ts';
+import type { Listen } from '../runtime/listen.ts';
 import type { RunningState } from '../harness/page/live-part.ts';
 import { LiveServer } from '../harness/page/live-server.ts';
 import type { Run, ScenarioResult } from '../harness/result/schema.ts';
@@ -20,8 +21,8 @@ export class LiveUi {
   }
 
   /** @throws LivePageError if the port is taken */
-  static async open(port: number): Promise<LiveUi> {
-    return new LiveUi(await LiveServer.open(port, systemClock));
+  static async open(port: number, listen?: Listen): Promise<LiveUi> {
+    return new LiveUi(await LiveServer.open(port, systemClock, listen));
   }
 
   get address(): string {

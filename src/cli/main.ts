@@ -7,6 +7,7 @@ import { beforeDashes, type Command, parseInvocation, UsageError } from './comma
 import { COMMANDS } from './commands/registry.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
+import { allowRestart } from './restart.ts';
 import { guardTerminal } from './terminal-guard.ts';
 import { widthOf } from './terminal.ts';
 import { version } from '../runtime/version.ts';
@@ -14,6 +15,7 @@ import { version } from '../runtime/version.ts';
 export async function main(argv: readonly string[]): Promise<void> {
   outliveReaders();
   guardTerminal();
+  allowRestart();
   process.exitCode = await execute(argv);
 }
 

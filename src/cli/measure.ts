@@ -26,6 +26,7 @@ import { checkDestination } from '../telemetry/destination-check.ts';
 import { findJaegerPage } from '../telemetry/jaeger-page.ts';
 import { canaryEnvironment } from './canaries.ts';
 import { UsageError } from './command.ts';
+import { enterNamespaces } from './enter-namespaces.ts';
 import { shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { LiveUi } from './live-ui.ts';
@@ -68,6 +69,7 @@ export interface Plan {
  * Carries out a plan and resolves with the exit code. Prints the summary, then writes
  * results/<UTC>-<commit>/run.json, its page and the reports.
  * @throws ScenarioError before anything runs, if a threshold could never fail;
+ *   ConfigurationError if a scenario cannot have the namespaces that it needs;
  *   UsageError if a report cannot be written;
  *   TraceDestinationError if nobody accepts the traces; LivePageError or MetricsServerError if the
  *   page or the metrics cannot be served; RequestLogError if requests cannot be written
@@ -75,11 +77,12 @@ export interface Plan {
 export async function measure(plan: Plan): Promise<number> {
   const problems = (await Promise.all(plan.scenarios.map(codeProblems))).flat();
   if (problems.length > 0) throw new ScenarioError(problems);
+  const relay = await enterNamespaces(plan);
   await prepareFiles(plan.reports);
   const traces = await readyForTraces(plan.traces);
-  const ui = plan.uiPort === undefined ? undefined : await LiveUi.open(plan.uiPort);
+  const ui = plan.uiPort === undefined ? undefined : await LiveUi.open(plan.uiPort, relay?.listen);
   await using cleanup = new AsyncDisposableStack();
-  const metrics = plan.metricsAddress && (await serveMetrics(plan.metricsAddress));
+  const metrics = plan.metricsAddress && (await serveMetrics(plan.metricsAddress, relay?.listen));
   if (metrics) cleanup.defer(() => metrics.close());
   const requests = plan.requests === undefined ? undefined : new RequestLog(plan.requests);
   const record = await RunRecord.create(plan.results, plan.profile, systemClock);

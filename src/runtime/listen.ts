@@ -11,6 +11,9 @@ export function listen(server: Server, port = 0, host = '127.0.0.1'): Promise<nu
   });
 }
 
+/** `listen`, or something that stands in for it. */
+export type Listen = typeof listen;
+
 /** Closes a server without waiting for its requests. */
 export function closeNow(server: Pick<HttpServer, 'close' | 'closeAllConnections'>): Promise<void> {
   return new Promise((resolve) => {

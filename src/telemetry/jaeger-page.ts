@@ -2,7 +2,7 @@
 
 import type { TraceDestination } from './trace-destination.ts';
 
-const PORT = 16_686;
+export const JAEGER_PAGE_PORT = 16_686;
 const TIMEOUT_MS = 1_000;
 
 /**
@@ -12,7 +12,7 @@ const TIMEOUT_MS = 1_000;
 export async function findJaegerPage(destination: TraceDestination): Promise<string | undefined> {
   if (destination.kind === 'file') return undefined;
   const host = destination.kind === 'jaeger-udp' ? destination.host : new URL(destination.url).hostname;
-  const origin = `http://${host}:${PORT}`;
+  const origin = `http://${host}:${JAEGER_PAGE_PORT}`;
   try {
     const response = await fetch(`${origin}/api/services`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     const answer = (await response.json()) as { readonly data?: unknown } | null;

@@ -11,7 +11,6 @@ import { isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../result/evi
 import type { ScenarioResult } from '../result/schema.ts';
 import { noSuccessWords } from '../report/loads-table.ts';
 import { observedText } from '../report/threshold-table.ts';
-import { runScenario } from '../run/run.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import {
   type Contest,
@@ -23,13 +22,14 @@ import {
   type Surroundings,
 } from './contest.ts';
 import { type Side, SIDES } from './duet.ts';
+import { runWhereNeeded } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
 
 export interface ScenarioContestOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
   readonly folder: string;
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
-  readonly run?: typeof runScenario;
+  readonly run?: typeof runWhereNeeded;
 }
 
 interface Figure extends Metric {
@@ -63,7 +63,7 @@ export class ScenarioContest implements Contest {
 
   /** Plays the scenario once. Resolves with a value for each metric. */
   async #window(side: Side, { clock, signal, random }: Surroundings): Promise<readonly number[]> {
-    const { sides, headEnvironment, run = runScenario } = this.#options;
+    const { sides, headEnvironment, run = runWhereNeeded } = this.#options;
     const { system, ...where } = sides[side];
     const folder = await mkdtemp(join(this.#options.folder, `${this.id}-${side}-`));
     try {

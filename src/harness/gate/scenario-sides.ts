@@ -12,6 +12,8 @@ import type { Tree, Trees } from './trees.ts';
 
 export interface ScenarioSide {
   readonly system: SystemData;
+  /** The module that has the system. Default: that of the scenario. */
+  readonly systemFile?: string | undefined;
   /** Folder against which the system's relative paths are resolved. */
   readonly systemFolder?: string | undefined;
   /** The bin/windtunnel.js that starts our own nodes. */
@@ -41,7 +43,8 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
     throw new DuetError(`the scenario ${scenario.name} cannot be gated: ${scenario.module} is outside the repository`);
   const side = async (tree: Tree): Promise<ScenarioSide> => {
     const file = join(tree.folder, path);
-    return { system: existsSync(file) ? await systemIn(file) : scenario.system, systemFolder: dirname(file) };
+    const own = existsSync(file) ? { system: await systemIn(file), systemFile: file } : { system: scenario.system };
+    return { ...own, systemFolder: dirname(file) };
   };
   return { base: await side(trees.base), head: await side(trees.head) };
 }

@@ -1,7 +1,7 @@
 // Serves the harness's own /metrics, for a Prometheus that watches a run.
 
 import { createServer } from 'node:http';
-import { closeNow, listen } from '../../runtime/listen.ts';
+import { closeNow, type Listen, listen as listenHere } from '../../runtime/listen.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
@@ -27,7 +27,7 @@ export class MetricsServerError extends ExpectedError {
 }
 
 /** @throws MetricsServerError */
-export async function serveMetrics({ host, port }: ListenAddress): Promise<MetricsServer> {
+export async function serveMetrics({ host, port }: ListenAddress, listen: Listen = listenHere): Promise<MetricsServer> {
   const state: { source: MetricsSource | undefined } = { source: undefined };
   const server = createServer((request, response) => {
     if (request.url?.split('?', 1)[0] !== '/metrics') {

@@ -1,8 +1,7 @@
 // Serves the live page of a run, on loopback only. Builds it only while there are viewers.
 
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type Listen, listen as listenHere } from '../../runtime/listen.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -46,6 +45,7 @@ export type Look = () => LiveView;
 
 export class LiveServer {
   readonly #server: Server;
+  readonly #port: number;
   readonly #clock: Clock;
   readonly #viewers = new Set<ServerResponse>();
   #look: Look | undefined;
@@ -53,7 +53,8 @@ export class LiveServer {
   #stop: Cancel = () => {};
   #isHeld = false;
 
-  private constructor(server: Server, clock: Clock) {
+  private constructor(server: Server, port: number, clock: Clock) {
+    this.#port = port;
     this.#server = server;
     this.#clock = clock;
     server.on('request', (request, response) => this.#answer(request, response));
@@ -63,11 +64,10 @@ export class LiveServer {
   }
 
   /** @param port 0 chooses a free one @throws LivePageError if the server cannot listen there */
-  static async open(port: number, clock: Clock): Promise<LiveServer> {
+  static async open(port: number, clock: Clock, listen: Listen = listenHere): Promise<LiveServer> {
     const server = createServer();
     try {
-      server.listen(port, HOST);
-      await once(server, 'listening');
+      return new LiveServer(server, await listen(server, port, HOST), clock);
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const why = code === 'EADDRINUSE' ? 'another program listens there' : message;
@@ -76,16 +76,11 @@ export class LiveServer {
         { cause: error },
       );
     }
-    return new LiveServer(server, clock);
   }
 
   /** Such as 'http://127.0.0.1:4173/'. */
   get address(): string {
     return `http://${HOST}:${this.#port}/`;
-  }
-
-  get #port(): number {
-    return (this.#server.address() as AddressInfo).port;
   }
 
   /** @param look called at most once per second, and only while a page is open */

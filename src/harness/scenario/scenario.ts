@@ -26,7 +26,13 @@ export type {
   SequentialModel,
 } from '../workloads/checks.ts';
 export * from './loads.ts';
-export { processes, type Processes, type ProcessMember, type Service } from '../systems/processes/options.ts';
+export {
+  processes,
+  type Processes,
+  type ProcessesSettings,
+  type ProcessMember,
+  type Service,
+} from '../systems/processes/options.ts';
 export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers/options.ts';
 export { compose, type ComposeFile } from '../systems/compose/options.ts';
 export type { ForMember, Member, Readiness } from '../systems/services/options.ts';

@@ -49,6 +49,8 @@ export interface SystemFacts {
   /** Services that requests can address. Empty if all members are alike. */
   readonly services: readonly string[];
   readonly offers: Offers;
+  /** What carries the members' traffic, for systems that have a choice. */
+  readonly network?: 'links' | 'private' | undefined;
   readonly store?: Store | undefined;
   /**
    * Source of the programs, if two commits can differ in it: the scenario's folder, or the checkout

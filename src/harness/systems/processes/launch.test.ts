@@ -67,7 +67,7 @@ describe('a system of programs', () => {
       logFolder: join(folder, 'logs'),
       clock: systemClock,
       random: new Random(freshSeed()),
-      traceReceiver: 'http://127.0.0.1:4318/v1/traces',
+      tracing: { receiver: 'http://127.0.0.1:4318/v1/traces', receiverAt: () => Promise.reject(new Error('not asked')) },
     });
     return system;
   };

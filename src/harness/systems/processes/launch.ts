@@ -9,60 +9,96 @@ import { isFree } from '../members/free-ports.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { type ProcessPlace, ProcessSystem, type ProcessSystemOptions } from './system.ts';
 import { MAIN_PORT } from '../services/service-system.ts';
-import { tracingEnvironment } from '../members/tracing-environment.ts';
+import { HARNESS_ADDRESS } from '../network/addresses.ts';
+import { PrivateNetwork } from '../network/private-network.ts';
+import { type TraceReceiverAddresses, tracingEnvironment } from '../members/tracing-environment.ts';
 
-export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environment'> {
+export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environment' | 'privateNetwork'> {
   readonly system: ValidProcesses;
   /** Contains a folder for each member. */
   readonly dataFolder: string;
-  /** OTLP/HTTP URL for the members' spans, with its path. Undefined if they need not send any. */
-  readonly traceReceiver?: string | undefined;
+  /** Where members send their spans. Undefined if they need not send any. */
+  readonly tracing?: TraceReceiverAddresses | undefined;
 }
 
+/** On a private network every port is free. Those that a service leaves open start here. */
+const FIRST_PRIVATE_PORT = 8_000;
+
 /** Resolves when every member is ready. @throws LaunchError; then nothing is left running */
-export async function launchSystem(options: ProcessesOptions): Promise<ProcessSystem> {
-  const { system, dataFolder, random, traceReceiver } = options;
+export function launchSystem(options: ProcessesOptions): Promise<ProcessSystem> {
+  const { system, dataFolder } = options;
   const places = system.services.flatMap((service) => placesOf(service, dataFolder));
-  for (const { name, fixedPort } of places)
-    if (fixedPort !== undefined && !(await isFree(fixedPort)))
-      throw new LaunchError(
-        `${name} needs the port ${fixedPort}, which another program uses: stop it, or leave out the option port`,
-      );
   // Members may run as other users, who must pass through this folder.
   chmodSync(dataFolder, 0o711);
-  const environment = (service: string) => (traceReceiver === undefined ? {} : tracingEnvironment(service, traceReceiver));
+  return system.network === 'private' ? launchOnPrivateNetwork(options, places) : launchOnLoopback(options, places);
+}
+
+async function launchOnLoopback(options: ProcessesOptions, places: readonly PlaceWithoutPorts[]): Promise<ProcessSystem> {
+  for (const { name, fixed } of places)
+    for (const [which, port] of Object.entries(fixed))
+      if (!(await isFree(port)))
+        throw new LaunchError(
+          `${name} needs the port ${port}, which another program uses: stop it, or leave out the ${which === MAIN_PORT ? 'option port' : 'numbers in ports'}`,
+        );
+  const environment = environmentFor(options.tracing?.receiver);
   const count = places.reduce((sum, { free }) => sum + free.length, 0);
-  return launchOnFreePorts(count, random, (ports) => {
-    const system = new ProcessSystem({ ...options, environment }, withPorts(places, ports));
+  return launchOnFreePorts(count, options.random, (ports) => {
+    const left = [...ports];
+    const system = new ProcessSystem(
+      { ...options, environment },
+      places.map((place) => withPorts(place, left)),
+    );
     return startedOrStopped(system, () => system.start());
   });
 }
 
+async function launchOnPrivateNetwork(options: ProcessesOptions, places: readonly PlaceWithoutPorts[]): Promise<ProcessSystem> {
+  const privateNetwork = await PrivateNetwork.open(places.map(({ name }) => name));
+  try {
+    const environment = environmentFor(await options.tracing?.receiverAt(HARNESS_ADDRESS));
+    const system = new ProcessSystem(
+      { ...options, links: undefined, environment, privateNetwork },
+      places.map((place, at) => ({ ...withPorts(place, privatePorts(place)), host: privateNetwork.members[at] })),
+    );
+    return await startedOrStopped(system, () => system.start());
+  } catch (error) {
+    await privateNetwork.close();
+    throw error;
+  }
+}
+
+function environmentFor(traceReceiver: string | undefined): ProcessSystemOptions['environment'] {
+  return (service) => (traceReceiver === undefined ? {} : tracingEnvironment(service, traceReceiver));
+}
+
 interface PlaceWithoutPorts extends Omit<ProcessPlace, 'ports'> {
-  readonly fixedPort: number | undefined;
+  /** The ports that the scenario gives, by name. */
+  readonly fixed: Readonly<Record<string, number>>;
   /** Names of the ports that need a free number. */
   readonly free: readonly string[];
 }
 
 function placesOf({ name: service, members, [definition]: own }: ValidProcesses['services'][number], dataFolder: string) {
+  const { port, ports } = own;
   return members.map((name, index): PlaceWithoutPorts => ({
     name,
     index,
     service,
     definition: own,
     data: join(dataFolder, name),
-    fixedPort: own.port,
-    free: [...(own.port === undefined ? [MAIN_PORT] : []), ...own.ports],
+    fixed: { ...(port !== undefined && { [MAIN_PORT]: port }), ...(!Array.isArray(ports) && ports) },
+    free: [...(port === undefined ? [MAIN_PORT] : []), ...(Array.isArray(ports) ? ports : [])],
   }));
 }
 
-function withPorts(places: readonly PlaceWithoutPorts[], ports: readonly number[]): ProcessPlace[] {
-  const left = [...ports];
-  return places.map(({ fixedPort, free, ...place }) => ({
-    ...place,
-    ports: {
-      ...(fixedPort !== undefined && { [MAIN_PORT]: fixedPort }),
-      ...Object.fromEntries(free.map((port) => [port, left.shift() as number])),
-    },
-  }));
+function privatePorts({ fixed, free }: PlaceWithoutPorts): number[] {
+  const taken = Object.values(fixed);
+  return Array.from({ length: free.length + taken.length }, (_, at) => FIRST_PRIVATE_PORT + at).filter(
+    (port) => !taken.includes(port),
+  );
+}
+
+/** Takes the ports that it needs out of `left`. */
+function withPorts({ fixed, free, ...place }: PlaceWithoutPorts, left: number[]): ProcessPlace {
+  return { ...place, ports: { ...fixed, ...Object.fromEntries(free.map((port) => [port, left.shift() as number])) } };
 }

@@ -14,6 +14,7 @@ import { LastLines, readLines } from '../members/output-lines.ts';
 import { MARK } from '../members/process-family.ts';
 import { type BodyEnd, ChildBody, endingOf, type ServerBody } from '../members/server-body.ts';
 import { indented, ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
+import { INSIDE, isInside, withoutCapabilities } from '../namespaces/namespaces.ts';
 import { adviceFor } from './start-advice.ts';
 import { type SystemUser, userFor } from '../members/system-user.ts';
 import { inheritedEnvironment } from '../members/tracing-environment.ts';
@@ -24,6 +25,8 @@ export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember
   /** Distinguishes this run's processes from those of other runs. */
   readonly run: string;
   readonly guard: Guard;
+  /** Words that put a program on the member's machine, on a private network. */
+  readonly enter?: readonly string[] | undefined;
 }
 
 /** Waits for a line before it execs the program, so that the guard learns of the process first. */
@@ -88,7 +91,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
 
   protected advice(lastWords: string, end: BodyEnd | undefined): string {
     const { member, service } = this.#options;
-    return adviceFor({ end, lastWords, port: member.port, service });
+    return adviceFor({ end, lastWords, port: member.port, host: member.host, service });
   }
 
   async #run(words: readonly string[]): Promise<ChildBody> {
@@ -99,8 +102,10 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const program = findProgram(words[0] as string, variables['PATH'] ?? '', folder);
     if (program === undefined) throw new LaunchError(this.#noProgram(words[0] as string, folder));
     this.log(`$ ${this.noted(words).join(' ')}`);
-    const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, program, ...words.slice(1)] };
-    const user = this.#user && { uid: this.#user.uid, gid: this.#user.gid };
+    // Entering takes capabilities, so the user changes only after that.
+    const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
+    const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, ...before, program, ...words.slice(1)] };
+    const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
     const body = new ChildBody({ ...command, environment: variables, folder, user, mark: this.#mark }, this.clock);
     if (body.pid !== undefined) await guard.watch({ root: body.pid, mark: this.#mark }, body.ended);
     body.stdin.end('\n');
@@ -116,6 +121,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
       PORT: String(this.#options.member.port),
       ...this.variables(),
       [MARK]: this.#mark,
+      [INSIDE]: undefined,
     };
   }
 

@@ -1,12 +1,13 @@
 // Options for systems of programs, as scenarios write them.
 
 import { z } from 'zod';
-import { aFunction, integer, options, text } from '../../options/options.ts';
+import { aFunction, integer, oneOf, options, text } from '../../options/options.ts';
 import {
   COMMAND,
   command,
   type CommonService,
   commonOptions,
+  definition,
   forMember,
   type ForMember,
   type Member,
@@ -14,11 +15,14 @@ import {
   servicesSchema,
   type ValidService,
 } from '../services/options.ts';
+import { MOST_MEMBERS } from '../network/addresses.ts';
 
 /** A process on this machine. Its environment contains its port as PORT. */
 export interface ProcessMember extends Member {
   /** Path of a folder of its own, empty at first. It survives a crash. */
   readonly data: string;
+  /** IP address to listen on: 127.0.0.1, or its own on a private network. */
+  readonly host: string;
 }
 
 export interface Service extends CommonService<ProcessMember> {
@@ -33,13 +37,25 @@ export interface Service extends CommonService<ProcessMember> {
   readonly cwd?: ForMember<string, ProcessMember>;
   /** User to run as, since PostgreSQL for one refuses root. Ignored unless the harness is root. */
   readonly user?: string;
-  /** Port of a program that has a fixed one, in services with one member. Default: a free port. */
+  /**
+   * Port of a program that has a fixed one. Several members can have the same only on a private
+   * network. Default: a free port.
+   */
   readonly port?: number;
-  /** Names of further ports that each member needs. */
-  readonly ports?: readonly string[];
+  /** Further ports that each member needs: names of free ones, or fixed ones as `{ peer: 2380 }`. */
+  readonly ports?: readonly string[] | Readonly<Record<string, number>>;
 }
 
-export interface Processes {
+export interface ProcessesSettings {
+  /**
+   * 'links': members listen on 127.0.0.1, and reach each other through proxies. 'private': each has
+   * an address of its own and its name as host name, and faults act on packets. That needs Linux,
+   * and has no way to the outside. Default 'links'.
+   */
+  readonly network?: 'links' | 'private';
+}
+
+export interface Processes extends ProcessesSettings {
   readonly kind: 'processes';
   /** The programs, by the names of their services. */
   readonly services: Readonly<Record<string, Service>>;
@@ -54,9 +70,11 @@ export interface Processes {
  * const system = processes({ api: { count: 2, command: ['node', 'server.js'] } });
  * ```
  */
-export function processes(services: Readonly<Record<string, Service>>): Processes {
-  return { kind: 'processes', services };
+export function processes(services: Readonly<Record<string, Service>>, settings: ProcessesSettings = {}): Processes {
+  return { ...settings, kind: 'processes', services };
 }
+
+const PORTS = "must be a list of names such as ['peer'], or ports from 1 to 65535 such as { peer: 2380 }";
 
 const service = options(
   {
@@ -66,20 +84,43 @@ const service = options(
     cwd: forMember<z.ZodString, ProcessMember>(z.string(), 'must be a path').optional(),
     user: text('the name of a user').optional(),
     port: integer(1, 65_535).optional(),
-    ports: z.array(serviceName(), "must be a list of names such as ['peer']").default([]),
+    ports: z.union([z.array(serviceName()), z.record(serviceName(), integer(1, 65_535))], PORTS).default([]),
   },
   "a service such as { command: ['node', 'server.js'] }",
-).superRefine(({ port, count }, context) => {
-  if (port !== undefined && count > 1)
-    context.addIssue({ code: 'custom', path: ['port'], message: `${count} members cannot share the port ${port}: leave it out` });
-});
+);
 
 export type ServiceDefinition = z.output<typeof service>;
 
 export interface ValidProcesses {
   readonly kind: 'processes';
+  /** Undefined for links. */
+  readonly network?: 'links' | 'private' | undefined;
   /** At least one. */
   readonly services: readonly ValidService<ServiceDefinition>[];
 }
 
-export const processesSchema = servicesSchema('processes', service);
+export const processesSchema = servicesSchema('processes', service, {
+  network: oneOf('links', 'private').optional(),
+}).superRefine((system, context) => {
+  for (const problem of problemsOfPorts(system)) context.addIssue({ code: 'custom', ...problem });
+  const count = system.services.flatMap(({ members }) => members).length;
+  if (system.network === 'private' && count > MOST_MEMBERS)
+    context.addIssue({ code: 'custom', path: ['network'], message: `has room for ${MOST_MEMBERS} members, not ${count}` });
+});
+
+function problemsOfPorts({ services, network }: ValidProcesses): { path: string[]; message: string }[] {
+  return services.flatMap(({ name, [definition]: { port, ports, count } }) => {
+    const fixed = [
+      ...(port === undefined ? [] : [{ option: ['port'], number: port }]),
+      ...Object.entries(Array.isArray(ports) ? {} : ports).map(([each, number]) => ({ option: ['ports', each], number })),
+    ];
+    return fixed.flatMap(({ option, number }, at) => {
+      const path = ['services', name, ...option];
+      if (fixed.findIndex((other) => other.number === number) < at)
+        return [{ path, message: `the port ${number} is given twice` }];
+      if (count === 1 || network === 'private') return [];
+      const advice = "leave it out, or give each an address with processes({ ... }, { network: 'private' })";
+      return [{ path, message: `${count} members cannot share the port ${number}: ${advice}` }];
+    });
+  });
+}

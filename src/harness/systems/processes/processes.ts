@@ -7,11 +7,18 @@ export const processesKind: SystemKind<ValidProcesses> = {
   kind: 'processes',
   summary: 'programs of any kind, started on this machine for the run',
   schema: processesSchema,
-  facts: (system) => ({ ...serviceFacts(system, offersOfLocalProcesses()), comesFrom: 'folder', needs: [] }),
+  facts(system) {
+    const { network = 'links' } = system;
+    const offers = {
+      ...offersOfLocalProcesses(),
+      ...(network === 'private' && { disconnecting: true as const, network: 'needs links' }),
+    };
+    return { ...serviceFacts(system, offers), network, comesFrom: 'folder', needs: [] };
+  },
   async launch(system, context) {
     const { launchSystem } = await import('./launch.ts');
     const { folder, dataFolder, tracing } = context;
-    const options = { ...commonOptions(context), system, folder, dataFolder, traceReceiver: tracing?.receiver };
+    const options = { ...commonOptions(context), system, folder, dataFolder, tracing };
     return launchedServices(await launchSystem(options), system);
   },
 };

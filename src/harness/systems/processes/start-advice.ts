@@ -6,12 +6,15 @@ export interface FailedStart {
   readonly end: BodyEnd | undefined;
   readonly lastWords: string;
   readonly port: number;
+  readonly host: string;
   readonly service: Pick<ServiceDefinition, 'ready' | 'user'>;
 }
 
 /** A sentence with a leading space, or '' if the output says enough. */
-export function adviceFor({ end, lastWords, port, service }: FailedStart): string {
+export function adviceFor({ end, lastWords, port, host, service }: FailedStart): string {
   if (end === undefined) {
+    if (host !== '127.0.0.1' && service.ready !== 'started')
+      return ` On a private network it must listen on its own address (${host}:${port}, from \`host\` and \`port\`) or on 0.0.0.0, not only on 127.0.0.1.`;
     return service.ready === 'tcp'
       ? ` It must listen on the port that it is given (${port}), which is in PORT and in what its functions get; for a program that listens nowhere there is ready: 'started'.`
       : '';

@@ -10,14 +10,15 @@ export interface Member {
   readonly name: string;
   /** 0 for the first member of its service. */
   readonly index: number;
-  /** Port to listen on: at 127.0.0.1, or inside the container. */
+  /** Port to listen on: at 127.0.0.1, at its own address, or inside the container. */
   readonly port: number;
   /** Further ports, by name. */
   readonly ports: Readonly<Record<string, number>>;
   /** Direct host:port for `ready` and `role`. It bypasses the links, so no fault interferes. */
   readonly endpoint: string;
   /**
-   * host:port at which this member reaches another one: a link that faults can cut.
+   * host:port at which this member reaches another one: a link that faults can cut, or the other's
+   * own address on a private network.
    * @param to a member ('redis-2'), or a service that has one member ('postgres')
    * @param port name of a further port
    */
@@ -143,20 +144,25 @@ function validService<Definition extends Pick<CommonDefinition<never>, 'count' |
   return { name: each, members, hasRoles: one.role !== undefined, metrics: one.metrics, [definition]: one };
 }
 
-export function servicesSchema<const Kind extends string, Service extends z.ZodType<CommonDefinition<never>>>(
-  kind: Kind,
-  service: Service,
-) {
+/** @param settings options of the whole system */
+export function servicesSchema<
+  const Kind extends string,
+  Service extends z.ZodType<CommonDefinition<never>>,
+  Settings extends z.ZodRawShape = Record<never, never>,
+>(kind: Kind, service: Service, settings?: Settings) {
+  type Valid = z.output<z.ZodObject<Settings>> & {
+    readonly kind: Kind;
+    readonly services: readonly ValidService<z.output<Service>>[];
+  };
   return options({
+    ...(settings as object | undefined),
     kind: z.literal(kind),
     services: z.record(serviceName(), service, "must be an object with a name for each service, such as 'api'"),
-  }).transform(
-    ({ services }, context): { readonly kind: Kind; readonly services: readonly ValidService<z.output<Service>>[] } => {
-      const all = Object.entries(services as Readonly<Record<string, z.output<Service>>>);
-      for (const problem of problemsBetween(all)) context.issues.push({ code: 'custom', input: undefined, ...problem });
-      return { kind, services: all.map(([each, one]) => validService(each, one)) };
-    },
-  );
+  }).transform(({ services, ...given }, context): Valid => {
+    const all = Object.entries(services as Readonly<Record<string, z.output<Service>>>);
+    for (const problem of problemsBetween(all)) context.issues.push({ code: 'custom', input: undefined, ...problem });
+    return { ...given, services: all.map(([each, one]) => validService(each, one)) } as Valid;
+  });
 }
 
 /** Faults and links use these names. */

@@ -22,7 +22,9 @@ export interface Place<M, D extends Definition<M> = Definition<M>> {
   readonly index: number;
   readonly service: string;
   readonly definition: D;
-  /** Ports on 127.0.0.1, by name. A member that does not listen has no `MAIN_PORT`. */
+  /** Its own addresses on a private network. No fault acts on the direct one. Default 127.0.0.1. */
+  readonly host?: { readonly address: string; readonly directAddress: string } | undefined;
+  /** Ports on its host, by name. A member that does not listen has no `MAIN_PORT`. */
   readonly ports: Readonly<Record<string, number>>;
 }
 
@@ -133,7 +135,7 @@ export abstract class ServiceSystem<
 
   #address(from: string, to: P, port: string): string {
     const link = this.#links.get(linkKey(from, to.name, port));
-    if (from === CLIENT) return link ?? directAddress(to, port);
+    if (from === CLIENT) return link ?? ownAddress(to, port);
     return link === undefined ? this.peerAddress(to, port) : this.linkAddress(link);
   }
 
@@ -156,7 +158,7 @@ export abstract class ServiceSystem<
       index,
       port: ports[MAIN_PORT] === undefined ? 0 : this.portOf(place, MAIN_PORT),
       ports: Object.fromEntries(named(place).map((each) => [each, this.portOf(place, each)])),
-      endpoint: ports[MAIN_PORT] === undefined ? '' : directAddress(place, MAIN_PORT),
+      endpoint: ports[MAIN_PORT] === undefined ? '' : ownAddress(place, MAIN_PORT),
       address: (to, at = MAIN_PORT) => address(this.#only(to), at),
       addresses: (service, at = MAIN_PORT) =>
         this.#membersOf(service)
@@ -219,7 +221,7 @@ export abstract class ServiceSystem<
   #watchRoles(): void {
     const roles = this.#places.flatMap((place) => {
       const { role } = place.definition;
-      const member = this.#member(place);
+      const member = { ...this.#member(place), endpoint: directEndpointOf(place) };
       return role === undefined ? [] : [[place.name, async () => role(member)] as const];
     });
     if (roles.length > 0) this.#roles = new RoleWatch({ roles: new Map(roles), clock: this.clock, onEvent: this.report });
@@ -230,6 +232,17 @@ function linkKey(from: string, to: string, port: string): string {
   return `${from}->${to}:${port}`;
 }
 
-function directAddress({ ports }: Pick<Place<never>, 'ports'>, port: string): string {
-  return `127.0.0.1:${known(ports[port], `there is a port '${port}'`)}`;
+type Listener = Pick<Place<never>, 'host' | 'ports'>;
+
+export function ownAddress({ host, ports }: Listener, port: string): string {
+  return `${host?.address ?? '127.0.0.1'}:${known(ports[port], `there is a port '${port}'`)}`;
+}
+
+function directAddress({ host, ports }: Listener, port: string): string {
+  return `${host?.directAddress ?? '127.0.0.1'}:${known(ports[port], `there is a port '${port}'`)}`;
+}
+
+/** The `endpoint` that `ready` and `role` get. */
+export function directEndpointOf(place: Listener): string {
+  return place.ports[MAIN_PORT] === undefined ? '' : directAddress(place, MAIN_PORT);
 }

@@ -1,0 +1,70 @@
+// Moves the command into namespaces of its own, if a scenario needs them. The whole run must be
+// inside, because users' functions and the load dial the members' real addresses.
+
+import { ConfigurationError } from '../runtime/exit-code.ts';
+import { checkMachineFor, namespaceNeeds } from '../harness/scenario/namespace-needs.ts';
+import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import { inNamespaces, isInside } from '../harness/systems/namespaces/namespaces.ts';
+import { Relay, startRelay } from '../harness/systems/namespaces/relay.ts';
+import { checkDestination } from '../telemetry/destination-check.ts';
+import { JAEGER_PAGE_PORT } from '../telemetry/jaeger-page.ts';
+import type { TraceDestination } from '../telemetry/trace-destination.ts';
+import { ownCommand, restartAs } from './restart.ts';
+
+export interface Entering {
+  readonly scenarios: readonly ValidScenario[];
+  readonly traces?: { readonly destination: TraceDestination | undefined } | undefined;
+  /** Of the following it only matters whether they are defined. */
+  readonly agents?: unknown;
+  readonly uiPort?: unknown;
+  readonly metricsAddress?: unknown;
+}
+
+/**
+ * Resolves if this process is where its scenarios can run. Otherwise the command starts again.
+ * @returns the way to the machine's network, if the plan needs one
+ * @throws ConfigurationError if the machine lacks a mechanism, or a part of the plan cannot work inside
+ */
+export async function enterNamespaces(plan: Entering): Promise<Relay | undefined> {
+  const { scenarios, agents, uiPort, metricsAddress } = plan;
+  const collector = plan.traces?.destination?.kind === 'file' ? undefined : plan.traces?.destination;
+  const needs = [...new Set(scenarios.flatMap(namespaceNeeds))];
+  if (needs.every(isInside)) {
+    const relay = Relay.find();
+    if (relay && collector) await reachCollector(relay, collector);
+    return relay;
+  }
+  refuseOutsiders(scenarios, agents !== undefined);
+  const command = ownCommand();
+  for (const scenario of scenarios) await checkMachineFor(scenario);
+  const needsRelay = needs.includes('network') && [collector, uiPort, metricsAddress].some((each) => each !== undefined);
+  // Through the relay, a collector that is missing looks like one that hangs up.
+  if (needsRelay && collector) await checkDestination(collector);
+  return restartAs(inNamespaces(needs, command), needsRelay ? await startRelay() : {});
+}
+
+function reachCollector(relay: Relay, collector: Exclude<TraceDestination, { kind: 'file' }>): Promise<void> {
+  const unbracketed = (host: string): string => host.replace(/^\[(.*)\]$/, '$1');
+  if (collector.kind === 'jaeger-udp')
+    return relay.reach(unbracketed(collector.host), { tcp: [JAEGER_PAGE_PORT], udp: [collector.port] });
+  const { hostname, port, protocol } = new URL(collector.url);
+  return relay.reach(unbracketed(hostname), {
+    tcp: [Number(port || (protocol === 'https:' ? 443 : 80)), JAEGER_PAGE_PORT],
+    udp: [],
+  });
+}
+
+/** A private network has no way out, and any other scenario may rely on one. */
+function refuseOutsiders(scenarios: readonly ValidScenario[], hasAgents: boolean): void {
+  const inside = scenarios.find((each) => namespaceNeeds(each).includes('network'));
+  if (inside === undefined) return;
+  if (hasAgents)
+    throw new ConfigurationError(
+      `agents cannot reach the private network of the scenario ${inside.name}: leave out --agents and --on, and use --generators for more load`,
+    );
+  const outside = scenarios.find((each) => !namespaceNeeds(each).includes('network'));
+  if (outside !== undefined)
+    throw new ConfigurationError(
+      `the scenario ${inside.name} has a private network, and ${outside.name} uses the network of this machine: run them with two commands`,
+    );
+}

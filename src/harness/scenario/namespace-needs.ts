@@ -1,0 +1,27 @@
+// Which scenarios run in namespaces of their own, and what the machine must offer for them.
+
+import { type Mechanism, NAMESPACES, requireMechanisms } from '../systems/namespaces/mechanisms.ts';
+import type { Need } from '../systems/namespaces/namespaces.ts';
+import { BRIDGE_AND_VETH, REWRITING } from '../systems/network/private-network.ts';
+import { factsOf } from '../systems/registry.ts';
+import type { ScenarioData } from './valid-scenario.ts';
+
+type Needy = Pick<ScenarioData, 'system' | 'faults' | 'nemesis'>;
+
+/** All that `doctor` tries. */
+export const MECHANISMS: readonly Mechanism[] = [NAMESPACES, BRIDGE_AND_VETH, REWRITING];
+
+/** Empty if the scenario runs outside. */
+export function namespaceNeeds(scenario: Needy): Need[] {
+  return [...new Set(mechanismsOf(scenario).map(({ need }) => need))];
+}
+
+/** @throws ConfigurationError if this machine cannot give the scenario its namespaces */
+export async function checkMachineFor(scenario: Needy & { readonly name: string }): Promise<void> {
+  if (namespaceNeeds(scenario).length > 0) await requireMechanisms(`the scenario ${scenario.name}`, mechanismsOf(scenario));
+}
+
+/** What is tried before the scenario starts. Their needs decide which namespaces it gets. */
+export function mechanismsOf({ system }: Needy): Mechanism[] {
+  return factsOf(system).network === 'private' ? [BRIDGE_AND_VETH, REWRITING] : [];
+}

@@ -1,0 +1,78 @@
+// What a machine must allow for a private network or a simulated disk. Each mechanism is tried
+// before a run that needs it, and by `doctor`.
+
+import { execFile } from 'node:child_process';
+import { ConfigurationError } from '../../../runtime/exit-code.ts';
+import { widened } from '../members/find-program.ts';
+import { inNamespaces, isRoot, type Need, withoutCapabilities } from './namespaces.ts';
+
+export interface Mechanism {
+  /** Such as 'bridge and veth'. */
+  readonly name: string;
+  /** The namespaces in which it is used. */
+  readonly need: Need;
+  /** Tries it in namespaces of its own. Resolves with the problem, or undefined if it works. */
+  probe(): Promise<string | undefined>;
+  /** What the machine's owner can do about a problem. */
+  readonly remedy: string;
+}
+
+const PROBE_TIMEOUT_MS = 20_000;
+
+/**
+ * Runs a shell script in new namespaces, up to its first failure.
+ * @param words the script's arguments
+ * @returns what went wrong, or undefined
+ */
+export function tryInside(needs: readonly Need[], script: string, words: readonly string[] = []): Promise<string | undefined> {
+  if (process.platform !== 'linux') return Promise.resolve(`only Linux has namespaces, and this is ${process.platform}`);
+  const [program, ...rest] = inNamespaces(needs, ['/bin/sh', '-ec', script, 'sh', ...words]);
+  const env = { ...process.env, PATH: widened(process.env['PATH']) };
+  return new Promise((resolve) => {
+    execFile(program, rest, { env, timeout: PROBE_TIMEOUT_MS }, (error, _, stderr) => {
+      if (error === null) resolve(undefined);
+      else if (error.code === 'ENOENT') resolve(`there is no program '${program}'`);
+      else if (error.killed) resolve(`no answer within ${PROBE_TIMEOUT_MS / 1_000} s`);
+      else resolve(stderr.trim().replaceAll('\n', '; ') || `it ended with ${error.signal ?? `exit code ${error.code}`}`);
+    });
+  });
+}
+
+const IN_A_CONTAINER = 'start a container with --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined';
+
+export const NAMESPACES: Mechanism = {
+  name: 'namespaces',
+  need: 'mounts',
+  probe: () => tryInside(['mounts'], 'exec "$@" true', withoutCapabilities(undefined)),
+  remedy:
+    process.platform === 'linux'
+      ? [
+          'install util-linux 2.35 or newer',
+          ...(isRoot()
+            ? []
+            : ['allow user namespaces (Ubuntu: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0), or run as root']),
+          IN_A_CONTAINER,
+        ].join('; ')
+      : `run Windtunnel on Linux, or ${IN_A_CONTAINER}`,
+};
+
+export interface Trial {
+  readonly mechanism: Mechanism;
+  readonly problem: string | undefined;
+}
+
+/** Tries `NAMESPACES`, and if they work, the others. */
+export async function tryMechanisms(others: readonly Mechanism[]): Promise<Trial[]> {
+  const tryOne = async (mechanism: Mechanism): Promise<Trial> => ({ mechanism, problem: await mechanism.probe() });
+  const first = await tryOne(NAMESPACES);
+  if (first.problem !== undefined) return [first];
+  return [first, ...(await Promise.all([...new Set(others)].filter((each) => each !== NAMESPACES).map(tryOne)))];
+}
+
+/** @param who such as 'the scenario failover' @throws ConfigurationError with each remedy */
+export async function requireMechanisms(who: string, mechanisms: readonly Mechanism[]): Promise<void> {
+  const missing = (await tryMechanisms(mechanisms)).filter(({ problem }) => problem !== undefined);
+  if (missing.length === 0) return;
+  const lines = missing.map(({ mechanism: { name, remedy }, problem }) => `  ${name}: ${problem}\n    remedy: ${remedy}`);
+  throw new ConfigurationError([`${who} needs what this machine does not offer:`, ...lines].join('\n'));
+}

@@ -1,0 +1,77 @@
+// Linux namespaces of a run's own. Inside them it may make networks and mounts, without root and
+// without touching those of the machine. The kernel removes them with their last process.
+
+import { readlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { attempt } from '../../../runtime/attempt.ts';
+import { findProgram, widened } from '../members/find-program.ts';
+import type { SystemUser } from '../members/system-user.ts';
+
+/** What a run must have for itself. 'network' includes 'mounts'. */
+export type Need = 'network' | 'mounts';
+
+/** Names the namespaces that `inNamespaces` made, as /proc/self/ns does. */
+export const INSIDE = 'WINDTUNNEL_NAMESPACES';
+
+const FILES: Readonly<Record<Need, string>> = { network: '/proc/self/ns/net', mounts: '/proc/self/ns/mnt' };
+const SHARED_MEMORY = '/dev/shm';
+
+/** Whether this process is in a namespace that `inNamespaces` made, and so may change it. */
+export function isInside(need: Need): boolean {
+  const own = attempt(() => readlinkSync(FILES[need]));
+  return own !== undefined && (process.env[INSIDE] ?? '').split(' ').includes(own);
+}
+
+/**
+ * Returns the command that runs `words` in new namespaces. It forks nothing, so the program keeps
+ * the process id, the terminal and the signals.
+ */
+export function inNamespaces(needs: readonly Need[], words: readonly string[]): [string, ...string[]] {
+  const hasNetwork = needs.includes('network');
+  const files = hasNetwork ? [FILES.mounts, FILES.network] : [FILES.mounts];
+  const script = [
+    'set -e',
+    ...(hasNetwork ? [`(PATH="$PATH:/usr/sbin:/sbin"; ip link set lo up)`] : []),
+    // A killed PostgreSQL leaves its shared memory behind.
+    ...(keepsFilesInSharedMemory(words) ? [] : [`[ ! -d ${SHARED_MEMORY} ] || mount -n -t tmpfs tmpfs ${SHARED_MEMORY}`]),
+    `export ${INSIDE}="${files.map((file) => `$(readlink ${file})`).join(' ')}"`,
+    'exec "$@"',
+  ];
+  return [
+    tool('unshare'),
+    // The user stays the same, because programs such as PostgreSQL refuse to run as root.
+    ...(isRoot() ? [] : ['--user', '--map-current-user', '--keep-caps']),
+    ...['--mount', '--ipc', ...(hasNetwork ? ['--net'] : [])],
+    ...['/bin/sh', '-c', script.join('\n'), 'sh', ...words],
+  ];
+}
+
+/** Then a new /dev/shm would hide the user's files, or swallow the results. */
+function keepsFilesInSharedMemory(words: readonly string[]): boolean {
+  return [process.cwd(), tmpdir(), ...words].some((text) => text.includes(SHARED_MEMORY));
+}
+
+/**
+ * Returns the words to put before a member's program, so that it cannot change the namespaces. The
+ * program is also killed with this process, even if the guard is gone.
+ * @param user default: that of this process
+ */
+export function withoutCapabilities(user: SystemUser | undefined): string[] {
+  return [
+    tool('setpriv'),
+    ...(isRoot() ? ['--bounding-set=-net_admin,-sys_admin'] : ['--ambient-caps=-all']),
+    '--inh-caps=-all',
+    ...(user === undefined ? [] : [`--reuid=${user.uid}`, `--regid=${user.gid}`, '--clear-groups']),
+    '--pdeathsig=KILL',
+    '--',
+  ];
+}
+
+/** Path of a system tool, or its name if it is missing. An ordinary user's PATH lacks /usr/sbin. */
+export function tool(name: string): string {
+  return findProgram(name, widened(process.env['PATH']), '/') ?? name;
+}
+
+export function isRoot(): boolean {
+  return process.getuid?.() === 0;
+}

@@ -1,0 +1,58 @@
+// Stays in the machine's network when the run leaves it. It listens and connects there on the run's
+// behalf, and ends with the run.
+
+import { createSocket } from 'node:dgram';
+import { rmSync } from 'node:fs';
+import { connect, createServer, isIPv6, type Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import { every, systemClock } from '../../../runtime/clock.ts';
+import { listen } from '../../../runtime/listen.ts';
+import { type Outside, readLine, RELAY_SOCKET, type RelayRequest, socketsIn, splice, writeLine } from './relay-wire.ts';
+
+const LOOK_MS = 100;
+/** Time for the last bytes of the run to reach a slow reader. */
+const DRAIN_MS = 2_000;
+
+const [folder = '', run] = process.argv.slice(2);
+const pathOf = socketsIn(folder);
+
+const server = createServer({ allowHalfOpen: true }, (socket) => void serve(socket).catch(() => socket.destroy()));
+server.listen(pathOf(RELAY_SOCKET), () => process.stdout.write('ready\n'));
+
+// No pipe survives the run's execve, so nothing but a new parent shows its end.
+const stopLooking = every(systemClock, LOOK_MS, () => {
+  if (process.ppid === Number(run)) return;
+  stopLooking();
+  server.close();
+  rmSync(folder, { recursive: true, force: true });
+  systemClock.scheduleBackground(DRAIN_MS, () => process.exit());
+});
+
+async function serve(socket: Socket): Promise<void> {
+  const request = await readLine<RelayRequest>(socket);
+  const { host, port } = request;
+  if (request.kind === 'tcp') splice(socket, connect({ host, port, allowHalfOpen: true, noDelay: true }));
+  else if (request.kind === 'udp') await sendDatagrams(socket, request);
+  else await listenFor(socket, request, pathOf(request.socket));
+}
+
+async function listenFor(asker: Socket, { host, port }: Outside, path: string): Promise<void> {
+  const outside = createServer({ allowHalfOpen: true, noDelay: true }, (client) =>
+    splice(client, connect({ path, allowHalfOpen: true })),
+  );
+  asker.once('end', () => asker.end()).once('close', () => outside.close());
+  asker.resume();
+  try {
+    writeLine(asker, { port: await listen(outside, port, host) });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    writeLine(asker, { code, message });
+  }
+}
+
+async function sendDatagrams(lines: Socket, { host, port }: Outside): Promise<void> {
+  await using socket = createSocket(isIPv6(host) ? 'udp6' : 'udp4');
+  for await (const line of createInterface({ input: lines }))
+    await new Promise((sent) => socket.send(Buffer.from(line, 'base64'), port, host, sent));
+  lines.end();
+}

@@ -1,0 +1,127 @@
+// The only way between a private network and that of the machine: for the live page, the metrics
+// port and the export of traces. Members cannot use it.
+
+import { spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { connect, createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { assert } from '../../../runtime/assert.ts';
+import { entryPoint } from '../../../runtime/entry-point.ts';
+import { type Listen, listen } from '../../../runtime/listen.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { LaunchError } from '../running-system.ts';
+import { addHosts } from './hosts.ts';
+import { isInside, tool } from './namespaces.ts';
+import {
+  type ListenAnswer,
+  type Outside,
+  readLine,
+  RELAY_SOCKET,
+  type RelayRequest,
+  socketsIn,
+  splice,
+  writeLine,
+} from './relay-wire.ts';
+import { runTool } from './run-tool.ts';
+
+/** Folder of the relay's sockets. */
+const RELAY = 'WINDTUNNEL_RELAY';
+/** What the name of an outside host means inside. */
+const STAND_IN = '127.77.0.1';
+
+/**
+ * Call it before this process enters the namespaces. Resolves with the environment variables that
+ * `Relay.find` needs there. @throws LaunchError
+ */
+export async function startRelay(): Promise<Record<string, string>> {
+  const folder = makeTemporaryFolder('relay');
+  const program = fileURLToPath(entryPoint(new URL('./relay-program.ts', import.meta.url), import.meta.url));
+  // Detached, because it must serve the run's last page after Ctrl-C.
+  const child = spawn(process.execPath, [program, folder, String(process.pid)], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+    detached: true,
+  });
+  await new Promise((resolve, reject) => {
+    child.stdout.once('data', resolve);
+    const fail = (why: unknown): void =>
+      reject(new LaunchError(`the relay of the private network did not start: ${String(why)}`));
+    child.once('error', fail).once('exit', (code, signal) => fail(signal ?? `exit code ${code}`));
+  });
+  return { [RELAY]: folder };
+}
+
+/** Nothing of it keeps the process alive. */
+export class Relay {
+  readonly #pathOf: (name: string) => string;
+  #servers = 0;
+
+  private constructor(folder: string) {
+    this.#pathOf = socketsIn(folder);
+  }
+
+  /** Undefined if no relay was started for this process. Finds it only once. */
+  static find(): Relay | undefined {
+    const folder = process.env[RELAY];
+    delete process.env[RELAY];
+    return folder === undefined || !isInside('network') ? undefined : new Relay(folder);
+  }
+
+  /** Like `listen`, but in the machine's network. */
+  readonly listen: Listen = async (server: Server, port = 0, host = '127.0.0.1') => {
+    const name = `server-${++this.#servers}`;
+    const asker = this.#ask({ kind: 'listen', socket: name, host, port });
+    try {
+      const answer = await readLine<ListenAnswer>(asker);
+      if ('message' in answer) throw Object.assign(new Error(answer.message), { code: answer.code });
+      await once(server.listen(this.#pathOf(name)), 'listening');
+      server.once('close', () => asker.destroy());
+      asker.unref();
+      return answer.port;
+    } catch (error) {
+      asker.destroy();
+      throw error;
+    }
+  };
+
+  /**
+   * Makes ports of one outside host reachable under its own name or address. So URLs and the names
+   * in certificates stay as they are. @throws LaunchError
+   */
+  async reach(host: string, ports: { readonly tcp: readonly number[]; readonly udp: readonly number[] }): Promise<void> {
+    const address = await standInFor(host);
+    for (const port of new Set(ports.tcp)) {
+      const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) =>
+        splice(client.unref(), this.#ask({ kind: 'tcp', host, port }).unref()),
+      );
+      await listen(server.unref(), port, address);
+    }
+    for (const port of ports.udp) await this.#passDatagrams(address, { host, port });
+  }
+
+  async #passDatagrams(address: string, to: Outside): Promise<void> {
+    const lines = this.#ask({ kind: 'udp', ...to }).unref();
+    const socket = createSocket({ type: isIPv6(address) ? 'udp6' : 'udp4', recvBufferSize: 2 ** 22 });
+    socket.on('message', (datagram) => lines.write(`${datagram.toString('base64')}\n`));
+    await once(socket.unref().bind(to.port, address), 'listening');
+  }
+
+  #ask(request: RelayRequest): Socket {
+    const socket = connect({ path: this.#pathOf(RELAY_SOCKET), allowHalfOpen: true }).on('error', () => {});
+    writeLine(socket, request);
+    return socket;
+  }
+}
+
+/** Resolves with an address of this namespace at which connections to `host` arrive. */
+async function standInFor(host: string): Promise<string> {
+  assert(isInside('network'), "the machine's own network is never changed");
+  if (host === 'localhost' || host === '0.0.0.0') return '127.0.0.1';
+  if (isIP(host) === 0) {
+    await addHosts([{ name: host, address: STAND_IN }]);
+    return STAND_IN;
+  }
+  if (host !== '::1' && !host.startsWith('127.'))
+    await runTool([tool('ip'), 'address', 'add', host, 'dev', 'lo', ...(isIPv6(host) ? ['nodad'] : [])]);
+  return host;
+}

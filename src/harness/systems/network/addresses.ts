@@ -1,0 +1,37 @@
+// The addresses of a private network. They are the same in every run.
+//
+// The load and the harness share one namespace, yet a fault that cuts off the load must not blind
+// the harness. So each member has a second, direct address, which only the harness dials. Packets
+// to it come from `HARNESS_ADDRESS`, and are rewritten on their way: the member sees only its own.
+
+export const LOAD_ADDRESS = '10.77.0.1';
+/** Where `ready`, `role` and scrapes come from, and where members send their spans. */
+export const HARNESS_ADDRESS = '10.77.1.1';
+const FIRST_MEMBER = 11;
+export const MOST_MEMBERS = 200;
+
+/** @param index of the member among all members of the system */
+export function addressAt(index: number): string {
+  return `10.77.0.${FIRST_MEMBER + index}`;
+}
+
+export function directAddressAt(index: number): string {
+  return `10.77.1.${FIRST_MEMBER + index}`;
+}
+
+/** A locally administered hardware address. A direct address has that of its twin. */
+export function macOf(address: string): string {
+  return `02:00:0a:4d:00:${Number(address.split('.')[3]).toString(16).padStart(2, '0')}`;
+}
+
+/** Rules of nftables that turn direct addresses into real ones and back, without any state. */
+export const DIRECT_RULES = `table ip direct {
+  chain out {
+    type filter hook output priority 0
+    ip daddr 10.77.1.${FIRST_MEMBER}-10.77.1.254 ip daddr set ip daddr & 255.255.254.255
+  }
+  chain in {
+    type filter hook prerouting priority -400
+    ip daddr ${HARNESS_ADDRESS} iifname != lo ip saddr set ip saddr | 0.0.1.0
+  }
+}`;

@@ -1,0 +1,212 @@
+// A private network: one bridge in the run's namespace, and for each member a namespace with an
+// address and a host name. Only open files hold them, so nothing outlives the run and its members.
+
+import { spawn } from 'node:child_process';
+import { closeSync, existsSync, openSync, writeFileSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { assert, known } from '../../../runtime/assert.ts';
+import { attempt } from '../../../runtime/attempt.ts';
+import { widened } from '../members/find-program.ts';
+import { addHosts } from '../namespaces/hosts.ts';
+import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';
+import { isInside, tool } from '../namespaces/namespaces.ts';
+import { runTool } from '../namespaces/run-tool.ts';
+import { LaunchError } from '../running-system.ts';
+import { addressAt, DIRECT_RULES, directAddressAt, HARNESS_ADDRESS, LOAD_ADDRESS, macOf } from './addresses.ts';
+
+const BRIDGE = 'wt0';
+/** The run's end of the load's veth pair. */
+const OWN_DEVICE = 'load0';
+
+export const BRIDGE_AND_VETH: Mechanism = {
+  name: 'bridge and veth',
+  need: 'network',
+  probe: () =>
+    tryInside(
+      ['network'],
+      `ip link add wt0 type bridge
+      ip link add wt0-1 master wt0 type veth peer name eth0
+      nsenter --net=/proc/self/ns/net unshare --uts hostname member`,
+    ),
+  remedy: 'install iproute2 and hostname, and load the kernel modules bridge and veth',
+};
+
+export const REWRITING: Mechanism = {
+  name: 'nftables for addresses',
+  need: 'network',
+  probe: () => tryInside(['network'], 'nft "$1"', [DIRECT_RULES]),
+  remedy: 'install nftables, and load the kernel module nf_tables',
+};
+
+export interface NetworkMember {
+  /** Also its host name. */
+  readonly id: string;
+  readonly address: string;
+  /** Where the harness reaches it, whatever a fault does to the load. */
+  readonly directAddress: string;
+  /** The bridge's end of its veth pair. Its own end is eth0. */
+  readonly device: string;
+  /** Path of its network namespace, for nsenter. */
+  readonly namespace: string;
+}
+
+interface Machine extends NetworkMember {
+  /** Path of the namespace that has its host name. */
+  readonly names: string;
+}
+
+export class PrivateNetwork {
+  readonly bridge = BRIDGE;
+  /** The load has a port of the bridge, as a member has. */
+  readonly load = { address: LOAD_ADDRESS, device: `${BRIDGE}-load` };
+  readonly #cleanup = new AsyncDisposableStack();
+  #machines: readonly Machine[] = [];
+
+  /**
+   * A namespace has room for one network at a time.
+   * @throws LaunchError; then nothing is left
+   */
+  static async open(ids: readonly string[]): Promise<PrivateNetwork> {
+    if (!isInside('network'))
+      throw new LaunchError("network: 'private' needs the namespaces that the commands run and gate enter by themselves");
+    const network = new PrivateNetwork();
+    try {
+      await network.#build(ids);
+      return network;
+    } catch (error) {
+      await network.close();
+      throw error;
+    }
+  }
+
+  get members(): readonly NetworkMember[] {
+    return this.#machines;
+  }
+
+  /** Returns the words to put before a program, so that it runs on a member's machine. */
+  enter(id: string): string[] {
+    const { namespace, names } = this.#machine(id);
+    return [tool('nsenter'), `--net=${namespace}`, `--uts=${names}`, '--'];
+  }
+
+  /** Takes a member off the bridge. Nobody is told: its packets just vanish. */
+  async disconnect(id: string): Promise<void> {
+    await ip([`link set ${this.#machine(id).device} nomaster`]);
+  }
+
+  async reconnect(id: string): Promise<void> {
+    await ip([`link set ${this.#machine(id).device} master ${BRIDGE}`]);
+  }
+
+  async isConnected(id: string): Promise<boolean> {
+    return (await ip([`link show ${this.#machine(id).device}`])).includes(` master ${BRIDGE} `);
+  }
+
+  /**
+   * Discards the connections that a dead member left. The kernel would go on sending their data,
+   * which a machine without power has forgotten. Some kernels cannot, and `ss` ignores that.
+   */
+  async forgetConnections(id: string): Promise<void> {
+    await runTool([...this.enter(id), tool('ss'), '--kill', '--tcp', '--numeric']);
+  }
+
+  /** Never rejects. */
+  async close(): Promise<void> {
+    await this.#cleanup.disposeAsync().catch(() => {});
+  }
+
+  async #build(ids: readonly string[]): Promise<void> {
+    const addresses = ids.map((_, at) => addressAt(at));
+    await ip([`link add ${BRIDGE} group 1 arp off type bridge mcast_snooping 0`]);
+    // The kernel would remove the veth pairs too late for the next network. A group goes at once.
+    this.#cleanup.defer(async () => void (await ip(['link delete group 1'])));
+    const made = await Promise.allSettled(ids.map((id, at) => this.#makeMachine(id, at, addresses)));
+    this.#machines = made.map((each) => {
+      if (each.status === 'rejected') throw each.reason;
+      return each.value;
+    });
+    const ports = [...this.#machines, this.load].map(({ device }) => device);
+    await ip([
+      `link add ${OWN_DEVICE} address ${macOf(LOAD_ADDRESS)} group 1 type veth peer name ${this.load.device}`,
+      ...[LOAD_ADDRESS, HARNESS_ADDRESS].map((address) => `address add ${address}/24 dev ${OWN_DEVICE}`),
+      ...ports.map((device) => `link set ${device} master ${BRIDGE}`),
+      ...[...ports, OWN_DEVICE, BRIDGE].flatMap(bringUp),
+      ...neighbours([...addresses, ...this.#machines.map(({ directAddress }) => directAddress)], OWN_DEVICE),
+    ]);
+    // This namespace has its own setting, where the module is loaded. It would cost every packet time.
+    attempt(() => writeFileSync('/proc/sys/net/bridge/bridge-nf-call-iptables', '0'));
+    await runTool([tool('nft'), DIRECT_RULES]);
+    this.#cleanup.defer(async () => void (await runTool([tool('nft'), 'delete table ip direct'])));
+    this.#cleanup.defer(await addHosts(this.#machines.map(({ id, address }) => ({ name: id, address }))));
+  }
+
+  async #makeMachine(id: string, at: number, all: readonly string[]): Promise<Machine> {
+    const [address, device] = [addressAt(at), `${BRIDGE}-${at + 1}`];
+    const commands = [
+      'link set lo up',
+      `link add eth0 address ${macOf(address)} type veth peer name ${device} group 1 netns ${process.pid}`,
+      `address add ${address}/24 broadcast + dev eth0`,
+      ...bringUp('eth0'),
+      // There is no default route, so that a connection to the outside fails at once.
+      'route add 224.0.0.0/4 dev eth0',
+      `route add ${HARNESS_ADDRESS} dev eth0`,
+      ...neighbours([LOAD_ADDRESS, HARNESS_ADDRESS, ...all.filter((other) => other !== address)], 'eth0'),
+    ];
+    const holder = spawn(tool('unshare'), ['--net', '--uts', '/bin/sh', '-ec', SET_UP, 'sh', id, commands.join('\n')], {
+      env: { PATH: widened(process.env['PATH']) },
+      detached: true,
+    });
+    try {
+      const complaint = text(holder.stderr);
+      const isReady = await new Promise<boolean>((resolve) => {
+        holder.stdout.once('data', () => resolve(true));
+        holder.once('error', () => resolve(false)).once('close', () => resolve(false));
+      });
+      if (!isReady) throw new LaunchError(`${id} got no network: ${(await complaint).trim()}`);
+      const hold = (kind: string): string => {
+        const file = openSync(`/proc/${holder.pid}/ns/${kind}`, 'r');
+        this.#cleanup.defer(() => closeSync(file));
+        return `/proc/${process.pid}/fd/${file}`;
+      };
+      return { id, address, directAddress: directAddressAt(at), device, namespace: hold('net'), names: hold('uts') };
+    } finally {
+      holder.stdin.destroy();
+    }
+  }
+
+  #machine(id: string): Machine {
+    return known(
+      this.#machines.find((each) => each.id === id),
+      `no such member: ${id}`,
+    );
+  }
+}
+
+/**
+ * Runs in a member's new namespaces, and holds them until its input closes. Ports such as 80 need
+ * no capability there, unless a container has made /proc/sys read-only.
+ */
+const SET_UP = `hostname "$1"
+printf '%s\\n' "$2" | ip -batch -
+{ echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start; } 2>/dev/null || true
+echo ready
+read -r _`;
+
+/** Without an IPv6 address, on which members could go around a fault. */
+function bringUp(device: string): string[] {
+  const hasIpv6 = existsSync('/proc/net/if_inet6');
+  return [...(hasIpv6 ? [`link set ${device} addrgenmode none`] : []), `link set ${device} up`];
+}
+
+/**
+ * Fixed neighbours need no ARP. So a member that is cut off stays silent, is back at once, and
+ * takes no room in the kernel's table, which all namespaces share.
+ */
+function neighbours(addresses: readonly string[], device: string): string[] {
+  return addresses.map((address) => `neighbour add ${address} lladdr ${macOf(address)} dev ${device} nud permanent`);
+}
+
+function ip(commands: readonly string[]): Promise<string> {
+  assert(isInside('network'), "the machine's own network is never changed");
+  return runTool([tool('ip'), '-batch', '-'], `${commands.join('\n')}\n`);
+}
