@@ -127,7 +127,7 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     [['gate', '--base', 'HEAD', '--gates', '3'], /--gates goes with --validate/],
     [['gate', '--validate', '--base', 'HEAD'], /--validate measures HEAD against itself: it takes no --base/],
     [['gate', '--validate', '--from', '/nonexistent/x.json'], /no recorded validation at \/nonexistent\/x\.json/],
-    [['history', 'x'], /history takes no arguments, not 'x'/],
+    [['history', 'x'], /no result at x/],
     [['history', '--results', '/nonexistent'], /no results in \/nonexistent yet/],
     [['node'], /node needs --id/],
   ])('windtunnel %j', async (words, message) => {

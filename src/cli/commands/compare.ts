@@ -3,14 +3,16 @@
 import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
 import { compareRuns } from '../../harness/compare/compare.ts';
+import { compareRecordings } from '../../harness/compare/recordings.ts';
+import { type Recording, readRecorded } from '../../harness/foreign/recording.ts';
 import { renderComparisonPage } from '../../harness/page/comparison-page.ts';
 import { writePageFile } from '../../harness/page/write-page.ts';
 import { renderComparisonMarkdown } from '../../harness/report/comparison-markdown.ts';
 import { renderComparison } from '../../harness/report/comparison-text.ts';
 import { renderSideBySide } from '../../harness/report/comparison-side-by-side.ts';
 import type { Comparison } from '../../harness/result/comparison.ts';
-import { readRun } from '../../harness/result/files.ts';
 import { findRun } from '../../harness/result/find.ts';
+import type { Run } from '../../harness/result/schema.ts';
 import { choice, type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
@@ -34,7 +36,8 @@ export const compare: CommandDefinition = {
     },
     results: { placeholder: 'DIR', description: 'folder with the results', defaultText: 'results' },
   },
-  notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'.
+  notes: `BASE and HEAD are each a path, a commit or ref (its newest result), 'latest' or 'baseline'. They may also be files of other benchmark runners,
+in the formats of gate --command.
 
 Times of two recordings are reported, never gated. Every run times a yardstick, a few fixed pieces of work, beside what it measures: "corrected" is
 the ratio after allowing for the speed of the machine. The verdicts:
@@ -50,6 +53,7 @@ Examples:
   windtunnel compare baseline latest
   windtunnel compare baseline latest --all
   windtunnel compare v1.0 v1.1 v1.2
+  windtunnel compare old.txt new.txt
   windtunnel compare main HEAD --format markdown
   windtunnel compare results/baseline /tmp/other/run.json --format json`,
   async run(invocation) {
@@ -59,14 +63,14 @@ Examples:
     const format = choice(invocation, 'format', FORMATS, 'text');
     const root = text(invocation, 'results') ?? resultsFolder();
     const read = async (spec: string) => {
-      const run = await readRun(await findRun(spec, root, { clock: systemClock }));
-      if (run.unfinished === true)
+      const run = await readRecorded(await findRun(spec, root, { clock: systemClock }));
+      if (run.schema !== 'foreign' && run.unfinished === true)
         throw new UsageError(`${run.id} is unfinished, so it cannot be compared: it was killed, or still runs`);
       return run;
     };
     const first = await read(base);
     const comparisons: Comparison[] = [];
-    for (const head of heads) comparisons.push(compareRuns(first, await read(head)));
+    for (const head of heads) comparisons.push(compareAny(first, await read(head)));
     const [comparison] = comparisons as [Comparison, ...Comparison[]];
     const isOne = comparisons.length === 1;
     const code = Math.max(...comparisons.map(({ exit }) => exit.code));
@@ -85,3 +89,10 @@ Examples:
     return code;
   },
 };
+
+/** @throws UsageError if only one is of another runner */
+function compareAny(base: Run | Recording, head: Run | Recording): Comparison {
+  if (base.schema === 'foreign' && head.schema === 'foreign') return compareRecordings(base, head);
+  if (base.schema !== 'foreign' && head.schema !== 'foreign') return compareRuns(base, head);
+  throw new UsageError(`${base.id} and ${head.id} cannot be compared: only one of them is a result of Windtunnel`);
+}

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
+import { FORMATS as RUNNERS } from '../../harness/foreign/formats/registry.ts';
 import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/gate/play-rounds.ts';
 import { writeGate } from '../../harness/gate/gate-files.ts';
@@ -52,6 +53,12 @@ export const gate: CommandDefinition = {
     prepare: {
       placeholder: 'COMMAND',
       description: "run in both trees before anything is measured: 'npm run build'",
+      defaultText: 'none',
+    },
+    command: {
+      placeholder: 'COMMAND',
+      multiple: true,
+      description: `run in both trees in turns, and judge the figures that it prints, or writes to {output}: ${RUNNERS.map(({ name }) => name).join(', ')}`,
       defaultText: 'none',
     },
     scenarios: {
@@ -132,6 +139,8 @@ Examples:
   windtunnel gate --base HEAD~1 --head HEAD --filter raft/ --budget 2m
   windtunnel gate --base origin/main --prepare 'npm run build' --benchmarks 'packages/*/bench'
   windtunnel gate --base main --benchmarks off --scenarios steady,closed-loop --window 6s --budget 20m
+  windtunnel gate --base main --command 'go test -run NONE -bench . -benchtime 100ms -benchmem ./...'
+  windtunnel gate --base main --command 'pytest --benchmark-only --benchmark-json {output}'
   windtunnel gate --base "$(git merge-base origin/main HEAD)" --format markdown
   windtunnel gate --validate --gates 20 --budget 2h --filter raft/`,
   async run(invocation) {
@@ -147,7 +156,7 @@ Examples:
     const budgetMs = budget === undefined ? undefined : parseDuration(budget);
     if (budgetMs === 0) throw new UsageError('--budget takes a time in which something can be measured, not 0');
     const injection = injectionOf(invocation);
-    const { patterns, scenarios } = await subjectsOf(invocation);
+    const { patterns, scenarios, commands } = await subjectsOf(invocation);
     const results = text(invocation, 'results') ?? resultsFolder();
     const progress = gateProgress();
     const interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
@@ -161,6 +170,7 @@ Examples:
         patterns,
         prepare: text(invocation, 'prepare'),
         scenarios,
+        commands,
         headEnvironment: canaryEnvironment,
         injection,
         budgetMs,
@@ -196,13 +206,18 @@ Examples:
 async function subjectsOf(invocation: Invocation) {
   const patterns = patternsOf(invocation);
   const isOff = patterns?.includes('off') === true;
-  if (isOff) {
+  const commands = (invocation.options['command'] ?? []) as readonly string[];
+  if (commands.some((command) => command.trim() === '')) throw new UsageError('--command takes a shell command, and it is empty');
+  if (commands.length > 0 && text(invocation, 'inject') !== undefined)
+    throw new UsageError('--inject cannot slow down the benchmarks of a --command');
+  if (isOff && commands.length === 0) {
     for (const name of ['filter', 'inject'])
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} goes with benchmarks, which are off`);
   }
   const scenarios = await scenariosOf(invocation);
-  if (isOff && scenarios.length === 0) throw new UsageError('--benchmarks off needs --scenarios: nothing else is left');
-  return { patterns: isOff ? [] : patterns, scenarios };
+  if (isOff && scenarios.length + commands.length === 0)
+    throw new UsageError('--benchmarks off needs --scenarios or --command: nothing else is left');
+  return { patterns: isOff ? [] : patterns, scenarios, commands };
 }
 
 /** @throws UsageError or ScenarioError */

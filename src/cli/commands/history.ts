@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { type Recorded, trendsOf } from '../../harness/compare/trends.ts';
+import { readRecorded } from '../../harness/foreign/recording.ts';
 import { listGates, readGate } from '../../harness/gate/gate-files.ts';
 import { renderTrendsPage } from '../../harness/page/trends-page.ts';
 import { writePageFile } from '../../harness/page/write-page.ts';
@@ -39,18 +40,19 @@ export const history: CommandDefinition = {
   notes: `Results are those of runs and of gates. Medians are corrected by the yardstick of the run, for how fast the machine was. Results of
 different machines, and scenarios of different configurations, are different series. Change points are found by E-divisive with a permutation
 test: at most 1 % of series that are pure noise show one. This is not a gate: the exit code is 0.
+With FILEs, it shows those instead: results, or files of other benchmark runners in the formats of gate --command. Such a file has the date that it
+states, else the one in its name (20261122T160259Z-eb14d2c.txt, 2026-11-22.txt), else that of its last change.
 The schema of the JSON is results/history.schema.json.
 
 Examples:
   windtunnel history --metric raft/
   windtunnel history --open
+  windtunnel history nights/*.txt
   windtunnel history --metric 'steady registers' --format json`,
   async run(invocation) {
-    if (invocation.positionals.length > 0)
-      throw new UsageError(`history takes no arguments, not '${invocation.positionals.join(' ')}'`);
     const format = choice(invocation, 'format', FORMATS, 'text');
     const root = text(invocation, 'results') ?? resultsFolder();
-    const { runs, refused } = await readAll(root);
+    const { runs, refused } = await (invocation.positionals.length > 0 ? readNamed(invocation.positionals) : readAll(root));
     const metric = text(invocation, 'metric');
     const trends = trendsOf(runs, { refused, ...(metric !== undefined && { metric }) });
     if (trends.series.length === 0 && metric !== undefined)
@@ -70,15 +72,28 @@ Examples:
   },
 };
 
-/** Lists unreadable results, such as those of another schema version, without hiding the others. */
-async function readAll(root: string): Promise<{ runs: Recorded[]; refused: { path: string; reason: string }[] }> {
+type Read = { runs: Recorded[]; refused: { path: string; reason: string }[] };
+
+/** @throws ResultError if no file can be read */
+async function readNamed(paths: readonly string[]): Promise<Read> {
+  const read = await readEach(paths, readRecorded);
+  if (read.runs.length === 0) throw new ResultError('unreadable', read.refused.map(({ reason }) => reason).join('\n'));
+  return read;
+}
+
+async function readAll(root: string): Promise<Read> {
   const [ofRuns, ofGates] = [await listRuns(root), await listGates(root)];
   if (ofRuns.length + ofGates.length === 0) throw new ResultError('missing', `no results in ${root} yet`);
+  return readEach([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path) : readGate(path)));
+}
+
+/** Lists unreadable results, such as those of another schema version, without hiding the others. */
+async function readEach(paths: readonly string[], read: (path: string) => Promise<Recorded>): Promise<Read> {
   const runs: Recorded[] = [];
   const refused: { path: string; reason: string }[] = [];
-  for (const path of [...ofRuns, ...ofGates]) {
+  for (const path of paths) {
     try {
-      runs.push(await (ofRuns.includes(path) ? readRun(path) : readGate(path)));
+      runs.push(await read(path));
     } catch (error) {
       if (!(error instanceof ResultError)) throw error;
       refused.push({ path, reason: error.message });

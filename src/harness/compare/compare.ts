@@ -15,7 +15,7 @@ import { compareAllocations, compareCounts, compareMicrobenchmark, countsMissing
 import { compareScenario } from './scenarios.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 
-const ON_TIMES =
+export const ON_TIMES =
   'Times are reported, never gated: the same code, recorded minutes apart, differs. Slower and faster is only what lies beyond a factor of 2.5, or of 3 without a yardstick.';
 
 /** Both runs must come from `readRun`, which refuses other schemas. */
@@ -94,7 +94,7 @@ function sideOf({ id, startedAt, environment: { git } }: Run): Comparison['base'
 }
 
 /** Pairs items by name, in BASE's order. Repeated names are numbered and paired in order. */
-function pair<T>(base: readonly T[], head: readonly T[], nameOf: (each: T) => string) {
+export function pair<T>(base: readonly T[], head: readonly T[], nameOf: (each: T) => string) {
   const named = (all: readonly T[]) => {
     const seen = new Map<string, number>();
     return new Map(

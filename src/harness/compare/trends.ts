@@ -3,6 +3,7 @@
 
 import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
+import type { Recording } from '../foreign/recording.ts';
 import type { Gate } from '../result/gate.ts';
 import type { Run, ScenarioResult, Speed } from '../result/schema.ts';
 import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../result/trends.ts';
@@ -42,12 +43,12 @@ export interface TrendOptions {
   readonly metric?: string;
 }
 
-export type Recorded = Run | Gate;
+export type Recorded = Run | Gate | Recording;
 
 export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: TrendOptions): Trends {
   const machines: Readonly<Record<string, string>>[] = [];
   const machineOf = (run: Recorded) => {
-    const fingerprint = fingerprintOf(run.environment);
+    const fingerprint = run.schema === 'foreign' ? { CPU: run.cpu ?? 'not stated' } : fingerprintOf(run.environment);
     const known = machines.findIndex((each) => JSON.stringify(each) === JSON.stringify(fingerprint));
     return known >= 0 ? known : machines.push(fingerprint) - 1;
   };
@@ -61,7 +62,7 @@ export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: Tr
     const { machine } = results[at] as { machine: number };
     const yardstick = 'yardstick' in run ? run.yardstick : undefined;
     if (yardstick !== undefined && !speeds.has(machine)) speeds.set(machine, yardstick);
-    const readings = run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, speeds.get(machine));
+    const readings = readingsOf(run, speeds.get(machine));
     for (const { value, condition = '', ...what } of readings) {
       if (!what.metric.toLowerCase().includes(metric.toLowerCase())) continue;
       const name = JSON.stringify([machine, what.metric]);
@@ -91,8 +92,14 @@ function distinct(runs: readonly Recorded[]): Recorded[] {
   return [...new Map(runs.map((run) => [`${run.id} ${run.startedAt}`, run])).values()];
 }
 
-function nameOf({ id, startedAt, environment: { git } }: Recorded): Omit<TrendPoint, 'value'> {
-  return { id, startedAt, ...(git !== undefined && { commit: git.commit }) };
+function nameOf(run: Recorded): Omit<TrendPoint, 'value'> {
+  const commit = run.schema === 'foreign' ? run.commit : run.environment.git?.commit;
+  return { id: run.id, startedAt: run.startedAt, ...(commit !== undefined && { commit }) };
+}
+
+function readingsOf(run: Recorded, usual: Speed | undefined): Reading[] {
+  if (run.schema === 'foreign') return run.figures.map(({ id, unit, better, value }) => ({ metric: id, unit, better, value }));
+  return run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, usual);
 }
 
 /** Times of HEAD. They are series of their own, because a gate measures in many fresh processes. */

@@ -30,7 +30,7 @@ export function isMemory({ measure }: Pick<Metric, 'measure'>): boolean {
   return measure === 'allocated' || measure === 'prepared' || measure === 'retained';
 }
 
-/** Measurements of one round, in the metric's unit, above 0. */
+/** Measurements of one round, in the metric's unit, at least 0. */
 export interface Pair {
   readonly base: number;
   readonly head: number;

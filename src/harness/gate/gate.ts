@@ -16,6 +16,7 @@ import { resultId } from '../result/files.ts';
 import { type Gate, GATE_VERSION, type GateRatios, type GateSubject } from '../result/gate.ts';
 import { commandWithoutSecrets } from '../result/secrets.ts';
 import { accept, acceptancesBetween, readAccepted } from './accepted.ts';
+import { listCommands } from './command-contest.ts';
 import { pinnableCores } from './cores.ts';
 import { SIDES } from './duet.ts';
 import { BenchmarkContest } from './benchmark-contest.ts';
@@ -63,6 +64,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** Globs of benchmark files; undefined selects the usual ones, an empty list none. */
   readonly patterns: readonly string[] | undefined;
   readonly scenarios: readonly ValidScenario[];
+  /** Shell commands of other benchmark runners. */
+  readonly commands?: readonly string[];
   /** Environment of HEAD's nodes in scenarios, to start known-bad variants. */
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** Slowdown injected into every benchmark of HEAD. */
@@ -114,7 +117,9 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   onStep('listing the benchmarks of both');
   const around = { clock, signal, random: random.fork('list'), core: undefined };
   const list = await listBenchmarks(projects, options, around);
-  if (list.both.length + list.added.length + list.removed.length + list.broken.length + options.scenarios.length === 0)
+  const commands = await listCommands(options.commands ?? [], { ...options, trees, folder, thresholds, onStep });
+  const found = [list.both, list.added, list.removed, list.broken, options.scenarios];
+  if ([...found, commands.contests, commands.added, commands.removed, commands.broken].flat().length === 0)
     throw new DuetError(await whereBenchmarksAre(projects.head, options));
   const { injection, headEnvironment } = options;
   const benchmarks = list.both.map(
@@ -123,8 +128,8 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const scenarios: ScenarioContest[] = [];
   for (const scenario of options.scenarios)
     scenarios.push(new ScenarioContest(scenario, { sides: await sidesOf(scenario, trees), folder, headEnvironment }));
-  const budgetMs = options.budgetMs ?? budgetFor(benchmarks.length, options.scenarios);
-  const series = await playRounds([...benchmarks, ...scenarios], { ...options, budgetMs, cores, random });
+  const budgetMs = options.budgetMs ?? budgetFor(benchmarks.length, options.scenarios) + commands.budgetMs;
+  const series = await playRounds([...benchmarks, ...commands.contests, ...scenarios], { ...options, budgetMs, cores, random });
   const by = signal.aborted ? 'the interruption' : 'the budget';
   const judged = subjectsOf(series, benchmarks, by).map((subject) => accept(subject, acceptances));
   const { subjects, profiles } = options.profile
@@ -148,9 +153,9 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     ...(options.injection && { injected: options.injection }),
     subjects,
     counts: benchmarks.flatMap(({ counts }) => counts),
-    added: [...list.added],
-    removed: [...list.removed],
-    broken: [...list.broken],
+    added: [...list.added, ...commands.added],
+    removed: [...list.removed, ...commands.removed],
+    broken: [...list.broken, ...commands.broken],
     unused: acceptances.filter((each) => !used.has(each)),
   };
   return { gate: { ...result, exit: gateExit(result, options.strict) }, profiles };

@@ -259,8 +259,11 @@ function worsenings(entry: Entry, at: number, which: RoundKind): number[] {
   return worseningsOf(metric.better, pairsOf(entry, at, which).map(logRatio));
 }
 
+/** A 0, as of code that allocates nothing, counts as half of 1, or of the other side if that is less. */
 function logRatio({ base, head }: Pair): number {
-  return Math.log(head / base);
+  if (base === head) return 0;
+  const zero = Math.min(1, Math.max(base, head)) / 2;
+  return Math.log((head || zero) / (base || zero));
 }
 
 /** Input for the rule: above 0 where HEAD is worse. @param rounds ln(HEAD / BASE) of each */

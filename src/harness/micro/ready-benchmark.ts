@@ -1,6 +1,7 @@
 // A benchmark that is ready to be measured.
 
 import { spawn } from 'node:child_process';
+import { whyNotTimed } from '../foreign/figures.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
 
 export interface ReadyBenchmark {
@@ -23,7 +24,7 @@ export async function getReady(benchmark: Benchmark): Promise<ReadyBenchmark> {
   const { count } = benchmark;
   if (benchmark.kind === 'process') {
     const operation = () => runCommand(benchmark);
-    await operation();
+    await refuseRunner(benchmark);
     return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true };
   }
   const { operation, operationsPerCall = 1, setUp } = benchmark;
@@ -42,13 +43,30 @@ export async function getReady(benchmark: Benchmark): Promise<ReadyBenchmark> {
   return { kind: benchmark.kind ?? (isPromise ? 'async' : 'sync'), operation, operationsPerCall, count, isProcess: false };
 }
 
+/** Runs the command once. @throws Error if it fails, or is itself a benchmark runner */
+async function refuseRunner(benchmark: ProcessBenchmark): Promise<void> {
+  const command = benchmark.command.join(' ');
+  let why = whyNotTimed(command);
+  let end = '';
+  if (why === undefined)
+    await runCommand(benchmark, (text) => {
+      why ??= whyNotTimed(command, end + text);
+      end = (end + text).slice(-LAST_WORDS_LENGTH);
+    });
+  if (why !== undefined) throw new Error(why);
+}
+
 /** Resolves with exit code 0. @throws Error with the command and the end of its standard error */
-function runCommand({ command, environment }: ProcessBenchmark): Promise<number> {
+function runCommand({ command, environment }: ProcessBenchmark, onOutput?: (text: string) => void): Promise<number> {
   const [program, ...words] = command;
   const { promise, resolve, reject } = Promise.withResolvers<number>();
-  const child = spawn(program, words, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...environment } });
+  const child = spawn(program, words, {
+    stdio: ['ignore', onOutput ? 'pipe' : 'ignore', 'pipe'],
+    env: { ...process.env, ...environment },
+  });
+  if (onOutput) child.stdout?.setEncoding('utf8').on('data', onOutput);
   let lastWords = '';
-  child.stderr.on('data', (bytes: Buffer) => {
+  child.stderr?.on('data', (bytes: Buffer) => {
     lastWords = `${lastWords}${bytes.toString()}`.slice(-LAST_WORDS_LENGTH);
   });
   child.once('error', (error) => reject(new Error(`'${command.join(' ')}' cannot be started: ${error.message}`)));

@@ -40,8 +40,8 @@ export function contestOf({ id }: Pick<GateSubject, 'id'>): string {
 }
 
 /** Returns the verdict, worded as 'more memory' or 'less memory' for memory metrics. */
-export function wordText({ verdict, unit }: Pick<GateSubject, 'verdict' | 'unit'>): string {
-  if (unit !== 'bytes') return verdict;
+export function wordText({ verdict, unit, measure }: Pick<GateSubject, 'verdict' | 'unit' | 'measure'>): string {
+  if (unit !== 'bytes' && measure !== 'allocated') return verdict;
   return verdict === 'slower' ? 'more memory' : verdict === 'faster' ? 'less memory' : verdict;
 }
 
@@ -67,7 +67,7 @@ export function outcomeText(gate: Gate): string {
 function worseText({ subjects }: Gate): string {
   const worse = subjects.filter(({ verdict }) => verdict === 'slower');
   if (worse.length === 0) return 'a count rose';
-  return worse.every(({ unit }) => unit === 'bytes') ? 'more memory' : 'slower';
+  return worse.every((each) => wordText(each) === 'more memory') ? 'more memory' : 'slower';
 }
 
 function counted(count: number, noun: string): string {
@@ -77,9 +77,12 @@ function counted(count: number, noun: string): string {
 const MINUTE_SECONDS = 60;
 
 /** Advice on getting a verdict for undecided or new benchmarks, if there is any. */
-export function adviceText({ subjects, added, budgetSeconds, startedAt, finishedAt }: Gate): string | undefined {
-  if (subjects.length === 0 && added.length > 0) return '--suites head measures them on the code of BASE.';
-  const open = new Map(subjects.flatMap((each) => (each.verdict === 'undecided' ? [[contestOf(each), each]] : [])));
+export function adviceText({ subjects, added, command, budgetSeconds, startedAt, finishedAt }: Gate): string | undefined {
+  const hasCommand = command.some((word) => word.startsWith('--command'));
+  if (subjects.length === 0 && added.length > 0 && !hasCommand) return '--suites head measures them on the code of BASE.';
+  // All figures of a command share its rounds, and so its seconds.
+  const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : contestOf(each));
+  const open = new Map(subjects.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
   if (open.size === 0) return undefined;
   const missing = [...open.values()].map(({ first, seconds }) => {
     const rounds = first.rounds.length;
@@ -103,6 +106,7 @@ export function methodText(gate: Gate): string {
   const has = (kind: GateSubject['kind']) => gate.subjects.some((each) => each.kind === kind);
   return [
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
+    ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
     ...(has('scenario') ? ['Scenarios: fresh systems of either side in turn, at the same load.'] : []),
     'Judged after 10, 20 and 30 rounds, and huge changes after 4. A rerun must confirm a slowdown.',
     `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,

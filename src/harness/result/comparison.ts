@@ -38,7 +38,7 @@ const measurement = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario']),
   name: z.string().describe('Of the microbenchmark or the scenario'),
   metric: z.string().describe('Such as median, or registers read baseline p99'),
-  unit: z.enum(['ns', 'ms', 'per second']),
+  unit: z.enum(['ns', 'ms', 'per second', 'per operation']),
   better: z.enum(['lower', 'higher']),
   base: quantity.optional().describe('Absent when it was not measured'),
   head: quantity.optional(),

@@ -60,14 +60,14 @@ const grownFunction = z.strictObject({
 export type GrownFunction = z.infer<typeof grownFunction>;
 
 const subject = z.strictObject({
-  kind: z.enum(['microbenchmark', 'scenario']),
+  kind: z.enum(['microbenchmark', 'scenario', 'command']),
   id: z.string().describe('suite/name, or scenario and metric'),
   measure: z
     .enum(MEASURES)
     .describe(
       'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. Others than time are listed when they changed',
     ),
-  unit: z.enum(['ns', 'ms', 'per second', 'bytes']),
+  unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation']),
   better: z.enum(['lower', 'higher']),
   verdict: z.enum(GATE_WORDS),
   reason: z.string().optional().describe('Why nothing more can be said, or why it does not count'),

@@ -1,0 +1,134 @@
+// The command of another benchmark runner as a contest of the gate. Each round runs it once for
+// each side, and they take turns going first. Only the figures that it reports count, never its
+// duration. It is not pinned to a core, because its benchmarks may use several.
+
+import { hideSecrets } from '../../runtime/secrets.ts';
+import { LOOKS } from '../compare/gate-rule.ts';
+import type { Figure, Figures } from '../foreign/figures.ts';
+import type { BrokenSuite } from '../result/gate.ts';
+import { type Contest, ContestError, type Metric, type Pair } from './contest.ts';
+import { type Side, SIDES } from './duet.ts';
+import { type CommandOptions, NoFiguresError, runCommand } from './run-command.ts';
+import { leastChangeFor, type Threshold } from './thresholds.ts';
+import { TreeError } from './run-program.ts';
+
+/** Limit for one run of a command, if the gate has no budget of the user's. */
+const LIMIT_MS = 3_600_000;
+
+const LEAST_MEMORY_CHANGE = Math.log(1.1);
+
+/** Go divides what the set-up allocated by the iterations, so a few bytes come and go. */
+const STRAY_BYTES = 8;
+
+export interface CommandsOptions extends Pick<CommandOptions, 'folder' | 'clock' | 'signal'> {
+  readonly trees: Readonly<Record<Side, CommandOptions['tree']>>;
+  readonly budgetMs: number | undefined;
+  /** Text that a benchmark's name must contain; undefined selects all. */
+  readonly filter: string | undefined;
+  readonly thresholds: readonly Threshold[];
+  readonly onStep: (step: string) => void;
+}
+
+export interface CommandList {
+  readonly contests: Contest[];
+  readonly added: string[];
+  readonly removed: string[];
+  readonly broken: BrokenSuite[];
+  readonly skipped: { readonly file: string; readonly reason: string }[];
+  /** Time that suffices for all rounds and reruns. */
+  budgetMs: number;
+}
+
+/**
+ * Runs each command once on each side, to learn its benchmarks. That run also builds and fills
+ * caches, so it is not judged.
+ * @throws TreeError if two commands report one name; the signal's reason
+ */
+export async function listCommands(commands: readonly string[], options: CommandsOptions): Promise<CommandList> {
+  const { trees, clock, filter = '', budgetMs = LIMIT_MS } = options;
+  const list: CommandList = { contests: [], added: [], removed: [], broken: [], skipped: [], budgetMs: 0 };
+  const seen = new Set<string>();
+  for (const command of commands) {
+    const name = hideSecrets(command);
+    const run = (side: Side) => runCommand(command, { ...options, tree: trees[side], limitMs: budgetMs });
+    const first = async (side: Side): Promise<Figures | undefined> => {
+      options.onStep(`${name}, in ${side}`);
+      try {
+        return await run(side);
+      } catch (error) {
+        if (!(error instanceof ContestError)) throw error;
+        // HEAD may add the first benchmarks.
+        if (side === 'base' && error instanceof NoFiguresError) return { figures: [], skipped: [] };
+        const text = hideSecrets(`${name}, in ${side}: ${error.message}`);
+        list.broken.push({ side, file: name, error: text, ...(side === 'base' && { unchanged: true }) });
+        return undefined;
+      }
+    };
+    const startMs = clock.now();
+    const head = await first('head');
+    const base = head && (await first('base'));
+    if (head === undefined || base === undefined) continue;
+    list.budgetMs += 2 * Math.max(...LOOKS.map(({ rounds }) => rounds)) * (clock.now() - startMs);
+    const [before, after] = [selected(base, filter), selected(head, filter)];
+    if (before.size + after.size === 0)
+      list.skipped.push({
+        file: name,
+        reason: `--filter '${filter}' matches none of its benchmarks, such as ${head.figures[0]?.id}`,
+      });
+    for (const id of after.keys()) {
+      if (seen.has(id)) throw new TreeError(`two commands report a benchmark '${id}': give one of them another name`);
+      seen.add(id);
+    }
+    list.added.push(...missing(after, before));
+    list.removed.push(...missing(before, after));
+    list.skipped.push(...head.skipped.flatMap(({ id, reason }) => (id.includes(filter) ? [{ file: id, reason }] : [])));
+    const metrics = [...after.values()].filter(({ id }) => before.has(id)).map((each) => metricOf(each, options.thresholds));
+    if (metrics.length > 0) list.contests.push(contestOf(name, metrics, run));
+  }
+  return list;
+}
+
+function selected({ figures }: Figures, filter: string): ReadonlyMap<string, Figure> {
+  return new Map(figures.filter(({ benchmark }) => benchmark.includes(filter)).map((figure) => [figure.id, figure]));
+}
+
+/** Names a benchmark once if the other side has none of its figures. */
+function missing(one: ReadonlyMap<string, Figure>, other: ReadonlyMap<string, Figure>): Set<string> {
+  const benchmarks = new Set([...other.values()].map(({ benchmark }) => benchmark));
+  const lacking = [...one.values()].filter(({ id }) => !other.has(id));
+  return new Set(lacking.map(({ id, benchmark }) => (benchmarks.has(benchmark) ? id : benchmark)));
+}
+
+function metricOf({ id, benchmark, unit, better, isMemory }: Figure, thresholds: readonly Threshold[]): Metric {
+  const ofBenchmark = isMemory ? LEAST_MEMORY_CHANGE : leastChangeFor(benchmark, thresholds);
+  const leastChange = Math.max(leastChangeFor(id, thresholds) ?? 0, ofBenchmark ?? 0);
+  return { id, unit, better, measure: isMemory ? 'allocated' : 'time', ...(leastChange > 0 && { leastChange }) };
+}
+
+function contestOf(name: string, metrics: readonly Metric[], run: (side: Side) => Promise<Figures>): Contest {
+  let rounds = 0;
+  const valuesOf = async (side: Side): Promise<number[]> => {
+    const read = await run(side).catch((error: unknown) => {
+      throw error instanceof ContestError ? new ContestError(`in ${side}: ${name}: ${error.message}`, { cause: error }) : error;
+    });
+    const figures = selected(read, '');
+    return metrics.map(({ id }) => {
+      const figure = figures.get(id);
+      if (figure === undefined) throw new ContestError(`in ${side}: ${name} reported '${id}' before, and now does not`);
+      return figure.value;
+    });
+  };
+  return {
+    kind: 'command',
+    id: name,
+    metrics,
+    async play(): Promise<Pair[]> {
+      const values: Record<Side, readonly number[]> = { base: [], head: [] };
+      for (const side of rounds++ % 2 === 0 ? SIDES : SIDES.toReversed()) values[side] = await valuesOf(side);
+      return metrics.map(({ unit }, at) => {
+        const [base, head] = [values.base[at] as number, values.head[at] as number];
+        return { base, head: unit === 'bytes' && Math.abs(head - base) < STRAY_BYTES ? base : head };
+      });
+    },
+  };
+}

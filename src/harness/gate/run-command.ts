@@ -1,0 +1,124 @@
+// Runs the command of another benchmark runner in one tree, and reads its figures.
+
+import { spawn } from 'node:child_process';
+import { existsSync, realpathSync } from 'node:fs';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
+import { attempt } from '../../runtime/attempt.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { formatDuration } from '../../runtime/duration.ts';
+import { readSavedText } from '../../runtime/saved-text.ts';
+import { type Figures, formatAdvice, MOST_OUTPUT_BYTES, readFigures } from '../foreign/figures.ts';
+import { ResultError } from '../result/error.ts';
+import { ContestError } from './contest.ts';
+import type { Tree } from './trees.ts';
+
+/** Stands for the file that a command writes its figures to. */
+const OUTPUT = '{output}';
+const LAST_WORDS_LENGTH = 2_000;
+const NOT_FOUND = 127;
+
+/**
+ * Runs "$1" beside a watcher of the pipe on descriptor 3. When the gate ends, however it does, the
+ * pipe closes and the watcher kills the process group.
+ */
+const WATCHED = '{ read -r _ <&3; kill -KILL 0; } >/dev/null 2>&1 & exec sh -c "$1" 3<&-';
+
+export interface CommandOptions {
+  readonly tree: Pick<Tree, 'folder' | 'project'>;
+  /** Folder for temporary files. */
+  readonly folder: string;
+  /** The command is killed after this time. */
+  readonly limitMs: number;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** The command succeeded, and reported no benchmark. */
+export class NoFiguresError extends ContestError {
+  override readonly name = 'NoFiguresError';
+}
+
+/** Resolves with at least one figure. @throws ContestError, NoFiguresError, or the signal's reason */
+export async function runCommand(command: string, options: CommandOptions): Promise<Figures> {
+  // Each run has a new path, so that it cannot report the file of an earlier one.
+  const scratch = await mkdtemp(join(options.folder, 'output-'));
+  const path = join(scratch, 'figures.json');
+  const { folder } = options.tree;
+  // The two trees have different paths, which must not get into names.
+  const anywhere = (text: string) => text.replaceAll(realpathSync(folder), '.').replaceAll(folder, '.');
+  try {
+    const line = command.replaceAll(/(["']?)\{output\}\1/g, '"$WINDTUNNEL_OUTPUT"');
+    const printed = await execute(line, { ...environmentOf(options.tree.project), WINDTUNNEL_OUTPUT: path }, options);
+    const text = anywhere(command.includes(OUTPUT) ? await written(path) : printed);
+    const read = readFigures(text, 'its output');
+    if (read !== undefined && read.figures.length > 0) return read;
+    if (text.trim() === '')
+      throw new NoFiguresError(command.includes(OUTPUT) ? `it wrote nothing to ${OUTPUT}` : 'it printed nothing');
+    throw new NoFiguresError(`its output has no benchmark (${formatAdvice(text)}). It ends with: ${text.trim().slice(-200)}`);
+  } catch (error) {
+    if (error instanceof ResultError) throw new ContestError(error.message, { cause: error });
+    throw error;
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+async function written(path: string): Promise<string> {
+  const file = await stat(path).catch(() => undefined);
+  if (file === undefined) return '';
+  if (file.size > MOST_OUTPUT_BYTES) throw new ContestError(`it wrote more than ${MOST_OUTPUT_BYTES / 2 ** 20} MiB`);
+  return readSavedText(path);
+}
+
+/** Closes two ways by which both sides would run the same code. */
+function environmentOf(project: string): NodeJS.ProcessEnv {
+  // With one target folder, cargo takes the build of one side for that of the other.
+  const { CARGO_TARGET_DIR: _, CARGO_BUILD_TARGET_DIR: __, ...environment } = process.env;
+  if (!['pyproject.toml', 'setup.py', 'setup.cfg'].some((file) => existsSync(join(project, file)))) return environment;
+  // After `pip install -e .`, Python would import the checkout.
+  const paths = [join(project, 'src'), project, environment['PYTHONPATH'] ?? ''];
+  return { ...environment, PYTHONPATH: paths.filter((each) => each !== '').join(delimiter) };
+}
+
+/** Resolves with the standard output. Leaves no process of the command's group. */
+async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, clock, signal }: CommandOptions): Promise<string> {
+  signal.throwIfAborted();
+  const child = spawn('sh', ['-c', WATCHED, 'sh', line], {
+    cwd: tree.project,
+    env,
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    detached: true,
+  });
+  const chunks: Buffer[] = [];
+  let [bytes, errors] = [0, ''];
+  let problem: string | undefined;
+  const kill = () => void attempt(() => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL'));
+  const stop = (why: string) => {
+    problem ??= why;
+    kill();
+    // A process that left the group may hold the pipes.
+    for (const stream of child.stdio) stream?.destroy();
+  };
+  child.stdout?.on('data', (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (bytes > MOST_OUTPUT_BYTES) stop(`printed more than ${MOST_OUTPUT_BYTES / 2 ** 20} MiB`);
+    else chunks.push(chunk);
+  });
+  child.stderr?.on('data', (chunk: Buffer) => (errors = `${errors}${chunk.toString()}`.slice(-LAST_WORDS_LENGTH)));
+  child.once('exit', kill);
+  child.once('error', (error) => stop(`could not be started (${error.message})`));
+  const onAbort = () => stop('was interrupted');
+  signal.addEventListener('abort', onAbort, { once: true });
+  const cancel = clock.schedule(limitMs, () => stop(`did not end within ${formatDuration(limitMs)}, which --budget sets`));
+  const end = await new Promise<number | string | null>((resolve) => child.once('close', (code, name) => resolve(code ?? name)));
+  cancel();
+  signal.removeEventListener('abort', onAbort);
+  signal.throwIfAborted();
+  const printed = Buffer.concat(chunks).toString();
+  if (problem === undefined && end === 0) return printed;
+  const lastWords = `${printed.slice(-LAST_WORDS_LENGTH).trim()}\n${errors}`.trim().slice(-LAST_WORDS_LENGTH);
+  const advice = end === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
+  const how = problem ?? `ended with ${typeof end === 'number' ? 'exit code ' : ''}${end}${advice}`;
+  throw new ContestError(`it ${how}${lastWords && `: ${lastWords}`}`);
+}
