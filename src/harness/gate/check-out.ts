@@ -1,7 +1,7 @@
 // Checks out a commit or the working tree, submodules included, into a folder of its own.
 
 import { existsSync } from 'node:fs';
-import { copyFile, rm } from 'node:fs/promises';
+import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isAbandoned } from '../../runtime/temporary-folder.ts';
 import { runProgram, TreeError } from './run-program.ts';
@@ -64,8 +64,9 @@ async function removeAbandoned(repository: string, signal: AbortSignal): Promise
 async function snapshot({ repository, tree, signal }: CheckOut): Promise<string> {
   const index = `${tree}.index`;
   const usual = await ask(['rev-parse', '--path-format=absolute', '--git-path', 'index'], { cwd: repository, signal });
-  // The copied index knows which files are unchanged, so git need not read them.
-  await copyFile(usual, index).catch(() => {});
+  // The copied index knows which files are unchanged, so git need not read them. It must keep its
+  // time: git reads a file again that is not older than the index, because it may have changed unseen.
+  await cp(usual, index, { preserveTimestamps: true }).catch(() => {});
   const options = { cwd: repository, signal, environment: { GIT_INDEX_FILE: index } };
   try {
     await runProgram('git', [...GIT, 'add', '--all', '--', '.', RESULTS], options);
