@@ -3,6 +3,7 @@ import { positive } from '../options/options.ts';
 import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
+import { isOnPackets, throttledPackets } from './packet-evidence.ts';
 
 export const bandwidth = defineFault({
   kind: 'bandwidth',
@@ -25,7 +26,9 @@ export const bandwidth = defineFault({
         return [
           demandBefore(readings),
           withinLimit(readings, bytesPerSecond),
-          evidence(waited > 0, `${count(waited, 'piece')} had to wait`, 'nothing had to wait'),
+          isOnPackets(readings)
+            ? throttledPackets(readings)
+            : evidence(waited > 0, `${count(waited, 'piece')} had to wait`, 'nothing had to wait'),
         ];
       },
     };
@@ -36,7 +39,11 @@ function withinLimit(readings: readonly Reading[], bytesPerSecond: number): Evid
   const rates = readings.map(({ direction, inForce, last }) => ({
     name: directionKey(direction),
     // Bytes between the rule and the first reading do not count, so the limit is exact.
-    perSecond: ((last.bytesForwarded - inForce.bytesForwarded) / Math.max(1, last.atMs - inForce.atMs)) * 1_000,
+    // The kernel's limit also lets one burst pass after a pause.
+    perSecond:
+      (Math.max(0, last.bytesForwarded - inForce.bytesForwarded - (last.packets?.burstBytes ?? 0)) /
+        Math.max(1, last.atMs - inForce.atMs)) *
+      1_000,
   }));
   const fastest = rates.reduce((most, rate) => (rate.perSecond > most.perSecond ? rate : most));
   const seen = `${Math.round(fastest.perSecond).toLocaleString('en')} bytes/s at most (${fastest.name})`;

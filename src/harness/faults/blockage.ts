@@ -6,6 +6,7 @@ import { demandBefore, type Disturbance, disturb, rise, withRule } from './distu
 import { count, type Evidence, evidence } from './evidence.ts';
 import type { FaultContext, BegunFault } from './fault-kind.ts';
 import { along } from './leaders.ts';
+import { blockedPackets, isOnPackets } from './packet-evidence.ts';
 
 export interface Blockage {
   /** Says who cannot reach whom. */
@@ -28,6 +29,7 @@ export async function beginBlockage(
 
 function effectOf(disturbance: Disturbance, mode: 'hold' | 'cut'): Evidence[] {
   const readings = disturbance.readings();
+  if (isOnPackets(readings)) return [demandBefore(readings), ...blockedPackets(readings, mode)];
   const leaked = rise(readings, 'bytesForwarded', 'inForce');
   const waiting = readings.reduce((sum, { last }) => sum + last.bytesHeld, 0);
   const attempts = rise(readings, 'connectionsTotal', 'inForce');

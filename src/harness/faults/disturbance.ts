@@ -1,5 +1,12 @@
 import { assert, known } from '../../runtime/assert.ts';
-import { type DirectedRule, type Direction, type DirectionCounters, directionKey, type LinkRule } from '../links/rule.ts';
+import {
+  type CounterName,
+  type DirectedRule,
+  type Direction,
+  type DirectionCounters,
+  directionKey,
+  type LinkRule,
+} from '../links/rule.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
@@ -61,8 +68,6 @@ export function oneOfEachPair(directions: readonly Direction[]): Direction[] {
 export function withRule(directions: readonly Direction[], rule: LinkRule): DirectedRule[] {
   return directions.map((direction) => ({ ...direction, rule }));
 }
-
-type CounterName = Exclude<keyof DirectionCounters, 'from' | 'to' | 'atMs'>;
 
 /** Sum of a counter over all directions, before the fault. */
 export function totalBefore(readings: readonly Reading[], name: CounterName): number {

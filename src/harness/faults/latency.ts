@@ -1,9 +1,10 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Direction, directionKey } from '../links/rule.ts';
 import { duration } from '../options/options.ts';
-import { demandBefore, disturb, rise, withRule } from './disturbance.ts';
+import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
+import { delayedPackets, isOnPackets } from './packet-evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
 const PROBES = 3;
@@ -40,16 +41,20 @@ export const latency = defineFault({
       },
       proof() {
         const readings = disturbance.readings();
-        const delayed = rise(readings, 'chunksDelayed', 'inForce');
         return [
           demandBefore(readings),
           ...directions.map((direction, at) => slower(direction, delayMs, before[at], during[at])),
-          evidence(delayed > 0, `${count(delayed, 'chunk')} of the system's own came later`, 'nothing of the system was delayed'),
+          ...(isOnPackets(readings) ? delayedPackets(readings) : [delayedChunks(readings)]),
         ];
       },
     };
   },
 });
+
+function delayedChunks(readings: readonly Reading[]): Evidence {
+  const delayed = rise(readings, 'chunksDelayed', 'inForce');
+  return evidence(delayed > 0, `${count(delayed, 'chunk')} of the system's own came later`, 'nothing of the system was delayed');
+}
 
 /** Returns the fastest of a few messages for each direction. The slower ones are noise. */
 function fastest(network: NetworkControl, directions: readonly Direction[], timeoutMs: number): Promise<(number | undefined)[]> {

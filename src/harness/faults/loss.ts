@@ -2,6 +2,7 @@ import { duration, fraction } from '../options/options.ts';
 import { demandBefore, disturb, rise, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
+import { isOnPackets, lostPackets } from './packet-evidence.ts';
 
 /** Acts as TCP does: a lost packet comes late, and so does everything after it. */
 export const loss = defineFault({
@@ -23,6 +24,7 @@ export const loss = defineFault({
       end: () => disturbance.end(),
       proof() {
         const readings = disturbance.readings();
+        if (isOnPackets(readings)) return [demandBefore(readings), lostPackets(readings)];
         const lost = rise(readings, 'chunksLost', 'before');
         const delayed = rise(readings, 'chunksDelayed', 'before');
         return [

@@ -1,9 +1,9 @@
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
-import { combineRules, type Direction, type DirectionCounters, type LinkRule } from './rule.ts';
+import { combineRules, type CounterName, type Direction, type LinkRule } from './rule.ts';
 
-export type MutableCounters = { -readonly [name in keyof Omit<DirectionCounters, keyof Direction | 'atMs'>]: number };
+export type MutableCounters = Record<CounterName, number>;
 
 export interface RuleFollower {
   reconsider(): void;

@@ -67,7 +67,26 @@ export interface DirectionCounters extends Direction {
   readonly chunksThrottled: number;
   /** Ends of streams that a rule delayed. */
   readonly closesDelayed: number;
+  /** Only where rules act on packets. A chunk is then a packet, and bytes include its headers. */
+  readonly packets?: PacketCounters;
 }
+
+/** The kernel's counts. Large writes of TCP count as one packet, except under loss. */
+export interface PacketCounters {
+  /** Neither blocked nor lost. */
+  readonly passed: number;
+  /** Dropped by a block. */
+  readonly blocked: number;
+  /** Dropped because the queue of a bandwidth limit was full. */
+  readonly overflowedQueue: number;
+  /** Lost because the relay that delays them was too slow. Of all directions together. */
+  readonly overflowedRelay: number;
+  /** Bytes that the present bandwidth limit lets pass at once after a pause. */
+  readonly burstBytes: number;
+}
+
+/** Names of the counters that every network has. */
+export type CounterName = Exclude<keyof DirectionCounters, keyof Direction | 'atMs' | 'packets'>;
 
 export function directionKey({ from, to }: Direction): string {
   return `${from}->${to}`;

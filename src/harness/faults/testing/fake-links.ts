@@ -1,7 +1,7 @@
-import { directionKey, type DirectedRule, type Direction, type DirectionCounters } from '../../links/rule.ts';
+import { type CounterName, directionKey, type DirectedRule, type Direction } from '../../links/rule.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 
-type Counts = { -readonly [name in keyof Omit<DirectionCounters, 'from' | 'to' | 'atMs'>]: number };
+type Counts = Record<CounterName, number>;
 
 const NOTHING: Counts = {
   bytesIn: 0,

@@ -1,0 +1,81 @@
+// The evidence of network faults that act on packets. All of it comes from the kernel's counters.
+
+import { CLIENT, type PacketCounters } from '../links/rule.ts';
+import { type Reading, rise, totalBefore } from './disturbance.ts';
+import { count, type Evidence, evidence } from './evidence.ts';
+
+/** A proof names this many directions, and counts the rest. */
+const MOST_NAMED = 4;
+/** A delay that loses a larger share of its packets is another fault than the one asked for. */
+const MOST_OVERFLOW = 0.01;
+
+export function isOnPackets(readings: readonly Reading[]): boolean {
+  return readings.some(({ last }) => last.packets !== undefined);
+}
+
+export function blockedPackets(readings: readonly Reading[], mode: 'hold' | 'cut'): Evidence[] {
+  const stopped = (some: readonly Reading[]) => packetRise(some, 'blocked') + rise(some, 'connectionsRefused', 'before');
+  const met = readings.filter((reading) => stopped([reading]) > 0);
+  const passed = packetRise(readings, 'passed', 'inForce');
+  const dropped = `the kernel ${mode === 'cut' ? 'refused or dropped' : 'dropped'} ${count(stopped(readings), 'packet')}`;
+  const broken = rise(readings, 'resets', 'before');
+  const silence = { holds: false, text: 'nobody tried to get through during it: the kernel dropped no packet' };
+  return [
+    passed === 0 && met.length === 0
+      ? silence
+      : evidence(
+          passed === 0,
+          `${dropped} ${where(met, stopped)}, and passed none`,
+          `${count(passed, 'packet')} passed during it`,
+        ),
+    // UDP has no connections to break.
+    ...(mode === 'cut' && totalBefore(readings, 'connectionsOpen') + broken > 0
+      ? [{ holds: true, text: `${count(broken, 'connection')} broke` }]
+      : []),
+  ];
+}
+
+export function lostPackets(readings: readonly Reading[]): Evidence {
+  const lost = rise(readings, 'chunksLost', 'inForce');
+  const all = lost + packetRise(readings, 'passed', 'inForce');
+  const share = `${((100 * lost) / all).toFixed(1)} %`;
+  return evidence(
+    lost > 0,
+    `the kernel dropped ${lost.toLocaleString('en')} of ${count(all, 'packet')} (${share})`,
+    'no packet was lost',
+  );
+}
+
+export function delayedPackets(readings: readonly Reading[]): Evidence[] {
+  const delayed = rise(readings, 'chunksDelayed', 'inForce');
+  const overflowed = packetRise(readings.slice(0, 1), 'overflowedRelay');
+  const lost = `${count(overflowed, 'packet')} came faster than the relay could take them, and got lost`;
+  return [
+    evidence(
+      delayed > 0,
+      `the kernel sent ${count(delayed, 'packet')} of the system through the delay`,
+      'nothing of the system was delayed',
+    ),
+    ...(overflowed > 0 ? [evidence(overflowed <= delayed * MOST_OVERFLOW, lost, `${lost}: lower the load`)] : []),
+  ];
+}
+
+export function throttledPackets(readings: readonly Reading[]): Evidence {
+  const waits = rise(readings, 'chunksThrottled', 'inForce');
+  const overflowed = packetRise(readings, 'overflowedQueue');
+  const dropped = overflowed > 0 ? `, and dropped ${count(overflowed, 'packet')} at a full queue` : '';
+  return evidence(waits > 0, `the kernel held packets back ${count(waits, 'time')}${dropped}`, 'nothing had to wait');
+}
+
+function where(met: readonly Reading[], packets: (some: readonly Reading[]) => number): string {
+  const name = (end: string) => (end === CLIENT ? 'the load' : end);
+  const way = ({ direction: { from, to } }: Reading) => `from ${name(from)} to ${name(to)}`;
+  if (met.length === 1) return met.map(way).join('');
+  const busiest = met.toSorted((one, other) => packets([other]) - packets([one])).slice(0, MOST_NAMED);
+  const rest = met.length > MOST_NAMED ? [`the rest in ${count(met.length - MOST_NAMED, 'more direction')}`] : [];
+  return `(${[...busiest.map((reading) => `${packets([reading]).toLocaleString('en')} ${way(reading)}`), ...rest].join(', ')})`;
+}
+
+function packetRise(readings: readonly Reading[], name: keyof PacketCounters, since: 'before' | 'inForce' = 'before'): number {
+  return readings.reduce((sum, reading) => sum + (reading.last.packets?.[name] ?? 0) - (reading[since].packets?.[name] ?? 0), 0);
+}

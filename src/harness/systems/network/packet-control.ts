@@ -1,0 +1,306 @@
+// The part `network` of a system whose members are on a bridge. Rules act on packets, in the kernel.
+
+import { known } from '../../../runtime/assert.ts';
+import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direction } from '../../links/rule.ts';
+import { type DirectionCounters, directionKey, type LinkRule } from '../../links/rule.ts';
+import type { NetworkControl } from '../parts.ts';
+import { LaunchError } from '../running-system.ts';
+import { type End, type Path, pathsBetween, type RunCommand, runHere } from './packet-ends.ts';
+import { closeFilter, LIST_COUNTERS, nft, openFilter, pathRules, readCounters, refusalRules } from './packet-filter.ts';
+import { PacketProbes } from './packet-probes.ts';
+import { burstBytes, PacketQueues } from './packet-queues.ts';
+import { PacketRelay } from './packet-relay.ts';
+import { connectionsOf, destroyConnections } from './packet-sockets.ts';
+
+export interface PacketControlOptions {
+  /** At least one. */
+  readonly members: readonly End[];
+  /** The load is on a port of the bridge too. Other addresses on that port meet no fault. */
+  readonly load: Omit<End, 'id'>;
+  readonly clock: Clock;
+  /** For jitter. The kernel draws the lost packets, without a seed. */
+  readonly seed: number;
+  /** Default: the bridge is in the network namespace of this process. */
+  readonly run?: RunCommand;
+}
+
+/** Starts to count the packets of every direction. @throws LaunchError */
+export async function packetControl(options: PacketControlOptions): Promise<PacketControl> {
+  const control = new PacketControl(options);
+  await control.open();
+  return control;
+}
+
+/** The rules of one call of `apply`. */
+type Layer = readonly (readonly [Path, LinkRule])[];
+
+/** The most packets that Linux lets TCP hand to a device in one piece. */
+const MOST_SEGMENTS = 65_535;
+
+export class PacketControl implements NetworkControl {
+  readonly #run: RunCommand;
+  readonly #clock: Clock;
+  readonly #seed: number;
+  readonly #members: readonly End[];
+  /** The load is last. */
+  readonly #ends: readonly End[];
+  readonly #paths: ReadonlyMap<string, Path>;
+  readonly #queues: PacketQueues;
+  readonly #probes: PacketProbes;
+  readonly #layers = new Set<Layer>();
+  readonly #timers = new Map<Layer, Map<number, Cancel>>();
+  readonly #resets = new Map<Path, number>();
+  /** Bytes that had passed when a path got its queue, which counts from then on. */
+  readonly #beforeQueue = new Map<Path, number>();
+  readonly #splitting = new Set<End>();
+  #relay: PacketRelay | undefined;
+  #hasRefused = false;
+  #isClosed = false;
+  #lastChange: Promise<unknown> = Promise.resolve();
+
+  constructor({ members, load, clock, seed, run = runHere }: PacketControlOptions) {
+    const loadEnd = { ...load, id: CLIENT };
+    this.#run = run;
+    this.#clock = clock;
+    this.#seed = seed;
+    this.#members = members;
+    this.#ends = [...members, loadEnd];
+    this.#paths = pathsBetween(this.#ends);
+    this.#queues = new PacketQueues(run, loadEnd);
+    this.#probes = new PacketProbes(clock);
+  }
+
+  async open(): Promise<void> {
+    await this.#run(openFilter([...this.#paths.values()]));
+  }
+
+  async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
+    const layer: Layer = rules.map(({ rule, ...direction }) => [this.#path(direction), rule]);
+    const lift = () =>
+      this.#inTurn(async () => {
+        for (const cancel of this.#timers.get(layer)?.values() ?? []) cancel();
+        this.#timers.delete(layer);
+        if (this.#layers.delete(layer)) await this.#enforce(layer);
+      });
+    try {
+      await this.#inTurn(() => this.#add(layer));
+    } catch (error) {
+      await lift().catch(() => {});
+      throw error;
+    }
+    return { lift };
+  }
+
+  async reset(directions: readonly Direction[]): Promise<number> {
+    const paths = directions.map((direction) => this.#path(direction));
+    return this.#inTurn(() => this.#reset(paths));
+  }
+
+  async counters(): Promise<readonly DirectionCounters[]> {
+    const [count, { queues, atMs }, overflowedRelay = 0, open] = await Promise.all([
+      this.#run(LIST_COUNTERS).then(readCounters),
+      this.#queues.counts().then((counts) => ({ queues: counts, atMs: this.#clock.now() })),
+      this.#relay?.overflowed(),
+      this.#connections(),
+    ]);
+    return [...this.#paths.values()].map((path) => {
+      const { from, to } = path;
+      const [passed, blocked, lost] = [count(path, 'passed'), count(path, 'blocked'), count(path, 'lost')];
+      const [refused, queue] = [count(path, 'refused'), queues.get(path)];
+      const bytesForwarded = queue === undefined ? passed.bytes : (this.#beforeQueue.get(path) ?? 0) + queue.bytes;
+      const bytesHeld = queue?.backlog ?? 0;
+      const bytesDiscarded = blocked.bytes + lost.bytes;
+      const { bytesPerSecond } = this.#ruleOf(path);
+      return {
+        from,
+        to,
+        atMs,
+        bytesIn: bytesForwarded + bytesHeld + bytesDiscarded,
+        bytesForwarded,
+        bytesHeld,
+        bytesDiscarded,
+        connectionsOpen: open(path).length,
+        connectionsTotal: count(path, 'dialled').packets + count(this.#back(path), 'dialled').packets + refused.packets,
+        connectionsRefused: refused.packets,
+        resets: this.#resets.get(path) ?? 0,
+        chunksDelayed: count(path, 'delayed').packets,
+        chunksLost: lost.packets,
+        chunksThrottled: queue?.overlimits ?? 0,
+        closesDelayed: count(path, 'closes').packets,
+        packets: {
+          passed: passed.packets,
+          blocked: blocked.packets,
+          overflowedQueue: queue?.drops ?? 0,
+          overflowedRelay,
+          burstBytes: bytesPerSecond === undefined ? 0 : burstBytes(bytesPerSecond),
+        },
+      };
+    });
+  }
+
+  async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
+    this.#assertOpen();
+    return this.#probes.probe(this.#path(direction), messages, timeoutMs);
+  }
+
+  /** Removes the rules. Queues go with their devices. Never rejects. */
+  async close(): Promise<void> {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    await this.#lastChange;
+    for (const timers of this.#timers.values()) for (const cancel of timers.values()) cancel();
+    await this.#run(closeFilter(this.#hasRefused || this.#relay !== undefined)).catch(() => {});
+    await Promise.all([this.#relay?.stop(), this.#probes.close()]);
+  }
+
+  async #add(layer: Layer): Promise<void> {
+    const cut = layer.filter(([, { block }]) => block === 'cut').map(([path]) => path);
+    // A cut breaks busy connections before ss finds them, so they are listed before and after.
+    const before = cut.length === 0 ? undefined : await this.#connections();
+    this.#layers.add(layer);
+    await this.#enforce(layer);
+    if (before !== undefined) {
+      await this.#destroy(cut, 'all');
+      const after = await this.#connections();
+      this.#countResets(cut, (path) => new Set(before(path)).difference(new Set(after(path))));
+    }
+    for (const [everyMs, repeated] of Map.groupBy(layer, ([, { resetEveryMs }]) => resetEveryMs)) {
+      const paths = repeated.map(([path]) => path);
+      if (everyMs !== undefined) await this.#resetEvery(layer, paths, everyMs);
+    }
+  }
+
+  /** Brings the kernel in line with all layers, on the paths of the one that came or went. */
+  async #enforce(changed: Layer): Promise<void> {
+    const rules = changed.map(([path]) => [path, this.#ruleOf(path)] as const);
+    const sets = (...names: (keyof LinkRule)[]) => changed.some(([, rule]) => names.some((name) => rule[name]));
+    const isDelayed = sets('delayMs', 'jitterMs', 'closeDelayMs');
+    const isAdded = this.#layers.has(changed);
+    if (isDelayed && isAdded) {
+      this.#relay ??= await PacketRelay.start(this.#run, this.#ends, this.#seed);
+      await this.#relay.delay(rules);
+    }
+    if (sets('lossProbability')) await this.#splitPackets();
+    if (sets('bytesPerSecond')) {
+      const count = readCounters(await this.#run(LIST_COUNTERS));
+      for (const [path, { bytesPerSecond }] of rules)
+        if (bytesPerSecond !== undefined && !this.#beforeQueue.has(path))
+          this.#beforeQueue.set(path, count(path, 'passed').bytes);
+      await this.#queues.limit(rules.map(([path, { bytesPerSecond }]) => [path, bytesPerSecond]));
+    }
+    const refusals = changed.some(([, { block }]) => block === 'cut') ? this.#refusals() : [];
+    // One transaction, so a partition begins and ends everywhere at once.
+    await this.#run(nft([...rules.flatMap(([path, rule]) => pathRules(path, rule)), ...refusals]));
+    this.#hasRefused ||= refusals.length > 0;
+    if (isDelayed && !isAdded) await this.#relay?.delay(rules);
+  }
+
+  #refusals(): string[] {
+    const cut = [...this.#paths.values()].filter((path) => this.#ruleOf(path).block === 'cut');
+    return this.#ends.flatMap((end) => refusalRules(end, cut));
+  }
+
+  /** TCP hands a virtual device up to 64 KiB as one packet. Loss must meet them one by one. */
+  async #splitPackets(): Promise<void> {
+    const lossy = new Set([...this.#layers].flat().flatMap(([{ sender }, rule]) => (rule.lossProbability ? [sender] : [])));
+    await Promise.all(
+      [...lossy.symmetricDifference(this.#splitting)].map(async (end) => {
+        const { address, namespace } = end;
+        const shown = await this.#run({ words: ['ip', '-oneline', 'address', 'show', 'to', address], namespace });
+        const device = known(shown.split(/\s+/)[1], `a device has the address ${address}`);
+        const segments = String(lossy.has(end) ? 1 : MOST_SEGMENTS);
+        await this.#run({ words: ['ip', 'link', 'set', 'dev', device, 'gso_max_segs', segments], namespace });
+        if (!this.#splitting.delete(end)) this.#splitting.add(end);
+      }),
+    );
+  }
+
+  async #resetEvery(layer: Layer, paths: readonly Path[], everyMs: number): Promise<void> {
+    const again = async () => {
+      if (this.#layers.has(layer)) await this.#resetEvery(layer, paths, everyMs);
+    };
+    const nextMs = this.#clock.now() + everyMs;
+    await this.#reset(paths);
+    // A reset that fails ends the series, and the counters show how many there were.
+    const cancel = this.#clock.scheduleBackground(Math.max(0, nextMs - this.#clock.now()), () => {
+      this.#inTurn(again).catch(() => {});
+    });
+    this.#timers.set(layer, (this.#timers.get(layer) ?? new Map<number, Cancel>()).set(everyMs, cancel));
+  }
+
+  async #reset(paths: readonly Path[]): Promise<number> {
+    const isSlow = (path: Path) => [path, this.#back(path)].some((each) => this.#ruleOf(each).closeDelayMs !== undefined);
+    const { slow = [], prompt = [] } = Object.groupBy(paths, (path) => (isSlow(path) ? 'slow' : 'prompt'));
+    const destroyed = [...(await this.#destroy(slow, 'dialled')), ...(await this.#destroy(prompt, 'all'))];
+    return this.#countResets(paths, (path) => destroyed.filter((each) => joins(path, each)).map(({ key }) => key));
+  }
+
+  /** Both ends, because another fault may drop the reset. Members first: the load then gets one. */
+  async #destroy(paths: readonly Path[], which: 'all' | 'dialled'): Promise<Found[]> {
+    const at = async (end: End) => {
+      const others = paths.flatMap(({ sender, receiver }) => (sender === end ? [receiver] : receiver === end ? [sender] : []));
+      return (await destroyConnections(this.#run, end, others, which)).map((connection) => ({ ...connection, end }));
+    };
+    const ofMembers = await Promise.all(this.#members.map(at));
+    return [...ofMembers.flat(), ...(await at(known(this.#ends.at(-1), 'the load is an end')))];
+  }
+
+  /** A connection counts once, for the first of the paths that it carries. Returns their number. */
+  #countResets(paths: readonly Path[], broken: (path: Path) => Iterable<string>): number {
+    const counted = new Set<string>();
+    for (const path of paths) {
+      const before = counted.size;
+      for (const key of broken(path)) counted.add(key);
+      this.#resets.set(path, (this.#resets.get(path) ?? 0) + counted.size - before);
+    }
+    return counted.size;
+  }
+
+  /** Resolves with a function that returns the keys of a path's open connections. */
+  async #connections(): Promise<(path: Path) => string[]> {
+    const lists = await Promise.all(
+      this.#members.map(async (end) => [end, Map.groupBy(await connectionsOf(this.#run, end), ({ peer }) => peer)] as const),
+    );
+    const byEnd = new Map(lists);
+    const seen = (at: End, other: End) => (byEnd.get(at)?.get(other.address) ?? []).map(({ key }) => key);
+    return ({ sender, receiver }) => [...new Set([...seen(sender, receiver), ...seen(receiver, sender)])];
+  }
+
+  #ruleOf(path: Path): LinkRule {
+    return combineRules([...this.#layers].flat().flatMap(([each, rule]) => (each === path ? [rule] : [])));
+  }
+
+  #back({ from, to }: Path): Path {
+    return this.#path({ from: to, to: from });
+  }
+
+  #path(direction: Direction): Path {
+    const path = this.#paths.get(directionKey(direction));
+    if (path !== undefined) return path;
+    const ends = this.#ends.map(({ id }) => id).join(', ');
+    throw new LaunchError(`the network does not carry ${directionKey(direction)}; its ends are ${ends}`);
+  }
+
+  /** Runs one change after another, because each is computed from the layers of its moment. */
+  async #inTurn<T>(change: () => Promise<T>): Promise<T> {
+    this.#assertOpen();
+    const done = this.#lastChange.then(change);
+    this.#lastChange = done.catch(() => {});
+    return done;
+  }
+
+  #assertOpen(): void {
+    if (this.#isClosed) throw new LaunchError('the network is closed');
+  }
+}
+
+interface Found {
+  readonly end: End;
+  readonly key: string;
+  readonly peer: string;
+}
+
+function joins({ sender, receiver }: Path, { end, peer }: Found): boolean {
+  return (end === sender && peer === receiver.address) || (end === receiver && peer === sender.address);
+}

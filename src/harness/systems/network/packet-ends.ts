@@ -1,0 +1,54 @@
+// The ends of a network of packets, and how commands reach them.
+
+import { assert } from '../../../runtime/assert.ts';
+import { type Direction, directionKey } from '../../links/rule.ts';
+import { isInside, tool } from '../namespaces/namespaces.ts';
+import { runTool } from '../namespaces/run-tool.ts';
+
+/** A member or the load, on a port of the bridge. */
+export interface End {
+  readonly id: string;
+  /** IPv4 address. */
+  readonly address: string;
+  /** The bridge's side of its veth pair. */
+  readonly device: string;
+  /** Path of its network namespace. Default: that of the bridge. */
+  readonly namespace?: string | undefined;
+}
+
+/** The packets from one end to another. */
+export interface Path extends Direction {
+  readonly sender: End;
+  readonly receiver: End;
+  /** From 1. Names the path's chain, counters and queue in the kernel. */
+  readonly number: number;
+}
+
+/** Every ordered pair of ends, by `directionKey`. */
+export function pathsBetween(ends: readonly End[]): ReadonlyMap<string, Path> {
+  const pairs = ends.flatMap((sender) =>
+    ends.filter((end) => end !== sender).map((receiver) => ({ from: sender.id, to: receiver.id, sender, receiver })),
+  );
+  return new Map(pairs.map((pair, at) => [directionKey(pair), { ...pair, number: at + 1 }]));
+}
+
+export interface Command {
+  readonly words: readonly [string, ...string[]];
+  readonly input?: string;
+  /** Default: the network namespace of the bridge. */
+  readonly namespace?: string | undefined;
+}
+
+/** Resolves with the command's output. Rejects with LaunchError. */
+export type RunCommand = (command: Command) => Promise<string>;
+
+export function wordsOf({ words: [program, ...rest], namespace }: Command): readonly [string, ...string[]] {
+  const words = [tool(program), ...rest] as const;
+  return namespace === undefined ? words : [tool('nsenter'), `--net=${namespace}`, '--', ...words];
+}
+
+/** For a bridge in the network namespace of this process. */
+export const runHere: RunCommand = (command) => {
+  assert(isInside('network'), "the machine's own network is never changed");
+  return runTool(wordsOf(command), command.input);
+};

@@ -1,0 +1,100 @@
+// The scripts for nftables. Each path has a chain, which a table finds with one look-up. Without a
+// fault, the chain only counts.
+
+import type { LinkRule } from '../../links/rule.ts';
+import type { Command, End, Path } from './packet-ends.ts';
+
+const TABLE = 'bridge windtunnel';
+/** Only the hooks of a single device can answer a packet, or send it elsewhere. */
+export const PORT_TABLE = 'netdev windtunnel';
+
+/** UDP port at both ends of a probe. Linux gives out no port above 60999 by itself. */
+export const PROBE_PORT = 61_999;
+/** Packets with this mark take the way through the relay. */
+export const DELAY_MARK = 0x77;
+
+const CHANCES = 1_000_000_000;
+const PROBE = `udp sport ${PROBE_PORT} udp dport ${PROBE_PORT}`;
+
+type Counter = 'passed' | 'dialled' | 'blocked' | 'refused' | 'lost' | 'delayed' | 'closes';
+
+export function nft(lines: readonly string[]): Command {
+  return { words: ['nft', '-f', '-'], input: `${lines.join('\n')}\n` };
+}
+
+/** Packets from or to other addresses meet no rule. */
+export function openFilter(paths: readonly Path[]): Command {
+  const chains = (key: (receiver: End) => string) =>
+    paths.map((path) => `${path.sender.address} . ${key(path.receiver)} : goto path${path.number}`).join(', ');
+  return nft([
+    `add table ${TABLE}`,
+    ...paths.flatMap((path) => [`add chain ${TABLE} path${path.number}`, ...pathRules(path, {})]),
+    `add chain ${TABLE} forward { type filter hook forward priority 0; }`,
+    `add rule ${TABLE} forward ip saddr . ip daddr vmap { ${chains(({ address }) => address)} }`,
+    // The bridge copies a broadcast or multicast to each port. IGMP is the kernel's own talk.
+    `add rule ${TABLE} forward meta pkttype { broadcast, multicast } ip protocol != igmp ` +
+      `ip saddr . oifname vmap { ${chains(({ device }) => `"${device}"`)} }`,
+  ]);
+}
+
+export function closeFilter(hasPortTable: boolean): Command {
+  return nft([`delete table ${TABLE}`, ...(hasPortTable ? [`delete table ${PORT_TABLE}`] : [])]);
+}
+
+/** Replaces the rules of a path. Its counters go on. */
+export function pathRules({ number }: Path, { block, lossProbability, delayMs, jitterMs, closeDelayMs }: LinkRule): string[] {
+  const counters: string[] = [];
+  const count = (counter: Counter) => {
+    counters.push(`add counter ${TABLE} ${counter}${number}`);
+    return `counter name ${counter}${number}`;
+  };
+  const delay = `meta mark set ${DELAY_MARK}`;
+  const isDelayed = delayMs !== undefined || jitterMs !== undefined;
+  const rules = [
+    // Probes meet the faults, but are no evidence of the system's traffic.
+    ...(block || isDelayed ? [`${PROBE} ${block ? 'drop' : delay}`] : []),
+    `${PROBE} accept`,
+    `tcp flags & (syn | ack) == syn ${count('dialled')}`,
+    ...(block ? [`${count('blocked')} drop`] : []),
+    ...(lossProbability ? [`numgen random mod ${CHANCES} < ${Math.ceil(lossProbability * CHANCES)} ${count('lost')} drop`] : []),
+    ...(isDelayed ? [`${count('delayed')} ${delay}`] : []),
+    ...(closeDelayMs ? [`tcp flags & (fin | rst) != 0 ${count('closes')} ${delay}`] : []),
+    count('passed'),
+  ];
+  return [...counters, `flush chain ${TABLE} path${number}`, ...rules.map((rule) => `add rule ${TABLE} path${number} ${rule}`)];
+}
+
+/**
+ * Replaces the rules that answer an end's TCP packets with a reset. A connection needs both
+ * directions, so a cut refuses it whoever dials.
+ * @param cut all paths that are cut
+ */
+export function refusalRules(end: End, cut: readonly Path[]): string[] {
+  const chain = `${PORT_TABLE} refuse-${end.device}`;
+  const own = cut.filter(({ sender }) => sender === end).map(({ receiver, number }) => ({ other: receiver, number }));
+  const back = cut.filter(({ receiver }) => receiver === end).map(({ sender, number }) => ({ other: sender, number }));
+  return [
+    `add table ${PORT_TABLE}`,
+    `add chain ${chain} { type filter hook ingress device "${end.device}" priority 0; }`,
+    `flush chain ${chain}`,
+    ...[...own, ...back].flatMap(({ other, number }) => [
+      `add counter ${PORT_TABLE} refused${number}`,
+      `add rule ${chain} ip saddr ${end.address} ip daddr ${other.address} tcp flags & rst == 0 ` +
+        `counter name refused${number} reject with tcp reset`,
+    ]),
+  ];
+}
+
+export const LIST_COUNTERS: Command = { words: ['nft', '--json', 'list', 'counters'] };
+
+interface Count {
+  readonly packets: number;
+  readonly bytes: number;
+}
+
+/** Reads the output of `LIST_COUNTERS`. A counter that no rule has needed yet is 0. */
+export function readCounters(output: string): (path: Path, counter: Counter) => Count {
+  const { nftables } = JSON.parse(output) as { nftables: { counter?: Count & { name: string; table: string } }[] };
+  const counts = new Map(nftables.flatMap(({ counter }) => (counter?.table === 'windtunnel' ? [[counter.name, counter]] : [])));
+  return ({ number }, counter) => counts.get(`${counter}${number}`) ?? { packets: 0, bytes: 0 };
+}

@@ -1,0 +1,96 @@
+// Measures the time from one end to another with UDP. This process holds a socket in each end's
+// namespace, so one clock sees a message leave and arrive.
+
+import { createSocket, type Socket } from 'node:dgram';
+import { once } from 'node:events';
+import type { Clock } from '../../../runtime/clock.ts';
+import { type End, type Path, wordsOf } from './packet-ends.ts';
+import { PROBE_PORT } from './packet-filter.ts';
+import { Helper } from './packet-helper.ts';
+
+/** A message that has not arrived by then is sent again, because a fault may have dropped it. */
+const RESEND_MS = 200;
+
+const HAND_OVER = `
+  const socket = require('node:dgram').createSocket('udp4');
+  socket.bind(${PROBE_PORT}, process.argv[1], () => process.send('bound', socket));
+  process.on('disconnect', () => process.exit());`;
+
+export class PacketProbes {
+  readonly #clock: Clock;
+  readonly #sockets = new Map<End, Promise<Socket>>();
+  /** By the text of their messages. */
+  readonly #awaited = new Map<string, () => void>();
+  readonly #giveUps = new Set<() => void>();
+  #sent = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** See `NetworkControl.probe`. */
+  async probe({ sender, receiver }: Path, messages: number, timeoutMs: number): Promise<number[]> {
+    const [socket] = await Promise.all([this.#socketAt(sender), this.#socketAt(receiver)]);
+    const untilMs = this.#clock.now() + timeoutMs;
+    const samplesMs: number[] = [];
+    while (samplesMs.length < messages) {
+      const tookMs = await this.#sendOne(socket, receiver, Math.max(0, untilMs - this.#clock.now()));
+      if (tookMs === undefined) break;
+      samplesMs.push(tookMs);
+    }
+    return samplesMs;
+  }
+
+  async close(): Promise<void> {
+    const opened = await Promise.allSettled(this.#sockets.values());
+    this.#sockets.clear();
+    for (const giveUp of this.#giveUps) giveUp();
+    for (const socket of opened) if (socket.status === 'fulfilled') socket.value.close();
+  }
+
+  #sendOne(socket: Socket, { address }: End, timeoutMs: number): Promise<number | undefined> {
+    return new Promise((resolve) => {
+      const texts: string[] = [];
+      const finish = (tookMs?: number) => {
+        cancelResend();
+        cancelTimeout();
+        this.#giveUps.delete(finish);
+        for (const text of texts) this.#awaited.delete(text);
+        resolve(tookMs);
+      };
+      const send = () => {
+        const [text, sentMs] = [String(++this.#sent), this.#clock.now()];
+        texts.push(text);
+        this.#awaited.set(text, () => finish(this.#clock.now() - sentMs));
+        socket.send(text, PROBE_PORT, address, () => {});
+        cancelResend = this.#clock.schedule(RESEND_MS, send);
+      };
+      let cancelResend = () => {};
+      const cancelTimeout = this.#clock.schedule(timeoutMs, () => finish());
+      this.#giveUps.add(finish);
+      send();
+    });
+  }
+
+  #socketAt(end: End): Promise<Socket> {
+    const opened =
+      this.#sockets.get(end) ??
+      socketIn(end).then((socket) => socket.on('error', () => {}).on('message', (text) => this.#awaited.get(String(text))?.()));
+    this.#sockets.set(end, opened);
+    return opened;
+  }
+}
+
+async function socketIn({ id, address, namespace }: End): Promise<Socket> {
+  if (namespace === undefined) {
+    const socket = createSocket('udp4').bind(PROBE_PORT, address);
+    await once(socket, 'listening');
+    return socket;
+  }
+  const helper = new Helper(`the probe of ${id}`, wordsOf({ words: [process.execPath, '-e', HAND_OVER, address], namespace }));
+  try {
+    return (await helper.answer()) as Socket;
+  } finally {
+    await helper.stop();
+  }
+}

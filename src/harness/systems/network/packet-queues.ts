@@ -1,0 +1,95 @@
+// Limits bandwidth with tc. A limited path has a token bucket at its receiver's port.
+
+import type { End, Path, RunCommand } from './packet-ends.ts';
+
+/** An Ethernet frame. The bucket must hold one, and splits larger packets. */
+const FRAME_BYTES = 1_514;
+/** A timer that is late by less than this costs no bandwidth. */
+const BURST_MS = 10;
+/** The queue holds the traffic of this time, and at least what TCP sends at once. */
+const QUEUE_MS = 250;
+const LEAST_QUEUE_BYTES = 128 * 1_024;
+/** 100 Gbit/s. */
+const UNLIMITED = 12_500_000_000;
+/** Handle of each port's root, in hex. It only sorts packets into the paths' buckets. */
+const ROOT = '7fff';
+
+export interface QueueCounts {
+  /** With the headers of Ethernet. */
+  readonly bytes: number;
+  /** Times that a packet had to wait. */
+  readonly overlimits: number;
+  /** Packets that found the queue full. */
+  readonly drops: number;
+  /** Bytes that wait now. */
+  readonly backlog: number;
+}
+
+/** Bytes that may pass at once after a pause. */
+export function burstBytes(bytesPerSecond: number): number {
+  return FRAME_BYTES + Math.ceil((Math.min(bytesPerSecond, UNLIMITED) * BURST_MS) / 1_000);
+}
+
+export class PacketQueues {
+  readonly #run: RunCommand;
+  readonly #load: End;
+  readonly #ports = new Set<End>();
+  readonly #paths = new Set<Path>();
+
+  constructor(run: RunCommand, load: End) {
+    this.#run = run;
+    this.#load = load;
+  }
+
+  /** A queue stays when its limit is lifted, because deleting it would lose what waits there. */
+  async limit(limits: readonly (readonly [Path, bytesPerSecond: number | undefined])[]): Promise<void> {
+    const needed = limits.filter(([path, rate]) => rate !== undefined || this.#paths.has(path));
+    if (needed.length === 0) return;
+    const ports = new Set(needed.map(([{ receiver }]) => receiver)).difference(this.#ports);
+    const lines = [
+      ...[...ports].map(rootCommand),
+      ...needed.flatMap(([path, rate = UNLIMITED]) =>
+        this.#paths.has(path) ? [bucketCommand(path, rate)] : queueCommands(path, rate, path.receiver === this.#load),
+      ),
+    ];
+    await this.#run({ words: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
+    for (const port of ports) this.#ports.add(port);
+    for (const [path] of needed) this.#paths.add(path);
+  }
+
+  async counts(): Promise<ReadonlyMap<Path, QueueCounts>> {
+    if (this.#paths.size === 0) return new Map();
+    const output = await this.#run({ words: ['tc', '-json', '-statistics', 'qdisc', 'show'] });
+    const all = new Map((JSON.parse(output) as (QueueCounts & { handle: string })[]).map((queue) => [queue.handle, queue]));
+    return new Map(
+      [...this.#paths].flatMap((path) => {
+        const queue = all.get(`${path.number.toString(16)}:`);
+        return queue === undefined ? [] : [[path, queue]];
+      }),
+    );
+  }
+}
+
+export function rootCommand({ device }: End): string {
+  return `qdisc replace dev ${device} root handle ${ROOT}: htb`;
+}
+
+/** @param isToLoad the load shares its port with the harness, whose traffic is never limited */
+export function queueCommands(path: Path, bytesPerSecond: number, isToLoad: boolean): string[] {
+  const { sender, receiver, number } = path;
+  const [port, flow] = [`dev ${receiver.device} parent ${ROOT}:`, `${ROOT}:${number.toString(16)}`];
+  const match = `match ip src ${sender.address}${isToLoad ? ` match ip dst ${receiver.address}` : ''}`;
+  return [
+    `class replace ${port} classid ${flow} htb rate ${UNLIMITED}bps burst 16m cburst 16m quantum 65536`,
+    bucketCommand(path, bytesPerSecond),
+    `filter add ${port} protocol ip prio 1 u32 ${match} flowid ${flow}`,
+  ];
+}
+
+function bucketCommand({ receiver, number }: Path, bytesPerSecond: number): string {
+  const name = number.toString(16);
+  const rate = Math.max(1, Math.floor(Math.min(bytesPerSecond, UNLIMITED)));
+  const limit = Math.min(2 ** 30, Math.max(LEAST_QUEUE_BYTES, Math.ceil((rate * QUEUE_MS) / 1_000)));
+  const bucket = `tbf rate ${rate}bps burst ${burstBytes(rate)} limit ${limit}`;
+  return `qdisc replace dev ${receiver.device} parent ${ROOT}:${name} handle ${name}: ${bucket}`;
+}

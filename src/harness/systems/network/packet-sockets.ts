@@ -1,0 +1,52 @@
+// Lists and destroys the TCP sockets of an end, with ss.
+
+import type { End, RunCommand } from './packet-ends.ts';
+
+export interface Connection {
+  /** The same at both ends. */
+  readonly key: string;
+  /** Address of the other end. */
+  readonly peer: string;
+}
+
+const OPEN = ['established', 'close-wait', 'fin-wait-1', 'fin-wait-2'].flatMap((state) => ['state', state]);
+
+/** The connections that an end has at its address. */
+export function connectionsOf(run: RunCommand, end: End): Promise<Connection[]> {
+  return sockets(run, end, [...OPEN, 'src', end.address]);
+}
+
+/**
+ * Destroys an end's sockets to some others. The kernel sends each other side a reset.
+ * @param which `dialled` spares the sockets that the end has accepted
+ */
+export async function destroyConnections(
+  run: RunCommand,
+  end: End,
+  others: readonly End[],
+  which: 'all' | 'dialled',
+): Promise<Connection[]> {
+  if (others.length === 0) return [];
+  const spared = which === 'all' ? [] : await listeningPorts(run, end);
+  const filter = [
+    `src ${end.address}`,
+    `( ${others.map(({ address }) => `dst ${address}`).join(' or ')} )`,
+    ...spared.map((port) => `sport != :${port}`),
+  ];
+  return sockets(run, end, ['--kill', ...OPEN, filter.join(' and ')]);
+}
+
+async function listeningPorts(run: RunCommand, { namespace }: End): Promise<string[]> {
+  const output = await run({ words: ['ss', '-Htnl'], namespace });
+  return [...new Set(output.match(/(?<=:)\d+(?=\s)/g))];
+}
+
+async function sockets(run: RunCommand, { namespace }: End, words: readonly string[]): Promise<Connection[]> {
+  const output = await run({ words: ['ss', '-Htn', ...words], namespace });
+  // A socket that listens on [::] shows its addresses as [::ffff:10.77.0.11]:2379.
+  const both = /([\d.]+)\]?:(\d+)\s+(?:\[::ffff:)?([\d.]+)\]?:(\d+)/g;
+  return [...output.matchAll(both)].map(([, own, ownPort, peer = '', peerPort]) => ({
+    key: [`${own}:${ownPort}`, `${peer}:${peerPort}`].toSorted().join(' '),
+    peer,
+  }));
+}
