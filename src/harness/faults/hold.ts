@@ -4,7 +4,7 @@ import { defineFault } from './fault-kind.ts';
 export const hold = defineFault({
   kind: 'hold',
   summary: 'nothing passes, connections stay, and afterwards everything arrives',
-  provenBy: 'traffic before, none during it, and bytes that waited',
+  provenBy: 'traffic before, none during it, and bytes that waited or packets that were dropped',
   befalls: 'links',
   links: 'all',
   needs: ['network'],

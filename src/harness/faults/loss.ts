@@ -4,18 +4,21 @@ import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { isOnPackets, lostPackets } from './packet-evidence.ts';
 
-/** Acts as TCP does: a lost packet comes late, and so does everything after it. */
+/** Links act as TCP does: a lost packet comes late, and so does everything after it. */
 export const loss = defineFault({
   kind: 'loss',
   summary: 'packets are lost and sent again: they come late, and what follows them waits',
-  provenBy: 'how many were lost, by the links',
+  provenBy: 'how many were lost, by the links or the kernel',
   befalls: 'links',
   needs: ['network'],
   impact: 'slower',
   options: {
     /** Share of the packets that are lost. */
     probability: fraction(),
-    /** Time until a lost packet is sent again, doubled for each further loss. Default '200ms'. */
+    /**
+     * Time until a lost packet is sent again, doubled for each further loss. Only for links: on a
+     * private network, TCP decides. Default '200ms'.
+     */
     retransmit: duration({ zero: 'refused' }).default(200),
   },
   async begin({ options: { probability: lossProbability, retransmit: retransmitMs }, system, directions }) {

@@ -6,7 +6,7 @@ import { defineFault } from './fault-kind.ts';
 export const reset = defineFault({
   kind: 'reset',
   summary: 'connections are reset (RST), once or again and again',
-  provenBy: 'how many connections were reset, by the links',
+  provenBy: 'how many connections were reset, by the links or the kernel',
   befalls: 'links',
   needs: ['network'],
   options: {

@@ -113,7 +113,7 @@ export function combineRules(rules: readonly LinkRule[]): LinkRule {
   return Object.fromEntries(Object.entries(combined).filter(([, value]) => value !== undefined && value !== 0));
 }
 
-const DEFAULT_RETRANSMIT_MS = 200;
+export const DEFAULT_RETRANSMIT_MS = 200;
 
 function least(values: readonly number[]): number | undefined {
   return values.length === 0 ? undefined : Math.min(...values);

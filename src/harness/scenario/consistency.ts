@@ -11,6 +11,7 @@ import { checkProblems } from './check-options.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { hoursOf } from './nemesis.ts';
 import { saturationProblems } from './saturation-consistency.ts';
+import { packetProblems } from '../faults/on-packets.ts';
 import { impossibleOn, systemProblems } from './system-consistency.ts';
 import { isFlow, operationNames, type ScenarioData, type ValidLoad } from './valid-scenario.ts';
 import { type ValidCheckedWorkload, type ValidWorkload, workloadKind } from '../workloads/registry.ts';
@@ -104,7 +105,9 @@ function timeProblems(fault: ValidFault, path: string, scenario: ScenarioData): 
 
 /** Problems apart from times. `systemProblems` reports faults that the system cannot have. */
 function untimedProblems(fault: UntimedFault, path: string, { system }: ScenarioData): string[] {
-  return impossibleOn(system, fault.kind) === undefined ? faultProblems(fault, path, factsOf(system).members) : [];
+  if (impossibleOn(system, fault.kind) !== undefined) return [];
+  const { members, network } = factsOf(system);
+  return [...faultProblems(fault, path, members), ...(network === 'private' ? packetProblems(fault, path) : [])];
 }
 
 function overlapProblems(scenario: ScenarioData): string[] {

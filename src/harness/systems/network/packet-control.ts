@@ -3,7 +3,7 @@
 import { known } from '../../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direction } from '../../links/rule.ts';
-import { type DirectionCounters, directionKey, type LinkRule } from '../../links/rule.ts';
+import { DEFAULT_RETRANSMIT_MS, type DirectionCounters, directionKey, type LinkRule } from '../../links/rule.ts';
 import type { NetworkControl } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
 import { type End, type Path, pathsBetween, type RunCommand, runHere } from './packet-ends.ts';
@@ -77,6 +77,8 @@ export class PacketControl implements NetworkControl {
 
   async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
     const layer: Layer = rules.map(({ rule, ...direction }) => [this.#path(direction), rule]);
+    if (rules.some(({ rule: { retransmitMs = DEFAULT_RETRANSMIT_MS } }) => retransmitMs !== DEFAULT_RETRANSMIT_MS))
+      throw new LaunchError('retransmitMs has no meaning on packets, where TCP decides when it sends one again');
     const lift = () =>
       this.#inTurn(async () => {
         for (const cancel of this.#timers.get(layer)?.values() ?? []) cancel();
