@@ -1,7 +1,9 @@
 // Which scenarios run in namespaces of their own, and what the machine must offer for them.
 
+import { packetMechanismsOf } from '../faults/on-packets.ts';
 import { type Mechanism, NAMESPACES, requireMechanisms } from '../systems/namespaces/mechanisms.ts';
 import type { Need } from '../systems/namespaces/namespaces.ts';
+import { PACKET_FILTER, PACKET_MECHANISMS } from '../systems/network/packet-mechanisms.ts';
 import { BRIDGE_AND_VETH, REWRITING } from '../systems/network/private-network.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { ScenarioData } from './valid-scenario.ts';
@@ -9,7 +11,7 @@ import type { ScenarioData } from './valid-scenario.ts';
 type Needy = Pick<ScenarioData, 'system' | 'faults' | 'nemesis'>;
 
 /** All that `doctor` tries. */
-export const MECHANISMS: readonly Mechanism[] = [NAMESPACES, BRIDGE_AND_VETH, REWRITING];
+export const MECHANISMS: readonly Mechanism[] = [NAMESPACES, BRIDGE_AND_VETH, REWRITING, ...PACKET_MECHANISMS];
 
 /** Empty if the scenario runs outside. */
 export function namespaceNeeds(scenario: Needy): Need[] {
@@ -22,6 +24,7 @@ export async function checkMachineFor(scenario: Needy & { readonly name: string 
 }
 
 /** What is tried before the scenario starts. Their needs decide which namespaces it gets. */
-export function mechanismsOf({ system }: Needy): Mechanism[] {
-  return factsOf(system).network === 'private' ? [BRIDGE_AND_VETH, REWRITING] : [];
+export function mechanismsOf({ system, faults, nemesis }: Needy): Mechanism[] {
+  if (factsOf(system).network !== 'private') return [];
+  return [BRIDGE_AND_VETH, REWRITING, PACKET_FILTER, ...[...faults, ...(nemesis?.mix ?? [])].flatMap(packetMechanismsOf)];
 }

@@ -50,5 +50,7 @@ export function wordsOf({ words: [program, ...rest], namespace }: Command): read
 /** For a bridge in the network namespace of this process. */
 export const runHere: RunCommand = (command) => {
   assert(isInside('network'), "the machine's own network is never changed");
-  return runTool(wordsOf(command), command.input);
+  // Node feeds a program through a socket, which nft may refuse to read as /dev/stdin.
+  const pipe = command.input === undefined ? [] : ['/bin/sh', '-c', 'cat | "$@"', 'sh'];
+  return runTool([...pipe, ...wordsOf(command)], command.input);
 };

@@ -10,13 +10,16 @@ import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.
 import { type ProcessPlace, ProcessSystem, type ProcessSystemOptions } from './system.ts';
 import { MAIN_PORT } from '../services/service-system.ts';
 import { HARNESS_ADDRESS } from '../network/addresses.ts';
+import { packetControl } from '../network/packet-control.ts';
 import { PrivateNetwork } from '../network/private-network.ts';
 import { type TraceReceiverAddresses, tracingEnvironment } from '../members/tracing-environment.ts';
 
-export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environment' | 'privateNetwork'> {
+export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environment' | 'privateNetwork' | 'packets'> {
   readonly system: ValidProcesses;
   /** Contains a folder for each member. */
   readonly dataFolder: string;
+  /** For jitter on a private network. Default 0. */
+  readonly seed?: number;
   /** Where members send their spans. Undefined if they need not send any. */
   readonly tracing?: TraceReceiverAddresses | undefined;
 }
@@ -56,8 +59,10 @@ async function launchOnPrivateNetwork(options: ProcessesOptions, places: readonl
   const privateNetwork = await PrivateNetwork.open(places.map(({ name }) => name));
   try {
     const environment = environmentFor(await options.tracing?.receiverAt(HARNESS_ADDRESS));
+    const { members, load } = privateNetwork;
+    const packets = await packetControl({ members, load, clock: options.clock, seed: options.seed ?? 0 });
     const system = new ProcessSystem(
-      { ...options, links: undefined, environment, privateNetwork },
+      { ...options, links: undefined, environment, privateNetwork, packets },
       places.map((place, at) => ({ ...withPorts(place, privatePorts(place)), host: privateNetwork.members[at] })),
     );
     return await startedOrStopped(system, () => system.start());

@@ -11,14 +11,14 @@ export const processesKind: SystemKind<ValidProcesses> = {
     const { network = 'links' } = system;
     const offers = {
       ...offersOfLocalProcesses(),
-      ...(network === 'private' && { disconnecting: true as const, network: 'needs links' }),
+      ...(network === 'private' && { disconnecting: true as const }),
     };
     return { ...serviceFacts(system, offers), network, comesFrom: 'folder', needs: [] };
   },
   async launch(system, context) {
     const { launchSystem } = await import('./launch.ts');
-    const { folder, dataFolder, tracing } = context;
-    const options = { ...commonOptions(context), system, folder, dataFolder, tracing };
+    const { folder, dataFolder, tracing, seed } = context;
+    const options = { ...commonOptions(context), system, folder, dataFolder, tracing, seed };
     return launchedServices(await launchSystem(options), system);
   },
 };

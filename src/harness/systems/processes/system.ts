@@ -3,6 +3,7 @@ import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { Member } from '../services/options.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
 import { MemberProcess } from './member.ts';
+import type { PacketControl } from '../network/packet-control.ts';
 import type { PrivateNetwork } from '../network/private-network.ts';
 import type { DisconnectControl } from '../parts.ts';
 import { directEndpointOf, ownAddress, type Place, ServiceSystem } from '../services/service-system.ts';
@@ -14,6 +15,8 @@ export interface ProcessSystemOptions extends LocalSystemOptions {
   readonly environment: (service: string) => Readonly<Record<string, string>>;
   /** Has a machine for each member. The system closes it when it stops. */
   readonly privateNetwork?: PrivateNetwork | undefined;
+  /** Carries the faults of that network, and is closed with it. */
+  readonly packets?: PacketControl | undefined;
 }
 
 export interface ProcessPlace extends Place<ProcessMember, ServiceDefinition> {
@@ -27,6 +30,7 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
   constructor(options: ProcessSystemOptions, places: readonly ProcessPlace[]) {
     super(options, places);
     this.#options = options;
+    this.network = options.packets;
     const { privateNetwork } = options;
     this.disconnecting = privateNetwork && {
       disconnect: (member) => privateNetwork.disconnect(member),
@@ -41,6 +45,7 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
 
   override async stop(): Promise<void> {
     await super.stop();
+    await this.#options.packets?.close();
     await this.#options.privateNetwork?.close();
   }
 
