@@ -5,8 +5,8 @@ import { without } from './leaders.ts';
 
 export const disconnect = defineFault({
   kind: 'disconnect',
-  summary: 'the container is taken off its network, and put back',
-  provenBy: 'what the Docker engine or Chaos Mesh says of it, at both ends of the fault',
+  summary: 'the member is taken off its network, and put back',
+  provenBy: 'what the kernel, the Docker engine or Chaos Mesh says of it, at both ends of the fault',
   befalls: 'members',
   needs: ['disconnecting'],
   impact: 'out',

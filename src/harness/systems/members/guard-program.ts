@@ -4,7 +4,8 @@
 
 import { createInterface } from 'node:readline';
 import { startTimeOf } from '../../../runtime/process-identity.ts';
-import { type Family, killFamily } from './process-family.ts';
+import { othersInside } from '../namespaces/namespaces.ts';
+import { type Family, killFamily, signal } from './process-family.ts';
 
 interface GuardedFamily extends Family {
   /** Start time of the first process. A later process with the same id is left alone. */
@@ -41,6 +42,8 @@ for (const { root, mark, startTime } of families) {
   const isOther = now !== undefined && now !== startTime;
   killFamily({ root: isOther ? undefined : root, mark });
 }
+// Whatever else is left in the run's namespaces would keep its network and its mounts.
+if (!isClosed) for (const pid of othersInside()) signal(pid, 'SIGKILL');
 if (harness !== undefined && !isClosed) {
   const { dockerEngine, madeBy } = await import('../docker/docker-engine.ts');
   for (const each of await madeBy(await dockerEngine(), harness)) await each.remove().catch(() => {});

@@ -17,7 +17,7 @@ export interface Mechanism {
   readonly remedy: string;
 }
 
-const PROBE_TIMEOUT_MS = 20_000;
+const PROBE_TIMEOUT_MS = 60_000;
 
 /**
  * Runs a shell script in new namespaces, up to its first failure.

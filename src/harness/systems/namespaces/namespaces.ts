@@ -1,7 +1,7 @@
 // Linux namespaces of a run's own. Inside them it may make networks and mounts, without root and
 // without touching those of the machine. The kernel removes them with their last process.
 
-import { readlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { attempt } from '../../../runtime/attempt.ts';
 import { findProgram, widened } from '../members/find-program.ts';
@@ -20,6 +20,20 @@ const SHARED_MEMORY = '/dev/shm';
 export function isInside(need: Need): boolean {
   const own = attempt(() => readlinkSync(FILES[need]));
   return own !== undefined && (process.env[INSIDE] ?? '').split(' ').includes(own);
+}
+
+/** Ids of the other processes in this one's namespaces. None if it is outside. */
+export function othersInside(): number[] {
+  if (!isInside('mounts')) return [];
+  const own = readlinkSync(FILES.mounts);
+  // The caller kills them, so the variable alone is not believed. Only the machine maps all users.
+  const isMachine = isRoot()
+    ? (attempt(() => readlinkSync('/proc/1/ns/mnt')) ?? own) === own
+    : readFileSync('/proc/self/uid_map', 'latin1').includes('4294967295');
+  if (isMachine) return [];
+  return readdirSync('/proc')
+    .map(Number)
+    .filter((pid) => pid > 0 && pid !== process.pid && attempt(() => readlinkSync(`/proc/${pid}/ns/mnt`)) === own);
 }
 
 /**

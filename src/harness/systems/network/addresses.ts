@@ -24,14 +24,21 @@ export function macOf(address: string): string {
   return `02:00:0a:4d:00:${Number(address.split('.')[3]).toString(16).padStart(2, '0')}`;
 }
 
-/** Rules of nftables that turn direct addresses into real ones and back, without any state. */
+/**
+ * Rules of nftables that turn direct addresses into real ones and back. They use NAT, because newer
+ * kernels let only the machine's root edit packets. The load's connections are not tracked.
+ */
 export const DIRECT_RULES = `table ip direct {
   chain out {
-    type filter hook output priority 0
-    ip daddr 10.77.1.${FIRST_MEMBER}-10.77.1.254 ip daddr set ip daddr & 255.255.254.255
+    type filter hook output priority -300
+    ip saddr != ${HARNESS_ADDRESS} notrack
   }
   chain in {
-    type filter hook prerouting priority -400
-    ip daddr ${HARNESS_ADDRESS} iifname != lo ip saddr set ip saddr | 0.0.1.0
+    type filter hook prerouting priority -300
+    ip daddr != ${HARNESS_ADDRESS} notrack
+  }
+  chain translate {
+    type nat hook output priority -100
+    ip daddr 10.77.1.${FIRST_MEMBER}-10.77.1.254 dnat to ip daddr & 255.255.254.255
   }
 }`;

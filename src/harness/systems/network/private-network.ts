@@ -35,7 +35,7 @@ export const REWRITING: Mechanism = {
   name: 'nftables for addresses',
   need: 'network',
   probe: () => tryInside(['network'], 'nft "$1"', [DIRECT_RULES]),
-  remedy: 'install nftables, and load the kernel module nf_tables',
+  remedy: 'install nftables, and load the kernel modules nf_tables, nft_ct and nft_nat',
 };
 
 export interface NetworkMember {

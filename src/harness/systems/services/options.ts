@@ -161,7 +161,7 @@ export function servicesSchema<
   }).transform(({ services, ...given }, context): Valid => {
     const all = Object.entries(services as Readonly<Record<string, z.output<Service>>>);
     for (const problem of problemsBetween(all)) context.issues.push({ code: 'custom', input: undefined, ...problem });
-    return { ...given, services: all.map(([each, one]) => validService(each, one)) } as Valid;
+    return { ...given, services: all.map(([each, one]) => validService(each, one)) } as unknown as Valid;
   });
 }
 
