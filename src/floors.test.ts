@@ -22,6 +22,7 @@ const FLOORS: Record<string, number> = {
   'src/reference/partial': 2,
   'src/reference/raft': 2,
   'src/reference/store': 2,
+  'src/harness/disk': 2,
   'src/harness/etcd': 2,
   'src/harness/executors': 2,
   'src/reference/rpc': 3,

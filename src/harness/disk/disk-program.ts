@@ -8,7 +8,7 @@ import { machineTimeMs, systemClock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Answer, Command, DiskSettings, FromThread, ThreadData, ToThread } from './messages.ts';
-import { detachMount, knockAt, mountDevice } from './mount-commands.ts';
+import { detachMount, flushMappedPages, knockAt, mountDevice } from './mount-commands.ts';
 import { PostponedReplies } from './postponed-replies.ts';
 import { COUNTS, type DiskCounts, type DiskLoss } from './vocabulary.ts';
 
@@ -17,7 +17,7 @@ const counts = new Float64Array(new SharedArrayBuffer(COUNTS.length * Float64Arr
 let mounted: { readonly device: number; readonly replies: PostponedReplies } | undefined;
 let onDone: (loss: DiskLoss | undefined) => void = () => {};
 
-process.on('uncaughtException', fail);
+process.on('uncaughtException', (error) => void fail(error));
 // Relative paths then lead to the real files, below the mount.
 process.chdir(settings.folder);
 // The kernel has already applied the mask of the program that creates a file.
@@ -27,7 +27,8 @@ const thread = new Worker(entryPoint(new URL('./serving-thread.ts', import.meta.
   workerData: { ...settings, counts } satisfies ThreadData,
   execArgv: [],
 });
-thread.on('error', fail).on('message', (message: FromThread) => {
+thread.on('error', (error) => void fail(error));
+thread.on('message', (message: FromThread) => {
   if (message.kind === 'done') onDone(message.loss);
   else mounted?.replies.add(message.request);
 });
@@ -45,6 +46,7 @@ async function obey(command: Command): Promise<DiskCounts | DiskLoss | void> {
     case 'mount':
       return mount();
     case 'settle':
+      await flushMappedPages(settings.folder);
       return tell({ kind: 'settle' });
     case 'faults':
       return tell(command);
@@ -100,7 +102,7 @@ async function close(): Promise<void> {
 }
 
 function tell(message: ToThread): void {
-  thread.postMessage(message);
+  thread.postMessage(message, []);
 }
 
 function threadIsDone(): Promise<DiskLoss | undefined> {

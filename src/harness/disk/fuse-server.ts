@@ -31,7 +31,6 @@ const DURABLE: ReadonlySet<number> = new Set(
     [
       'fsync',
       'fsyncdir',
-      'syncfs',
       'create',
       'mknod',
       'mkdir',
@@ -112,9 +111,6 @@ export class FuseServer {
         return this.#sync(this.#file());
       case OPCODE.fsyncdir:
         return this.#sync(undefined);
-      case OPCODE.syncfs:
-        this.#options.count('fsyncs', 1);
-        return volume.syncAll();
       case OPCODE.lookup: {
         const inode = volume.tree.find(this.#place(BODY));
         return inode === undefined ? reply.noEntry() : this.#entry(inode);

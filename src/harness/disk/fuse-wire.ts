@@ -31,7 +31,6 @@ export const OPCODE = {
   batchForget: 42,
   fallocate: 43,
   rename2: 45,
-  syncfs: 50,
 } as const;
 
 /** Which fields of a `setattr` count. */

@@ -25,6 +25,11 @@ export function knockAt(folder: string): Promise<void> {
   return run('stat', ['-f', folder]);
 }
 
+/** What programs change through mmap stays in the kernel until somebody asks for it. */
+export function flushMappedPages(folder: string): Promise<void> {
+  return run('sync', ['-f', folder]);
+}
+
 async function run(program: string, words: readonly string[], device?: number): Promise<void> {
   const child = spawn(program, words, { cwd: '/', stdio: ['ignore', 'ignore', 'pipe', device ?? 'ignore'] });
   const [[code], complaint] = await Promise.all([once(child, 'close'), child.stderr === null ? '' : text(child.stderr)]);

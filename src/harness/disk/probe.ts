@@ -24,7 +24,8 @@ export async function probeDisk(): Promise<DiskProblem | undefined> {
   try {
     disk = await SimulatedDisk.mount({ folder, onFailure: () => {} });
     const file = join(folder, 'file');
-    await writeFile(file, 'synced', { flush: true });
+    await writeFile(file, 'synced');
+    await disk.settle();
     await writeFile(file, ' and not', { flag: 'a' });
     await disk.loseUnsynced();
     const left = await readFile(file, 'utf8');
@@ -36,7 +37,7 @@ export async function probeDisk(): Promise<DiskProblem | undefined> {
   } catch (error) {
     const problem = errorMessage(error);
     const remedy = /spawn \w+ ENOENT/.test(problem)
-      ? 'Install the programs mount, umount and stat: `apt-get install mount coreutils`.'
+      ? 'Install the programs mount, umount, stat and sync: `apt-get install mount coreutils`.'
       : `Run as root, or allow user namespaces to mount. Start a container with \`${CONTAINER}\`.`;
     return { problem, remedy };
   } finally {

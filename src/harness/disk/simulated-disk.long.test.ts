@@ -53,6 +53,10 @@ describe.runIf(canMount('python3'))('a mounted disk', () => {
     expect(await trial('brokenDisk', how)).toEqual({ failures, later: 'DiskError', mounted: false });
   });
 
+  test('settles mapped pages too', async () => {
+    expect(await trial('settledMap')).toBe('new');
+  });
+
   test('unmounts and ends when its owner is killed', async () => {
     expect(await trial('killedOwner')).toEqual({ said: '', mounted: false, left: ['file,unsynced'] });
   });
@@ -71,7 +75,8 @@ describe.runIf(hasLoopDevices && canMount('python3', 'mkfs.ext4'))('beside a rea
   test('each way to write survives on both or on neither', async () => {
     const real = await twice(() => trial('waysToWrite', 'real ext4'));
     expect(real).toEqual(expect.arrayContaining(['fsync', 'O_DIRECT', 'msync', 'renamed over', 'emptied and closed']));
-    expect(await trial('waysToWrite', 'ext4')).toEqual(real);
+    // sync_file_range(2) promises nothing, and FUSE does not pass it on.
+    expect(await trial('waysToWrite', 'ext4')).toEqual(real.filter((way) => way !== 'sync_file_range'));
   });
 
   test('of random operations, the model keeps all that ext4 keeps', async () => {

@@ -136,11 +136,25 @@ describe('a power failure', () => {
   test('leaves zeros in a preallocated file', () => {
     const { volume, write, synced, read } = setUp();
     const file = synced('a', 'ab');
-    write(file, 'cd');
-    volume.allocate(file, 0, 6);
-    write(file, 'e', 4);
-    expect(volume.lose(undefined).bytes).toBe(3);
-    expect(read('a')).toBe('ab\0\0\0\0');
+    write(file, 'c'.repeat(4094));
+    volume.allocate(file, 0, 8192);
+    write(file, 'd', 4096);
+    expect(volume.lose(undefined).bytes).toBe(4095);
+    expect(read('a')).toBe('ab'.padEnd(8192, '\0'));
+  });
+
+  test.each([
+    ['ext4', 'ab', 'abc\0d'],
+    ['strict', '', ''],
+  ] as const)('with %s, a file whose last page was cut or skipped has "%s"', (model, cut, skipped) => {
+    const { volume, write, synced, read } = setUp(model);
+    const [first, second] = [synced('cut', ''), synced('skipped', '')];
+    write(first, 'abc');
+    volume.truncate(first.inode, 2);
+    write(second, 'abc');
+    write(second, 'd', 4);
+    volume.lose(undefined);
+    expect([read('cut'), read('skipped')]).toEqual([cut, skipped]);
   });
 
   test('reaches a file through a hard link that was there before the mount', () => {

@@ -156,7 +156,9 @@ export class Volume {
     unsynced.beforeWrite(fd, position, bytes.length);
     this.#dirtyPages += unsynced.dirtyPages;
     writeAll(fd, bytes, position);
+    const leavesGap = position > inode.size && endsInsidePage(inode.size);
     inode.size = Math.max(inode.size, position + bytes.length);
+    if (leavesGap) this.writeBack(inode);
     state.writtenSinceSync = true;
     if (this.#dirtyPages > this.#mostDirtyPages) this.#writeBackOldest();
     return bytes.length;
@@ -175,7 +177,9 @@ export class Volume {
       if (size > inode.size) ftruncateSync(fd, size);
       this.#changeUnsynced(state, (unsynced) => unsynced.beforeResize(fd, inode.size, size));
       ftruncateSync(fd, size);
+      const cutsPage = endsInsidePage(Math.min(size, inode.size));
       inode.size = size;
+      if (cutsPage) this.writeBack(inode);
       if (size === 0) state.emptied = true;
     } finally {
       this.tree.tidy(inode);
@@ -230,12 +234,6 @@ export class Volume {
     for (const state of this.#states.values()) state.unsynced = undefined;
     this.#dirtySinceMs.clear();
     this.#dirtyPages = 0;
-  }
-
-  /** sync(2). Unlike `settle`, it does not save what a failed fsync gave up. */
-  syncAll(): void {
-    this.#names.persist();
-    for (const inode of this.#dirtySinceMs.keys()) this.#persist(inode);
   }
 
   freeze(): void {
@@ -307,6 +305,11 @@ export class Volume {
     if (inode === undefined) throw new Refusal('ENOENT');
     return inode;
   }
+}
+
+/** ext4 fills the rest of such a page with zeros when the end moves, and its journal then writes the page. */
+function endsInsidePage(size: number): boolean {
+  return size % PAGE_BYTES !== 0;
 }
 
 /** Counts holes too, because Node cannot find them. So a full disk accepts a little too much. */

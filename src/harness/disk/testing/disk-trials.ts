@@ -183,6 +183,20 @@ export async function killedInFsync(parent: string, how: 'slow' | 'slow, then fr
   return { said: (await said).join(''), lostBytes: (await disk.loseUnsynced()).bytes };
 }
 
+export async function settledMap(parent: string) {
+  const { folder, disk } = await mountAt(parent, 'disk', { model: 'strict' });
+  fs.writeFileSync(join(folder, 'file'), 'old');
+  const script = "import mmap, os; m = mmap.mmap(os.open('file', os.O_RDWR), 3); m[:] = b'new'; print(flush=True); input()";
+  const child = spawn('python3', ['-c', script], { cwd: folder });
+  await once(child.stdout, 'data');
+  await disk.settle();
+  await disk.freeze();
+  child.kill('SIGKILL');
+  await once(child, 'exit');
+  await disk.loseUnsynced();
+  return fs.readFileSync(join(folder, 'file'), 'utf8');
+}
+
 export async function brokenDisk(parent: string, how: 'killed' | 'real disk full') {
   if (how === 'real disk full') execFileSync('mount', ['-n', '-t', 'tmpfs', '-o', 'size=64k', 'small', parent]);
   const failures: string[] = [];

@@ -24,12 +24,15 @@ export function canMount(...programs: string[]): boolean {
   return !reason;
 }
 
+type Trial<F> = F extends (folder: string, ...rest: infer Rest) => infer Result ? { rest: Rest; result: Awaited<Result> } : never;
+type Caller<Module> = <Name extends keyof Module & string>(
+  name: Name,
+  ...rest: Trial<Module[Name]>['rest']
+) => Promise<Trial<Module[Name]>['result']>;
+
 /** Each function receives an empty folder first. @param more further flags of unshare. */
-export function inside<Module>(module: URL, more: readonly string[] = []) {
-  type Trial<Name extends keyof Module> = Module[Name] extends (folder: string, ...rest: infer Rest) => infer Result
-    ? { rest: Rest; result: Awaited<Result> }
-    : never;
-  return async <Name extends keyof Module & string>(name: Name, ...rest: Trial<Name>['rest']): Promise<Trial<Name>['result']> => {
+export function inside<Module>(module: URL, more: readonly string[] = []): Caller<Module> {
+  return async (name, ...rest) => {
     const folder = makeTemporaryFolder('disk-test');
     try {
       const words = [process.execPath, fileURLToPath(import.meta.url), module.href, name, JSON.stringify([folder, ...rest])];

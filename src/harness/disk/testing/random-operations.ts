@@ -32,7 +32,7 @@ export function drawOperation(random: Random): Operation {
     { kind: 'fsync', path },
     { kind: 'truncate', path, size: place() },
     { kind: 'rename', path, to },
-    { kind: random.pick(['link', 'unlink']), path, to } as Operation,
+    { kind: random.pick(['link', 'unlink']), path, to },
     { kind: random.pick(['mkdir', 'mkdir', 'rmdir']), path: folder },
     random.pick<Operation>([
       { kind: 'rename', path: folder, to: random.pick(['d', 'e']) },
