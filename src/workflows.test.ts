@@ -47,8 +47,18 @@ const jobsOf = ({ jobs }: Workflow) => Object.values(jobs);
 const runsOf = (workflow: Workflow) => jobsOf(workflow).flatMap(({ steps }) => steps.flatMap(({ run }) => (run ? [run] : [])));
 const named = (name: string) => workflows.find((each) => each.name === name)?.workflow as Workflow;
 
-test('there are those of the tests, of the gate, of Kubernetes, of the night and of the containers, and one for other repositories', () => {
-  expect(workflows.map(({ name }) => name)).toEqual(['gate', 'kubernetes', 'nightly', 'stack', 'test', 'benchmarks']);
+test('there are those of the tests, of the gate, of Kubernetes, of the night and of the containers, and some for other repositories', () => {
+  expect(workflows.map(({ name }) => name)).toEqual([
+    'gate-comment',
+    'gate',
+    'kubernetes',
+    'nightly',
+    'stack',
+    'test',
+    'benchmarks-comment',
+    'benchmarks-history',
+    'benchmarks',
+  ]);
 });
 
 describe.each(workflows)('$name', ({ name, workflow }) => {
@@ -80,7 +90,7 @@ describe.each(workflows)('$name', ({ name, workflow }) => {
       expect(command, line).toBeDefined();
       if (command) expect(() => parseInvocation(command, argv.slice(1)), line).not.toThrow();
     }
-    expect(found).toBe({ gate: 1, kubernetes: 3, nightly: 6, stack: 1, test: 0, benchmarks: 1 }[name]);
+    expect(found).toBe({ kubernetes: 3, nightly: 6, stack: 1, 'benchmarks-history': 2 }[name] ?? 0);
   });
 
   test('puts nothing that a contributor names into a shell', () => {
@@ -88,18 +98,14 @@ describe.each(workflows)('$name', ({ name, workflow }) => {
   });
 });
 
-test('the gate measures against the merge base, with the history it needs', () => {
+test('the gate has the history that it needs, and arguments that exist', () => {
   const { gate: job } = named('gate').jobs;
   expect(job?.steps.find(({ uses }) => uses?.startsWith('actions/checkout'))?.with).toMatchObject({ 'fetch-depth': 0 });
-  const runs = job?.steps.flatMap(({ run }) => run ?? []).join('\n') ?? '';
-  expect(runs).toContain('git merge-base');
-  expect(runs).toContain('GITHUB_STEP_SUMMARY');
-  // $WHAT stands for the arguments of each part.
-  expect(runs).toContain(' $WHAT ');
   const parts = job?.strategy?.matrix.include ?? [];
   expect(parts.map(({ part }) => part)).toEqual(['benchmarks', 'clusters']);
-  for (const { what } of parts) expect(() => parseInvocation(gate, ['--base', 'X', ...what.split(' ')])).not.toThrow();
-  expect(job?.steps.some(({ uses, if: when }) => uses?.startsWith('actions/upload-artifact') && when === 'always()')).toBe(true);
+  const ofRecipe = String(named('benchmarks').jobs['measure']?.steps.at(-1)?.with?.['arguments']);
+  for (const words of [ofRecipe, ...parts.map(({ what }) => what)])
+    expect(() => parseInvocation(gate, words.split(' '))).not.toThrow();
 });
 
 test('the whole stack is checked with the metrics and traces that its Prometheus and Jaeger can have', () => {
@@ -111,11 +117,23 @@ test('the whole stack is checked with the metrics and traces that its Prometheus
   expect(runs.indexOf('npm run --silent check:stack')).toBeGreaterThan(runs.indexOf(load));
 });
 
-test.each(['gate', 'benchmarks'])('the comment of %s cannot fail anything, and is not tried where it is not allowed', (name) => {
-  const { comment } = named(name).jobs;
-  expect(comment?.['continue-on-error']).toBe(true);
-  expect(comment?.steps.every((step) => step['continue-on-error'] === true)).toBe(true);
-  expect(comment?.if).toContain('head.repo.full_name == github.repository');
-  expect(comment?.permissions).toEqual({ 'pull-requests': 'write' });
-  expect(named(name).on).not.toHaveProperty('pull_request_target');
+test.each(['gate', 'benchmarks'])('%s may not write, and the workflow that comments for it runs none of its code', (name) => {
+  expect(Object.keys(named(name).on)).toEqual(['pull_request']);
+  for (const job of jobsOf(named(name))) expect(job.permissions).toBeUndefined();
+  const { on, jobs } = named(`${name}-comment`);
+  expect(on).toEqual({ workflow_run: { workflows: [name], types: ['completed'] } });
+  expect(jobs['comment']?.permissions).toMatchObject({ actions: 'read', 'pull-requests': 'write' });
+  for (const step of jobs['comment']?.steps ?? []) {
+    expect(step.uses).toMatch(/^actions\/checkout@|\/actions\/gate\b/);
+    expect(step.with?.['ref']).toBeUndefined();
+  }
+});
+
+test('the action either measures without a token, or comments without running the project', () => {
+  const { runs } = parse(readFileSync(join(ROOT, '.github/actions/gate/action.yml'), 'utf8')) as { runs: Pick<Job, 'steps'> };
+  for (const step of runs.steps) {
+    const hasToken = JSON.stringify(step).includes('github.token');
+    expect(step.if).toContain(`github.event_name ${hasToken ? '==' : '!='} 'workflow_run'`);
+    expect(step.run ?? '').not.toContain('${{');
+  }
 });

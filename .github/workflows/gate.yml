@@ -1,6 +1,5 @@
-# Measures a pull request against the commit it branched off, on one machine. Runs what the pull request says, therefore without any
-# permission; what it found is published by the job `comment` where that is allowed, which for a fork it is not: there the summary of the job
-# and the artifact have it.
+# Measures a pull request beside the branch that it goes into, on one machine. It runs the code of the
+# pull request, so it may not write. gate-comment.yml publishes the result.
 name: gate
 
 on:
@@ -27,57 +26,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
-          ref: ${{ github.event.pull_request.head.sha }}
           fetch-depth: 0
-      - uses: actions/setup-node@v4
+          persist-credentials: false
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - run: npm ci
-      - name: measure both
-        env:
-          BASE_SHA: ${{ github.event.pull_request.base.sha }}
-          PART: ${{ matrix.part }}
-          WHAT: ${{ matrix.what }}
-        run: npm run --silent windtunnel -- gate --base "$(git merge-base "$BASE_SHA" HEAD)" $WHAT --format markdown > "gate-$PART.md"
-      - name: job summary
-        if: always()
-        run: cat gate-*.md >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
-        if: always()
+      - uses: ./.github/actions/gate
         with:
-          name: gate-${{ matrix.part }}
-          path: |
-            gate-*.md
-            results/*-gate/
-          if-no-files-found: ignore
-
-  comment:
-    needs: gate
-    # A pull request of a fork has no token that may write.
-    if: always() && github.event.pull_request.head.repo.full_name == github.repository
-    runs-on: ubuntu-latest
-    timeout-minutes: 5
-    continue-on-error: true
-    permissions:
-      pull-requests: write
-    steps:
-      - uses: actions/download-artifact@v4
-        continue-on-error: true
-        with:
-          pattern: gate-*
-          merge-multiple: true
-      - name: comment, in place of the last one
-        continue-on-error: true
-        env:
-          GH_TOKEN: ${{ github.token }}
-          GH_REPO: ${{ github.repository }}
-          NUMBER: ${{ github.event.pull_request.number }}
-        run: |
-          cat gate-*.md > comment.md
-          test -s comment.md || exit 0
-          # Where nothing changed, an earlier comment is brought up to date, and no new one is made.
-          gh pr comment "$NUMBER" --body-file comment.md --edit-last ||
-            ! grep --quiet '^<!-- windtunnel: changed -->$' comment.md ||
-            gh pr comment "$NUMBER" --body-file comment.md
+          name: ${{ matrix.part }}
+          arguments: ${{ matrix.what }}

@@ -34,8 +34,8 @@ jobs:
       # Of everything that a run creates for its agents.
       AGENTS: app.kubernetes.io/name=windtunnel-agent
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: npm ci
@@ -60,16 +60,16 @@ jobs:
       - name: load from three agents
         run: |
           code=0
-          npm run --silent windtunnel -- http http://api/ --rate 100 --duration 20s --on kubernetes --agents 3 --agent-cpu 250m --agent-image $IMAGE --results load || code=$?
+          npm run --silent windtunnel -- http http://api/ --rate 100 --duration 20s --on kubernetes --agents 3 --agent-cpu 250m --agent-image "$IMAGE" --results load || code=$?
           test "$code" -eq 0 || test "$code" -eq 96 || test "$code" -eq 99
           jq --exit-status '.scenarios[0] | .totals.ok > 1900 and (.instrument.agents | length) == 3' load/*/run.json
       - name: pods of the system are killed, cut off and slowed
         run: |
-          npm run --silent windtunnel -- run src/harness/kubernetes/testing/pods.scenario.ts --on kubernetes --agents 2 --agent-cpu 250m --agent-image $IMAGE --results faults || true
+          npm run --silent windtunnel -- run src/harness/kubernetes/testing/pods.scenario.ts --on kubernetes --agents 2 --agent-cpu 250m --agent-image "$IMAGE" --results faults || true
           jq --exit-status '.scenarios[0].faults | length == 3 and all(.proof.proven)' faults/*/run.json
       - name: a run that is killed leaves nothing behind
         run: |
-          node_modules/.bin/node bin/windtunnel.js http http://api/ --rate 20 --duration 5m --on kubernetes --agents 2 --agent-cpu 250m --agent-image $IMAGE &
+          node_modules/.bin/node bin/windtunnel.js http http://api/ --rate 20 --duration 5m --on kubernetes --agents 2 --agent-cpu 250m --agent-image "$IMAGE" &
           kubectl wait --for=create job --selector "$AGENTS" --timeout 60s
           kubectl wait --for=condition=Ready pod --selector "$AGENTS" --timeout 120s
           sleep 10

@@ -15,20 +15,26 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: npm ci
       - name: the results of the nights before
-        continue-on-error: true
+        id: before
         env:
           GH_TOKEN: ${{ github.token }}
-          REPOSITORY: ${{ github.repository }}
+        # The newest history counts, even if its night failed. A fork's artifact of that name does not.
         run: |
-          last=$(gh run list --repo "$REPOSITORY" --workflow nightly.yml --status success --limit 1 --json databaseId --jq '.[0].databaseId')
-          test -z "$last" || gh run download "$last" --repo "$REPOSITORY" --name history --dir results
-      - run: npm run --silent windtunnel -- bench --profile full
+          url=$(gh api "$GITHUB_API_URL/repos/$GITHUB_REPOSITORY/actions/artifacts?name=history&per_page=100" --jq '
+            [.artifacts[] | select((.expired | not) and .workflow_run.head_branch == env.GITHUB_REF_NAME
+              and .workflow_run.head_repository_id == .workflow_run.repository_id)]
+            | max_by(.created_at) | .archive_download_url // empty')
+          test -n "$url" || exit 0
+          gh api "$url" > "$RUNNER_TEMP/history.zip"
+          unzip -q -n "$RUNNER_TEMP/history.zip" -d results
+      - if: ${{ !cancelled() }}
+        run: npm run --silent windtunnel -- bench --profile full
       # What the standard scenarios do not have; in a folder of its own, because the series is of them.
       - if: always()
         run: npm run --silent windtunnel -- run transactions http-saturation --results other-scenarios
@@ -39,16 +45,17 @@ jobs:
           cat history.txt >> "$GITHUB_STEP_SUMMARY"
       - name: the page
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: page
           path: history.html
           if-no-files-found: ignore
+      # Without the nights before, this night alone would replace them. It is kept under another name.
       - name: what the next night begins with
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
-          name: history
+          name: ${{ steps.before.outcome == 'success' && 'history' || 'one-night' }}
           path: results/*/run.json
           retention-days: 90
 
@@ -56,8 +63,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: npm ci
@@ -75,10 +82,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: NIGHTLY=1 bash .ci/run
