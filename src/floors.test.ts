@@ -25,6 +25,7 @@ const FLOORS: Record<string, number> = {
   'src/harness/disk': 2,
   'src/harness/etcd': 2,
   'src/harness/executors': 2,
+  'src/harness/foreign': 2,
   'src/reference/rpc': 3,
   'src/harness/kubernetes': 3,
   'src/reference/node': 4,

@@ -4,9 +4,9 @@ import { stripVTControlCharacters } from 'node:util';
 import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { medianOf } from '../../runtime/median.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
-import { medianInterval95 } from '../micro/statistics.ts';
 import { parseJson } from '../result/checked-json.ts';
 import { ResultError } from '../result/error.ts';
+import { quantileRanks95 } from '../result/quantile-ranks.ts';
 import type { Origin, Reading } from './format.ts';
 import { FORMATS } from './formats/registry.ts';
 import { type Scale, scaleOf } from './units.ts';
@@ -79,7 +79,8 @@ function figuresOf(readings: readonly Reading[], source: string): Pick<Figures, 
     else {
       const { unit, label, isMemory, factor } = scale;
       const own = reading.interval95?.map((end) => end * factor) as [number, number] | undefined;
-      const interval95 = values.length > 1 ? medianInterval95(values) : own;
+      const ends = () => quantileRanks95(values.length, 0.5).map((rank) => values[rank - 1]) as [number, number];
+      const interval95 = values.length > 1 ? ends() : own;
       figures.push({ id, benchmark, unit, label, isMemory, better, value: medianOf(values), ...(interval95 && { interval95 }) });
     }
   }

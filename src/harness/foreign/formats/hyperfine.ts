@@ -26,12 +26,15 @@ export const hyperfine: Format = {
   },
   read({ json }) {
     if (!hasList(json, 'results')) return undefined;
-    const readings = fitted(schema, json).results.map(({ command, median, times, exit_codes: codes, parameters }) => {
+    const { results } = fitted(schema, json);
+    const readings = results.map(({ command, median, times, exit_codes: codes, parameters }) => {
       // A command that fails early would look fast.
       if (codes.some((code) => code !== 0))
         throw new ResultError('invalid', `'${command}' failed while it was timed; if that is intended, end it with '|| true'`);
-      const unnamed = Object.entries(parameters).filter(([, value]) => !command.split(/[^\w.]+/).includes(value));
-      const benchmark = [command, ...unnamed.map(([name, value]) => `${name}=${value}`)].join(' ');
+      // A parameter that only --prepare uses is not in the command.
+      const isShared = results.filter((other) => other.command === command).length > 1;
+      const settings = isShared ? Object.entries(parameters).map(([name, value]) => `${name}=${value}`) : [];
+      const benchmark = [command, ...settings].join(' ');
       return { benchmark, unit: 's', values: times ?? [median] };
     });
     return { readings };

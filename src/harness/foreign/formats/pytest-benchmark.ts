@@ -34,7 +34,7 @@ export const pytestBenchmark: Format = {
       })),
       cpu: machine?.cpu?.brand_raw,
       commit: commit?.id ?? undefined,
-      // Versions before 5 write UTC without saying so.
+      // Older versions write UTC without saying so.
       time: datetime?.replace(/T[\d:.]+$/, '$&Z'),
     };
   },
