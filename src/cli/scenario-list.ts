@@ -3,7 +3,7 @@
 import { formatDuration } from '../runtime/duration.ts';
 import { listScenarios, loadScenarios } from '../harness/scenario/discover.ts';
 import { ScenarioError } from '../harness/options/options.ts';
-import { needsFaultControl, needsLinks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
+import { needsFaultControl, needsLinks, needsSimulatedDisks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { workloadKind } from '../harness/workloads/registry.ts';
 import { factsOf as systemFacts } from '../harness/systems/registry.ts';
 import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text.ts';
@@ -57,7 +57,7 @@ function needsOf({ faults, nemesis, system, loads }: ValidScenario): string[] {
   return [
     ...systemFacts(system).needs,
     ...(all.some(needsLinks) ? ['links'] : []),
-    ...(all.some(needsFaultControl) ? ['fault control'] : []),
+    ...(needsSimulatedDisks({ system, faults, nemesis }) ? ['FUSE'] : all.some(needsFaultControl) ? ['fault control'] : []),
     ...new Set(Object.values(loads).flatMap(({ workload }) => workloadKind(workload.kind).needs?.(workload) ?? [])),
   ];
 }

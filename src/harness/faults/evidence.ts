@@ -13,3 +13,8 @@ export function evidence(holds: boolean, seen: string, missing: string): Evidenc
 export function count(number: number, one: string, many = `${one}s`): string {
   return `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
 }
+
+/** Something that was seen, and that the proof does not depend on. */
+export function remark(text: string): Evidence {
+  return { holds: true, text };
+}

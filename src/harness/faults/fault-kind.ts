@@ -4,6 +4,7 @@ import type { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
 import type { Direction } from '../links/rule.ts';
 import type { OptionsInput } from '../options/options.ts';
+import type { Casualty } from '../result/schema.ts';
 import type { Evidence } from './evidence.ts';
 import type { Leaders } from './leaders.ts';
 import type { Selector } from './selector.ts';
@@ -84,6 +85,11 @@ export interface FaultDefinition<
   subject?(options: z.output<z.ZodObject<Shape>>): string;
   /** Selectors that `begin` uses. Default: `target`, or both sides of `between`. */
   selectors?(options: z.output<z.ZodObject<Shape>>): readonly string[];
+  /**
+   * For faults after which a member may end by itself, or not start again. That then fails the run
+   * as an outcome of the fault, unless it is in the returned list. Default: the run is INVALID.
+   */
+  excuses?(options: z.output<z.ZodObject<Shape>>): readonly Casualty['what'][];
   /** Resolves when the fault is in effect. If it rejects, it must have undone everything. */
   begin(context: FaultContext<z.output<z.ZodObject<Shape>>, Needed<N>>): Promise<BegunFault>;
 }

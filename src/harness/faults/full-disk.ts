@@ -1,21 +1,39 @@
 import { bringBack, returns } from './crash.ts';
+import { beginRefusal, mayStop } from './disturbed-disks.ts';
 import { toEach } from './each-member.ts';
-import { evidence } from './evidence.ts';
+import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
 
 /** Matches the exit code and reason of a member that ran out of space for its log. */
 const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
 
-/** The member must exit, and removes the unfinished write at its next start. */
+/** A Windtunnel node must exit, and removes the unfinished write at its next start. */
 export const fullDisk = defineFault({
   kind: 'full-disk',
-  summary: 'the next write to the log ends in the middle: no space. Started again afterwards, with room on its disk',
-  provenBy: 'the reason that the member gave for its end, and its return',
+  summary: 'writes that need more room fail with ENOSPC. A member that ends is started again afterwards, with room on its disk',
+  provenBy: 'the writes that were refused; of a Windtunnel node, the reason that it gave for its end, and its return',
   befalls: 'members',
   needs: ['processes', 'disks'],
   impact: 'out',
-  async begin({ members, system: { processes, disks }, leaders }) {
+  options: {
+    /** Whether a member may end by itself, if it starts again. Windtunnel nodes always may. Default false. */
+    mayStop: mayStop(),
+  },
+  excuses: (options) => (options.mayStop ? ['ended'] : []),
+  async begin(context) {
+    const {
+      members,
+      system: { processes, disks, simulatedDisks },
+      leaders,
+    } = context;
+    if (simulatedDisks)
+      return beginRefusal(simulatedDisks, context, {
+        faults: { full: true },
+        counter: 'refusedWrites',
+        seen: (member, times) => `${count(times, 'write')} of ${member} failed with ENOSPC`,
+        missing: (member) => `${member} needed no more room while its disk was full`,
+      });
     const free = (member: string) => disks.inject(member, { inject: 'none', of: 'full-disk' });
     const endings = new Map<string, string>();
     await toEach(

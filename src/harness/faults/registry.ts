@@ -3,10 +3,12 @@
 import { Kinds } from '../options/options.ts';
 import { bandwidth } from './bandwidth.ts';
 import { clockSkew } from './clock-skew.ts';
+import { corruptFile } from './corrupt-file.ts';
 import { crash } from './crash.ts';
 import { delayPackets } from './delay-packets.ts';
 import { disconnect } from './disconnect.ts';
 import { dropPackets } from './drop-packets.ts';
+import { failingFsync } from './failing-fsync.ts';
 import type { FaultInput, FaultKind, Times } from './fault-kind.ts';
 import { fullDisk } from './full-disk.ts';
 import { hold } from './hold.ts';
@@ -14,6 +16,7 @@ import { latency } from './latency.ts';
 import { loss } from './loss.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
+import { powerFailure } from './power-failure.ts';
 import { reset } from './reset.ts';
 import { restart } from './restart.ts';
 import { slowClose } from './slow-close.ts';
@@ -35,8 +38,11 @@ const BUILT_IN = [
   bandwidth,
   loss,
   clockSkew,
+  powerFailure,
   slowDisk,
   fullDisk,
+  failingFsync,
+  corruptFile,
   disconnect,
   dropPackets,
   delayPackets,

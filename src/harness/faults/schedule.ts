@@ -1,6 +1,6 @@
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import type { FaultWindow, SkippedFault } from '../result/schema.ts';
+import type { Casualty, FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from './fault-kind.ts';
 import type { FaultSurroundings } from './surroundings.ts';
@@ -17,6 +17,8 @@ export interface FaultScheduleOptions {
   readonly faults: readonly PlannedFault[];
   /** Returns the reason if the system cannot have a fault. */
   readonly impossible: (fault: ValidFault) => string | undefined;
+  /** Returns the members that are down although no fault holds them down. Default: none. */
+  readonly fallen?: () => readonly string[];
   /** Each fault has random numbers of its own, so that a skipped one changes nothing for others. */
   readonly surroundings: Omit<FaultSurroundings, 'signal'>;
   readonly clock: Clock;
@@ -40,7 +42,10 @@ export interface ScheduledFault {
 }
 
 /** A fault without the figures that come from the load's measurements. */
-export type FaultRecord = Pick<FaultWindow, 'kind' | 'target' | 'nodes' | 'startMs' | 'endMs' | 'proof'>;
+export type FaultRecord = Pick<FaultWindow, 'kind' | 'target' | 'nodes' | 'startMs' | 'endMs' | 'proof'> & {
+  /** Only of faults that members may not survive. See `FaultDefinition.excuses`. */
+  readonly excuses?: readonly Casualty['what'][];
+};
 
 export interface FaultsOutcome {
   readonly faults: readonly FaultRecord[];
@@ -63,7 +68,7 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
       const reason =
         options.impossible(fault) ??
         withoutMeans(fault, own) ??
-        (by === 'nemesis' ? reasonToSkip(fault, lasting, own) : undefined);
+        (by === 'nemesis' ? reasonToSkip(fault, lasting, own, options.fallen?.() ?? []) : undefined);
       if (reason !== undefined) {
         skipped.push({ kind: fault.kind, target: subjectOf(fault), atMs: options.clock.now() - options.originMs, reason });
         return undefined;
@@ -85,9 +90,15 @@ function withoutMeans({ kind }: ValidFault, { system }: FaultSurroundings): stri
 }
 
 /** Decided only now, when roles are known, and whether earlier faults have been undone. */
-function reasonToSkip(fault: ValidFault, lasting: ReadonlySet<ValidFault>, surroundings: FaultSurroundings): string | undefined {
+function reasonToSkip(
+  fault: ValidFault,
+  lasting: ReadonlySet<ValidFault>,
+  surroundings: FaultSurroundings,
+  fallen: readonly string[],
+): string | undefined {
   const other = [...lasting].find((each) => !isBearable(each, fault));
   if (other !== undefined) return `the ${other.kind} of ${subjectOf(other)} had not ended yet`;
+  if (fallen.length > 0) return `${fallen.join(', ')} had not come back`;
   return lacksLeader(fault, surroundings) ? 'nobody led at that moment' : undefined;
 }
 
@@ -116,8 +127,10 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   const proof = (await active?.proof()) ?? { proven: false, observations: [] };
   const observations = [...proof.observations, ...(problem === undefined ? [] : [problem])];
   if (signal.aborted) observations.push('the fault was cut short');
+  const excuses = faultKind(fault.kind).excuses?.(fault);
   return {
     ...scheduled,
+    ...(excuses && { excuses }),
     nodes: [...(active?.members ?? [])],
     startMs,
     endMs,

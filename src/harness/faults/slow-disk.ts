@@ -1,26 +1,37 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { duration } from '../options/options.ts';
 import type { DiskState } from '../systems/parts.ts';
+import { disturbDisks, idleDisk } from './disturbed-disks.ts';
 import { forAll, toEach } from './each-member.ts';
-import type { Evidence } from './evidence.ts';
+import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
 const MAX_DELAY_MS = 30_000;
 
 export const slowDisk = defineFault({
   kind: 'slow-disk',
-  summary: 'every fdatasync of the log takes `delay` longer',
-  provenBy: 'the times of the writes that the member measured, of which there must be some',
+  summary: 'every fsync and fdatasync takes `delay` longer',
+  provenBy: 'the fsyncs that were slow, of which there must be some',
   befalls: 'members',
   needs: ['disks'],
   options: {
-    /** Time that is added to each fdatasync, at most '30s'. */
+    /** Time that is added to each fsync, at most '30s'. */
     delay: duration({ zero: 'refused' }),
   },
   problems: (path, { delay }) =>
     delay > MAX_DELAY_MS ? [`${path}.delay must be at most ${formatDuration(MAX_DELAY_MS)}, not ${formatDuration(delay)}`] : [],
+  excuses: () => [],
 
-  async begin({ options: { delay: delayMs }, members, system: { disks } }) {
+  async begin({ options: { delay: delayMs }, members, system: { disks, simulatedDisks } }) {
+    if (simulatedDisks) {
+      const slow = await disturbDisks(simulatedDisks, members, { fsyncDelayMs: delayMs });
+      const proofOf = (member: string): Evidence => {
+        const delayed = slow.rise(member, 'delayedFsyncs');
+        const seen = `${count(delayed, 'fsync')} of ${member} took ${formatDuration(delayMs)} longer`;
+        return evidence(delayed > 0, seen, idleDisk(member, slow, `${member} did not sync while its disk was slow`));
+      };
+      return { end: () => slow.end(), proof: () => members.map(proofOf) };
+    }
     const undo = (member: string) => disks.inject(member, { inject: 'none', of: 'slow-disk' });
     await toEach(members, (member) => disks.inject(member, { inject: 'slow-disk', delayMs }), undo);
     const ended = new Map<string, DiskState>();

@@ -1,16 +1,29 @@
+import { corruptFile } from './corrupt-file.ts';
 import type { UntimedFault, ValidFault } from './fault-kind.ts';
+import { powerFailure } from './power-failure.ts';
 import { faultKind } from './registry.ts';
 import { mayMeet } from './selector.ts';
+import { slowDisk } from './slow-disk.ts';
 import type { Member } from '../systems/running-system.ts';
 
 /** Whether `fault` can prove itself while `lasting` only slows the system down. */
 export function isBearable(lasting: UntimedFault, fault: UntimedFault): boolean {
-  return faultKind(lasting.kind).impact === 'slower' && lasting.kind !== fault.kind;
+  return (faultKind(lasting.kind).impact === 'slower' && lasting.kind !== fault.kind) || isSlowDiskUnder(lasting, fault);
+}
+
+/** A simulated disk stays slow across a power failure, which then meets more unsynced data. */
+function isSlowDiskUnder(lasting: UntimedFault, fault: UntimedFault): boolean {
+  return lasting.kind === slowDisk.kind && fault.kind === powerFailure.kind;
 }
 
 /** A system survives only one such fault at a time, until the member has all its data again. */
 export function deletesData({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.includes('data');
+}
+
+/** Whether a member may lose even what it had synced. No system survives that again and again. */
+export function harmsSyncedData(fault: UntimedFault): boolean {
+  return deletesData(fault) || fault.kind === corruptFile.kind;
 }
 
 /**
@@ -22,6 +35,8 @@ export function collide(one: ValidFault, other: ValidFault, everybody: readonly 
   const ofMembers = [first, second].every(({ befalls }) => befalls === 'members' || befalls === 'member');
   return (
     ofMembers &&
+    !isSlowDiskUnder(one, other) &&
+    !isSlowDiskUnder(other, one) &&
     one.atMs < other.atMs + other.durationMs &&
     other.atMs < one.atMs + one.durationMs &&
     (first === second || first.impact === 'out' || second.impact === 'out') &&

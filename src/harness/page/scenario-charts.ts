@@ -212,7 +212,7 @@ export function instrumentCharts(
 }
 
 /** Returns a chart for each metric that members report. */
-export function memberCharts({ memberMetrics = [] }: ScenarioResult, group: number): ChartData[] {
+export function memberCharts({ memberMetrics = [] }: Pick<ScenarioResult, 'memberMetrics'>, group: number): ChartData[] {
   return memberMetrics
     .filter(({ at }) => at.length > 1)
     .map(({ name, kind, at, series: all }) => ({
@@ -230,6 +230,13 @@ export function memberCharts({ memberMetrics = [] }: ScenarioResult, group: numb
         values: values.map((value) => rounded(value ?? undefined)),
       })),
     }));
+}
+
+/** Empty without simulated disks. */
+export function fsyncCharts({ simulatedDisks }: ScenarioResult, group: number): ChartData[] {
+  if (simulatedDisks === undefined) return [];
+  const series = simulatedDisks.members.map(({ member, timeline }) => ({ member, values: timeline }));
+  return memberCharts({ memberMetrics: [{ name: 'Fsyncs a second', kind: 'per second', at: simulatedDisks.at, series }] }, group);
 }
 
 type GeneratorMoment = Partial<GeneratorInstrument['moments'][number]>;

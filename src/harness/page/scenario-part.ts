@@ -12,6 +12,7 @@ import type { KeptTrace, ScenarioResult } from '../result/schema.ts';
 import type { ChartPlaces } from './chart-places.ts';
 import type { ChartData } from './client/chart-data.ts';
 import { checkPart, explanationPart } from './check-part.ts';
+import { casualtyPart, diskPart } from './disk-part.ts';
 import { faultPart } from './fault-part.ts';
 import type { FileLink } from './file-link.ts';
 import { heatMapPart } from './heat-map.ts';
@@ -20,6 +21,7 @@ import { errorPart, instrumentTable, latencyPart, loadsPart, saturationPart, thr
 import { checksId, scenarioId } from './overview.ts';
 import { roleTimeline } from './role-timeline.ts';
 import {
+  fsyncCharts,
   instrumentCharts,
   memberCharts,
   momentsOf,
@@ -52,9 +54,11 @@ export function scenarioPart(scenario: ScenarioResult, context: ScenarioContext)
   const charts = chartParts(scenario, context, traces.kept);
   return markup`<section id="${id}" class="scenario" aria-labelledby="${`${id}-title`}"><h2 id="${`${id}-title`}">${name}</h2>
 <p class="description">${description}</p>
+${casualtyPart(scenario)}
 ${!context.isUnderWay && alarms(scenario)}
 ${charts.overTime}
 ${!context.isUnderWay && faultPart(scenario)}
+${charts.disks}
 ${errorPart(scenario)}
 ${pathPart(scenario)}
 <div class="columns">${thresholdPart(scenario)}${checkPart(scenario, context.link, checksId(context.number))}</div>
@@ -120,7 +124,7 @@ function chartParts(
   scenario: ScenarioResult,
   { charts, mostPoints, isUnderWay }: ScenarioContext,
   requests: readonly KeptTrace[],
-): Record<'overTime' | 'members' | 'saturation' | 'percentiles' | 'instrument', Part> {
+): Record<'overTime' | 'disks' | 'members' | 'saturation' | 'percentiles' | 'instrument', Part> {
   const points = pointsOf(scenario, mostPoints);
   const moments = momentsOf(scenario);
   const group = charts.addGroup(moments);
@@ -151,6 +155,10 @@ function chartParts(
         ['Members ', markup`<span class="note">metrics that they report</span>`],
         markup`<div class="columns">${members}</div>`,
       ),
+    disks: diskPart(
+      scenario,
+      fsyncCharts(scenario, group).map((chart) => charts.add(chart)),
+    ),
     saturation: knee,
     percentiles: percentiles.length > 0 && parts('Percentiles', markup`<div class="columns">${percentiles}</div>`),
     instrument:

@@ -1,7 +1,7 @@
 // Decides the exit code of a run.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../result/evidence.ts';
+import { failingCasualties, hasNoSuccess, isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../result/evidence.ts';
 import { mostFrequentFailure } from './failures.ts';
 import { noSuccessWords } from './loads-table.ts';
 import { observedText } from './threshold-table.ts';
@@ -59,7 +59,7 @@ function failuresFirst(reasons: readonly Reason[]): Reason[] {
 
 function hasFailed(scenario: ScenarioResult): boolean {
   const isCrossed = scenario.thresholds.some((result) => !result.passed && result.undecided !== true && isAboutFailures(result));
-  return isCrossed || loadsWithoutSuccess(scenario).length > 0;
+  return isCrossed || loadsWithoutSuccess(scenario).length > 0 || failingCasualties(scenario).length > 0;
 }
 
 function ofScenario(scenario: ScenarioResult): Reason[] {
@@ -73,6 +73,7 @@ function ofScenario(scenario: ScenarioResult): Reason[] {
   }
   return [
     ...violations,
+    ...failingCasualties(scenario).map(({ reason }) => ({ code: EXIT.thresholds, text: reason })),
     ...invalid,
     ...(invalid.length > 0 ? [] : unprovenFaults(scenario)),
     ...ofChecks(scenario, 'unknown'),

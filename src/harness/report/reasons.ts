@@ -3,17 +3,18 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { isUnexplained, loadsWithoutSuccess, tailPaths } from '../result/evidence.ts';
 import type { CriticalPath, FaultWindow, Headline, ScenarioResult } from '../result/schema.ts';
+import { neverSyncedWords } from './disks.ts';
 import { type FailureRow, failureRows } from './failures.ts';
 import { percentileText, phaseWords } from './headline.ts';
 import { formatCount, formatShare } from './numbers.ts';
 import { mostOf } from './path-table.ts';
 import { kneeWords } from './saturation-table.ts';
 
-/** At most one sentence each about faults, an outage, failures, and slow requests or the knee. */
+/** At most one sentence each about faults, fsyncs, an outage, failures, and slow requests or the knee. */
 export function reasonsOf(scenario: ScenarioResult): string[] {
   const { saturation } = scenario;
   const speed = saturation === undefined ? slownessWords(scenario) : `knee: ${kneeWords(saturation)}`;
-  return [faultWords(scenario), outageWords(scenario), failureWords(scenario), speed].filter(
+  return [faultWords(scenario), neverSyncedWords(scenario), outageWords(scenario), failureWords(scenario), speed].filter(
     (sentence) => sentence !== undefined,
   );
 }

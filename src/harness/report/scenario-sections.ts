@@ -11,6 +11,7 @@ import type {
   SkippedFault,
 } from '../result/schema.ts';
 import { loadsWithoutSuccess, nameOfCheck } from '../result/evidence.ts';
+import { casualtyLines, diskTable } from './disks.ts';
 import { failureRows, mostFrequentFailure, phasesOfFailures } from './failures.ts';
 import { loadsTable, noSuccessWords } from './loads-table.ts';
 import { latencyTable } from './latency-table.ts';
@@ -27,6 +28,7 @@ import { timelineChart } from './timeline-chart.ts';
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
   const sections = [
+    casualtyLines(scenario, style, width),
     alarms(scenario, style, width),
     notes(scenario, style, width),
     thresholdTable(scenario, style, width),
@@ -36,6 +38,7 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     saturationTable(scenario, style, width),
     latencyTable(scenario, style, width),
     networkTable(scenario, style, width),
+    diskTable(scenario, style, width),
     pathTable(scenario, style, width),
     timelineChart(scenario, style, width),
     faults(scenario, style, width),
@@ -58,6 +61,7 @@ function heading(scenario: ScenarioResult, style: Style, width: number): string[
     `${target} system`,
     // Only the address of an external service is known.
     ...(nodes.length === 0 ? [] : [`${nodes.length} ${nodes.length === 1 ? 'member' : 'members'}`]),
+    ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
     `seed ${seed}`,
     formatDuration(durationMs),
     ...(warmUp === undefined ? [] : [warmUp]),

@@ -1,6 +1,14 @@
 // The evidence for a scenario's verdicts.
 
-import type { CheckResult, CriticalPath, LoadResult, ScenarioResult, ScenarioTraces, ThresholdResult } from './schema.ts';
+import type {
+  Casualty,
+  CheckResult,
+  CriticalPath,
+  LoadResult,
+  ScenarioResult,
+  ScenarioTraces,
+  ThresholdResult,
+} from './schema.ts';
 
 /** Code of an operation whose answer failed the scenario's own `check`. */
 export const CHECK_FAILED = 'CHECK_FAILED';
@@ -49,6 +57,11 @@ export function loadsWithoutSuccess({ loads: all = [], status }: Pick<ScenarioRe
 export function hasNoSuccess(scenario: Pick<ScenarioResult, 'loads' | 'status'>): boolean {
   const { loads = [] } = scenario;
   return loads.length > 0 && loadsWithoutSuccess(scenario).length === loads.length;
+}
+
+/** Members that did not survive a fault, although the scenario expects them to. */
+export function failingCasualties({ casualties = [] }: Pick<ScenarioResult, 'casualties'>): Casualty[] {
+  return casualties.filter(({ excused }) => !excused);
 }
 
 /** Whether a threshold judges failures, not speed. */

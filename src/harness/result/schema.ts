@@ -211,6 +211,32 @@ const faultWindow = z.strictObject({
 });
 export type FaultWindow = z.infer<typeof faultWindow>;
 
+const casualty = z.strictObject({
+  member: z.string(),
+  what: z.enum(['ended', 'not-started']).describe('It ended by itself, or it did not become ready when it was started again'),
+  atMs: ms.describe('Milliseconds from the start of the scenario'),
+  reason: z.string().describe('A sentence that names the member, how it ended, and the fault'),
+  lastLines: z.array(z.string()).describe('The end of its output'),
+  excused: z.boolean().describe("Whether the fault's option mayStop allows it. Otherwise the run fails"),
+});
+export type Casualty = z.infer<typeof casualty>;
+
+const simulatedDisks = z.strictObject({
+  model: z.enum(['ext4', 'strict']).describe('What survives a power failure without an fsync'),
+  acknowledgedWrites: count.describe('Operations of the load that succeeded and are no reads'),
+  at: z.array(ms).describe('Ends of the intervals of `timeline`, milliseconds from the start of the scenario'),
+  members: z.array(
+    z.strictObject({
+      member: z.string(),
+      fsyncs: count.describe('While the load ran, without those of a member that was starting'),
+      fsyncsPerSecond: z.number().min(0),
+      writtenBytes: count.describe('In the same time'),
+      timeline: z.array(z.number().min(0)).describe('Fsyncs per second in each interval'),
+    }),
+  ),
+});
+export type SimulatedDisksResult = z.infer<typeof simulatedDisks>;
+
 const skippedFault = z.strictObject({
   kind: z.string(),
   target: z.string(),
@@ -609,6 +635,11 @@ const scenarioResult = z.strictObject({
     .describe(
       'What the nemesis had planned and could not carry out at that moment, and what the target could not have; absent without either',
     ),
+  casualties: z
+    .array(casualty)
+    .optional()
+    .describe('Members that ended by themselves, or did not start again, after a fault of their disk; absent without any'),
+  simulatedDisks: simulatedDisks.optional().describe('Absent when the members wrote to the real disk'),
   saturation: saturation.optional().describe('Of a scenario that looks for the knee'),
   memberMetrics: z
     .array(memberMetric)

@@ -105,6 +105,7 @@ const QUOTING = new Set([
   'explanation',
   'invalid',
   'labels',
+  'lastLines',
   'lostBecause',
   'message',
   'missing',

@@ -5,12 +5,14 @@ import type { Random } from '../../runtime/random.ts';
 import { hasExecutor } from '../executors/executor-kind.ts';
 import { rampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
 import { subjectOf } from '../faults/begin-fault.ts';
+import { casualtiesOf } from '../faults/casualties.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../faults/schedule.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from '../generators/generator-verdict.ts';
 import type { GenerateReport, Generators } from '../generators/generators.ts';
 import { saturationOf } from '../generators/saturation.ts';
 import { ScheduledWarmUp } from '../generators/scheduled-warm-up.ts';
 import { ResponseMedians } from '../generators/steadiness.ts';
+import { DiskRecorder } from '../statistics/disk-recorder.ts';
 import { droppedProblems, unfinishedProblems } from '../statistics/dropped-arrivals.ts';
 import { faultFigures } from '../statistics/fault-figures.ts';
 import { defaultLimits } from '../load/instrument.ts';
@@ -33,7 +35,7 @@ import { rateStepsOf } from '../scenario/rate-steps.ts';
 import { impossibleOn } from '../scenario/system-consistency.ts';
 import { operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
-import type { SystemWatch } from '../systems/watch.ts';
+import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SpanSource } from '../traces/span-sources.ts';
 
@@ -153,10 +155,13 @@ class Measurement {
     onMetrics?.((accept) => this.#metrics.expose(accept));
     this.#report();
     const endReports = every(clock, PROGRESS_EVERY_MS, () => this.#report());
+    const disks = DiskRecorder.start(this.#parts.system.simulatedDisks, clock, this.#originMs);
     try {
       const [load, outcome] = await Promise.all([this.#generate(), this.#disturb()]);
-      return this.#measured(load, outcome);
+      const simulatedDisks = await disks?.finish(this.#recorder.writes.count);
+      return { ...this.#measured(load, outcome), simulatedDisks };
     } finally {
+      disks?.stop();
       endReports();
       await this.#metrics.stop();
     }
@@ -239,6 +244,7 @@ class Measurement {
     return runFaults({
       faults: this.#planned,
       impossible: ({ kind }) => impossibleOn(system, kind),
+      fallen: () => watch.fallen,
       surroundings: {
         clock,
         system: running,
@@ -320,6 +326,7 @@ class Measurement {
     const [scenario, recorder] = [this.#scenario, this.#recorder];
     const isAborted = this.#stop.aborted;
     const unproven = faults.filter(({ proof }) => !proof.proven && !isAborted);
+    const { others } = casualtiesOf(this.#parts.system.events, faults, this.#startedWallMs);
     return [
       ...limitedLoads(load.generators, scenario, recorder.measured()),
       ...droppedProblems(scenario, recorder),
@@ -328,7 +335,7 @@ class Measurement {
       ...unproven.map(
         ({ kind, target, proof }) => `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`,
       ),
-      ...this.#parts.watch.surprises,
+      ...new SystemWatch(others).surprises,
     ];
   }
 }

@@ -9,6 +9,7 @@ import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/violation-files.ts';
+import { casualtiesOf } from '../faults/casualties.ts';
 import type { Agent } from '../generators/agents/agent.ts';
 import { type AgentsOptions, agentProblems, checkReach, connectAgents } from '../generators/agents/agents.ts';
 import { Generators, type Histories } from '../generators/generators.ts';
@@ -19,7 +20,14 @@ import { rememberSecretsOf } from '../result/secrets.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
 import { askedFor } from '../scenario/asked-for.ts';
-import { secretOptions, folderOf, isChecked, needsFaultControl, type ValidScenario } from '../scenario/valid-scenario.ts';
+import {
+  secretOptions,
+  folderOf,
+  isChecked,
+  needsFaultControl,
+  needsSimulatedDisks,
+  type ValidScenario,
+} from '../scenario/valid-scenario.ts';
 import { variablesReadBy } from '../scenario/variables.ts';
 import { LaunchError } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
@@ -51,6 +59,8 @@ export interface RunScenarioOptions extends MeasurementOptions {
 const LEADER_TIMEOUT_MS = 30_000;
 /** How long the system may take to serve again before a final read counts as failed. */
 const FINAL_TIMEOUT_MS = 30_000;
+/** For a system whose members have all ended for good. */
+const HOPELESS_TIMEOUT_MS = 1_000;
 const CHECK_TIME_LIMIT_MS = 60_000;
 
 /**
@@ -108,7 +118,8 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   // Ctrl-C skips the final reads. They still run if a threshold ended the load.
   if (!signal.aborted && generators.failures.length === 0) {
     onStep('reading everything back');
-    const problem = await generators.readBack(measured.finalReads, FINAL_TIMEOUT_MS);
+    const isGone = facts.isLaunched && system.members.every(({ id }) => watch.fallen.includes(id));
+    const problem = await generators.readBack(measured.finalReads, isGone ? HOPELESS_TIMEOUT_MS : FINAL_TIMEOUT_MS);
     if (problem !== undefined) measured.invalid.push(problem);
   }
   onStep('completing the history');
@@ -140,7 +151,7 @@ interface EndedRun extends StartedSystem {
 /** Checks what a run left behind, and makes its result. */
 async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: EndedRun): Promise<ScenarioResult> {
   const { system, metrics, watch, agents, generators, traces, kept, histories, measured, notes } = run;
-  const { failures } = generators;
+  const failures = [...generators.failures, ...watch.diskFailures];
   measured.invalid.push(...failures, ...agentProblems(agents));
   const traceCounts = [
     ...((await traces?.sent()) ?? []),
@@ -155,6 +166,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
     members: system.members.map(({ id }) => id),
     watch,
     checks: await checkAnswers(scenario, options, { histories, historyFiles, system, measured }),
+    casualties: casualtiesOf(system.events, measured.faults, measured.startedWallMs).casualties,
     interrupted: options.signal.aborted,
     ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
     ...(allTraces && { traces: allTraces }),
@@ -189,6 +201,7 @@ async function startSystem(
     seed,
     folder: options.systemFolder ?? folderOf(module),
     faultControl: [...faults, ...(nemesis?.mix ?? [])].some(needsFaultControl),
+    simulatesDisks: needsSimulatedDisks(scenario),
     dataFolder,
     logFolder: folder,
     clock,
@@ -232,6 +245,8 @@ async function checkAnswers(
   { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS }: RunScenarioOptions,
   { histories: { files, complete, problem }, historyFiles, system, measured }: Answers,
 ): Promise<CheckResult[]> {
+  const [diskFailure] = new SystemWatch(system.events).diskFailures;
+  if (diskFailure !== undefined) return uncheckedHistories(files, diskFailure);
   // If a write is missing in a history, its value looks as if nobody had written it.
   const answers = complete
     ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>

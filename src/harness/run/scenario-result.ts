@@ -16,6 +16,7 @@ import { evaluateThresholds, type Knee, type LiveThresholds } from '../statistic
 import { figuresOf, memberMetrics, type MemberSeries } from '../metrics/member-metrics.ts';
 import { isAboutFailures } from '../result/evidence.ts';
 import type {
+  Casualty,
   CheckedOperations,
   CheckResult,
   FaultWindow,
@@ -23,6 +24,7 @@ import type {
   Saturation,
   ScenarioResult,
   ScenarioTraces,
+  SimulatedDisksResult,
   SkippedFault,
   ThresholdResult,
   WarmUp,
@@ -64,6 +66,7 @@ export interface Measured {
   /** Effects of the faults, in the order in which the faults began. */
   readonly figures: readonly FaultFigures[];
   readonly instrument: Instrument;
+  readonly simulatedDisks?: SimulatedDisksResult | undefined;
   /** Reasons not to use the numbers. */
   readonly invalid: string[];
 }
@@ -73,6 +76,7 @@ export interface ResultParts extends Measured {
   readonly members: readonly string[];
   readonly watch: SystemWatch;
   readonly checks: CheckResult[];
+  readonly casualties: readonly Casualty[];
   readonly interrupted: boolean;
   /** Absent if nothing was traced. */
   readonly traces?: ScenarioTraces;
@@ -113,6 +117,8 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     timeline: recorder.timeline(),
     faults: parts.faults.map((fault) => windowOf(fault, parts)),
     ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
+    ...(parts.casualties.length > 0 && { casualties: [...parts.casualties] }),
+    ...(parts.simulatedDisks && { simulatedDisks: parts.simulatedDisks }),
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),
     roles: parts.watch.roles(parts.startedWallMs),
@@ -253,7 +259,7 @@ function faultWords(atMs: number, faults: Parameters<typeof withFault>[1]): stri
   return [atMs < startMs ? `${formatDuration(away)} before ${name}` : `${formatDuration(away)} after the end of ${name}`];
 }
 
-function windowOf(fault: FaultRecord, { figures: all, recorder }: ResultParts): FaultWindow {
+function windowOf({ excuses: _, ...fault }: FaultRecord, { figures: all, recorder }: ResultParts): FaultWindow {
   const found = all.find(
     ({ span }) => span.startMs === fault.startMs && span.kind === fault.kind && span.target === fault.target,
   );

@@ -1,17 +1,18 @@
 // Which scenarios run in namespaces of their own, and what the machine must offer for them.
 
 import { packetMechanismsOf } from '../faults/on-packets.ts';
+import { FUSE } from '../systems/disk/mechanism.ts';
 import { type Mechanism, NAMESPACES, requireMechanisms } from '../systems/namespaces/mechanisms.ts';
 import type { Need } from '../systems/namespaces/namespaces.ts';
 import { PACKET_FILTER, PACKET_MECHANISMS } from '../systems/network/packet-mechanisms.ts';
 import { BRIDGE_AND_VETH, REWRITING } from '../systems/network/private-network.ts';
 import { factsOf } from '../systems/registry.ts';
-import type { ScenarioData } from './valid-scenario.ts';
+import { needsSimulatedDisks, type ScenarioData } from './valid-scenario.ts';
 
 type Needy = Pick<ScenarioData, 'system' | 'faults' | 'nemesis'>;
 
 /** All that `doctor` tries. */
-export const MECHANISMS: readonly Mechanism[] = [NAMESPACES, BRIDGE_AND_VETH, REWRITING, ...PACKET_MECHANISMS];
+export const MECHANISMS: readonly Mechanism[] = [NAMESPACES, BRIDGE_AND_VETH, REWRITING, ...PACKET_MECHANISMS, FUSE];
 
 /** Empty if the scenario runs outside. */
 export function namespaceNeeds(scenario: Needy): Need[] {
@@ -25,6 +26,13 @@ export async function checkMachineFor(scenario: Needy & { readonly name: string 
 
 /** What is tried before the scenario starts. Their needs decide which namespaces it gets. */
 export function mechanismsOf({ system, faults, nemesis }: Needy): Mechanism[] {
-  if (factsOf(system).network !== 'private') return [];
-  return [BRIDGE_AND_VETH, REWRITING, PACKET_FILTER, ...[...faults, ...(nemesis?.mix ?? [])].flatMap(packetMechanismsOf)];
+  const ofDisks = needsSimulatedDisks({ system, faults, nemesis }) ? [FUSE] : [];
+  if (factsOf(system).network !== 'private') return ofDisks;
+  return [
+    ...ofDisks,
+    BRIDGE_AND_VETH,
+    REWRITING,
+    PACKET_FILTER,
+    ...[...faults, ...(nemesis?.mix ?? [])].flatMap(packetMechanismsOf),
+  ];
 }

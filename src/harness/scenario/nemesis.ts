@@ -2,7 +2,7 @@ import { known } from '../../runtime/assert.ts';
 import { Random } from '../../runtime/random.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import type { PlannedFault } from '../faults/schedule.ts';
-import { deletesData, isBearable } from '../faults/together.ts';
+import { harmsSyncedData, isBearable } from '../faults/together.ts';
 import type { ScenarioData, ValidNemesis, ValidRange } from './valid-scenario.ts';
 
 type Planned = Pick<ScenarioData, 'faults' | 'nemesis' | 'warmupMs' | 'recoveryMs' | 'totalDurationMs'>;
@@ -46,9 +46,9 @@ interface Times {
   readonly durationMs: number;
 }
 
-/** Only one fault may delete data, and none may overlap another or its recovery. */
+/** Only one fault may delete or damage data, and none may overlap another or its recovery. */
 function hasRoom(template: UntimedFault, times: Times, { faults, recoveryMs }: Planned, drawn: readonly ValidFault[]): boolean {
-  if (deletesData(template) && drawn.some(deletesData)) return false;
+  if (harmsSyncedData(template) && drawn.some(harmsSyncedData)) return false;
   return faults.every(
     (fault) => isBearable(fault, template) || ends(fault) + recoveryMs <= times.atMs || ends(times) + recoveryMs <= fault.atMs,
   );

@@ -5,6 +5,7 @@ import type { AnyLoad } from '../executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import { faultKind } from '../faults/registry.ts';
 import type { ValidCheck } from '../workloads/checks.ts';
+import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { Threshold } from './thresholds.ts';
 import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
@@ -82,6 +83,12 @@ export function needsLinks({ kind }: UntimedFault): boolean {
 /** Whether a member causes the fault itself. It must be started with permission for that. */
 export function needsFaultControl({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.some((part) => part === 'clocks' || part === 'disks');
+}
+
+/** Whether the members' data folders must lie on simulated disks. */
+export function needsSimulatedDisks({ system, faults, nemesis }: Pick<ScenarioData, 'system' | 'faults' | 'nemesis'>): boolean {
+  const needs = [...faults, ...(nemesis?.mix ?? [])].flatMap(({ kind }) => faultKind(kind).needs);
+  return factsOf(system).offers.simulatedDisks === true && needs.some((part) => part === 'disks' || part === 'simulatedDisks');
 }
 
 export interface ScenarioData {

@@ -17,9 +17,11 @@ export class SuccessTimes {
   #sentMs: number[] = [];
   #endedMs: number[] = [];
   #resolutionMs = 0;
+  count = 0;
 
   /** Fast if calls are nearly in the order of `endedMs`, as from several generators. */
   record(sentMs: number, endedMs: number): void {
+    this.count++;
     this.#ended.add(endedMs);
     this.#keepIfApart(sentMs, endedMs);
     if (this.#sentMs.length > MAX_FIRSTS) this.#thinOut();

@@ -1,6 +1,7 @@
 // What can be done to a system. A fault asks for a part, and does not know who provides it. Members
 // are named by their ids.
 
+import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from '../disk/vocabulary.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from '../links/rule.ts';
 
 /** A system has only the parts that it can provide. */
@@ -12,6 +13,8 @@ export interface Parts {
   readonly roles?: Roles | undefined;
   readonly clocks?: Injector<ClockInjection, ClockState> | undefined;
   readonly disks?: Injector<DiskInjection, DiskState> | undefined;
+  readonly simulatedDisks?: SimulatedDisks | undefined;
+  readonly files?: DataFiles | undefined;
   readonly disconnecting?: DisconnectControl | undefined;
   /** Drops packets from and to a member, each with probability 0 < p <= 1. */
   readonly packetFilter?: ((member: string, probability: number) => Promise<PacketFilter>) | undefined;
@@ -33,6 +36,8 @@ export const PARTS: Readonly<Record<Part, string>> = {
   roles: 'to know who leads',
   clocks: 'a program that lets its clock be set',
   disks: 'a program whose writes can be delayed or made to fail',
+  simulatedDisks: 'a simulated disk, which members of processes({...}) can have',
+  files: 'the data folder of a member of processes({...})',
   disconnecting: 'members in containers, which containers({...}) makes',
   packetFilter: 'Windtunnel nodes in containers (--target docker), which have iptables',
   packetDelay: 'pods and Chaos Mesh: kubernetes({ chaosMesh: true })',
@@ -116,6 +121,42 @@ export interface DiskState {
   readonly syncs: number;
   readonly shortestSyncMs: number;
   readonly longestSyncMs: number;
+}
+
+/** A simulated disk under each member's data folder. They exist only if a fault needs them. */
+export interface SimulatedDisks {
+  readonly model: DiskModel;
+  /** Members that have one. Empty if no fault of the scenario needs a disk. */
+  readonly members: readonly string[];
+  /**
+   * Stops the disks of all victims, awaits `beforeKill`, kills them, and undoes what they had not
+   * synced. Resolves with one entry for each. They stay down.
+   */
+  cutPower(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<readonly PowerLoss[]>;
+  /** Changes only the given faults. They outlast the member's process. */
+  setFaults(member: string, faults: Partial<DiskFaults>): Promise<void>;
+  counts(member: string): Promise<DiskCounts>;
+  /** Like `counts`, without what the member did while it started. */
+  countsInService(member: string): Promise<Pick<DiskCounts, 'fsyncs' | 'writtenBytes'>>;
+}
+
+export interface PowerCut {
+  readonly member: string;
+  /** Chooses the unsynced sectors that survive. Default: none does. */
+  readonly tornSeed?: number | undefined;
+}
+
+export interface PowerLoss extends DiskLoss {
+  readonly member: string;
+  /** How its process ended. Undefined if it did not run. */
+  readonly how: string | undefined;
+  /** Bytes that were ever written to this disk. */
+  readonly writtenBytes: number;
+}
+
+export interface DataFiles {
+  /** Path of the member's data folder. */
+  folder(member: string): string;
 }
 
 /** Takes members off their network. Every method rejects for a member that does not run. */

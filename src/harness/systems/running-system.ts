@@ -30,10 +30,20 @@ export function memberAt(id: string, endpoint: string, directEndpoint = endpoint
 
 export type Role = 'leader' | 'follower' | 'candidate' | 'pre-candidate';
 
+/** What is known of a member that ended by itself, or did not start. */
+interface Downfall {
+  /** The end of its output. */
+  readonly lastWords?: string;
+  /** Set if it never became ready: it `ended` first, or was killed because it was `late`. */
+  readonly failedStart?: 'ended' | 'late';
+}
+
 export type Happening =
   | { readonly type: 'started' }
   /** `expected` is true if the harness stopped or killed the member. */
-  | { readonly type: 'exited'; readonly expected: boolean; readonly how: string }
+  | ({ readonly type: 'exited'; readonly expected: boolean; readonly how: string } & Downfall)
+  /** The simulated disk itself failed, so nothing that follows is the system's doing. */
+  | { readonly type: 'disk-failed'; readonly reason: string }
   | { readonly type: 'role'; readonly role: Role; readonly term: number; readonly leader?: string }
   /** The harness deleted the member's data. */
   | { readonly type: 'wiped' }
@@ -79,3 +89,6 @@ export interface RunningSystem extends Parts {
 export class LaunchError extends ExpectedError {
   override readonly name = 'LaunchError';
 }
+
+/** A member's program ran, but did not become ready. Its event 'exited' has `failedStart`. */
+export class FailedStartError extends LaunchError {}

@@ -92,6 +92,8 @@ export interface LaunchContext {
   readonly clock: Clock;
   /** Whether faults set clocks or slow disks. */
   readonly faultControl: boolean;
+  /** Whether the data folders must lie on simulated disks. Default false. */
+  readonly simulatesDisks?: boolean;
   /** Environment variables of each Windtunnel node, for known-bad variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: ours. */

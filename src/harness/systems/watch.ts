@@ -26,6 +26,23 @@ export class SystemWatch {
       .map((event) => `${event.member} ended by itself (${event.type === 'exited' ? event.how : ''}); its log says why`);
   }
 
+  /** Members that ended by themselves or did not start, and have not come back since. */
+  get fallen(): string[] {
+    const fallen = new Set<string>();
+    for (const event of this.#events) {
+      if (event.type === 'started') fallen.delete(event.member);
+      else if (event.type === 'exited' && (!event.expected || event.failedStart)) fallen.add(event.member);
+    }
+    return [...fallen];
+  }
+
+  /** Messages about simulated disks that failed by themselves. */
+  get diskFailures(): string[] {
+    return this.#events.flatMap((event) =>
+      event.type === 'disk-failed' ? [`the simulated disk of ${event.member} failed: ${event.reason}`] : [],
+    );
+  }
+
   /** Changes of roles, in ms since `originWallMs`. Negative before it. */
   roles(originWallMs: number): RoleChange[] {
     const down = new Set<string>();

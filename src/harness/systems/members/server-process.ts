@@ -4,7 +4,7 @@
 import type { Writable } from 'node:stream';
 import { assert } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { type Happening, LaunchError, type SystemEvent } from '../running-system.ts';
+import { FailedStartError, type Happening, LaunchError, type SystemEvent } from '../running-system.ts';
 import { LogFile, sayCut } from './log-file.ts';
 import { LastLines, readLines } from './output-lines.ts';
 import type { PausedProcess } from './process-pause.ts';
@@ -120,6 +120,7 @@ export abstract class ServerProcess {
     // Prevents an unhandled rejection when the server ends after its start.
     failed.catch(() => {});
     const heard = this.#listenTo(body);
+    let state: 'starting' | 'late' | 'ready' = 'starting';
     // The last lines may arrive after the end, and explain it.
     const ended = body.ended.then(async (end) => {
       await heard;
@@ -130,14 +131,25 @@ export abstract class ServerProcess {
       const how = this.ending(end);
       this.#life = undefined;
       this.#body = undefined;
-      this.emit({ type: 'exited', expected: this.exitExpected, how });
+      const expected = this.exitExpected;
+      const failedStart: 'late' | 'ended' | undefined =
+        state === 'late' ? 'late' : state === 'starting' && !expected ? 'ended' : undefined;
+      const downfall = {
+        ...(failedStart && { failedStart }),
+        ...((failedStart || !expected) && { lastWords: this.#words }),
+      };
+      this.emit({ type: 'exited', expected, how, ...downfall });
       this.onExit(how);
-      fail(new LaunchError(this.problem(this.#words, end)));
+      fail(new (failedStart ? FailedStartError : LaunchError)(this.problem(this.#words, end)));
     });
     const over = new AbortController();
-    const cancel = this.clock.schedule(this.#startTimeoutMs, () => fail(new LaunchError(this.problem(this.#words))));
+    const cancel = this.clock.schedule(this.#startTimeoutMs, () => {
+      state = 'late';
+      fail(new FailedStartError(this.problem(this.#words)));
+    });
     try {
       await Promise.race([this.serves(over.signal), failed]);
+      state = 'ready';
       this.emit({ type: 'started' });
     } catch (error) {
       await this.abandon();
@@ -146,6 +158,10 @@ export abstract class ServerProcess {
       cancel();
       over.abort();
     }
+  }
+
+  get isRunning(): boolean {
+    return this.#life !== undefined;
   }
 
   /** Freezes the server. @throws LaunchError */

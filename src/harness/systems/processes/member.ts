@@ -1,10 +1,12 @@
 // One member that is a process on this machine.
 
-import { chownSync, existsSync, mkdirSync, rmSync } from 'node:fs';
-import { isAbsolute, resolve } from 'node:path';
+import { chownSync, existsSync, mkdirSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { isAbsolute, join, resolve } from 'node:path';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { z } from 'zod';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
+import type { MemberDisk } from '../disk/member-disks.ts';
 import { command } from '../services/options.ts';
 import { LaunchError } from '../running-system.ts';
 import { findProgram, widened } from '../members/find-program.ts';
@@ -25,6 +27,8 @@ export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember
   /** Distinguishes this run's processes from those of other runs. */
   readonly run: string;
   readonly guard: Guard;
+  /** Undefined if the data folder lies on the real disk. */
+  readonly disk?: MemberDisk | undefined;
   /** Words that put a program on the member's machine, on a private network. */
   readonly enter?: readonly string[] | undefined;
 }
@@ -52,20 +56,32 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
   }
 
   async #prepare(): Promise<void> {
+    const { member, service, disk } = this.#options;
+    await disk?.starting(member.data);
     if (this.#isPrepared) return;
-    const { member, service } = this.#options;
-    // An attempt on ports that were taken may have left data.
-    this.deleteData();
     mkdirSync(member.data, { recursive: true, mode: 0o700 });
+    // An attempt on ports that were taken may have left data.
+    await this.deleteData();
     if (this.#user) chownSync(member.data, this.#user.uid, this.#user.gid);
     const words = await service.prepare?.(member);
     if (words !== undefined) await this.#runToEnd(checked(`${this.id}: prepare`, command, words));
+    await disk?.settle();
     this.#isPrepared = true;
   }
 
-  protected deleteData(): void {
-    rmSync(this.#options.member.data, { recursive: true, force: true });
+  protected override async serves(signal: AbortSignal): Promise<void> {
+    await super.serves(signal);
+    if (!signal.aborted) await this.#options.disk?.ready();
+  }
+
+  /** Keeps the folder itself, which may be a mount point. */
+  protected async deleteData(): Promise<void> {
+    const { member, disk } = this.#options;
     this.#isPrepared = false;
+    await disk?.recovered();
+    for (const name of existsSync(member.data) ? await readdir(member.data) : [])
+      await rm(join(member.data, name), { recursive: true, force: true });
+    await disk?.settle();
   }
 
   async #runToEnd(words: readonly string[]): Promise<void> {

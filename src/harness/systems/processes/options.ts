@@ -53,6 +53,11 @@ export interface ProcessesSettings {
    * and has no way to the outside. Default 'links'.
    */
   readonly network?: 'links' | 'private';
+  /**
+   * What survives a power failure without an fsync, if a fault needs simulated disks. 'ext4': names,
+   * and what a member wrote before it was ready. 'strict': neither. Default 'ext4'.
+   */
+  readonly diskModel?: 'ext4' | 'strict';
 }
 
 export interface Processes extends ProcessesSettings {
@@ -95,12 +100,14 @@ export interface ValidProcesses {
   readonly kind: 'processes';
   /** Undefined for links. */
   readonly network?: 'links' | 'private' | undefined;
+  readonly diskModel?: ProcessesSettings['diskModel'] | undefined;
   /** At least one. */
   readonly services: readonly ValidService<ServiceDefinition>[];
 }
 
 export const processesSchema = servicesSchema('processes', service, {
   network: oneOf('links', 'private').optional(),
+  diskModel: oneOf('ext4', 'strict').optional(),
 }).superRefine((system, context) => {
   for (const problem of problemsOfPorts(system)) context.addIssue({ code: 'custom', ...problem });
   const count = system.services.flatMap(({ members }) => members).length;

@@ -2,6 +2,8 @@ import { processesSchema, type ValidProcesses } from './options.ts';
 import { offersOfLocalProcesses, type SystemKind } from '../system-kind.ts';
 import { commonOptions, launchedServices, serviceFacts } from '../services/facts.ts';
 
+const OFFERS_OF_DISKS = { disks: true, simulatedDisks: true, files: true } as const;
+
 export const processesKind: SystemKind<ValidProcesses> = {
   describes: 'system',
   kind: 'processes',
@@ -11,6 +13,7 @@ export const processesKind: SystemKind<ValidProcesses> = {
     const { network = 'links' } = system;
     const offers = {
       ...offersOfLocalProcesses(),
+      ...OFFERS_OF_DISKS,
       ...(network === 'private' && { disconnecting: true as const }),
     };
     return { ...serviceFacts(system, offers), network, comesFrom: 'folder', needs: [] };
@@ -18,7 +21,8 @@ export const processesKind: SystemKind<ValidProcesses> = {
   async launch(system, context) {
     const { launchSystem } = await import('./launch.ts');
     const { folder, dataFolder, tracing, seed } = context;
-    const options = { ...commonOptions(context), system, folder, dataFolder, tracing, seed };
+    const diskModel = context.simulatesDisks === true ? (system.diskModel ?? 'ext4') : undefined;
+    const options = { ...commonOptions(context), system, folder, dataFolder, tracing, seed, diskModel };
     return launchedServices(await launchSystem(options), system);
   },
 };

@@ -2,10 +2,13 @@ import { join } from 'node:path';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { Member } from '../services/options.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
+import type { DiskModel } from '../../disk/vocabulary.ts';
+import { known } from '../../../runtime/assert.ts';
+import { MemberDisks } from '../disk/member-disks.ts';
 import { MemberProcess } from './member.ts';
 import type { PacketControl } from '../network/packet-control.ts';
 import type { PrivateNetwork } from '../network/private-network.ts';
-import type { DisconnectControl } from '../parts.ts';
+import type { DataFiles, DisconnectControl } from '../parts.ts';
 import { directEndpointOf, ownAddress, type Place, ServiceSystem } from '../services/service-system.ts';
 
 export interface ProcessSystemOptions extends LocalSystemOptions {
@@ -17,6 +20,8 @@ export interface ProcessSystemOptions extends LocalSystemOptions {
   readonly privateNetwork?: PrivateNetwork | undefined;
   /** Carries the faults of that network, and is closed with it. */
   readonly packets?: PacketControl | undefined;
+  /** If given, each data folder lies on a simulated disk. */
+  readonly diskModel?: DiskModel | undefined;
 }
 
 export interface ProcessPlace extends Place<ProcessMember, ServiceDefinition> {
@@ -25,12 +30,28 @@ export interface ProcessPlace extends Place<ProcessMember, ServiceDefinition> {
 
 export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, MemberProcess> {
   readonly disconnecting: DisconnectControl | undefined;
+  readonly simulatedDisks: MemberDisks;
+  readonly disks: MemberDisks;
+  readonly files: DataFiles;
   readonly #options: ProcessSystemOptions;
 
   constructor(options: ProcessSystemOptions, places: readonly ProcessPlace[]) {
     super(options, places);
     this.#options = options;
     this.network = options.packets;
+    this.files = {
+      folder: (member) =>
+        known(
+          places.find(({ name }) => name === member),
+          `no such member: ${member}`,
+        ).data,
+    };
+    this.disks = this.simulatedDisks = new MemberDisks({
+      members: options.diskModel === undefined ? [] : places.map(({ name }) => name),
+      model: options.diskModel ?? 'ext4',
+      server: (member) => this.server(member),
+      onFailure: (member, reason) => this.report({ type: 'disk-failed', member, reason, wallMs: this.clock.wallTime() }),
+    });
     const { privateNetwork } = options;
     this.disconnecting = privateNetwork && {
       disconnect: (member) => privateNetwork.disconnect(member),
@@ -46,6 +67,7 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
   override async stop(): Promise<void> {
     await super.stop();
     await this.#options.packets?.close();
+    await this.simulatedDisks.close();
     await this.#options.privateNetwork?.close();
   }
 
@@ -72,6 +94,7 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
       folder,
       run: `${process.pid}-${systemId}`,
       guard: this.guard,
+      disk: this.simulatedDisks.of(name),
       environment: environment(service),
       logFile: join(logFolder, `${name}.log`),
       clock: this.clock,

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import type { SystemEvent } from '../systems/running-system.ts';
+import { casualtiesOf } from './casualties.ts';
+
+const power = { kind: 'power-failure', nodes: ['db'], startMs: 3_000, endMs: 4_000, excuses: [] };
+const exit = (atMs: number, more: object = {}): SystemEvent => ({
+  type: 'exited',
+  member: 'db',
+  wallMs: 100_000 + atMs,
+  expected: false,
+  how: 'exit code 1',
+  lastWords: 'reading the log\nbad checksum',
+  ...more,
+});
+const judge = (events: SystemEvent[], faults: Parameters<typeof casualtiesOf>[1] = [power]) =>
+  casualtiesOf(events, faults, 100_000);
+
+test.for([
+  [exit(3_900, { failedStart: 'ended' }), 'db did not start again after the power-failure at 3.0s: it ended with exit code 1'],
+  [
+    exit(3_900, { failedStart: 'late', expected: true }),
+    'db did not start again after the power-failure at 3.0s: it was not ready in time (readyWithin)',
+  ],
+  [exit(3_500), 'db ended by itself (exit code 1) during the power-failure at 3.0s'],
+  [exit(6_000), 'db ended by itself (exit code 1) 2.0s after the end of the power-failure at 3.0s'],
+] as const)('a casualty has its reason and its last lines: %#', ([event, reason]) => {
+  expect(judge([event])).toMatchObject({
+    casualties: [{ reason, lastLines: ['reading the log', 'bad checksum'], excused: false }],
+    others: [],
+  });
+});
+
+test.for<[string, SystemEvent[]]>([
+  ['the fault killed it', [exit(3_001, { expected: true })]],
+  ['it ended before the fault', [exit(2_999)]],
+  ['the fault hit another member', [exit(5_000, { member: 'api' })]],
+  ['its data was deleted since', [{ type: 'wiped', member: 'db', wallMs: 104_500 }, exit(5_000)]],
+  ['its port was taken', [exit(3_900, { failedStart: 'ended', lastWords: 'bind: Address already in use' })]],
+  ['our own disk failed', [exit(5_000), { type: 'disk-failed', member: 'db', wallMs: 105_001, reason: 'a bug' }]],
+])('nobody is accused if %s', ([, events]) => {
+  expect(judge(events)).toEqual({ casualties: [], others: events });
+});
+
+test('only faults of disks have casualties, and the last one says what is excused', () => {
+  const crash = { kind: 'crash', nodes: ['db'], startMs: 4_500, endMs: 4_900 };
+  const full = { kind: 'full-disk', nodes: ['db'], startMs: 4_200, endMs: 4_400, excuses: ['ended' as const] };
+  expect(judge([exit(5_000)], [crash]).casualties).toEqual([]);
+  const { casualties } = judge([exit(4_300), exit(5_000, { failedStart: 'ended' })], [full, power, crash]);
+  expect(casualties.map(({ what, excused }) => [what, excused])).toEqual([
+    ['ended', true],
+    ['not-started', false],
+  ]);
+});

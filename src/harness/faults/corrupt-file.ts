@@ -1,0 +1,62 @@
+import { isAbsolute } from 'node:path';
+import { integer, oneOf, text } from '../options/options.ts';
+import { tryToBringBack } from './casualties.ts';
+import { damageFiles } from './damaged-files.ts';
+import { keepsDataElsewhere, mayStop } from './disturbed-disks.ts';
+import { toEach } from './each-member.ts';
+import { count, type Evidence, evidence, remark } from './evidence.ts';
+import { defineFault } from './fault-kind.ts';
+
+/** A proof names this many files that the pattern did not match. */
+const MOST_FILES = 8;
+
+export const corruptFile = defineFault({
+  kind: 'corrupt-file',
+  summary: 'SIGKILL, and files of the data folder get flipped bits or lose their end. Started again on them afterwards',
+  provenBy: 'the files and the places in them',
+  befalls: 'members',
+  needs: ['processes', 'files'],
+  impact: 'out',
+  options: {
+    /** Pattern of paths in the data folder, such as 'wal/*.log'. One without '/' matches names in every folder. Default '*'. */
+    files: text("a pattern such as '*.wal'").default('*'),
+    /** Number of matching files to damage in each member, 1 to 1,000. The seed chooses them. Default 1. */
+    count: integer(1, 1_000).default(1),
+    /** `flip` inverts one bit in each of some bytes that are not zero. `cut` removes the end of the data. Default 'flip'. */
+    damage: oneOf('flip', 'cut').default('flip'),
+    /** Bytes to flip or to cut in each file, 1 to 65,536. Default 1. */
+    bytes: integer(1, 65_536).default(1),
+    /** Whether a member may refuse to start, or end by itself, as many do when they notice damage. Default false. */
+    mayStop: mayStop(),
+  },
+  problems: (path, { files }) =>
+    isAbsolute(files) || files.split('/').includes('..')
+      ? [`${path}.files must be a pattern inside the member's data folder, such as 'wal/*.log', not '${files}'`]
+      : [],
+  excuses: (options) => (options.mayStop ? ['ended', 'not-started'] : []),
+  async begin({ options, members, system: { processes, files }, random }) {
+    const restart = (member: string) => processes.restart(member);
+    await toEach(members, (member) => processes.crash(member), restart);
+    const damage = async (member: string): Promise<Evidence> => {
+      const { done, all } = await damageFiles(files.folder(member), options, random.fork(member));
+      return evidence(done.length > 0, `in ${member}, ${done.join('; ')}`, nothingDamaged(member, options.files, all));
+    };
+    const damages = await Promise.all(members.map(damage)).catch(async (error: unknown) => {
+      await Promise.allSettled(members.map(restart));
+      throw error;
+    });
+    let returns: string[] = [];
+    return {
+      async end() {
+        returns = await tryToBringBack(members, processes);
+      },
+      proof: () => [...damages, ...returns.map(remark)],
+    };
+  },
+});
+
+function nothingDamaged(member: string, pattern: string, all: readonly string[]): string {
+  if (all.length === 0) return keepsDataElsewhere(member);
+  const more = all.length > MOST_FILES ? `, and ${count(all.length - MOST_FILES, 'more file')}` : '';
+  return `no file of ${member} matches '${pattern}' and has data: there are ${all.slice(0, MOST_FILES).join(', ')}${more}`;
+}

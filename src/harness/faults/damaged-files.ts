@@ -1,0 +1,103 @@
+// Damages files of a folder, at places that hold data. Logs are often preallocated with zeros,
+// where damage would do nothing.
+
+import { constants, type FileHandle, open, readdir } from 'node:fs/promises';
+import { basename, join, matchesGlob } from 'node:path';
+import type { Random } from '../../runtime/random.ts';
+import { count } from './evidence.ts';
+
+export interface Damage {
+  /** Pattern of paths, or of names if it has no '/'. */
+  readonly files: string;
+  readonly count: number;
+  readonly damage: 'flip' | 'cut';
+  readonly bytes: number;
+}
+
+const BLOCK_BYTES = 4_096;
+const READ_BYTES = 256 * BLOCK_BYTES;
+const ZEROS = Buffer.alloc(BLOCK_BYTES);
+/** A sentence names this many offsets. */
+const MOST_OFFSETS = 5;
+
+/**
+ * Follows no link, so nothing outside `folder` changes. `done` has a sentence for each damaged
+ * file, and `all` the paths of all files.
+ */
+export async function damageFiles(
+  folder: string,
+  wanted: Damage,
+  random: Random,
+): Promise<{ readonly done: string[]; readonly all: string[] }> {
+  const all = (await filesIn(folder)).toSorted();
+  const matching = all.filter((path) => matchesGlob(wanted.files.includes('/') ? path : basename(path), wanted.files));
+  const done: string[] = [];
+  for (const path of random.shuffle(matching)) {
+    if (done.length === wanted.count) break;
+    await using file = await open(join(folder, path), constants.O_RDWR | constants.O_NOFOLLOW);
+    // Another name of the file may lie outside.
+    if ((await file.stat()).nlink > 1) continue;
+    const blocks = await blocksWithData(file);
+    if (blocks.length === 0) continue;
+    const what =
+      wanted.damage === 'flip' ? await flip(file, blocks, wanted.bytes, random) : await cut(file, blocks, wanted.bytes);
+    // A later power failure must not repair it.
+    await file.sync();
+    done.push(`${path} ${what}`);
+  }
+  return { done, all };
+}
+
+async function filesIn(folder: string, below = ''): Promise<string[]> {
+  const found: string[][] = [];
+  for (const entry of await readdir(join(folder, below), { withFileTypes: true })) {
+    const path = join(below, entry.name);
+    if (entry.isDirectory()) found.push(await filesIn(folder, path));
+    else if (entry.isFile()) found.push([path]);
+  }
+  return found.flat();
+}
+
+/** Offsets of the blocks that are not all zero. */
+async function blocksWithData(file: FileHandle): Promise<number[]> {
+  const buffer = Buffer.alloc(READ_BYTES);
+  const blocks: number[] = [];
+  for (let position = 0; ;) {
+    const { bytesRead } = await file.read(buffer, 0, READ_BYTES, position);
+    if (bytesRead === 0) return blocks;
+    for (let at = 0; at < bytesRead; at += BLOCK_BYTES) {
+      const block = buffer.subarray(at, Math.min(bytesRead, at + BLOCK_BYTES));
+      if (!block.equals(ZEROS.subarray(0, block.length))) blocks.push(position + at);
+    }
+    position += bytesRead;
+  }
+}
+
+async function blockAt(file: FileHandle, position: number): Promise<Buffer> {
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(BLOCK_BYTES), 0, BLOCK_BYTES, position);
+  return buffer.subarray(0, bytesRead);
+}
+
+/** Flips no byte twice, which could undo the damage. */
+async function flip(file: FileHandle, blocks: readonly number[], bytes: number, random: Random): Promise<string> {
+  const offsets: number[] = [];
+  const chosen = random.shuffle(blocks).slice(0, bytes);
+  for (const [number, position] of chosen.entries()) {
+    const block = await blockAt(file, position);
+    const share = Math.ceil((bytes - offsets.length) / (chosen.length - number));
+    const places = random.shuffle([...block.keys()].filter((at) => block[at] !== 0)).slice(0, share);
+    for (const at of places) block.writeUInt8(block.readUInt8(at) ^ (1 << random.integer(0, 7)), at);
+    await file.write(block, 0, block.length, position);
+    offsets.push(...places.map((at) => position + at));
+  }
+  const shown = offsets.toSorted((a, b) => a - b).slice(0, MOST_OFFSETS);
+  return `has ${count(offsets.length, 'flipped bit')}, at byte ${shown.join(', ')}${offsets.length > MOST_OFFSETS ? ', ...' : ''}`;
+}
+
+async function cut(file: FileHandle, blocks: readonly number[], bytes: number): Promise<string> {
+  const last = blocks.at(-1) ?? 0;
+  const end = last + (await blockAt(file, last)).findLastIndex((byte) => byte !== 0) + 1;
+  const length = Math.max(0, end - bytes);
+  await file.truncate(length);
+  return `lost the last ${count(end - length, 'byte')} of its data, and ends after ${count(length, 'byte')}`;
+}

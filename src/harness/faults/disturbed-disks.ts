@@ -1,0 +1,99 @@
+// What the faults of a simulated disk share.
+
+import type { z } from 'zod';
+import { sleep } from '../../runtime/clock.ts';
+import { type DiskCounts, type DiskFaults, NO_DISK_FAULTS } from '../disk/vocabulary.ts';
+import { trueOrFalse } from '../options/options.ts';
+import type { SimulatedDisks } from '../systems/parts.ts';
+import { tryToBringBack } from './casualties.ts';
+import { forAll, toEach } from './each-member.ts';
+import { evidence, remark } from './evidence.ts';
+import type { BegunFault, FaultContext } from './fault-kind.ts';
+
+export function mayStop(): z.ZodDefault<z.ZodBoolean> {
+  return trueOrFalse().default(false);
+}
+
+export interface DisturbedDisks {
+  end(): Promise<void>;
+  /** How much a count rose during the fault. 0 before its end. */
+  rise(member: string, counter: keyof DiskCounts): number;
+  wasEverWritten(member: string): boolean;
+}
+
+export async function disturbDisks(
+  disks: SimulatedDisks,
+  members: readonly string[],
+  faults: Partial<DiskFaults>,
+): Promise<DisturbedDisks> {
+  const none = Object.fromEntries(Object.entries(NO_DISK_FAULTS).filter(([name]) => name in faults));
+  const undo = (member: string) => disks.setFaults(member, none);
+  const before = new Map<string, DiskCounts>();
+  const after = new Map<string, DiskCounts>();
+  const begin = async (member: string) => {
+    before.set(member, await disks.counts(member));
+    await disks.setFaults(member, faults);
+  };
+  await toEach(members, begin, undo);
+  return {
+    end: () =>
+      forAll(members, async (member) => {
+        await undo(member);
+        after.set(member, await disks.counts(member));
+      }),
+    rise: (member, counter) => Math.max(0, (after.get(member)?.[counter] ?? 0) - (before.get(member)?.[counter] ?? 0)),
+    wasEverWritten: (member) => after.get(member)?.writtenBytes !== 0,
+  };
+}
+
+/** Explains why a fault had no effect. @param otherwise for a member that does use its disk */
+export function idleDisk(member: string, disturbed: DisturbedDisks, otherwise: string): string {
+  return disturbed.wasEverWritten(member) ? otherwise : keepsDataElsewhere(member);
+}
+
+export function keepsDataElsewhere(member: string): string {
+  return `${member} never wrote to its data folder: tell its program to keep its data there, as in command: ({ data }) => [..., '--dir', data], or choose a target that stores data`;
+}
+
+interface Refusal {
+  readonly faults: Partial<DiskFaults>;
+  readonly counter: keyof DiskCounts;
+  seen(member: string, times: number): string;
+  missing(member: string): string;
+}
+
+/** A program that was refused in the last moment needs some time to end. */
+const TIME_TO_END_MS = 500;
+
+/** Lets disks answer with errors. Members that end meanwhile are started again afterwards. */
+export async function beginRefusal(
+  disks: SimulatedDisks,
+  { members, system: { processes }, clock }: Pick<FaultContext<unknown, 'processes'>, 'members' | 'system' | 'clock'>,
+  refusal: Refusal,
+): Promise<BegunFault> {
+  const ended = new Map<string, string>();
+  for (const member of members)
+    void processes.ended(member).then((how) => {
+      // Otherwise another fault has ended it, and will start it.
+      if (how !== 'SIGKILL' && !how.startsWith('in good order')) ended.set(member, how);
+    });
+  const disturbed = await disturbDisks(disks, members, refusal.faults);
+  let afterwards: string[] = [];
+  return {
+    async end() {
+      await disturbed.end();
+      await sleep(clock, TIME_TO_END_MS);
+      afterwards = [
+        ...members.map((member) => (ended.has(member) ? `${member} ended (${ended.get(member)})` : `${member} kept running`)),
+        ...(await tryToBringBack([...ended.keys()], processes)),
+      ];
+    },
+    proof: () => [
+      ...members.map((member) => {
+        const times = disturbed.rise(member, refusal.counter);
+        return evidence(times > 0, refusal.seen(member, times), idleDisk(member, disturbed, refusal.missing(member)));
+      }),
+      ...afterwards.map(remark),
+    ],
+  };
+}

@@ -1,0 +1,25 @@
+import { beginRefusal, mayStop } from './disturbed-disks.ts';
+import { count } from './evidence.ts';
+import { defineFault } from './fault-kind.ts';
+
+export const failingFsync = defineFault({
+  kind: 'failing-fsync',
+  summary:
+    'an fsync of new data fails with EIO, and no later one saves that data. A member that ends is started again afterwards',
+  provenBy: 'the fsyncs that failed, of which there must be some',
+  befalls: 'members',
+  needs: ['processes', 'simulatedDisks'],
+  impact: 'out',
+  options: {
+    /** Whether a member may end by itself, if it starts again. Many databases do so on purpose. Default false. */
+    mayStop: mayStop(),
+  },
+  excuses: (options) => (options.mayStop ? ['ended'] : []),
+  begin: (context) =>
+    beginRefusal(context.system.simulatedDisks, context, {
+      faults: { failFsync: true },
+      counter: 'failedFsyncs',
+      seen: (member, times) => `${count(times, 'fsync')} of ${member} failed with EIO`,
+      missing: (member) => `${member} synced no new data while its fsyncs would have failed`,
+    }),
+});

@@ -1,0 +1,100 @@
+import { CLIENT } from '../links/rule.ts';
+import { trueOrFalse } from '../options/options.ts';
+import type { Parts, PowerLoss } from '../systems/parts.ts';
+import { tryToBringBack } from './casualties.ts';
+import { withRule } from './disturbance.ts';
+import { keepsDataElsewhere } from './disturbed-disks.ts';
+import { forAll, toEach } from './each-member.ts';
+import { count, type Evidence, evidence, remark } from './evidence.ts';
+import { defineFault } from './fault-kind.ts';
+import { bothWays } from './traffic.ts';
+
+/** A proof names this many files of each member, those with the largest loss. */
+const MOST_FILES = 5;
+
+export const powerFailure = defineFault({
+  kind: 'power-failure',
+  summary: 'members go silent at one instant, and lose what they had not synced. Started again on the rest afterwards',
+  provenBy: 'how the processes ended, and the bytes that each file lost, which may be none',
+  befalls: 'members',
+  needs: ['processes', 'simulatedDisks'],
+  impact: 'out',
+  options: {
+    /** Whether some sectors of the unsynced writes survive. The seed chooses them. Default false. */
+    torn: trueOrFalse().default(false),
+  },
+  excuses: () => [],
+  async begin({ options: { torn }, members, everybody, system, leaders, random }) {
+    const victims = members.map((member) => ({ member, tornSeed: torn ? random.uint32() : undefined }));
+    let endSilence: (() => Promise<void>) | undefined;
+    // The disks stop first. A member that hears nothing any more would soon have synced everything.
+    const goSilent = async (): Promise<void> => {
+      endSilence = await silence(members, [...everybody.map(({ id }) => id), CLIENT], system);
+    };
+    const losses = await system.simulatedDisks.cutPower(victims, goSilent).catch(async (error: unknown) => {
+      await Promise.allSettled([endSilence?.()]);
+      await Promise.allSettled(members.map((member) => system.processes.restart(member)));
+      throw error;
+    });
+    // One that was down already belongs to another fault, which will start it.
+    const killed = losses.flatMap(({ member, how }) => (how === undefined ? [] : [member]));
+    let returns: string[] = [];
+    return {
+      async end() {
+        try {
+          await endSilence?.();
+        } finally {
+          returns = await tryToBringBack(killed, system.processes);
+        }
+      },
+      proof: () => [
+        ...losses.map((loss) => lossOf(loss, leaders.title(loss.member))),
+        ...(endSilence ? [] : [remark('without links, the others saw the connections close at once')]),
+        ...returns.map(remark),
+      ],
+    };
+  },
+});
+
+/**
+ * A killed process closes its connections, but a machine without power says nothing. Resolves with
+ * the function that ends the silence, or with undefined if nothing carries the traffic.
+ */
+async function silence(
+  members: readonly string[],
+  everybody: readonly string[],
+  { disconnecting, network }: Parts,
+): Promise<(() => Promise<void>) | undefined> {
+  if (disconnecting) {
+    const reconnect = (member: string) => disconnecting.reconnect(member);
+    await toEach(members, (member) => disconnecting.disconnect(member), reconnect);
+    return () => forAll(members, reconnect);
+  }
+  if (network === undefined) return undefined;
+  const directions = bothWays(members, everybody);
+  const held = await network.apply(withRule(directions, { block: 'hold' }));
+  return async () => {
+    // A machine that has booted again knows none of its old connections.
+    await network.reset(directions);
+    await held.lift();
+  };
+}
+
+function lossOf({ member, how, writtenBytes, bytes, files, names }: PowerLoss, title: string): Evidence {
+  if (writtenBytes === 0) return { holds: false, text: keepsDataElsewhere(member) };
+  const named = files.map((file) => `${file.bytes.toLocaleString('en')} of ${file.path}${file.torn ? ' (torn)' : ''}`);
+  const lost = [
+    ...(files.length === 0 ? [] : [`${count(bytes, 'unsynced byte')}: ${firstOf(named)}`]),
+    ...(names.length === 0 ? [] : [`${count(names.length, 'change')} of names: ${firstOf(names)}`]),
+  ];
+  return evidence(
+    how === undefined || how === 'SIGKILL',
+    `${title} lost power${how === undefined ? ' while it was down' : ''}, and ${lost.length === 0 ? 'had nothing unsynced' : `lost ${lost.join('; and ')}`}`,
+    `the process of ${member} ended for another reason: ${how}`,
+  );
+}
+
+function firstOf(all: readonly string[]): string {
+  const more = all.length > MOST_FILES ? `, and ${count(all.length - MOST_FILES, 'more file')}` : '';
+  return `${all.slice(0, MOST_FILES).join(', ')}${more}`;
+}

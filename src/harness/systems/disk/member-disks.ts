@@ -1,0 +1,183 @@
+// The simulated disks of a system's members, from their first start to the end of the run.
+
+import { mkdirSync } from 'node:fs';
+import { assert, known } from '../../../runtime/assert.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { SimulatedDisk } from '../../disk/simulated-disk.ts';
+import type { DiskCounts, DiskFaults, DiskModel } from '../../disk/vocabulary.ts';
+import type { ServerProcess } from '../members/server-process.ts';
+import { isInside } from '../namespaces/namespaces.ts';
+import type { DiskInjection, DiskState, Injector, PowerCut, PowerLoss, SimulatedDisks } from '../parts.ts';
+import { LaunchError } from '../running-system.ts';
+
+type Use = Pick<DiskCounts, 'fsyncs' | 'writtenBytes'>;
+const UNUSED: Use = { fsyncs: 0, writtenBytes: 0 };
+
+/** One member's disk. The member tells it when it starts, and when it is ready. */
+export class MemberDisk {
+  readonly #model: DiskModel;
+  readonly #onFailure: (reason: string) => void;
+  #disk: SimulatedDisk | undefined;
+  /** What the member did during its starts, without the present one. */
+  #ofStarts = UNUSED;
+  /** Its use in service, which stands still while it starts. */
+  #beforeStart: Use | undefined = UNUSED;
+  #recovery: Promise<unknown> = Promise.resolve();
+
+  constructor(model: DiskModel, onFailure: (reason: string) => void) {
+    this.#model = model;
+    this.#onFailure = onFailure;
+  }
+
+  get mounted(): SimulatedDisk {
+    return known(this.#disk, 'the member has been started');
+  }
+
+  /** Resolves when the member may use `folder`. @throws LaunchError */
+  async starting(folder: string): Promise<void> {
+    await this.recovered();
+    if (this.#disk !== undefined) {
+      this.#beforeStart = await this.inService();
+      return;
+    }
+    assert(isInside('mounts'), 'disks are mounted only in a mount namespace of the run');
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    this.#disk = await SimulatedDisk.mount({
+      folder,
+      model: this.#model,
+      onFailure: (error) => this.#onFailure(error.message),
+    }).catch((error: unknown) => {
+      throw new LaunchError(`no simulated disk could be mounted on ${folder}: ${errorMessage(error)}`, { cause: error });
+    });
+  }
+
+  /** Many sound programs never sync what they write at their start, and ext4 happens to save it. */
+  async ready(): Promise<void> {
+    if (this.#model !== 'strict') await this.settle();
+    const counts = await this.mounted.counts();
+    if (this.#beforeStart !== undefined) this.#ofStarts = less(counts, this.#beforeStart);
+    this.#beforeStart = undefined;
+  }
+
+  /** Makes everything durable that was written so far. */
+  async settle(): Promise<void> {
+    await this.#disk?.settle();
+  }
+
+  /** While a disk recovers from a power failure, the real folder lies open. */
+  async recovered(): Promise<void> {
+    await this.#recovery;
+  }
+
+  async inService(): Promise<Use> {
+    if (this.#disk === undefined) return UNUSED;
+    const counts = await this.#disk.counts();
+    return this.#beforeStart ?? less(counts, this.#ofStarts);
+  }
+
+  /** Keeps the member from starting until `recovery` has settled. */
+  holdUntil(recovery: Promise<unknown>): void {
+    this.#recovery = recovery.catch(() => {});
+  }
+
+  async unmount(): Promise<void> {
+    await this.#recovery;
+    await this.#disk?.unmount();
+  }
+}
+
+function less(one: Use, other: Use): Use {
+  return { fsyncs: one.fsyncs - other.fsyncs, writtenBytes: one.writtenBytes - other.writtenBytes };
+}
+
+export interface MemberDisksOptions {
+  /** Empty if the scenario needs no simulated disks. */
+  readonly members: readonly string[];
+  readonly model: DiskModel;
+  readonly server: (member: string) => Pick<ServerProcess, 'kill' | 'isRunning'>;
+  readonly onFailure: (member: string, reason: string) => void;
+}
+
+export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, DiskState> {
+  readonly members: readonly string[];
+  readonly model: DiskModel;
+  readonly #server: MemberDisksOptions['server'];
+  readonly #disks: ReadonlyMap<string, MemberDisk>;
+  /** The delay that `inject` set, and the number of delayed fsyncs before it. */
+  readonly #slow = new Map<string, { readonly delayMs: number; readonly before: number }>();
+
+  constructor({ members, model, server, onFailure }: MemberDisksOptions) {
+    this.members = members;
+    this.model = model;
+    this.#server = server;
+    this.#disks = new Map(members.map((member) => [member, new MemberDisk(model, (reason) => onFailure(member, reason))]));
+  }
+
+  /** Undefined if the member writes to the real disk. */
+  of(member: string): MemberDisk | undefined {
+    return this.#disks.get(member);
+  }
+
+  cutPower(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<readonly PowerLoss[]> {
+    const losses = this.#cut(victims, beforeKill);
+    for (const { member } of victims) this.#disk(member).holdUntil(losses);
+    return losses;
+  }
+
+  async #cut(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<PowerLoss[]> {
+    // No member may see another one die, and then still sync.
+    await Promise.all(victims.map(({ member }) => this.#disk(member).mounted.freeze()));
+    // The disks must thaw even if this fails.
+    const [before] = await Promise.allSettled([beforeKill?.()]);
+    const losses = await Promise.all(
+      victims.map(async ({ member, tornSeed }) => {
+        const [server, disk] = [this.#server(member), this.#disk(member).mounted];
+        const how = server.isRunning ? await server.kill() : undefined;
+        const loss = await disk.loseUnsynced(tornSeed === undefined ? {} : { tornSeed });
+        return { ...loss, member, how, writtenBytes: (await disk.counts()).writtenBytes };
+      }),
+    );
+    if (before.status === 'rejected') throw before.reason;
+    return losses;
+  }
+
+  async setFaults(member: string, faults: Partial<DiskFaults>): Promise<void> {
+    await this.#disk(member).mounted.setFaults(faults);
+  }
+
+  async counts(member: string): Promise<DiskCounts> {
+    return this.#disk(member).mounted.counts();
+  }
+
+  async countsInService(member: string): Promise<Use> {
+    return this.#disk(member).inService();
+  }
+
+  /** The times of syncs are the delay that the disk added. */
+  async inject(member: string, injection: DiskInjection): Promise<{ before: DiskState; after: DiskState }> {
+    const before = await this.#state(member);
+    if (injection.inject === 'full-disk' || (injection.inject === 'none' && injection.of === 'full-disk')) {
+      await this.setFaults(member, { full: injection.inject === 'full-disk' });
+    } else {
+      const delayMs = injection.inject === 'slow-disk' ? injection.delayMs : 0;
+      this.#slow.set(member, { delayMs, before: (await this.counts(member)).delayedFsyncs });
+      await this.setFaults(member, { fsyncDelayMs: delayMs });
+    }
+    return { before, after: await this.#state(member) };
+  }
+
+  async #state(member: string): Promise<DiskState> {
+    const { delayedFsyncs } = await this.counts(member);
+    const { delayMs, before } = this.#slow.get(member) ?? { delayMs: 0, before: delayedFsyncs };
+    return { syncs: delayedFsyncs - before, shortestSyncMs: delayMs, longestSyncMs: delayMs };
+  }
+
+  /** Call it when the members have ended. Never rejects. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#disks.values()].map((disk) => disk.unmount()));
+  }
+
+  #disk(member: string): MemberDisk {
+    return known(this.#disks.get(member), `${member} has no simulated disk: a fault must name 'simulatedDisks' in its needs`);
+  }
+}

@@ -1,0 +1,30 @@
+// The log store under load. The variable CASE has its habit, and more options of the scenario.
+
+import { type ClientContext, defineScenario, processes } from '../../../scenario/scenario.ts';
+
+const {
+  habit = 'careful',
+  settings,
+  duration = '2500ms',
+  ...more
+} = JSON.parse(process.env['CASE'] ?? '{}') as {
+  habit?: string;
+  settings?: object;
+  duration?: '1s';
+};
+
+const client = ({ http }: ClientContext) => ({
+  add: (number: number) => http.post(`/${number}`),
+  readAll: async () => (await http.get('/')).json() as unknown,
+});
+
+export default defineScenario({
+  name: 'log-store',
+  description: 'A small store meets faults of its disk.',
+  system: processes({ store: { command: ({ data }) => [process.execPath, 'log-store.ts', data, habit] } }, settings),
+  warmup: '0s',
+  recovery: '100ms',
+  loads: { numbers: { executor: 'constant-vus', vus: 2, duration, workload: { kind: 'set', client } } },
+  thresholds: { operations_failed: ['rate<1'] },
+  ...more,
+});
