@@ -11,6 +11,7 @@ import { writeGate } from '../../harness/gate/gate-files.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/injection.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
+import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { renderGateMarkdown } from '../../harness/report/gate-markdown.ts';
@@ -233,6 +234,7 @@ async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {
     names.split(',').map((name) => name.trim()),
     packageFolder('scenarios'),
   );
+  for (const scenario of scenarios) await checkMachineFor(scenario);
   return scenarios.map((scenario) => withOverrides(scenario, { durationMs }));
 }
 
