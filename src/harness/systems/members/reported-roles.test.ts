@@ -35,3 +35,17 @@ test('each service may have a leader', () => {
   log.add(exits('queue-2'));
   expect([roles.leader('db'), roles.leader('queue')]).toEqual(['db-1', undefined]);
 });
+
+test.each([
+  { elects: false, after: 'db-2' },
+  { elects: true, after: undefined },
+])('after a claim that is given up, the one before it counts again, unless it lost an election: $elects', ({ elects, after }) => {
+  for (const end of [exits('db-1'), { ...leads('db-1', 3), role: 'follower' as const }]) {
+    const log = new EventLog<SystemEvent>();
+    const roles = reportedRoles(log, systemClock, { elects });
+    for (const event of [leads('db-2', 2), leads('db-1', 3)]) log.add(event);
+    expect(roles.leader()).toBe('db-1');
+    log.add(end);
+    expect(roles.leader()).toBe(after);
+  }
+});

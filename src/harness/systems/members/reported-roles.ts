@@ -9,25 +9,34 @@ export interface ReportedRolesOptions extends Pick<Roles, 'elects'> {
   readonly serviceOf?: (member: string) => string | undefined;
 }
 
+interface Claim {
+  readonly member: string;
+  readonly term: number;
+}
+
 /** The part `roles` of a system whose events report them. Call it before any member starts. */
 export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects, serviceOf }: ReportedRolesOptions): Roles {
-  /** By service, and under undefined for the whole system. */
-  const leaders = new Map<string | undefined, { readonly member: string; readonly term: number }>();
+  /** Who says that it leads, newest last. By service, and under undefined for the whole system. */
+  const claims = new Map<string | undefined, readonly Claim[]>();
+  const leaderOf = (group: string | undefined) => claims.get(group)?.at(-1)?.member;
   log.on((event) => {
     if (event.type !== 'role' && event.type !== 'exited') return;
     for (const group of new Set([undefined, serviceOf?.(event.member)])) {
-      const before = leaders.get(group);
-      if (event.type === 'role' && event.role === 'leader' && event.term >= (before?.term ?? 0)) leaders.set(group, event);
-      else if (before?.member === event.member) leaders.delete(group);
+      const before = claims.get(group) ?? [];
+      const others = before.filter(({ member }) => member !== event.member);
+      const leads = event.type === 'role' && event.role === 'leader' && event.term >= (before.at(-1)?.term ?? 0);
+      // An election deposes the earlier leaders. A mere claim does not: a primary that returns may
+      // call itself leader until it learns of its successor.
+      claims.set(group, leads ? [...(elects ? [] : others), event] : others);
     }
   });
   return {
     elects,
-    leader: (service) => leaders.get(serviceOf && service)?.member,
+    leader: (service) => leaderOf(serviceOf && service),
     async waitForLeader(timeoutMs) {
-      await log.until(() => leaders.has(undefined), clock, timeoutMs);
-      const leader = leaders.get(undefined);
-      if (leader !== undefined) return leader.member;
+      await log.until(() => leaderOf(undefined) !== undefined, clock, timeoutMs);
+      const leader = leaderOf(undefined);
+      if (leader !== undefined) return leader;
       const reason = new SystemWatch(log.all).surprises.join('; ') || "the members' logs say why";
       throw new LaunchError(`no leader was elected within ${timeoutMs} ms; ${reason}`);
     },
