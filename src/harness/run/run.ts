@@ -19,6 +19,7 @@ import type { CheckResult, ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf } from '../result/secrets.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
+import { withLeader } from './with-leader.ts';
 import { askedFor } from '../scenario/asked-for.ts';
 import {
   secretOptions,
@@ -56,7 +57,6 @@ export interface RunScenarioOptions extends MeasurementOptions {
   readonly checkTimeLimitMs?: number;
 }
 
-const LEADER_TIMEOUT_MS = 30_000;
 /** How long the system may take to serve again before a final read counts as failed. */
 const FINAL_TIMEOUT_MS = 30_000;
 /** For a system whose members have all ended for good. */
@@ -89,8 +89,9 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   cleanup.defer(() => agents.forEach((agent) => agent.close()));
   const launched = await startSystem(scenario, folder, options, traces, cleanup);
   const { system, metrics, watch } = launched;
-  const generators = await startGenerators(scenario, folder, options, agents, launched);
-  cleanup.defer(() => generators.terminate());
+  const generators = await withLeader(system.roles, async () =>
+    cleanup.adopt(await startGenerators(scenario, folder, options, agents, launched), (started) => started.terminate()),
+  );
   const memberSpans = (traces && askedFor(scenario).protocol ? await system.spans?.() : undefined) ?? [];
   cleanup.defer(() => memberSpans.forEach((member) => member.close()));
 
@@ -212,7 +213,6 @@ async function startSystem(
   });
   cleanup.defer(() => system.stop());
   const watch = new SystemWatch(system.events);
-  await system.roles?.waitForLeader(LEADER_TIMEOUT_MS);
   return { system, addresses, metrics, watch };
 }
 
