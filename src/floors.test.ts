@@ -188,7 +188,7 @@ describe('a workload owns its driver', () => {
 describe('systems', () => {
   const SYSTEMS = 'src/harness/systems/';
   /** Folders that kinds of systems share. Every other folder is a kind. */
-  const SHARED = ['members', 'services', 'docker', 'found', 'namespaces', 'network', 'disk', 'testing'];
+  const SHARED = ['members', 'sockets', 'services', 'docker', 'found', 'namespaces', 'network', 'disk', 'testing'];
   const kindOf = (file: string) => {
     const [folder = '', inside] = file.slice(SYSTEMS.length).split('/');
     return file.startsWith(SYSTEMS) && inside !== undefined && !SHARED.includes(folder) ? folder : undefined;

@@ -152,8 +152,8 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
       expect([0, 96, 99], run.out() + run.err()).toContain(code);
       const { result } = await resultOf();
       const [isolated, oneWay, slow] = observationsOf(result);
-      expect(isolated).toMatch(/n\d cut off from n\d, n\d.*not one byte passed during it.*bytes? waited/);
-      expect(oneWay).toMatch(/nothing from n2 reaches n1, n3.*not one byte passed during it.*broke/);
+      expect(isolated).toMatch(/n\d cut off from n\d, n\d.*not one byte passed the links during it.*bytes? waited/);
+      expect(oneWay).toMatch(/nothing from n2 reaches n1, n3.*not one byte passed the links during it.*broke/);
       expect(slow).toMatch(/n3->n1 took .* before and .* during it.*n2->n3 took .* during it/);
       expect(result.verdicts.correct, run.out()).toBe('valid');
     },

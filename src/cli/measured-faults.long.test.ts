@@ -47,7 +47,7 @@ test('a partition of a running cluster is carried out, proven and undone; killed
   expect([0, 96, 99], out).toContain(code);
   const [result] = (await folder.resultOf(results)).scenarios;
   expect(result?.faults[0]).toMatchObject({ kind: 'partition', target: 'isolate-leader' });
-  expect(result?.faults[0]?.proof.observations).toContain('not one byte passed during it');
+  expect(result?.faults[0]?.proof.observations).toContain('not one byte passed the links during it');
   expect(result?.verdicts.correct).toBe('valid');
 
   const endless = folder.write({ duration: '10m', more: partition('5m') });

@@ -1,11 +1,13 @@
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { PARTS } from '../systems/parts.ts';
+import { LaunchError } from '../systems/running-system.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import type { BegunFault, FaultKind, UntimedFault } from './fault-kind.ts';
 import type { FaultSurroundings } from './surroundings.ts';
 import { leadersBefore } from './leaders.ts';
 import { withOldNames } from './old-names.ts';
+import { obstacleTo, withPresentMembers } from './presence.ts';
 import { faultKind } from './registry.ts';
 import { chooseMembers, leaderMeant, meansLeader } from './selector.ts';
 import { type LinkScope, type Traffic, trafficBetween, trafficOf } from './traffic.ts';
@@ -25,7 +27,10 @@ export interface ActiveFault {
 }
 
 /** Begins a fault of any kind. If it rejects, the fault has been undone. */
-export async function beginFault(fault: UntimedFault, surroundings: FaultSurroundings): Promise<ActiveFault> {
+export async function beginFault(fault: UntimedFault, whole: FaultSurroundings): Promise<ActiveFault> {
+  const obstacle = obstacleTo(fault, whole);
+  if (obstacle !== undefined) throw new LaunchError(obstacle);
+  const surroundings = withPresentMembers(whole);
   const { system, witness } = surroundings;
   const kind = faultKind(fault.kind);
   for (const part of kind.needs) known(system[part], `this fault needs ${PARTS[part]}`);
@@ -37,11 +42,13 @@ export async function beginFault(fault: UntimedFault, surroundings: FaultSurroun
     system: withOldNames(system),
     options: fault,
     leaders: leadersBefore(surroundings),
-    address: (member) =>
-      known(
+    address(member, port) {
+      const { directHttpEndpoint, furtherEndpoints } = known(
         system.members.find(({ id }) => id === member),
         `no such member: ${member}`,
-      ).directHttpEndpoint,
+      );
+      return port === undefined ? directHttpEndpoint : known(furtherEndpoints?.[port], `${member} has no port '${port}'`);
+    },
   });
   return {
     members: begun.members ?? (kind.befalls === undefined ? [] : victims.members),

@@ -1,5 +1,5 @@
-// Blocks directions. The proof is traffic before, none during, attempts to get through, and a new
-// leader if the old one lost its majority.
+// Blocks directions. The proof is traffic before, none during, attempts to get through, no other
+// way between the sides, and a new leader if the old one lost its majority.
 
 import type { Direction } from '../links/rule.ts';
 import { demandBefore, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
@@ -7,6 +7,7 @@ import { count, type Evidence, evidence } from './evidence.ts';
 import type { FaultContext, BegunFault } from './fault-kind.ts';
 import { along } from './leaders.ts';
 import { blockedPackets, isOnPackets } from './packet-evidence.ts';
+import { noOtherWay } from './other-ways.ts';
 
 export interface Blockage {
   /** Says who cannot reach whom. */
@@ -21,9 +22,18 @@ export async function beginBlockage(
   { system, leaders }: Pick<FaultContext<unknown, 'network'>, 'system' | 'leaders'>,
 ): Promise<BegunFault> {
   const disturbance = await disturb(system.network, withRule(blocked, { block: mode }));
+  const watch = system.sockets?.watch(blocked);
   return {
-    end: () => disturbance.end(),
-    proof: () => [{ holds: true, text: description }, ...effectOf(disturbance, mode), ...leaders.replacement(along(blocked))],
+    end() {
+      void watch?.stop();
+      return disturbance.end();
+    },
+    proof: async () => [
+      { holds: true, text: description },
+      ...effectOf(disturbance, mode),
+      ...leaders.replacement(along(blocked)),
+      ...noOtherWay(await watch?.stop()),
+    ],
   };
 }
 
@@ -40,7 +50,7 @@ function effectOf(disturbance: Disturbance, mode: 'hold' | 'cut'): Evidence[] {
   ];
   return [
     demandBefore(readings),
-    evidence(leaked === 0, 'not one byte passed during it', `${count(leaked, 'byte')} passed during it`),
+    evidence(leaked === 0, 'not one byte passed the links during it', `${count(leaked, 'byte')} passed during it`),
     evidence(pressure.length > 0, pressure.join(', '), 'nobody tried to get through during it'),
     ...(mode === 'cut'
       ? [evidence(broken > 0, `${count(broken, 'connection')} broke`, 'no connection broke when it was cut')]

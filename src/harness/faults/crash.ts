@@ -6,7 +6,7 @@ import { without } from './leaders.ts';
 
 export const crash = defineFault({
   kind: 'crash',
-  summary: 'SIGKILL. Started again on its data afterwards',
+  summary: 'SIGKILL. Started again on its data afterwards, with all that it wrote and did not sync',
   provenBy: 'how the process ended, and its return',
   befalls: 'members',
   needs: ['processes'],
@@ -30,6 +30,7 @@ export const crash = defineFault({
         ),
         ...leaders.replacement(without(members)),
         ...returns(members, back),
+        { holds: true, text: 'unsynced data survived it: only a power-failure loses that' },
       ],
     };
   },

@@ -37,8 +37,8 @@ export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has e
   readonly options: Options;
   /** Names of the members that the fault acts on. */
   readonly members: readonly string[];
-  /** Returns host:port of a member itself, so that no link is in the way. */
-  readonly address: (member: string) => string;
+  /** Returns host:port of a member itself, where no fault is in the way. `port` names a further one. */
+  readonly address: (member: string, port?: string) => string;
   /** The traffic that a link fault affects, with both directions of each pair. */
   readonly directions: readonly Direction[];
   /** Names for the two sides of that traffic. */
@@ -90,6 +90,8 @@ export interface FaultDefinition<
    * as an outcome of the fault, unless it is in the returned list. Default: the run is INVALID.
    */
   excuses?(options: z.output<z.ZodObject<Shape>>): readonly Casualty['what'][];
+  /** Says why the fault cannot begin at this moment. A nemesis then skips it. */
+  obstacle?(options: z.output<z.ZodObject<Shape>>, surroundings: FaultSurroundings): string | undefined;
   /** Resolves when the fault is in effect. If it rejects, it must have undone everything. */
   begin(context: FaultContext<z.output<z.ZodObject<Shape>>, Needed<N>>): Promise<BegunFault>;
 }

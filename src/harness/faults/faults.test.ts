@@ -19,6 +19,7 @@ describe('crash', () => {
         'the process of n2, the leader, ended by SIGKILL',
         'a new leader in term 4, after term 3',
         'n2 came back on its data',
+        'unsynced data survived it: only a power-failure loses that',
       ],
     });
   });

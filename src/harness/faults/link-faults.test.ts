@@ -58,11 +58,26 @@ describe('a partition', () => {
         '10 operations had succeeded before',
         'n1 cut off from n2, n3',
         '400 bytes had gone there before',
-        'not one byte passed during it',
+        'not one byte passed the links during it',
         '42 bytes waited, 1 connection was tried',
         'a new leader in term 4, after term 3',
+        'other ways between them were not looked for: only processes on Linux show their sockets',
       ],
     });
+  });
+
+  test.each([
+    [[], [], true, /^no socket went around it, in 7 looks/],
+    [[], ['the sockets of n2'], true, /^not looked at: the sockets of n2$/],
+    [['n1 has a TCP connection to n2'], [], false, /^they had another way: n1 has a TCP connection to n2\. .*network: 'private'/],
+  ])('is proven only if no socket goes around it: %j %j', async (bypasses, unseen, proven, text) => {
+    const { context, state, change } = world();
+    const sockets = { watch: () => ({ stop: () => Promise.resolve({ looks: 7, bypasses, unseen }) }) };
+    const fault = await beginFault(partition(), { ...context, system: { ...context.system, sockets } });
+    change('n1->n2', { bytesHeld: 40 });
+    state.term = 4;
+    await fault.end();
+    expect(await fault.proof()).toEqual({ proven, observations: expect.arrayContaining([expect.stringMatching(text)]) });
   });
 
   test('that cuts is proven by the connections that broke, too', async () => {

@@ -13,7 +13,7 @@ const OF_THE_LEADER = ['majority', 'minority', 'isolate-leader'];
 export const partition = defineFault({
   kind: 'partition',
   summary: 'links are taken away `between` two sides, or in one of the shapes of Jepsen, and given back',
-  provenBy: 'traffic before, and not one byte or packet during it',
+  provenBy: 'traffic before, not one byte or packet during it, and no socket that goes around it',
   needs: ['network'],
   options: {
     /** Two sides to part, instead of `shape`: members, services or 'load': ['api-1', 'postgres']. */

@@ -12,7 +12,9 @@ import { failingFsync } from './failing-fsync.ts';
 import type { FaultInput, FaultKind, Times } from './fault-kind.ts';
 import { fullDisk } from './full-disk.ts';
 import { hold } from './hold.ts';
+import { join } from './join.ts';
 import { latency } from './latency.ts';
+import { leave } from './leave.ts';
 import { loss } from './loss.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
@@ -30,6 +32,8 @@ const BUILT_IN = [
   pause,
   stutter,
   wipe,
+  join,
+  leave,
   partition,
   hold,
   reset,

@@ -3,6 +3,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import type { Casualty, FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from './fault-kind.ts';
+import { obstacleTo } from './presence.ts';
 import type { FaultSurroundings } from './surroundings.ts';
 import { faultKind } from './registry.ts';
 import { isBearable } from './together.ts';
@@ -99,7 +100,7 @@ function reasonToSkip(
   const other = [...lasting].find((each) => !isBearable(each, fault));
   if (other !== undefined) return `the ${other.kind} of ${subjectOf(other)} had not ended yet`;
   if (fallen.length > 0) return `${fallen.join(', ')} had not come back`;
-  return lacksLeader(fault, surroundings) ? 'nobody led at that moment' : undefined;
+  return lacksLeader(fault, surroundings) ? 'nobody led at that moment' : obstacleTo(fault, surroundings);
 }
 
 async function runFault(fault: ValidFault, surroundings: FaultSurroundings, options: FaultScheduleOptions): Promise<FaultRecord> {

@@ -12,7 +12,9 @@ interface FaultWitness {
 
 export interface FaultSurroundings {
   readonly system: Parts &
-    Pick<RunningSystem, 'unavailable'> & { readonly members: readonly Pick<RunningMember, 'id' | 'directHttpEndpoint'>[] };
+    Pick<RunningSystem, 'unavailable'> & {
+      readonly members: readonly Pick<RunningMember, 'id' | 'directHttpEndpoint' | 'furtherEndpoints'>[];
+    };
   readonly everybody: readonly Member[];
   readonly witness: FaultWitness;
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ScenarioError } from '../options/options.ts';
-import { reference, type ReferenceOptions } from './scenario.ts';
+import { containers, processes, reference, type ReferenceOptions } from './scenario.ts';
 import { validateScenario, withOverrides } from './validate.ts';
 
 function scenario(faults: readonly object[], system: ReferenceOptions = {}) {
@@ -116,6 +116,18 @@ describe('a fault of the network', () => {
     expect(() => withOverrides(valid, { links: false })).toThrow(message);
     const crash = validateScenario(scenario([{ kind: 'crash', ...onNode }]), 'faulty');
     expect(withOverrides(crash, { links: false }).system).toEqual({ kind: 'reference', nodes: 3, reads: 'any', links: false });
+  });
+
+  test('needs links between services too, unless they have a private network', () => {
+    const withoutLinks = (system: object) => () => {
+      const loads = { pages: { executor: 'constant-vus', vus: 1, duration: '30s', workload: { kind: 'http', url: '/' } } };
+      const input = { ...scenario([{ kind: 'hold', ...onNode, target: 'api' }]), system, loads };
+      return withOverrides(validateScenario(input, 'faulty'), { links: false });
+    };
+    const api = { command: ['api'] };
+    for (const system of [processes({ api }), containers({ api: { image: 'api', port: 80 } })])
+      expect(withoutLinks(system)).toThrow('(hold) needs links: the command line must not have --links off');
+    expect(withoutLinks(processes({ api }, { network: 'private' }))).not.toThrow();
   });
 
   test('may overlap any other, while two faults of one process may not', () => {

@@ -4,7 +4,7 @@ import { checks } from './check-options.ts';
 import { consistencyProblems } from './consistency.ts';
 import { duration, integer, matching, options, problemsOf, ScenarioError, text, trueOrFalse } from '../options/options.ts';
 import { defaultGenerators } from './default-generators.ts';
-import { factsOf, resolved, type System, systemKinds, systemSchema } from '../systems/registry.ts';
+import { factsOf, resolved, type System, systemKind, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import { rampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
 import { executorOf, executors } from '../executors/registry.ts';
@@ -214,12 +214,13 @@ function withSystem(
     ],
   });
   if (nodes !== undefined && !takes('nodes')) return refused(kind);
-  if (other === undefined && Object.keys(changed).length === 0) return { system: own, wrong: [] };
+  const linked = (system: SystemData) => (links === false ? (systemKind(system).withoutLinks?.(system) ?? system) : system);
+  if (other === undefined && Object.keys(changed).length === 0) return { system: linked(own), wrong: [] };
   const parsed = systemSchema.safeParse(input, { reportInput: true });
   if (!parsed.success) return { system: own, wrong: problemsOf(parsed.error, `${name}: --target`) };
   const system = resolved(parsed.data, name, { folder: folderOf(module) });
   const facts = factsOf(system);
-  return nodes !== undefined && !facts.isLaunched ? refused(facts.name) : { system, wrong: [] };
+  return nodes !== undefined && !facts.isLaunched ? refused(facts.name) : { system: linked(system), wrong: [] };
 }
 
 function checked(data: ScenarioData, origin: string): ValidScenario {

@@ -10,6 +10,8 @@ export interface Parts {
   readonly pausing?: PauseControl | undefined;
   readonly data?: DataControl | undefined;
   readonly network?: NetworkControl | undefined;
+  readonly sockets?: Sockets | undefined;
+  readonly membership?: Membership | undefined;
   readonly roles?: Roles | undefined;
   readonly clocks?: Injector<ClockInjection, ClockState> | undefined;
   readonly disks?: Injector<DiskInjection, DiskState> | undefined;
@@ -33,6 +35,8 @@ export const PARTS: Readonly<Record<Part, string>> = {
   pausing: 'members that can be paused',
   data: 'members whose data can be deleted',
   network: 'links between the members',
+  sockets: 'members that are processes on Linux',
+  membership: 'members that can join and leave, as those of processes({...})',
   roles: 'to know who leads',
   clocks: 'a program that lets its clock be set',
   disks: 'a program whose writes can be delayed or made to fail',
@@ -81,6 +85,41 @@ export interface NetworkControl {
   counters(): Promise<readonly DirectionCounters[]>;
   /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]>;
+}
+
+/** The sockets of the members' processes, and of the load. */
+export interface Sockets {
+  /** Looks for sockets that join the ends of these directions and avoid `network`. */
+  watch(blocked: readonly Direction[]): SocketWatch;
+}
+
+export interface SocketWatch {
+  /** Resolves after at least one look. Never rejects. */
+  stop(): Promise<SocketFindings>;
+}
+
+export interface SocketFindings {
+  readonly looks: number;
+  /** Each names a connection. */
+  readonly bypasses: readonly string[];
+  /** What could not be looked at, and why. */
+  readonly unseen: readonly string[];
+}
+
+/** Changes who belongs to the system. A `step` says what the service's own function did, if any. */
+export interface Membership {
+  /** Spare members, and those that have left. */
+  absent(): readonly { readonly id: string; readonly service: string }[];
+  /** Starts an absent member, and runs its service's `join`. Resolves with the step. */
+  join(member: string): Promise<string | undefined>;
+  /** Runs its service's `leave`, stops the member and deletes its data. */
+  leave(member: string): Promise<Departure>;
+}
+
+export interface Departure {
+  readonly step: string | undefined;
+  /** How its process ended. */
+  readonly how: string;
 }
 
 export interface Roles {

@@ -21,6 +21,8 @@ export interface RunningMember {
   /** host:port of the gRPC server itself, bypassing the links. */
   readonly directEndpoint: string;
   readonly directHttpEndpoint: string;
+  /** Direct host:port of its further ports, by name. */
+  readonly furtherEndpoints?: Readonly<Record<string, string>>;
 }
 
 /** For a member that has one port for everything. */

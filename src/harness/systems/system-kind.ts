@@ -139,6 +139,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   /** Validates the scenario's options, and fills in defaults. */
   readonly schema: z.ZodType<Valid> & z.core.$ZodTypeDiscriminable;
   facts(system: Valid): SystemFacts;
+  /** Carries out `--links off`, for kinds that have links but no option `links`. */
+  withoutLinks?(system: Valid): Valid;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }

@@ -1,7 +1,7 @@
 import { withPackage } from '../../../runtime/optional-package.ts';
 import { containersSchema, type ValidContainers } from './options.ts';
 import type { SystemKind } from '../system-kind.ts';
-import { commonOptions, launchedServices, serviceFacts } from '../services/facts.ts';
+import { commonOptions, launchedServices, serviceFacts, withoutLinks } from '../services/facts.ts';
 
 export const containersKind: SystemKind<ValidContainers> = {
   describes: 'system',
@@ -9,10 +9,11 @@ export const containersKind: SystemKind<ValidContainers> = {
   summary: 'images, or containers made with Testcontainers, started for the run on a network of their own',
   schema: containersSchema,
   facts: (system) => ({ ...serviceFacts(system, { disconnecting: true }), needs: ['a Docker engine'] }),
+  withoutLinks,
   async launch(system, context) {
     const load = () => import('./system.ts');
     const { launchContainerSystem } = await withPackage('testcontainers', 'containers need', load);
-    const running = await launchContainerSystem({ ...commonOptions(context), system, tracing: context.tracing });
+    const running = await launchContainerSystem({ ...commonOptions(system, context), system, tracing: context.tracing });
     return launchedServices(running, system);
   },
 };

@@ -63,6 +63,7 @@ export class EtcdSystem extends LocalSystem<EtcdProcess> {
   constructor(options: EtcdSystemOptions, ports: readonly number[]) {
     super(options.clock);
     this.#options = options;
+    this.showSockets();
     this.#direct = Array.from({ length: options.nodes }, (_, at) => {
       const peer = `127.0.0.1:${ports[options.nodes + at]}`;
       const advertisedPeer = options.links ? `192.0.2.${at + 1}:2380` : peer;

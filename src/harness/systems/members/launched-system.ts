@@ -5,8 +5,11 @@ import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
-import type { NetworkControl, PauseControl, ProcessControl } from '../parts.ts';
+import type { NetworkControl, PauseControl, ProcessControl, Sockets } from '../parts.ts';
 import { LaunchError, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
+import type { LinkPort } from '../sockets/bypasses.ts';
+import { OwnSockets } from '../sockets/own-sockets.ts';
+import { watchSockets } from '../sockets/socket-watch.ts';
 import { EventLog } from './event-log.ts';
 import { freePorts } from './free-ports.ts';
 import { LinkProcess } from './link-process.ts';
@@ -51,6 +54,7 @@ export function pausingOf(server: (member: string) => ServerProcess): PauseContr
 export abstract class LocalSystem<Server extends ServerProcess> implements RunningSystem {
   members: readonly RunningMember[] = [];
   network: NetworkControl | undefined;
+  sockets: Sockets | undefined;
   readonly processes: ProcessControl = {
     crash: (member) => this.server(member).kill(),
     shutDown: (member) => this.server(member).stop(),
@@ -63,9 +67,19 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   protected readonly report = (event: SystemEvent): void => this.log.add(event);
   protected readonly clock: Clock;
   #links: LinkProcess | undefined;
+  #linkPorts: readonly LinkPort[] = [];
+  #ownSockets: OwnSockets | undefined;
 
   constructor(clock: Clock) {
     this.clock = clock;
+  }
+
+  /** Adds the part `sockets`, for members that are processes. Call it before any is dialled. */
+  protected showSockets(): void {
+    if (process.platform !== 'linux') return;
+    const own = (this.#ownSockets = new OwnSockets());
+    const familyOf = (member: string) => this.servers.get(member)?.family;
+    this.sockets = { watch: (blocked) => watchSockets(blocked, { familyOf, own, links: this.#linkPorts, clock: this.clock }) };
   }
 
   /** Resolves with the addresses on which the links listen. */
@@ -82,7 +96,12 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
       onDeath: (how) => this.report({ type: 'exited', member: 'links', wallMs: clock.wallTime(), expected: false, how }),
     });
     this.network = this.#links.control;
-    return this.#links.control.open(plans);
+    const addresses = await this.#links.control.open(plans);
+    this.#linkPorts = plans.flatMap((plan, at) => {
+      const port = Number(addresses[at]?.split(':').at(-1));
+      return ('routes' in plan ? plan.routes : [plan]).map(({ to }) => ({ from: plan.from, to, port }));
+    });
+    return addresses;
   }
 
   protected linksBody(words: readonly string[]): Promise<ServerBody> {
@@ -113,6 +132,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     await Promise.all([...this.servers.values()].map((server) => server.stop(true)));
     await Promise.all([...this.servers.values()].map((server) => server.closeLog()));
     await this.#links?.stop();
+    this.#ownSockets?.close();
   }
 
   protected server(member: string): Server {

@@ -96,7 +96,7 @@ describe('a cluster behind links', () => {
       expect(await answer).toBe('refused');
 
       await fault.end();
-      expect((await fault.proof()).observations).toContain('not one byte passed during it');
+      expect((await fault.proof()).observations).toContain('not one byte passed the links during it');
       expect(await fault.proof()).toMatchObject({ proven: true });
       // To answer a read, a follower asks the leader, over the links that were blocked.
       expect((await asked.execute("select v from t where k = 'k'")).results[0]?.rows).toEqual([[2]]);

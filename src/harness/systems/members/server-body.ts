@@ -22,6 +22,8 @@ export interface ServerBody {
   /** Freezes the server, which continues if the harness dies. Missing in pods. @throws LaunchError */
   pause?(): Promise<PausedProcess>;
   isPaused?(): Promise<boolean>;
+  /** Its processes, while it runs as processes of this machine. */
+  readonly family?: Family | undefined;
 }
 
 export interface BodyEnd {
@@ -95,6 +97,10 @@ export class ChildBody implements ServerBody {
 
   get pid(): number | undefined {
     return this.#isGone ? undefined : this.#child.pid;
+  }
+
+  get family(): Family | undefined {
+    return this.pid === undefined ? undefined : this.#family(this.pid);
   }
 
   kill(signal: StopSignal | 'SIGKILL'): void {

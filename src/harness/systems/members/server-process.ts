@@ -7,6 +7,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { FailedStartError, type Happening, LaunchError, type SystemEvent } from '../running-system.ts';
 import { LogFile, sayCut } from './log-file.ts';
 import { LastLines, readLines } from './output-lines.ts';
+import type { Family } from './process-family.ts';
 import type { PausedProcess } from './process-pause.ts';
 import { type BodyEnd, endingOf, type ServerBody, type StopSignal } from './server-body.ts';
 
@@ -162,6 +163,11 @@ export abstract class ServerProcess {
 
   get isRunning(): boolean {
     return this.#life !== undefined;
+  }
+
+  /** Undefined unless it runs as processes of this machine. */
+  get family(): Family | undefined {
+    return this.#body?.family;
   }
 
   /** Freezes the server. @throws LaunchError */

@@ -4,10 +4,12 @@ import { chownSync, existsSync, mkdirSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { isAbsolute, join, resolve } from 'node:path';
 import { formatDuration } from '../../../runtime/duration.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import { z } from 'zod';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { MemberDisk } from '../disk/member-disks.ts';
 import { command } from '../services/options.ts';
+import type { Departure } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
 import { findProgram, widened } from '../members/find-program.ts';
 import type { Guard } from '../members/guard.ts';
@@ -64,7 +66,8 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     await this.deleteData();
     if (this.#user) chownSync(member.data, this.#user.uid, this.#user.gid);
     const words = await service.prepare?.(member);
-    if (words !== undefined) await this.#runToEnd(checked(`${this.id}: prepare`, command, words));
+    if (words !== undefined)
+      await this.#runToEnd(checked(`${this.id}: prepare`, command, words), `${this.id} could not be prepared`, this.#mark);
     await disk?.settle();
     this.#isPrepared = true;
   }
@@ -84,8 +87,46 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     await disk?.settle();
   }
 
-  async #runToEnd(words: readonly string[]): Promise<void> {
-    const body = await this.#run(words);
+  /** Says what it did. Undefined if the service has no such step. @throws LaunchError */
+  async runStep(name: 'setup' | 'join' | 'leave'): Promise<string | undefined> {
+    const { member, service } = this.#options;
+    const step = service[name];
+    if (step === undefined) return undefined;
+    const failure = `${this.id}: ${name} failed`;
+    const late = Promise.withResolvers<never>();
+    const cancel = this.clock.schedule(service.readyWithin, () =>
+      late.reject(new Error(`it took longer than ${formatDuration(service.readyWithin)}`)),
+    );
+    let returned: unknown;
+    try {
+      returned = await Promise.race([step(member), late.promise]);
+    } catch (error) {
+      throw new LaunchError(`${failure}: ${errorMessage(error)}`, { cause: error });
+    } finally {
+      cancel();
+    }
+    if (returned === undefined) return `its \`${name}\` returned`;
+    const words = checked(`${this.id}: ${name}`, command, returned);
+    // The end of a program ends all that has its mark, so the member's own mark will not do.
+    await this.#runToEnd(words, failure, `${this.#mark}/${name}`);
+    return `its \`${name}\` ran ${words[0]}, which succeeded`;
+  }
+
+  async leave(): Promise<Departure> {
+    // Some programs end by themselves when they are removed from their cluster.
+    this.exitExpected = true;
+    const step = await this.runStep('leave').catch((error: unknown) => {
+      this.exitExpected = false;
+      throw error;
+    });
+    const how = await this.stop();
+    await this.wipe();
+    return { step, how };
+  }
+
+  /** @param failure begins the error's message */
+  async #runToEnd(words: readonly string[], failure: string, mark: string): Promise<void> {
+    const body = await this.#run(words, mark);
     const printed = new LastLines();
     const keep = (line: string): void => {
       this.log(line);
@@ -101,7 +142,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     if (end.code === 0) return;
     const late = end.signal === 'SIGKILL' ? `, because it took longer than ${formatDuration(readyWithin)}` : '';
     throw new LaunchError(
-      `${this.id} could not be prepared: ${words[0]} ended with ${endingOf(end)}${late}.${this.advice(text, end)} It printed:\n${indented(text)}`,
+      `${failure}: ${words[0]} ended with ${endingOf(end)}${late}.${this.advice(text, end)} It printed:\n${indented(text)}`,
     );
   }
 
@@ -110,11 +151,11 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     return adviceFor({ end, lastWords, port: member.port, host: member.host, service });
   }
 
-  async #run(words: readonly string[]): Promise<ChildBody> {
+  async #run(words: readonly string[], mark = this.#mark): Promise<ChildBody> {
     const { member, service, guard, folder: from } = this.#options;
     const folder = resolve(from, service.cwd === undefined ? '.' : valueFor('cwd', z.string(), service.cwd, member));
     if (!existsSync(folder)) throw new LaunchError(`${this.id}: there is no folder ${folder} to start in (cwd)`);
-    const variables = this.#environment();
+    const variables = this.#environment(mark);
     const program = findProgram(words[0] as string, variables['PATH'] ?? '', folder);
     if (program === undefined) throw new LaunchError(this.#noProgram(words[0] as string, folder));
     this.log(`$ ${this.noted(words).join(' ')}`);
@@ -122,13 +163,13 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
     const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, ...before, program, ...words.slice(1)] };
     const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
-    const body = new ChildBody({ ...command, environment: variables, folder, user, mark: this.#mark }, this.clock);
-    if (body.pid !== undefined) await guard.watch({ root: body.pid, mark: this.#mark }, body.ended);
+    const body = new ChildBody({ ...command, environment: variables, folder, user, mark }, this.clock);
+    if (body.pid !== undefined) await guard.watch({ root: body.pid, mark }, body.ended);
     body.stdin.end('\n');
     return body;
   }
 
-  #environment(): Readonly<Record<string, string | undefined>> {
+  #environment(mark: string): Readonly<Record<string, string | undefined>> {
     const user = this.#user && { HOME: this.#user.home, USER: this.#user.name, LOGNAME: this.#user.name };
     return {
       ...inheritedEnvironment(process.env, this.#options.environment),
@@ -136,7 +177,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
       ...user,
       PORT: String(this.#options.member.port),
       ...this.variables(),
-      [MARK]: this.#mark,
+      [MARK]: mark,
       [INSIDE]: undefined,
     };
   }

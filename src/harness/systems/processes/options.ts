@@ -25,6 +25,9 @@ export interface ProcessMember extends Member {
   readonly host: string;
 }
 
+/** A function of the scenario. It may return a program to run as the member, with its arguments. */
+type Step = (member: ProcessMember) => readonly string[] | void | Promise<readonly string[] | void>;
+
 export interface Service extends CommonService<ProcessMember> {
   /** The program and its arguments, without a shell. It must stay in the foreground. */
   readonly command: ForMember<readonly string[], ProcessMember>;
@@ -32,7 +35,18 @@ export interface Service extends CommonService<ProcessMember> {
    * Runs before the first start, and again after the data was deleted, to create a database or
    * write a configuration. May return a program to run, with its arguments.
    */
-  readonly prepare?: (member: ProcessMember) => readonly string[] | void | Promise<readonly string[] | void>;
+  readonly prepare?: Step;
+  /**
+   * Runs once for the service's first member, when all services have started and before the load,
+   * to form a cluster. May return a program to run. It has `readyWithin`.
+   */
+  readonly setup?: Step;
+  /** How many of the `count` members, the last ones, start only with the fault `join`. Default 0. */
+  readonly spare?: number;
+  /** Like `setup`, for a member that the fault `join` has started, when it is ready. */
+  readonly join?: Step;
+  /** Like `setup`, for a member that the fault `leave` is about to stop. */
+  readonly leave?: Step;
   /** Working directory, relative to the folder of the scenario file. Default: that folder. */
   readonly cwd?: ForMember<string, ProcessMember>;
   /** User to run as, since PostgreSQL for one refuses root. Ignored unless the harness is root. */
@@ -85,14 +99,25 @@ const service = options(
   {
     ...commonOptions<ProcessMember>(),
     command: forMember<typeof command, ProcessMember>(command, COMMAND),
-    prepare: aFunction<NonNullable<Service['prepare']>>().optional(),
+    prepare: aFunction<Step>().optional(),
+    setup: aFunction<Step>().optional(),
+    spare: integer(0, 31).default(0),
+    join: aFunction<Step>().optional(),
+    leave: aFunction<Step>().optional(),
     cwd: forMember<z.ZodString, ProcessMember>(z.string(), 'must be a path').optional(),
     user: text('the name of a user').optional(),
     port: integer(1, 65_535).optional(),
     ports: z.union([z.array(serviceName()), z.record(serviceName(), integer(1, 65_535))], PORTS).default([]),
   },
   "a service such as { command: ['node', 'server.js'] }",
-);
+).superRefine(({ spare, count }, context) => {
+  if (spare >= count)
+    context.addIssue({
+      code: 'custom',
+      path: ['spare'],
+      message: `must be less than count (${count}), which includes the spare members`,
+    });
+});
 
 export type ServiceDefinition = z.output<typeof service>;
 

@@ -1,6 +1,6 @@
 import { processesSchema, type ValidProcesses } from './options.ts';
 import { offersOfLocalProcesses, type SystemKind } from '../system-kind.ts';
-import { commonOptions, launchedServices, serviceFacts } from '../services/facts.ts';
+import { commonOptions, launchedServices, serviceFacts, withoutLinks } from '../services/facts.ts';
 
 const OFFERS_OF_DISKS = { disks: true, simulatedDisks: true, files: true } as const;
 
@@ -14,15 +14,18 @@ export const processesKind: SystemKind<ValidProcesses> = {
     const offers = {
       ...offersOfLocalProcesses(),
       ...OFFERS_OF_DISKS,
+      membership: true as const,
       ...(network === 'private' && { disconnecting: true as const }),
     };
     return { ...serviceFacts(system, offers), network, comesFrom: 'folder', needs: [] };
   },
+  // A private network has no links to leave out.
+  withoutLinks: (system) => (system.network === 'private' ? system : withoutLinks(system)),
   async launch(system, context) {
     const { launchSystem } = await import('./launch.ts');
     const { folder, dataFolder, tracing, seed } = context;
     const diskModel = context.simulatesDisks === true ? (system.diskModel ?? 'ext4') : undefined;
-    const options = { ...commonOptions(context), system, folder, dataFolder, tracing, seed, diskModel };
+    const options = { ...commonOptions(system, context), system, folder, dataFolder, tracing, seed, diskModel };
     return launchedServices(await launchSystem(options), system);
   },
 };

@@ -7,9 +7,10 @@ import { known } from '../../../runtime/assert.ts';
 import { MemberDisks } from '../disk/member-disks.ts';
 import { MemberProcess } from './member.ts';
 import type { PacketControl } from '../network/packet-control.ts';
+import { membershipOf } from './membership.ts';
 import type { PrivateNetwork } from '../network/private-network.ts';
-import type { DataFiles, DisconnectControl } from '../parts.ts';
-import { directEndpointOf, ownAddress, type Place, ServiceSystem } from '../services/service-system.ts';
+import type { DataFiles, DisconnectControl, Membership } from '../parts.ts';
+import { directEndpointsOf, ownAddress, type Place, ServiceSystem } from '../services/service-system.ts';
 
 export interface ProcessSystemOptions extends LocalSystemOptions {
   /** Base folder for the scenario's relative paths. */
@@ -33,7 +34,10 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
   readonly simulatedDisks: MemberDisks;
   readonly disks: MemberDisks;
   readonly files: DataFiles;
+  readonly membership: Membership;
   readonly #options: ProcessSystemOptions;
+  /** The first member of each service. */
+  readonly #firsts: readonly string[];
 
   constructor(options: ProcessSystemOptions, places: readonly ProcessPlace[]) {
     super(options, places);
@@ -52,6 +56,10 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
       server: (member) => this.server(member),
       onFailure: (member, reason) => this.report({ type: 'disk-failed', member, reason, wallMs: this.clock.wallTime() }),
     });
+    this.#firsts = places.filter(({ index }) => index === 0).map(({ name }) => name);
+    this.showSockets();
+    for (const { name, index, definition } of places) if (index >= definition.count - definition.spare) this.absent.add(name);
+    this.membership = membershipOf({ places, absent: this.absent, server: (member) => this.server(member) });
     const { privateNetwork } = options;
     this.disconnecting = privateNetwork && {
       disconnect: (member) => privateNetwork.disconnect(member),
@@ -62,6 +70,11 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
       },
       isConnected: (member) => privateNetwork.isConnected(member),
     };
+  }
+
+  override async start(): Promise<void> {
+    await super.start();
+    for (const member of this.#firsts) await this.server(member).runStep('setup');
   }
 
   override async stop(): Promise<void> {
@@ -89,7 +102,7 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
     return new MemberProcess({
       member,
       service: definition,
-      directEndpoint: directEndpointOf(place),
+      direct: directEndpointsOf(place),
       enter: privateNetwork?.enter(name),
       folder,
       run: `${process.pid}-${systemId}`,

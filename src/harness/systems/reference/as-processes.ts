@@ -57,6 +57,7 @@ class ProcessCluster extends NodeCluster {
     });
     super(options, places);
     this.#options = options;
+    this.showSockets();
   }
 
   start(): Promise<void> {

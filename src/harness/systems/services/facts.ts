@@ -6,12 +6,14 @@ import { type LaunchContext, type Launched, type Offers, type SystemFacts } from
 
 interface ValidSystem {
   readonly kind: string;
+  /** False after `--links off`. */
+  readonly links?: false;
   /** At least one. */
   readonly services: readonly Pick<ValidService<unknown>, 'name' | 'members' | 'hasRoles' | 'metrics'>[];
 }
 
 /** @param offers in addition to those of every system of services */
-export function serviceFacts({ kind, services }: ValidSystem, offers: Offers): Omit<SystemFacts, 'needs'> {
+export function serviceFacts({ kind, services, links }: ValidSystem, offers: Offers): Omit<SystemFacts, 'needs'> {
   return {
     name: kind,
     isLaunched: true,
@@ -21,25 +23,32 @@ export function serviceFacts({ kind, services }: ValidSystem, offers: Offers): O
       processes: true,
       pausing: true,
       data: true,
-      network: true,
+      network: links !== false || 'needs links: the command line must not have --links off',
       roles: services.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
       ...offers,
     },
   };
 }
 
-export function commonOptions({ systemId, seed, logFolder, clock }: LaunchContext) {
+export function withoutLinks<System extends ValidSystem>(system: System): System {
+  return { ...system, links: false };
+}
+
+export function commonOptions({ links }: ValidSystem, { systemId, seed, logFolder, clock }: LaunchContext) {
   // Ignores the run's seed: a repeated run must not compete for the ports of the first.
-  return { systemId, logFolder, clock, random: new Random(freshSeed()), links: { seed } };
+  return { systemId, logFolder, clock, random: new Random(freshSeed()), links: links === false ? undefined : { seed } };
 }
 
 export function launchedServices(system: RunningSystem, { services }: ValidSystem): Launched {
+  // Clients learn of members that join from the system, if at all.
+  const present = (members: readonly string[]) =>
+    members.filter((member) => !system.membership?.absent().some(({ id }) => id === member));
   const running = (member: string) =>
     known(
       system.members.find(({ id }) => id === member),
       `${member} runs`,
     );
-  const { members: names } = known(services.at(-1), 'a system has a service');
+  const names = present(known(services.at(-1), 'a system has a service').members);
   const endpoints = names.map((member) => running(member).endpoint);
   return {
     system,
@@ -53,7 +62,7 @@ export function launchedServices(system: RunningSystem, { services }: ValidSyste
       httpEndpoints: endpoints,
       names,
       services: Object.fromEntries(
-        services.map(({ name, members }) => [name, members.map((member) => running(member).endpoint)]),
+        services.map(({ name, members }) => [name, present(members).map((member) => running(member).endpoint)]),
       ),
     },
   };

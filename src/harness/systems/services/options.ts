@@ -16,6 +16,8 @@ export interface Member {
   readonly ports: Readonly<Record<string, number>>;
   /** Direct host:port for `ready` and `role`. It bypasses the links, so no fault interferes. */
   readonly endpoint: string;
+  /** The same for its further ports, by name. */
+  readonly endpoints: Readonly<Record<string, string>>;
   /**
    * host:port at which this member reaches another one: a link that faults can cut, or the other's
    * own address on a private network.
@@ -23,7 +25,7 @@ export interface Member {
    * @param port name of a further port
    */
   readonly address: (to: string, port?: string) => string;
-  /** Addresses of all other members of a service. */
+  /** Addresses of all other members of a service, except spare ones and those that have left. */
   readonly addresses: (service: string, port?: string) => readonly string[];
 }
 

@@ -15,8 +15,8 @@ export interface ServiceMemberOptions<M extends Member, Service extends CommonDe
 > {
   readonly member: M;
   readonly service: Service;
-  /** Where `ready` asks. Default: the member's `endpoint`. */
-  readonly directEndpoint?: string;
+  /** Where `ready` asks. Default: at the member's own endpoints. */
+  readonly direct?: Pick<Member, 'endpoint' | 'endpoints'>;
   /** Variables that the harness sets for every member. */
   readonly environment: Readonly<Record<string, string>>;
 }
@@ -68,9 +68,9 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
   }
 
   protected serves(signal: AbortSignal): Promise<void> {
-    const { member, service, directEndpoint: endpoint = member.endpoint } = this.#options;
+    const { member, service, direct } = this.#options;
     // Output from before a restart must not count.
-    this.#readiness = new Readiness(service.ready, { ...member, endpoint }, this.clock);
+    this.#readiness = new Readiness(service.ready, { ...member, ...direct }, this.clock);
     return this.#readiness.wait(signal);
   }
 

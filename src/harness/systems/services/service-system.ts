@@ -45,6 +45,8 @@ export abstract class ServiceSystem<
   readonly #options: LocalSystemOptions;
   readonly #places: readonly P[];
   protected readonly guard = new Guard();
+  /** Members that do not belong to the system now, and do not start with it. */
+  protected readonly absent = new Set<string>();
   /** host:port, by `linkKey`. */
   #links = new Map<string, string>();
   /** For each service, the services that must be ready first. */
@@ -85,11 +87,12 @@ export abstract class ServiceSystem<
 
   async start(): Promise<void> {
     await this.#openLinks();
-    this.members = this.#places.map((place) =>
-      place.ports[MAIN_PORT] === undefined
+    this.members = this.#places.map((place) => ({
+      ...(place.ports[MAIN_PORT] === undefined
         ? memberAt(place.name, '')
-        : memberAt(place.name, this.#address(CLIENT, place, MAIN_PORT), directAddress(place, MAIN_PORT)),
-    );
+        : memberAt(place.name, this.#address(CLIENT, place, MAIN_PORT), directAddress(place, MAIN_PORT))),
+      furtherEndpoints: directEndpointsOf(place).endpoints,
+    }));
     this.#order = startOrder(this.#needs());
     this.servers = new Map(this.#places.map((place) => [place.name, this.makeServer(place, this.#member(place))]));
     await this.#inOrder(this.#order, (service) => this.#each(service, (member) => this.#startMember(member)));
@@ -98,7 +101,7 @@ export abstract class ServiceSystem<
 
   /** The system may be stopping, because another member failed. */
   async #startMember(member: Server): Promise<void> {
-    if (!this.#isStopping) await member.start();
+    if (!this.#isStopping && !this.absent.has(member.id)) await member.start();
   }
 
   /** Stops members in reverse dependency order. */
@@ -142,7 +145,6 @@ export abstract class ServiceSystem<
   /** @param onAddress receives the service of every requested address */
   #member(place: P, onAddress: (service: string) => void = () => {}): M {
     const { name, index, ports } = place;
-    const named = (of: P) => Object.keys(of.ports).filter((each) => each !== MAIN_PORT);
     const address = (to: P, at: string) => {
       if (to.ports[at] === undefined)
         throw new LaunchError(
@@ -159,10 +161,11 @@ export abstract class ServiceSystem<
       port: ports[MAIN_PORT] === undefined ? 0 : this.portOf(place, MAIN_PORT),
       ports: Object.fromEntries(named(place).map((each) => [each, this.portOf(place, each)])),
       endpoint: ports[MAIN_PORT] === undefined ? '' : ownAddress(place, MAIN_PORT),
+      endpoints: Object.fromEntries(named(place).map((each) => [each, ownAddress(place, each)])),
       address: (to, at = MAIN_PORT) => address(this.#only(to), at),
       addresses: (service, at = MAIN_PORT) =>
         this.#membersOf(service)
-          .filter((to) => to !== place)
+          .filter((to) => to !== place && !this.absent.has(to.name))
           .map((to) => address(to, at)),
     });
   }
@@ -221,7 +224,7 @@ export abstract class ServiceSystem<
   #watchRoles(): void {
     const roles = this.#places.flatMap((place) => {
       const { role } = place.definition;
-      const member = { ...this.#member(place), endpoint: directEndpointOf(place) };
+      const member = { ...this.#member(place), ...directEndpointsOf(place) };
       return role === undefined ? [] : [[place.name, async () => role(member)] as const];
     });
     if (roles.length > 0) this.#roles = new RoleWatch({ roles: new Map(roles), clock: this.clock, onEvent: this.report });
@@ -242,7 +245,14 @@ function directAddress({ host, ports }: Listener, port: string): string {
   return `${host?.directAddress ?? '127.0.0.1'}:${known(ports[port], `there is a port '${port}'`)}`;
 }
 
-/** The `endpoint` that `ready` and `role` get. */
-export function directEndpointOf(place: Listener): string {
-  return place.ports[MAIN_PORT] === undefined ? '' : directAddress(place, MAIN_PORT);
+/** The endpoints that `ready` and `role` get. */
+export function directEndpointsOf(place: Listener): Pick<Member, 'endpoint' | 'endpoints'> {
+  return {
+    endpoint: place.ports[MAIN_PORT] === undefined ? '' : directAddress(place, MAIN_PORT),
+    endpoints: Object.fromEntries(named(place).map((port) => [port, directAddress(place, port)])),
+  };
+}
+
+function named({ ports }: Listener): string[] {
+  return Object.keys(ports).filter((port) => port !== MAIN_PORT);
 }

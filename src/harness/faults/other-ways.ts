@@ -1,0 +1,23 @@
+// The part of a blockage's proof that looks at the members: did the two sides have another way?
+
+import type { SocketFindings } from '../systems/parts.ts';
+import { count, type Evidence } from './evidence.ts';
+
+const MOST_NAMED = 3;
+
+/** @param findings undefined if the system's sockets cannot be seen */
+export function noOtherWay(findings: SocketFindings | undefined): Evidence[] {
+  if (findings === undefined)
+    return [{ holds: true, text: 'other ways between them were not looked for: only processes on Linux show their sockets' }];
+  const { looks, bypasses, unseen } = findings;
+  const gaps = unseen.map((gap) => ({ holds: true, text: `not looked at: ${gap}` }));
+  if (bypasses.length === 0)
+    return looks === 0
+      ? gaps
+      : [{ holds: true, text: `no socket went around it, in ${count(looks, 'look')} at their processes` }, ...gaps];
+  const more = bypasses.length > MOST_NAMED ? [`and ${bypasses.length - MOST_NAMED} more`] : [];
+  const remedy = bypasses.every((text) => text.includes('Unix socket'))
+    ? "No fault cuts a Unix socket: use TCP, with address() or on processes({ ... }, { network: 'private' })"
+    : "To cut members that use their own addresses, give them a private network: processes({ ... }, { network: 'private' })";
+  return [{ holds: false, text: `they had another way: ${[...bypasses.slice(0, MOST_NAMED), ...more].join('; ')}. ${remedy}` }];
+}

@@ -1,0 +1,105 @@
+// Decides which sockets join two ends that a fault has parted.
+
+import { CLIENT, type Direction } from '../../links/rule.ts';
+import { type End, formatEnd, type IpSocket } from './socket-tables.ts';
+
+export interface OwnedSocket extends IpSocket {
+  /** A member, or `CLIENT` for the process that makes the load. */
+  readonly owner: string;
+  /** Its network namespace. Between two of them, packets pass the network that the fault cuts. */
+  readonly network: string;
+}
+
+/** `from` has dialled `to`. */
+export interface UnixConnection extends Direction {
+  /** Inode of the socket that dialled. */
+  readonly inode: number;
+  readonly path: string;
+}
+
+export interface Sockets {
+  readonly ip: readonly OwnedSocket[];
+  readonly unix: readonly UnixConnection[];
+  /** The lowest and highest port that the kernel gives to sockets that ask for none. */
+  readonly ephemeralPorts: readonly [number, number];
+}
+
+/** A link, and the port on which it listens. */
+export interface LinkPort extends Direction {
+  readonly port: number;
+}
+
+export interface Bypass {
+  readonly from: string;
+  /** Inode of the socket of `from`. */
+  readonly inode: number;
+  /** Such as 'b has a TCP connection to a at 127.0.0.1:4000'. */
+  readonly text: string;
+}
+
+/** A socket carries both directions, so it is enough that one of them is blocked. */
+export function bypassesOf(sockets: Sockets, blocked: readonly Direction[], links: readonly LinkPort[]): Bypass[] {
+  const pairs = new Set(blocked.flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]));
+  // Members dial the harness only to send it their spans.
+  const areParted = (from: string, to: string) => to !== CLIENT && pairs.has(`${from} ${to}`);
+  const byPort = Map.groupBy(sockets.ip, ({ local }) => local.port);
+  const openLinks = Map.groupBy(
+    links.filter(({ from, to }) => !pairs.has(`${from} ${to}`)),
+    ({ port }) => port,
+  );
+  const portOf = ({ owner, protocol, local }: OwnedSocket) => `${owner} ${protocol} ${local.port}`;
+  const listening = new Set(sockets.ip.filter(({ remote }) => !remote).map(portOf));
+  const listens = (socket: OwnedSocket) => listening.has(portOf(socket));
+  const [lowest, highest] = sockets.ephemeralPorts;
+  const isChosen = ({ port }: End) => port < lowest || port > highest;
+  const udpServers = sockets.ip.filter(({ protocol, local, remote }) => protocol === 'UDP' && !remote && isChosen(local));
+
+  const waysOf = (socket: OwnedSocket): string[] => {
+    const { owner, protocol, remote } = socket;
+    const reaches = (other: OwnedSocket) =>
+      other.protocol === protocol && other.network === socket.network && areParted(owner, other.owner);
+    // The kernel does not say where an unconnected socket sends to.
+    if (remote === undefined)
+      return udpServers
+        .filter(reaches)
+        .map((to) => `has a UDP socket that can reach ${to.owner} at ${formatEnd(to.local)}, and links carry no UDP`);
+    // Both ends of a connection are listed. The one that dialled names it.
+    const direct = (byPort.get(remote.port) ?? []).find(
+      (other) => reaches(other) && (listens(other) || !listens(socket)) && receives(other, socket, remote),
+    );
+    const borrowed = protocol === 'TCP' && isLoopback(remote.host) ? (openLinks.get(remote.port) ?? []) : [];
+    return [
+      ...(direct ? [`has a ${protocol} connection to ${direct.owner} at ${formatEnd(remote)}`] : []),
+      ...borrowed
+        .filter(({ to }) => areParted(owner, to))
+        .map(({ from, to }) => `reaches ${to} at ${formatEnd(remote)}, the link of ${nameOf(from)}`),
+    ];
+  };
+
+  return [
+    ...sockets.ip.flatMap((socket) => waysOf(socket).map((way) => bypass(socket.owner, socket.inode, way))),
+    ...sockets.unix
+      .filter(({ from, to }) => areParted(from, to))
+      .map(({ from, to, inode, path }) => bypass(from, inode, `has a connection to ${to} at the Unix socket ${path}`)),
+  ];
+}
+
+/** Whether `other` gets what `sender` sends to `remote`, whose port it has. */
+function receives(other: IpSocket, sender: IpSocket, remote: End): boolean {
+  const { host } = other.local;
+  if (other.remote) return host === remote.host && formatEnd(other.remote) === formatEnd(sender.local);
+  const isHere = isLoopback(remote.host) || remote.host === sender.local.host;
+  return host === remote.host || (isHere && (host === '::' || (host === '0.0.0.0' && !remote.host.includes(':'))));
+}
+
+function isLoopback(host: string): boolean {
+  return host === '::1' || host.startsWith('127.');
+}
+
+function bypass(from: string, inode: number, way: string): Bypass {
+  return { from, inode, text: `${nameOf(from)} ${way}` };
+}
+
+function nameOf(end: string): string {
+  return end === CLIENT ? 'the load' : end;
+}

@@ -1,0 +1,55 @@
+// The load's threads share a process with the harness, which dials members directly: for `ready`,
+// `role`, metrics and faults. This tells the harness's sockets from those of the load.
+
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { fstatSync } from 'node:fs';
+import type { Socket } from 'node:net';
+
+/** Each thread has channels of its own. */
+const CHANNEL = 'net.client.socket';
+/** A look at the sockets may still report one that has just been closed. */
+const CLOSED_KEPT = 10_000;
+
+/** The sockets that this thread dials, from now until `close`. */
+export class OwnSockets {
+  readonly #open = new Set<number>();
+  readonly #closed = new Set<number>();
+  readonly #hear = (message: unknown): void => this.#follow((message as { socket: Socket }).socket);
+
+  constructor() {
+    subscribe(CHANNEL, this.#hear);
+  }
+
+  has(inode: number): boolean {
+    return this.#open.has(inode) || this.#closed.has(inode);
+  }
+
+  close(): void {
+    unsubscribe(CHANNEL, this.#hear);
+  }
+
+  #follow(socket: Socket): void {
+    const inodes = new Set<number>();
+    const note = () => {
+      // Node has no public way to a socket's descriptor.
+      const descriptor = (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
+      if (descriptor < 0) return;
+      const { ino } = fstatSync(descriptor);
+      inodes.add(ino);
+      this.#open.add(ino);
+    };
+    // The descriptor is made right after each of these moments.
+    process.nextTick(note);
+    socket.on('connectionAttempt', () => process.nextTick(note));
+    socket.once('close', () => {
+      for (const inode of inodes) {
+        this.#open.delete(inode);
+        this.#closed.add(inode);
+      }
+      for (const inode of this.#closed) {
+        if (this.#closed.size <= CLOSED_KEPT) break;
+        this.#closed.delete(inode);
+      }
+    });
+  }
+}

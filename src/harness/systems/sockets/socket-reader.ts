@@ -1,0 +1,136 @@
+// Reads from /proc which sockets the members' processes have. It blocks, so it runs in a thread.
+
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { CLIENT } from '../../links/rule.ts';
+import { widened } from '../members/find-program.ts';
+import { type Family, membersOfFamily } from '../members/process-family.ts';
+import type { OwnedSocket, Sockets, UnixConnection } from './bypasses.ts';
+import { ipSockets, unixPaths, unixPeers } from './socket-tables.ts';
+
+export interface Owners {
+  /** The members that run. */
+  readonly families: Readonly<Record<string, Family>>;
+  /** Id of the process that makes the load, if its sockets matter. */
+  readonly load: number | undefined;
+}
+
+export interface SocketReading extends Sockets {
+  /** What could not be read, such as 'the sockets of db, which we may not read'. */
+  readonly unseen: readonly string[];
+}
+
+const TABLES = [
+  ['tcp', 'TCP'],
+  ['tcp6', 'TCP'],
+  ['udp', 'UDP'],
+  ['udp6', 'UDP'],
+] as const;
+const SS_TIMEOUT_MS = 5_000;
+
+export class SocketReader {
+  #seenPids = new Set<string>();
+  #pids = new Map<string, readonly number[]>();
+
+  read({ families, load }: Owners): SocketReading {
+    const unseen: string[] = [];
+    /** By inode. */
+    const owners = new Map<number, string>();
+    /** One process of each network namespace. */
+    const networks = new Map<string, number>();
+    const all = [...this.#processes(families), ...(load === undefined ? [] : [[CLIENT, [load]] as const])];
+    for (const [owner, pids] of all)
+      for (const pid of pids) {
+        try {
+          for (const inode of socketsOf(pid)) owners.set(inode, owner);
+          const network = readlinkSync(`/proc/${pid}/ns/net`);
+          if (!networks.has(network)) networks.set(network, pid);
+        } catch (error) {
+          if (!isGone(error)) unseen.push(`the sockets of ${owner}, which this user may not read`);
+        }
+      }
+    const ip = [...networks].flatMap(([network, pid]) =>
+      TABLES.flatMap(([table, protocol]) =>
+        ipSockets(tableOf(pid, table), protocol, (inode) => owners.has(inode)).map((socket): OwnedSocket => ({
+          ...socket,
+          owner: owners.get(socket.inode) as string,
+          network,
+        })),
+      ),
+    );
+    let unix: UnixConnection[] = [];
+    try {
+      unix = unixConnections(owners, networks);
+    } catch {
+      unseen.push('Unix sockets, which need the program ss of iproute2');
+    }
+    return { ip, unix, ephemeralPorts: ephemeralPorts(), unseen };
+  }
+
+  /** Finding a family is slow, so it is repeated only when the machine has a new process. */
+  #processes(families: Owners['families']): (readonly [string, readonly number[]])[] {
+    const now = new Set(readdirSync('/proc'));
+    if ([...now].some((pid) => !this.#seenPids.has(pid))) this.#pids.clear();
+    this.#seenPids = now;
+    return Object.entries(families).map(([member, family]) => {
+      const pids = this.#pids.get(member) ?? membersOfFamily(family);
+      this.#pids.set(member, pids);
+      return [member, pids];
+    });
+  }
+}
+
+/** Inodes of a process's sockets. */
+function socketsOf(pid: number): number[] {
+  return readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {
+    try {
+      const [, inode] = /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${descriptor}`)) ?? [];
+      return inode === undefined ? [] : [Number(inode)];
+    } catch (error) {
+      if (isGone(error)) return [];
+      throw error;
+    }
+  });
+}
+
+/** Empty if the process has ended, or the kernel has no IPv6. */
+function tableOf(pid: number, table: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/net/${table}`, 'utf8');
+  } catch (error) {
+    if (isGone(error)) return '';
+    throw error;
+  }
+}
+
+/** /proc does not name the peer of a Unix socket. `ss` is asked only if a member has a path. */
+function unixConnections(owners: ReadonlyMap<number, string>, networks: ReadonlyMap<string, number>): UnixConnection[] {
+  const named = [...networks.values()].flatMap((pid) => unixPaths(tableOf(pid, 'unix')));
+  const paths = new Map(named.filter(([inode]) => (owners.get(inode) ?? CLIENT) !== CLIENT));
+  if (paths.size === 0) return [];
+  const ours = readlinkSync('/proc/self/ns/net');
+  return [...networks].flatMap(([network, pid]) => {
+    const [program = '', ...words] = [...(network === ours ? [] : ['nsenter', `--net=/proc/${pid}/ns/net`]), 'ss', '-xaH'];
+    const listing = execFileSync(program, words, {
+      encoding: 'utf8',
+      env: { PATH: widened(process.env['PATH']) },
+      stdio: ['ignore', 'pipe', 'ignore'],
+      timeout: SS_TIMEOUT_MS,
+      maxBuffer: Infinity,
+    });
+    return unixPeers(listing).flatMap(([inode, peer]) => {
+      const [from, to, path] = [owners.get(inode), owners.get(peer), paths.get(peer)];
+      return from === undefined || to === undefined || path === undefined ? [] : [{ from, to, inode, path }];
+    });
+  });
+}
+
+function ephemeralPorts(): [number, number] {
+  const [lowest = 0, highest = 0] = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'latin1').split(/\s+/).map(Number);
+  return [lowest, highest];
+}
+
+function isGone(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'ENOENT' || code === 'ESRCH';
+}

@@ -1,0 +1,73 @@
+// Looks at the members' sockets again and again, while a fault parts them.
+
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { entryPoint } from '../../../runtime/entry-point.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { CLIENT, type Direction } from '../../links/rule.ts';
+import type { Family } from '../members/process-family.ts';
+import type { SocketFindings, SocketWatch } from '../parts.ts';
+import type { LinkPort } from './bypasses.ts';
+import type { Look, LookRequest } from './look-worker.ts';
+import type { OwnSockets } from './own-sockets.ts';
+
+export interface SocketWatchOptions {
+  /** Undefined for a member that does not run. */
+  readonly familyOf: (member: string) => Family | undefined;
+  readonly links: readonly LinkPort[];
+  readonly own: Pick<OwnSockets, 'has'>;
+  readonly clock: Clock;
+}
+
+/** A pause is this many times as long as the look before it, so that the members keep the CPU. */
+const PAUSE_PER_LOOK = 9;
+const SHORTEST_PAUSE_MS = 20;
+const LONGEST_PAUSE_MS = 500;
+
+export function watchSockets(blocked: readonly Direction[], options: SocketWatchOptions): SocketWatch {
+  const stop = new AbortController();
+  const findings = lookUntil(stop.signal, blocked, options);
+  return {
+    stop() {
+      stop.abort();
+      return findings;
+    },
+  };
+}
+
+/** Looks at least once. Never rejects. */
+async function lookUntil(
+  signal: AbortSignal,
+  blocked: readonly Direction[],
+  { familyOf, links, own, clock }: SocketWatchOptions,
+): Promise<SocketFindings> {
+  const ends = new Set(blocked.flatMap(({ from, to }) => [from, to]));
+  const load = ends.delete(CLIENT) ? process.pid : undefined;
+  const bypasses = new Set<string>();
+  let unseen: readonly string[] | undefined;
+  let looks = 0;
+  let worker: Worker | undefined;
+  try {
+    worker = new Worker(entryPoint(new URL('./look-worker.ts', import.meta.url), import.meta.url), { execArgv: [] });
+    do {
+      const beganMs = clock.now();
+      const running = [...ends].flatMap((member) => {
+        const family = familyOf(member);
+        return family ? [[member, family] as const] : [];
+      });
+      worker.postMessage({ families: Object.fromEntries(running), load, blocked, links } satisfies LookRequest);
+      const [look] = (await once(worker, 'message')) as [Look];
+      for (const { from, inode, text } of look.bypasses) if (from !== CLIENT || !own.has(inode)) bypasses.add(text);
+      // A process that is ending cannot be read either, so only lasting gaps count.
+      unseen = (unseen ?? [...new Set(look.unseen)]).filter((gap) => look.unseen.includes(gap));
+      // The first look includes the start of the thread.
+      const pauseMs = ++looks === 1 ? 0 : PAUSE_PER_LOOK * (clock.now() - beganMs);
+      await sleep(clock, Math.min(Math.max(pauseMs, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS), signal).catch(() => {});
+    } while (!signal.aborted);
+  } catch (error) {
+    unseen = [...(unseen ?? []), `their sockets after an error: ${errorMessage(error)}`];
+  }
+  await worker?.terminate();
+  return { looks, bypasses: [...bypasses], unseen };
+}
