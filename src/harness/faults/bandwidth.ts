@@ -36,15 +36,13 @@ export const bandwidth = defineFault({
 });
 
 function withinLimit(readings: readonly Reading[], bytesPerSecond: number): Evidence {
-  const rates = readings.map(({ direction, inForce, last }) => ({
-    name: directionKey(direction),
-    // Bytes between the rule and the first reading do not count, so the limit is exact.
-    // The kernel's limit also lets one burst pass after a pause.
-    perSecond:
-      (Math.max(0, last.bytesForwarded - inForce.bytesForwarded - (last.packets?.burstBytes ?? 0)) /
-        Math.max(1, last.atMs - inForce.atMs)) *
-      1_000,
-  }));
+  const rates = readings.map(({ direction, inForce, last }) => {
+    // Bytes between the rule and the first reading do not count, so the limit of links is exact.
+    // The kernel also lets one burst pass after a pause, and takes time to be read.
+    const bytes = Math.max(0, last.bytesForwarded - inForce.bytesForwarded - (last.packets?.burstBytes ?? 0));
+    const ms = Math.max(1, last.atMs - inForce.atMs + (inForce.packets?.readingMs ?? 0));
+    return { name: directionKey(direction), perSecond: (bytes / ms) * 1_000 };
+  });
   const fastest = rates.reduce((most, rate) => (rate.perSecond > most.perSecond ? rate : most));
   const seen = `${Math.round(fastest.perSecond).toLocaleString('en')} bytes/s at most (${fastest.name})`;
   const limit = `${bytesPerSecond.toLocaleString('en')} allowed`;

@@ -83,6 +83,8 @@ export interface PacketCounters {
   readonly overflowedRelay: number;
   /** Bytes that the present bandwidth limit lets pass at once after a pause. */
   readonly burstBytes: number;
+  /** The kernel was read at some moment within this time before `atMs`. */
+  readonly readingMs: number;
 }
 
 /** Names of the counters that every network has. */

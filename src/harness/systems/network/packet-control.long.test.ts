@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { systemClock } from '../../../runtime/clock.ts';
 import { faultKind } from '../../faults/registry.ts';
 import { bothWays } from '../../faults/traffic.ts';
 import { CLIENT } from '../../links/rule.ts';
@@ -186,11 +187,11 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
 
   test('with a slow close, the side that accepted notices later', async () => {
     const connection = await talk('b', 'a');
-    const startMs = performance.now();
+    const startMs = systemClock.now();
     const end = await begin('slow-close', ['a', 'b'], { delay: 2_000 });
     await until(async () => expect(await printed(connection)).toEqual(['connected', { code: 'ECONNABORTED' }]));
     await until(async () => expect(await served('a')).toEqual([{ code: 'ECONNRESET' }]));
-    expect(performance.now() - startMs).toBeGreaterThan(2_000);
+    expect(systemClock.now() - startMs).toBeGreaterThan(2_000);
     expect(await end()).toMatchObject({ proven: true });
   });
 
@@ -236,6 +237,23 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
     expect(await end()).toMatchObject({ proven: true });
     for (const { isWhole, ms } of [there, back]) expect([isWhole, ms >= 1_480]).toEqual([true, true]);
     expect(await bulk('a', CLIENT, 20_000_000)).toMatchObject({ isWhole: true });
+  });
+
+  test('what waits under a tiny limit arrives when it is lifted', async () => {
+    const limit = await lab.apply([{ from: 'c', to: 'b', rule: { bytesPerSecond: 10 } }]);
+    await sendUdp('c', 'b', -10);
+    expect((await served('b')).length).toBeLessThan(10);
+    await lab.lift(limit);
+    await until(async () => expect(await served('b')).toHaveLength(10));
+  });
+
+  test('open connections are counted as they come and go', async () => {
+    const open = async () => (await lab.counters()).find(({ from, to }) => from === 'b' && to === 'c')?.connectionsOpen;
+    expect(await open()).toBe(0);
+    await talk('c', 'b');
+    expect([await open(), await open()]).toEqual([1, 1]);
+    expect(await lab.reset(bothWays(['b'], ['c']))).toBe(1);
+    expect(await open()).toBe(0);
   });
 
   test('rules that overlap add up, and each is lifted alone', async () => {

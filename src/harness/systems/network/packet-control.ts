@@ -6,12 +6,12 @@ import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direct
 import { DEFAULT_RETRANSMIT_MS, type DirectionCounters, directionKey, type LinkRule } from '../../links/rule.ts';
 import type { NetworkControl } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
+import { PacketConnections } from './packet-connections.ts';
 import { type End, type Path, pathsBetween, type RunCommand, runHere } from './packet-ends.ts';
-import { closeFilter, LIST_COUNTERS, nft, openFilter, pathRules, readCounters, refusalRules } from './packet-filter.ts';
+import { closeFilter, LIST_COUNTERS, openFilter, pathRules, readCounters, refusalRules, transactions } from './packet-filter.ts';
 import { PacketProbes } from './packet-probes.ts';
-import { burstBytes, PacketQueues } from './packet-queues.ts';
+import { PacketQueues } from './packet-queues.ts';
 import { PacketRelay } from './packet-relay.ts';
-import { connectionsOf, destroyConnections } from './packet-sockets.ts';
 
 export interface PacketControlOptions {
   /** At least one. */
@@ -42,15 +42,13 @@ export class PacketControl implements NetworkControl {
   readonly #run: RunCommand;
   readonly #clock: Clock;
   readonly #seed: number;
-  readonly #members: readonly End[];
-  /** The load is last. */
   readonly #ends: readonly End[];
   readonly #paths: ReadonlyMap<string, Path>;
   readonly #queues: PacketQueues;
   readonly #probes: PacketProbes;
+  readonly #connections: PacketConnections;
   readonly #layers = new Set<Layer>();
   readonly #timers = new Map<Layer, Map<number, Cancel>>();
-  readonly #resets = new Map<Path, number>();
   /** Bytes that had passed when a path got its queue, which counts from then on. */
   readonly #beforeQueue = new Map<Path, number>();
   readonly #splitting = new Set<End>();
@@ -64,15 +62,15 @@ export class PacketControl implements NetworkControl {
     this.#run = run;
     this.#clock = clock;
     this.#seed = seed;
-    this.#members = members;
     this.#ends = [...members, loadEnd];
     this.#paths = pathsBetween(this.#ends);
     this.#queues = new PacketQueues(run, loadEnd);
+    this.#connections = new PacketConnections(run, members, loadEnd, clock);
     this.#probes = new PacketProbes(clock);
   }
 
   async open(): Promise<void> {
-    await this.#run(openFilter([...this.#paths.values()]));
+    for (const command of openFilter([...this.#paths.values()])) await this.#run(command);
   }
 
   async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
@@ -100,12 +98,15 @@ export class PacketControl implements NetworkControl {
   }
 
   async counters(): Promise<readonly DirectionCounters[]> {
-    const [count, { queues, atMs }, overflowedRelay = 0, open] = await Promise.all([
+    const startMs = this.#clock.now();
+    const [count, queues, overflowedRelay = 0] = await Promise.all([
       this.#run(LIST_COUNTERS).then(readCounters),
-      this.#queues.counts().then((counts) => ({ queues: counts, atMs: this.#clock.now() })),
+      this.#queues.counts(),
       this.#relay?.overflowed(),
-      this.#connections(),
     ]);
+    const atMs = this.#clock.now();
+    const changes = [...this.#paths.values()].reduce((sum, path) => sum + count(path, 'changes').packets, 0);
+    const open = await this.#connections.listIfChanged(changes);
     return [...this.#paths.values()].map((path) => {
       const { from, to } = path;
       const [passed, blocked, lost] = [count(path, 'passed'), count(path, 'blocked'), count(path, 'lost')];
@@ -113,7 +114,6 @@ export class PacketControl implements NetworkControl {
       const bytesForwarded = queue === undefined ? passed.bytes : (this.#beforeQueue.get(path) ?? 0) + queue.bytes;
       const bytesHeld = queue?.backlog ?? 0;
       const bytesDiscarded = blocked.bytes + lost.bytes;
-      const { bytesPerSecond } = this.#ruleOf(path);
       return {
         from,
         to,
@@ -122,10 +122,10 @@ export class PacketControl implements NetworkControl {
         bytesForwarded,
         bytesHeld,
         bytesDiscarded,
-        connectionsOpen: open(path).length,
+        connectionsOpen: open(path).size,
         connectionsTotal: count(path, 'dialled').packets + count(this.#back(path), 'dialled').packets + refused.packets,
         connectionsRefused: refused.packets,
-        resets: this.#resets.get(path) ?? 0,
+        resets: this.#connections.resetsOf(path),
         chunksDelayed: count(path, 'delayed').packets,
         chunksLost: lost.packets,
         chunksThrottled: queue?.overlimits ?? 0,
@@ -135,7 +135,8 @@ export class PacketControl implements NetworkControl {
           blocked: blocked.packets,
           overflowedQueue: queue?.drops ?? 0,
           overflowedRelay,
-          burstBytes: bytesPerSecond === undefined ? 0 : burstBytes(bytesPerSecond),
+          burstBytes: this.#queues.burstOf(path),
+          readingMs: atMs - startMs,
         },
       };
     });
@@ -159,13 +160,16 @@ export class PacketControl implements NetworkControl {
   async #add(layer: Layer): Promise<void> {
     const cut = layer.filter(([, { block }]) => block === 'cut').map(([path]) => path);
     // A cut breaks busy connections before ss finds them, so they are listed before and after.
-    const before = cut.length === 0 ? undefined : await this.#connections();
+    const before = cut.length === 0 ? undefined : await this.#connections.list();
     this.#layers.add(layer);
     await this.#enforce(layer);
     if (before !== undefined) {
-      await this.#destroy(cut, 'all');
-      const after = await this.#connections();
-      this.#countResets(cut, (path) => new Set(before(path)).difference(new Set(after(path))));
+      await this.#connections.destroy(cut, 'all');
+      const after = await this.#connections.list();
+      this.#connections.countResets(cut, (path) => {
+        const left = after(path);
+        return new Set([...before(path)].filter((key) => !left.has(key)));
+      });
     }
     for (const [everyMs, repeated] of Map.groupBy(layer, ([, { resetEveryMs }]) => resetEveryMs)) {
       const paths = repeated.map(([path]) => path);
@@ -184,30 +188,38 @@ export class PacketControl implements NetworkControl {
       await this.#relay.delay(rules);
     }
     if (sets('lossProbability')) await this.#splitPackets();
-    if (sets('bytesPerSecond')) {
-      const count = readCounters(await this.#run(LIST_COUNTERS));
-      for (const [path, { bytesPerSecond }] of rules)
-        if (bytesPerSecond !== undefined && !this.#beforeQueue.has(path))
-          this.#beforeQueue.set(path, count(path, 'passed').bytes);
-      await this.#queues.limit(rules.map(([path, { bytesPerSecond }]) => [path, bytesPerSecond]));
-    }
+    if (sets('bytesPerSecond')) await this.#limitBandwidth(rules);
     const refusals = changed.some(([, { block }]) => block === 'cut') ? this.#refusals() : [];
-    // One transaction, so a partition begins and ends everywhere at once.
-    await this.#run(nft([...rules.flatMap(([path, rule]) => pathRules(path, rule)), ...refusals]));
     this.#hasRefused ||= refusals.length > 0;
+    for (const command of transactions([...rules.map(([path, rule]) => pathRules(path, rule)), ...refusals]))
+      await this.#run(command);
     if (isDelayed && !isAdded) await this.#relay?.delay(rules);
   }
 
-  #refusals(): string[] {
+  async #limitBandwidth(rules: Layer): Promise<void> {
+    const count = readCounters(await this.#run(LIST_COUNTERS));
+    for (const [path, { bytesPerSecond }] of rules)
+      if (bytesPerSecond !== undefined && !this.#beforeQueue.has(path)) this.#beforeQueue.set(path, count(path, 'passed').bytes);
+    await this.#queues.limit(rules.map(([path, { bytesPerSecond }]) => [path, bytesPerSecond]));
+    const freed = rules.flatMap(([path, { bytesPerSecond }]) => (bytesPerSecond === undefined ? [path] : []));
+    if (freed.length === 0) return;
+    // A queue sleeps until the time that the old limit gave it, unless a packet wakes it.
+    const queues = await this.#queues.counts();
+    const asleep = freed.filter((path) => (queues.get(path)?.backlog ?? 0) > 0);
+    await Promise.all(asleep.map((path) => this.#probes.probe(path, 1, 0)));
+  }
+
+  #refusals(): string[][] {
     const cut = [...this.#paths.values()].filter((path) => this.#ruleOf(path).block === 'cut');
-    return this.#ends.flatMap((end) => refusalRules(end, cut));
+    return this.#ends.map((end) => refusalRules(end, cut));
   }
 
   /** TCP hands a virtual device up to 64 KiB as one packet. Loss must meet them one by one. */
   async #splitPackets(): Promise<void> {
     const lossy = new Set([...this.#layers].flat().flatMap(([{ sender }, rule]) => (rule.lossProbability ? [sender] : [])));
+    const changed = this.#ends.filter((end) => lossy.has(end) !== this.#splitting.has(end));
     await Promise.all(
-      [...lossy.symmetricDifference(this.#splitting)].map(async (end) => {
+      changed.map(async (end) => {
         const { address, namespace } = end;
         const shown = await this.#run({ words: ['ip', '-oneline', 'address', 'show', 'to', address], namespace });
         const device = known(shown.split(/\s+/)[1], `a device has the address ${address}`);
@@ -234,39 +246,9 @@ export class PacketControl implements NetworkControl {
   async #reset(paths: readonly Path[]): Promise<number> {
     const isSlow = (path: Path) => [path, this.#back(path)].some((each) => this.#ruleOf(each).closeDelayMs !== undefined);
     const { slow = [], prompt = [] } = Object.groupBy(paths, (path) => (isSlow(path) ? 'slow' : 'prompt'));
-    const destroyed = [...(await this.#destroy(slow, 'dialled')), ...(await this.#destroy(prompt, 'all'))];
-    return this.#countResets(paths, (path) => destroyed.filter((each) => joins(path, each)).map(({ key }) => key));
-  }
-
-  /** Both ends, because another fault may drop the reset. Members first: the load then gets one. */
-  async #destroy(paths: readonly Path[], which: 'all' | 'dialled'): Promise<Found[]> {
-    const at = async (end: End) => {
-      const others = paths.flatMap(({ sender, receiver }) => (sender === end ? [receiver] : receiver === end ? [sender] : []));
-      return (await destroyConnections(this.#run, end, others, which)).map((connection) => ({ ...connection, end }));
-    };
-    const ofMembers = await Promise.all(this.#members.map(at));
-    return [...ofMembers.flat(), ...(await at(known(this.#ends.at(-1), 'the load is an end')))];
-  }
-
-  /** A connection counts once, for the first of the paths that it carries. Returns their number. */
-  #countResets(paths: readonly Path[], broken: (path: Path) => Iterable<string>): number {
-    const counted = new Set<string>();
-    for (const path of paths) {
-      const before = counted.size;
-      for (const key of broken(path)) counted.add(key);
-      this.#resets.set(path, (this.#resets.get(path) ?? 0) + counted.size - before);
-    }
-    return counted.size;
-  }
-
-  /** Resolves with a function that returns the keys of a path's open connections. */
-  async #connections(): Promise<(path: Path) => string[]> {
-    const lists = await Promise.all(
-      this.#members.map(async (end) => [end, Map.groupBy(await connectionsOf(this.#run, end), ({ peer }) => peer)] as const),
-    );
-    const byEnd = new Map(lists);
-    const seen = (at: End, other: End) => (byEnd.get(at)?.get(other.address) ?? []).map(({ key }) => key);
-    return ({ sender, receiver }) => [...new Set([...seen(sender, receiver), ...seen(receiver, sender)])];
+    const connections = this.#connections;
+    const ofSlow = connections.countResets(slow, await connections.destroy(slow, 'dialled'));
+    return ofSlow + connections.countResets(prompt, await connections.destroy(prompt, 'all'));
   }
 
   #ruleOf(path: Path): LinkRule {
@@ -295,14 +277,4 @@ export class PacketControl implements NetworkControl {
   #assertOpen(): void {
     if (this.#isClosed) throw new LaunchError('the network is closed');
   }
-}
-
-interface Found {
-  readonly end: End;
-  readonly key: string;
-  readonly peer: string;
-}
-
-function joins({ sender, receiver }: Path, { end, peer }: Found): boolean {
-  return (end === sender && peer === receiver.address) || (end === receiver && peer === sender.address);
 }

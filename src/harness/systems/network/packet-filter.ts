@@ -13,32 +13,57 @@ export const PROBE_PORT = 61_999;
 /** Packets with this mark take the way through the relay. */
 export const DELAY_MARK = 0x77;
 
+/** Without root, a transaction must fit into a socket's buffer, which is often 208 KiB. */
+const MOST_LINES = 800;
 const CHANCES = 1_000_000_000;
 const PROBE = `udp sport ${PROBE_PORT} udp dport ${PROBE_PORT}`;
 
-type Counter = 'passed' | 'dialled' | 'blocked' | 'refused' | 'lost' | 'delayed' | 'closes';
+type Counter = 'passed' | 'changes' | 'dialled' | 'blocked' | 'refused' | 'lost' | 'delayed' | 'closes';
 
 export function nft(lines: readonly string[]): Command {
   return { words: ['nft', '-f', '-'], input: `${lines.join('\n')}\n` };
 }
 
+/**
+ * Packs groups of lines into as few commands as possible. A command takes effect at once, so a
+ * partition of a few members begins everywhere at the same moment.
+ */
+export function transactions(groups: readonly (readonly string[])[]): Command[] {
+  const packed: string[][] = [];
+  for (const group of groups) {
+    const last = packed.at(-1);
+    if (last !== undefined && last.length + group.length <= MOST_LINES) last.push(...group);
+    else packed.push([...group]);
+  }
+  return packed.map(nft);
+}
+
 /** Packets from or to other addresses meet no rule. */
-export function openFilter(paths: readonly Path[]): Command {
-  const chains = (key: (receiver: End) => string) =>
-    paths.map((path) => `${path.sender.address} . ${key(path.receiver)} : goto path${path.number}`).join(', ');
-  return nft([
-    `add table ${TABLE}`,
-    ...paths.flatMap((path) => [`add chain ${TABLE} path${path.number}`, ...pathRules(path, {})]),
-    `add chain ${TABLE} forward { type filter hook forward priority 0; }`,
-    `add rule ${TABLE} forward ip saddr . ip daddr vmap { ${chains(({ address }) => address)} }`,
-    // The bridge copies a broadcast or multicast to each port. IGMP is the kernel's own talk.
-    `add rule ${TABLE} forward meta pkttype { broadcast, multicast } ip protocol != igmp ` +
-      `ip saddr . oifname vmap { ${chains(({ device }) => `"${device}"`)} }`,
+export function openFilter(paths: readonly Path[]): Command[] {
+  return transactions([
+    [
+      `add table ${TABLE}`,
+      `add map ${TABLE} unicast { type ipv4_addr . ipv4_addr : verdict; }`,
+      `add map ${TABLE} copies { type ipv4_addr . ifname : verdict; }`,
+      `add chain ${TABLE} forward { type filter hook forward priority 0; }`,
+      `add rule ${TABLE} forward ip saddr . ip daddr vmap @unicast`,
+      // The bridge copies a broadcast or multicast to each port. IGMP is the kernel's own talk.
+      `add rule ${TABLE} forward meta pkttype { broadcast, multicast } ip protocol != igmp ip saddr . oifname vmap @copies`,
+    ],
+    ...paths.map((path) => {
+      const { sender, receiver, number } = path;
+      return [
+        `add chain ${TABLE} path${number}`,
+        ...pathRules(path, {}),
+        `add element ${TABLE} unicast { ${sender.address} . ${receiver.address} : goto path${number} }`,
+        `add element ${TABLE} copies { ${sender.address} . "${receiver.device}" : goto path${number} }`,
+      ];
+    }),
   ]);
 }
 
 export function closeFilter(hasPortTable: boolean): Command {
-  return nft([`delete table ${TABLE}`, ...(hasPortTable ? [`delete table ${PORT_TABLE}`] : [])]);
+  return nft([`delete table ${TABLE}`, ...(hasPortTable ? [`add table ${PORT_TABLE}`, `delete table ${PORT_TABLE}`] : [])]);
 }
 
 /** Replaces the rules of a path. Its counters go on. */
@@ -54,6 +79,7 @@ export function pathRules({ number }: Path, { block, lossProbability, delayMs, j
     // Probes meet the faults, but are no evidence of the system's traffic.
     ...(block || isDelayed ? [`${PROBE} ${block ? 'drop' : delay}`] : []),
     `${PROBE} accept`,
+    `tcp flags & (syn | fin | rst) != 0 ${count('changes')}`,
     `tcp flags & (syn | ack) == syn ${count('dialled')}`,
     ...(block ? [`${count('blocked')} drop`] : []),
     ...(lossProbability ? [`numgen random mod ${CHANCES} < ${Math.ceil(lossProbability * CHANCES)} ${count('lost')} drop`] : []),

@@ -20,7 +20,10 @@ function tryCommands(...steps: (readonly [command: string, input: string | undef
 
 function tryRule(rule: LinkRule, more: readonly string[] = []): Promise<string | undefined> {
   const rules = PATHS.flatMap((path) => pathRules(path, rule));
-  return tryCommands(['nft -f -', openFilter(PATHS).input], ['nft -f -', nft([...rules, ...more]).input]);
+  return tryCommands(...openFilter(PATHS).map(({ input }) => ['nft -f -', input] as const), [
+    'nft -f -',
+    nft([...rules, ...more]).input,
+  ]);
 }
 
 /** Counts packets and blocks them. Every private network needs it. */

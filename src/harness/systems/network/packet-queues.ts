@@ -12,7 +12,7 @@ const LEAST_QUEUE_BYTES = 128 * 1_024;
 /** 100 Gbit/s. */
 const UNLIMITED = 12_500_000_000;
 /** Handle of each port's root, in hex. It only sorts packets into the paths' buckets. */
-const ROOT = '7fff';
+const ROOT = 'fff0';
 
 export interface QueueCounts {
   /** With the headers of Ethernet. */
@@ -25,8 +25,7 @@ export interface QueueCounts {
   readonly backlog: number;
 }
 
-/** Bytes that may pass at once after a pause. */
-export function burstBytes(bytesPerSecond: number): number {
+function burstBytes(bytesPerSecond: number): number {
   return FRAME_BYTES + Math.ceil((Math.min(bytesPerSecond, UNLIMITED) * BURST_MS) / 1_000);
 }
 
@@ -35,6 +34,8 @@ export class PacketQueues {
   readonly #load: End;
   readonly #ports = new Set<End>();
   readonly #paths = new Set<Path>();
+  /** Of the paths that are limited now. */
+  readonly #bursts = new Map<Path, number>();
 
   constructor(run: RunCommand, load: End) {
     this.#run = run;
@@ -45,16 +46,27 @@ export class PacketQueues {
   async limit(limits: readonly (readonly [Path, bytesPerSecond: number | undefined])[]): Promise<void> {
     const needed = limits.filter(([path, rate]) => rate !== undefined || this.#paths.has(path));
     if (needed.length === 0) return;
-    const ports = new Set(needed.map(([{ receiver }]) => receiver)).difference(this.#ports);
+    const ports = new Set(needed.map(([{ receiver }]) => receiver).filter((port) => !this.#ports.has(port)));
+    // A bucket never shrinks under a limit, or a large packet that already waits would never fit.
+    for (const [path, rate] of needed)
+      if (rate === undefined) this.#bursts.delete(path);
+      else this.#bursts.set(path, Math.max(this.burstOf(path), burstBytes(rate)));
     const lines = [
       ...[...ports].map(rootCommand),
       ...needed.flatMap(([path, rate = UNLIMITED]) =>
-        this.#paths.has(path) ? [bucketCommand(path, rate)] : queueCommands(path, rate, path.receiver === this.#load),
+        this.#paths.has(path)
+          ? [bucketCommand(path, rate, this.#bursts.get(path))]
+          : queueCommands(path, rate, path.receiver === this.#load),
       ),
     ];
     await this.#run({ words: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
     for (const port of ports) this.#ports.add(port);
     for (const [path] of needed) this.#paths.add(path);
+  }
+
+  /** Bytes that may pass at once after a pause. 0 without a limit. */
+  burstOf(path: Path): number {
+    return this.#bursts.get(path) ?? 0;
   }
 
   async counts(): Promise<ReadonlyMap<Path, QueueCounts>> {
@@ -86,10 +98,10 @@ export function queueCommands(path: Path, bytesPerSecond: number, isToLoad: bool
   ];
 }
 
-function bucketCommand({ receiver, number }: Path, bytesPerSecond: number): string {
+function bucketCommand({ receiver, number }: Path, bytesPerSecond: number, burst = burstBytes(bytesPerSecond)): string {
   const name = number.toString(16);
   const rate = Math.max(1, Math.floor(Math.min(bytesPerSecond, UNLIMITED)));
   const limit = Math.min(2 ** 30, Math.max(LEAST_QUEUE_BYTES, Math.ceil((rate * QUEUE_MS) / 1_000)));
-  const bucket = `tbf rate ${rate}bps burst ${burstBytes(rate)} limit ${limit}`;
+  const bucket = `tbf rate ${rate}bps burst ${burst} limit ${limit}`;
   return `qdisc replace dev ${receiver.device} parent ${ROOT}:${name} handle ${name}: ${bucket}`;
 }

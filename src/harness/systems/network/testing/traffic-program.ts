@@ -4,7 +4,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
+import { sleep, systemClock } from '../../../../runtime/clock.ts';
 
 const [ECHO, SINK, UDP] = [7_000, 7_001, 7_002];
 const [mode = '', host = '', amount = '0'] = process.argv.slice(2);
@@ -31,7 +31,7 @@ const MODES: Record<string, () => Promise<void>> = {
     for (let number = 0; number < Math.abs(Number(amount)); number++) {
       const text = String(number).padEnd(Number(amount) < 0 && number % 10 === 0 ? 4_001 : 33);
       await new Promise((resolve) => socket.send(text, UDP, host, resolve));
-      if (number % 20 === 0) await pause(1);
+      if (number % 20 === 0) await sleep(systemClock, 1);
     }
     socket.close();
   },
@@ -39,9 +39,9 @@ const MODES: Record<string, () => Promise<void>> = {
     const bytes = randomBytes(Number(amount));
     const socket = connect(SINK, host);
     await once(socket, 'connect');
-    const startMs = performance.now();
+    const startMs = systemClock.now();
     const [digest] = (await once(socket.end(bytes), 'data')) as [Buffer];
-    print({ isWhole: String(digest) === createHash('sha256').update(bytes).digest('hex'), ms: performance.now() - startMs });
+    print({ isWhole: String(digest) === createHash('sha256').update(bytes).digest('hex'), ms: systemClock.now() - startMs });
   },
   /** Keeps one connection. Sends each line of its input, and prints each echo. */
   async talk() {

@@ -1,0 +1,81 @@
+// The TCP connections between the ends of a network: which are open, and how many were reset.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import type { End, Path, RunCommand } from './packet-ends.ts';
+import { type Connection, connectionsOf, destroyConnections } from './packet-sockets.ts';
+
+/** Returns the keys of the connections that carry a path. */
+export type Listing = (path: Path) => ReadonlySet<string>;
+
+/** A connection can also end without a packet, when TCP gives up. */
+const LISTING_LASTS_MS = 10_000;
+
+export class PacketConnections {
+  readonly #run: RunCommand;
+  readonly #members: readonly End[];
+  readonly #load: End;
+  readonly #clock: Clock;
+  readonly #resets = new Map<Path, number>();
+  #last: { readonly listing: Listing; readonly changes: number; readonly atMs: number } | undefined;
+
+  constructor(run: RunCommand, members: readonly End[], load: End, clock: Clock) {
+    this.#run = run;
+    this.#members = members;
+    this.#load = load;
+    this.#clock = clock;
+  }
+
+  /** Every connection has a member at one end, so the load is not asked. */
+  async list(): Promise<Listing> {
+    const found = await Promise.all(this.#members.map(async (end) => [end, await connectionsOf(this.#run, end)] as const));
+    return listingOf(found);
+  }
+
+  /**
+   * Lists them only if they may have changed, because that starts a program for each member.
+   * @param changes number of all packets so far that began or ended a connection
+   */
+  async listIfChanged(changes: number): Promise<Listing> {
+    const atMs = this.#clock.now();
+    if (this.#last?.changes !== changes || atMs - this.#last.atMs > LISTING_LASTS_MS)
+      this.#last = { listing: await this.list(), changes, atMs };
+    return this.#last.listing;
+  }
+
+  /**
+   * Destroys the sockets at both ends, because another fault may drop the reset that the first one
+   * sends. Members go first, so the load gets that reset.
+   * @param which `dialled` spares the end that accepted a connection
+   */
+  async destroy(paths: readonly Path[], which: 'all' | 'dialled'): Promise<Listing> {
+    const at = async (end: End) => {
+      const others = paths.flatMap(({ sender, receiver }) => (sender === end ? [receiver] : receiver === end ? [sender] : []));
+      return [end, await destroyConnections(this.#run, end, [...new Set(others)], which)] as const;
+    };
+    const ofMembers = await Promise.all(this.#members.map(at));
+    const ofLoad = await at(this.#load);
+    this.#last = undefined;
+    return listingOf([...ofMembers, ofLoad]);
+  }
+
+  /** A connection counts once, for the first of the paths that it carries. Returns their number. */
+  countResets(paths: readonly Path[], broken: Listing): number {
+    const counted = new Set<string>();
+    for (const path of paths) {
+      const before = counted.size;
+      for (const key of broken(path)) counted.add(key);
+      this.#resets.set(path, this.resetsOf(path) + counted.size - before);
+    }
+    return counted.size;
+  }
+
+  resetsOf(path: Path): number {
+    return this.#resets.get(path) ?? 0;
+  }
+}
+
+function listingOf(found: readonly (readonly [End, readonly Connection[]])[]): Listing {
+  const byEnd = new Map(found.map(([end, connections]) => [end, Map.groupBy(connections, ({ peer }) => peer)]));
+  const seen = (at: End, other: End) => (byEnd.get(at)?.get(other.address) ?? []).map(({ key }) => key);
+  return ({ sender, receiver }) => new Set([...seen(sender, receiver), ...seen(receiver, sender)]);
+}
