@@ -1,0 +1,91 @@
+// Runs the examples of power failures on real servers. A sound system must never be accused.
+
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, expect, type TestContext, test } from 'vitest';
+import { start } from './cli/testing/windtunnel.ts';
+import { readRun } from './harness/result/files.ts';
+import { FUSE } from './harness/systems/disk/mechanism.ts';
+import { findProgram, widened } from './harness/systems/members/find-program.ts';
+import { tryMechanisms } from './harness/systems/namespaces/mechanisms.ts';
+import { PACKET_FILTER } from './harness/systems/network/packet-mechanisms.ts';
+import { BRIDGE_AND_VETH, REWRITING } from './harness/systems/network/private-network.ts';
+import { isNightly } from './runtime/testing/nightly.ts';
+
+const EXAMPLES = resolve(import.meta.dirname, '../examples');
+const SERVERS = { redis: 'redis-server', postgres: 'postgres', nats: 'nats-server', etcd: 'etcd' };
+
+const results = mkdtempSync(join(tmpdir(), 'windtunnel-disk-examples-'));
+afterAll(() => rmSync(results, { recursive: true, force: true }));
+
+const lacking = (await tryMechanisms([FUSE, BRIDGE_AND_VETH, REWRITING, PACKET_FILTER])).find(({ problem }) => problem);
+
+function missingFor(server: string): string | undefined {
+  if (lacking) return `${lacking.mechanism.name}: ${lacking.problem}`;
+  if (findProgram(server, widened(process.env['PATH']), EXAMPLES) === undefined) return `there is no ${server} on this machine`;
+  return existsSync(join(EXAMPLES, 'node_modules')) ? undefined : 'its packages are missing: npm ci --prefix examples';
+}
+
+async function run({ skip }: TestContext, system: keyof typeof SERVERS, env: Record<string, string> = {}, ...flags: string[]) {
+  const missing = missingFor(SERVERS[system]);
+  if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: the example ${system}-power was NOT run: ${missing}\n\n`);
+  skip(missing !== undefined);
+  const folder = mkdtempSync(join(results, 'run-'));
+  const file = join(EXAMPLES, `${system}-power/power-failure.scenario.ts`);
+  const command = start(['run', file, '--results', folder, ...flags], { env });
+  const { code } = await command.ended;
+  const text = command.out() + command.err();
+  expect(readdirSync(folder), text).toHaveLength(1);
+  const result = (await readRun(join(folder, readdirSync(folder)[0]!))).scenarios[0]!;
+  expect(result.faults.length, text).toBeGreaterThan(0);
+  expect(
+    result.faults.filter(({ proof }) => !proof.proven),
+    text,
+  ).toEqual([]);
+  return { code, text, result, proofs: result.faults.flatMap(({ proof }) => proof.observations).join('\n') };
+}
+
+function expectSound({ code, text, result }: Awaited<ReturnType<typeof run>>): void {
+  // A busy machine may make the run invalid (96). This does not matter here.
+  expect([0, 96], text).toContain(code);
+  expect(result.verdicts.correct, text).toBe('valid');
+  expect(result.operationsLost).toBe(0);
+  expect(result.casualties).toBeUndefined();
+  for (const { fsyncs } of result.simulatedDisks!.members) expect(fsyncs).toBeGreaterThan(0);
+}
+
+test('Redis with appendfsync everysec loses acknowledged writes', async (context) => {
+  const { code, text, result, proofs } = await run(context, 'redis');
+  expect(code, text).toBe(95);
+  expect(result.operationsLost).toBeGreaterThan(0);
+  expect(proofs).toMatch(/unsynced bytes: [\d,]+ of \S*\.aof/);
+});
+
+test('Redis with appendfsync always loses none', async (context) => {
+  expectSound(await run(context, 'redis', { APPENDFSYNC: 'always' }));
+});
+
+test('PostgreSQL loses nothing', async (context) => {
+  expectSound(await run(context, 'postgres'));
+});
+
+test('PostgreSQL with fsync=off loses orders, or does not start again', async (context) => {
+  const { code, text, result } = await run(context, 'postgres', { FSYNC: 'off' });
+  expect([95, 99], text).toContain(code);
+  expect((result.operationsLost ?? 0) + (result.casualties?.length ?? 0), text).toBeGreaterThan(0);
+  expect(text).toMatch(/postgres acknowledged [\d,]+ writes and never synced/);
+});
+
+test('NATS JetStream with its defaults loses acknowledged messages', async (context) => {
+  const { code, text, result } = await run(context, 'nats');
+  expect(code, text).toBe(95);
+  expect(result.operationsLost).toBeGreaterThan(0);
+});
+
+const SEEDS = Array.from({ length: isNightly ? 20 : 3 }, (_, at) => at + 1);
+
+test.for(SEEDS)('etcd is valid through torn writes and a partition, with seed %i', async (seed, context) => {
+  const outcome = await run(context, 'etcd', {}, `--seed=${seed}`);
+  expectSound(outcome);
+});
