@@ -20,6 +20,7 @@ export default defineScenario({
           `--initial-cluster=${peers.map((peer) => `${peer}=http://${peer}:2380`).join(',')}`,
         ],
         ready: { output: 'ready to serve client requests' },
+        readyWithin: '1m',
         async role({ endpoint }) {
           const status: any = await (await fetch(`http://${endpoint}/v3/maintenance/status`, { method: 'POST' })).json();
           return status.leader === status.header.member_id ? 'leader' : 'follower';
@@ -35,10 +36,10 @@ export default defineScenario({
   },
   faults: [
     // With slow fsyncs, a power failure usually meets a write that is not synced yet.
-    { kind: 'slow-disk', target: 'all', delay: '20ms', at: '1500ms', duration: '9s' },
-    { kind: 'power-failure', target: 'majority', torn: true, at: '2s', duration: '500ms' },
-    { kind: 'partition', shape: 'halves', at: '5500ms', duration: '2s' },
-    { kind: 'power-failure', target: 'all', torn: true, at: '9s', duration: '500ms' },
+    { kind: 'slow-disk', target: 'all', delay: '20ms', at: '2s', duration: '7s' },
+    { kind: 'power-failure', target: 'majority', torn: true, at: '2500ms', duration: '500ms' },
+    { kind: 'partition', shape: 'halves', at: '5s', duration: '2s' },
+    { kind: 'power-failure', target: 'all', torn: true, at: '8500ms', duration: '500ms' },
   ],
   thresholds: { operations_failed: ['rate<1'] },
   operationTimeout: '1s',

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SystemEvent } from '../systems/running-system.ts';
+import { SystemWatch } from '../systems/watch.ts';
 import { casualtiesOf } from './casualties.ts';
 
 const power = { kind: 'power-failure', nodes: ['db'], startMs: 3_000, endMs: 4_000, excuses: [] };
@@ -39,6 +40,14 @@ test.for<[string, SystemEvent[]]>([
   ['our own disk failed', [exit(5_000), { type: 'disk-failed', member: 'db', wallMs: 105_001, reason: 'a bug' }]],
 ])('nobody is accused if %s', ([, events]) => {
   expect(judge(events)).toEqual({ casualties: [], others: events });
+});
+
+test('a member that is late while another fault lasts may have waited for its peers', () => {
+  const partition = { kind: 'partition', nodes: ['api'], startMs: 1_000, endMs: 3_500 };
+  const late = exit(3_900, { failedStart: 'late', expected: true });
+  expect(judge([late], [partition, power]).casualties).toEqual([]);
+  expect(new SystemWatch([late]).surprises).toEqual(['db was not ready in time; its log may say why']);
+  expect(judge([late], [{ ...partition, endMs: 2_000 }, power]).casualties).toHaveLength(1);
 });
 
 test('only faults of disks have casualties, and the last one says what is excused', () => {

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../runtime/duration.ts';
 import type { Casualty } from '../result/schema.ts';
-import { FailedStartError, type SystemEvent } from '../systems/running-system.ts';
+import { FailedStartError, InterruptedStartError, type SystemEvent } from '../systems/running-system.ts';
 import type { ProcessControl } from '../systems/parts.ts';
 import { forAll } from './each-member.ts';
 import type { FaultRecord } from './schedule.ts';
@@ -34,7 +34,8 @@ export function casualtiesOf(
       !isOurFault &&
       isDownfall(event) &&
       harmful.findLast(({ nodes, startMs }) => nodes.includes(event.member) && startMs <= atMs);
-    if (cause && cause.startMs > (wipedMs.get(event.member) ?? -1)) casualties.push(casualtyOf(event, cause, atMs));
+    if (cause && cause.startMs > (wipedMs.get(event.member) ?? -1) && !mayHaveWaited(event, cause, atMs, faults))
+      casualties.push(casualtyOf(event, cause, atMs));
     else others.push(event);
   }
   return { casualties, others };
@@ -43,6 +44,11 @@ export function casualtiesOf(
 function isDownfall(event: SystemEvent): event is Exit {
   if (event.type !== 'exited') return false;
   return event.failedStart === undefined ? !event.expected : !PORT_TAKEN.test(event.lastWords ?? '');
+}
+
+/** A sound member may wait for peers that another fault keeps from it. */
+function mayHaveWaited({ failedStart }: Exit, cause: Cause, atMs: number, faults: readonly Cause[]): boolean {
+  return failedStart === 'late' && faults.some((other) => other !== cause && other.startMs < atMs && other.endMs > cause.startMs);
 }
 
 function casualtyOf({ member, how, failedStart, lastWords = '' }: Exit, cause: Cause, atMs: number): Casualty {
@@ -61,14 +67,16 @@ function casualtyOf({ member, how, failedStart, lastWords = '' }: Exit, cause: C
  * failure of the fault. Resolves with a sentence for each.
  */
 export async function tryToBringBack(members: readonly string[], processes: ProcessControl): Promise<string[]> {
-  const back = new Set<string>();
+  const outcomes = new Map<string, string>();
   await forAll(members, async (member) => {
     try {
       await processes.restart(member);
-      back.add(member);
+      outcomes.set(member, 'came back on its data');
     } catch (error) {
-      if (!(error instanceof FailedStartError)) throw error;
+      if (error instanceof FailedStartError) outcomes.set(member, 'did not start again');
+      else if (error instanceof InterruptedStartError) outcomes.set(member, 'met another fault while it started');
+      else throw error;
     }
   });
-  return members.map((member) => (back.has(member) ? `${member} came back on its data` : `${member} did not start again`));
+  return members.map((member) => `${member} ${outcomes.get(member)}`);
 }

@@ -94,3 +94,6 @@ export class LaunchError extends ExpectedError {
 
 /** A member's program ran, but did not become ready. Its event 'exited' has `failedStart`. */
 export class FailedStartError extends LaunchError {}
+
+/** The harness ended a member before it was ready, as when two faults meet. */
+export class InterruptedStartError extends LaunchError {}

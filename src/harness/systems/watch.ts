@@ -21,9 +21,11 @@ export class SystemWatch {
 
   /** Messages about members that exited unexpectedly. */
   get surprises(): string[] {
-    return this.#events
-      .filter((event) => event.type === 'exited' && !event.expected)
-      .map((event) => `${event.member} ended by itself (${event.type === 'exited' ? event.how : ''}); its log says why`);
+    return this.#events.flatMap((event) => {
+      if (event.type !== 'exited') return [];
+      if (event.failedStart === 'late') return [`${event.member} was not ready in time; its log may say why`];
+      return event.expected ? [] : [`${event.member} ended by itself (${event.how}); its log says why`];
+    });
   }
 
   /** Members that ended by themselves or did not start, and have not come back since. */

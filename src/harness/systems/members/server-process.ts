@@ -4,7 +4,7 @@
 import type { Writable } from 'node:stream';
 import { assert } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { FailedStartError, type Happening, LaunchError, type SystemEvent } from '../running-system.ts';
+import { FailedStartError, type Happening, InterruptedStartError, LaunchError, type SystemEvent } from '../running-system.ts';
 import { LogFile, sayCut } from './log-file.ts';
 import { LastLines, readLines } from './output-lines.ts';
 import type { Family } from './process-family.ts';
@@ -141,7 +141,7 @@ export abstract class ServerProcess {
       };
       this.emit({ type: 'exited', expected, how, ...downfall });
       this.onExit(how);
-      fail(new (failedStart ? FailedStartError : LaunchError)(this.problem(this.#words, end)));
+      fail(new (failedStart ? FailedStartError : InterruptedStartError)(this.problem(this.#words, end)));
     });
     const over = new AbortController();
     const cancel = this.clock.schedule(this.#startTimeoutMs, () => {
