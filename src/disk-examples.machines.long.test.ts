@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, expect, type TestContext, test } from 'vitest';
 import { start } from './cli/testing/windtunnel.ts';
 import { readRun } from './harness/result/files.ts';
+import type { ScenarioResult } from './harness/result/schema.ts';
 import { FUSE } from './harness/systems/disk/mechanism.ts';
 import { findProgram, widened } from './harness/systems/members/find-program.ts';
 import { tryMechanisms } from './harness/systems/namespaces/mechanisms.ts';
@@ -37,7 +38,7 @@ async function run({ skip }: TestContext, system: keyof typeof SERVERS, env: Rec
   const { code } = await command.ended;
   const text = command.out() + command.err();
   expect(readdirSync(folder), text).toHaveLength(1);
-  const result = (await readRun(join(folder, readdirSync(folder)[0]!))).scenarios[0]!;
+  const result = (await readRun(join(folder, readdirSync(folder)[0] ?? ''))).scenarios[0] as ScenarioResult;
   expect(result.faults.length, text).toBeGreaterThan(0);
   expect(
     result.faults.filter(({ proof }) => !proof.proven),
@@ -46,13 +47,13 @@ async function run({ skip }: TestContext, system: keyof typeof SERVERS, env: Rec
   return { code, text, result, proofs: result.faults.flatMap(({ proof }) => proof.observations).join('\n') };
 }
 
-function expectSound({ code, text, result }: Awaited<ReturnType<typeof run>>): void {
+function accepted({ code, text, result }: Awaited<ReturnType<typeof run>>): void {
   // A busy machine may make the run invalid (96). This does not matter here.
   expect([0, 96], text).toContain(code);
   expect(result.verdicts.correct, text).toBe('valid');
   expect(result.operationsLost).toBe(0);
   expect(result.casualties).toBeUndefined();
-  for (const { fsyncs } of result.simulatedDisks!.members) expect(fsyncs).toBeGreaterThan(0);
+  expect(result.simulatedDisks?.members.filter(({ fsyncs }) => fsyncs === 0)).toEqual([]);
 }
 
 test('Redis with appendfsync everysec loses acknowledged writes', async (context) => {
@@ -63,11 +64,11 @@ test('Redis with appendfsync everysec loses acknowledged writes', async (context
 });
 
 test('Redis with appendfsync always loses none', async (context) => {
-  expectSound(await run(context, 'redis', { APPENDFSYNC: 'always' }));
+  accepted(await run(context, 'redis', { APPENDFSYNC: 'always' }));
 });
 
 test('PostgreSQL loses nothing', async (context) => {
-  expectSound(await run(context, 'postgres'));
+  accepted(await run(context, 'postgres'));
 });
 
 test('PostgreSQL with fsync=off loses orders, or does not start again', async (context) => {
@@ -86,6 +87,5 @@ test('NATS JetStream with its defaults loses acknowledged messages', async (cont
 const SEEDS = Array.from({ length: isNightly ? 20 : 3 }, (_, at) => at + 1);
 
 test.for(SEEDS)('etcd is valid through torn writes and a partition, with seed %i', async (seed, context) => {
-  const outcome = await run(context, 'etcd', {}, `--seed=${seed}`);
-  expectSound(outcome);
+  accepted(await run(context, 'etcd', {}, `--seed=${seed}`));
 });

@@ -14,17 +14,19 @@ export default defineScenario({
         port: 2379,
         ports: { peer: 2380 },
         command: ({ name, host, data }) => [
-          ...['etcd', `--name=${name}`, `--data-dir=${data}/etcd`, '--heartbeat-interval=50', '--election-timeout=500'],
-          ...[`--listen-client-urls=http://${host}:2379`, `--advertise-client-urls=http://${host}:2379`],
-          ...[`--listen-peer-urls=http://${host}:2380`, `--initial-advertise-peer-urls=http://${name}:2380`],
+          'etcd',
+          `--name=${name}`,
+          `--data-dir=${data}/etcd`,
+          '--heartbeat-interval=50',
+          '--election-timeout=500',
+          `--listen-client-urls=http://${host}:2379`,
+          `--advertise-client-urls=http://${host}:2379`,
+          `--listen-peer-urls=http://${host}:2380`,
+          `--initial-advertise-peer-urls=http://${name}:2380`,
           `--initial-cluster=${peers.map((peer) => `${peer}=http://${peer}:2380`).join(',')}`,
         ],
         ready: { output: 'ready to serve client requests' },
         readyWithin: '1m',
-        async role({ endpoint }) {
-          const status: any = await (await fetch(`http://${endpoint}/v3/maintenance/status`, { method: 'POST' })).json();
-          return status.leader === status.header.member_id ? 'leader' : 'follower';
-        },
       },
     },
     { network: 'private' },
@@ -46,6 +48,7 @@ export default defineScenario({
 });
 
 const encode = (text: string | number) => btoa(`${text}`);
+const decode = ({ value }: { value: string }) => atob(value);
 
 /** Calls etcd's JSON gateway, at one member. */
 function gateway({ address, http }: ClientContext) {
@@ -56,7 +59,7 @@ function gateway({ address, http }: ClientContext) {
 function registers(context: ClientContext) {
   const call = gateway(context);
   return {
-    read: async (key: string) => (await call('range', { key: encode(key) })).kvs?.map(({ value }: any) => atob(value))[0],
+    read: async (key: string) => (await call('range', { key: encode(key) })).kvs?.map(decode)[0],
     write: (key: string, value: number) => call('put', { key: encode(key), value: encode(value) }),
   };
 }
@@ -67,7 +70,7 @@ function set(context: ClientContext) {
     add: (vote: number) => call('put', { key: encode(`votes/${vote}`), value: encode(vote) }),
     async readAll() {
       const { kvs = [] } = await call('range', { key: encode('votes/'), range_end: encode('votes0') });
-      return kvs.map(({ value }: any) => atob(value));
+      return kvs.map(decode);
     },
   };
 }

@@ -14,9 +14,10 @@ export default defineScenario({
         port: 4222,
         ports: { cluster: 6222, monitor: 8222 },
         command: ({ name, host, data }) => [
-          ...['nats-server', '--name', name, '--addr', host, '--http_port', '8222', '--jetstream', '--store_dir', data],
-          ...['--cluster_name', 'votes', '--cluster', `nats://${host}:6222`],
-          ...['--routes', 'nats://nats-1:6222,nats://nats-2:6222,nats://nats-3:6222'],
+          ...`nats-server --name ${name} --addr ${host} --http_port 8222 --jetstream --store_dir`.split(' '),
+          data,
+          ...`--cluster_name votes --cluster nats://${host}:6222`.split(' '),
+          '--routes=nats://nats-1:6222,nats://nats-2:6222,nats://nats-3:6222',
         ],
         ready: async ({ host }) => (await fetch(`http://${host}:8222/healthz`)).ok,
         readyWithin: '1m',

@@ -10,10 +10,8 @@ export default defineScenario({
   description: `Redis with appendfsync ${appendfsync} loses power: are acknowledged votes lost?`,
   system: processes({
     redis: {
-      command: ({ port, data }) => [
-        ...['redis-server', '--port', `${port}`, '--dir', data],
-        ...['--appendonly', 'yes', '--appendfsync', appendfsync],
-      ],
+      command: ({ port, data }) =>
+        `redis-server --port ${port} --dir ${data} --appendonly yes --appendfsync ${appendfsync}`.split(' '),
       // It accepts connections while it loads its file, but no commands.
       ready: { output: 'Ready to accept connections' },
     },

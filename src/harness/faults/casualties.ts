@@ -1,14 +1,13 @@
 // Decides which ends of members are outcomes of a fault. The others make a run INVALID.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import type { Casualty } from '../result/schema.ts';
+import type { Casualty, FaultWindow } from '../result/schema.ts';
 import { FailedStartError, InterruptedStartError, type SystemEvent } from '../systems/running-system.ts';
 import type { ProcessControl } from '../systems/parts.ts';
 import { forAll } from './each-member.ts';
-import type { FaultRecord } from './schedule.ts';
 
 type Exit = SystemEvent & { readonly type: 'exited' };
-type Cause = Pick<FaultRecord, 'kind' | 'nodes' | 'startMs' | 'endMs' | 'excuses'>;
+type Cause = Pick<FaultWindow, 'kind' | 'nodes' | 'startMs' | 'endMs'> & { readonly excuses?: readonly Casualty['what'][] };
 
 /** Another program of this machine may take the port of a member that is down. */
 const PORT_TAKEN = /EADDRINUSE|address already in use/i;

@@ -20,7 +20,7 @@ export const corruptFile = defineFault({
   options: {
     /** Pattern of paths in the data folder, such as 'wal/*.log'. One without '/' matches names in every folder. Default '*'. */
     files: text("a pattern such as '*.wal'").default('*'),
-    /** Number of matching files to damage in each member, 1 to 1,000. The seed chooses them. Default 1. */
+    /** Number of files to damage in each member. The seed chooses among those that match. Default 1. */
     count: integer(1, 1_000).default(1),
     /** `flip` inverts one bit in each of some bytes that are not zero. `cut` removes the end of the data. Default 'flip'. */
     damage: oneOf('flip', 'cut').default('flip'),

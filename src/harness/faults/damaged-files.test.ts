@@ -27,7 +27,7 @@ test.for([1, 7, 300])('flips one bit in each of %i bytes that hold data', async 
   const after = readFileSync(join(folder, 'wal/1.wal'));
   const changed = Array.from({ length: 6_000 }, (_, at) => 1_100_000 + at).filter((at) => after[at] !== 0xff);
   expect(changed).toHaveLength(bytes);
-  for (const at of changed) expect(Math.log2(0xff ^ after[at]!) % 1).toBe(0);
+  for (const at of changed) expect(Math.log2(0xff ^ after.readUInt8(at)) % 1).toBe(0);
   expect(done[0]).toContain(`at byte ${changed[0]}`);
   for (const at of changed) after[at] = 0xff;
   expect(after.equals(LOG)).toBe(true);

@@ -259,7 +259,8 @@ function faultWords(atMs: number, faults: Parameters<typeof withFault>[1]): stri
   return [atMs < startMs ? `${formatDuration(away)} before ${name}` : `${formatDuration(away)} after the end of ${name}`];
 }
 
-function windowOf({ excuses: _, ...fault }: FaultRecord, { figures: all, recorder }: ResultParts): FaultWindow {
+function windowOf(record: FaultRecord, { figures: all, recorder }: ResultParts): FaultWindow {
+  const { excuses: _, ...fault } = record;
   const found = all.find(
     ({ span }) => span.startMs === fault.startMs && span.kind === fault.kind && span.target === fault.target,
   );

@@ -54,8 +54,15 @@ describe('a system', () => {
     const shop = processes({ db: { command }, api: { command, count: 2 } });
     expect(problems(shop, crashOf('api-2'))).toEqual([]);
     expect(problems(shop, crashOf('api-3'))).toEqual([expect.stringContaining("not 'api-3'; did you mean 'api-")]);
-    expect(problems(shop, { faults: [{ kind: 'slow-disk', target: 'db', delay: '1s', at: '4s', duration: '1s' }] })).toEqual([
-      expect.stringContaining('faults[0] (slow-disk) is not available with processes'),
+    expect(problems(shop, { faults: [{ kind: 'slow-disk', target: 'db', delay: '1s', at: '4s', duration: '1s' }] })).toEqual([]);
+    const damage = (files: string) => ({ faults: [{ kind: 'corrupt-file', target: 'db', files, at: '4s', duration: '1s' }] });
+    expect(problems(shop, damage('wal/*.log'))).toEqual([]);
+    for (const outside of ['../api-1/*', '/etc/*'])
+      expect(problems(shop, damage(outside))).toEqual([
+        expect.stringContaining("must be a pattern inside the member's data folder"),
+      ]);
+    expect(problems(shop, { faults: [{ kind: 'clock-skew', target: 'db', offset: '1s', at: '4s', duration: '1s' }] })).toEqual([
+      expect.stringContaining('faults[0] (clock-skew) is not available with processes'),
     ]);
   });
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { start } from '../../../cli/testing/windtunnel.ts';
 import { readRun } from '../../result/files.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
 import { FUSE } from './mechanism.ts';
 
 const missing = await FUSE.probe();
@@ -21,9 +22,9 @@ async function run(options: object, ...flags: string[]) {
   const { code } = await command.ended;
   const text = (command.out() + command.err()).replaceAll(/\s+/g, ' ');
   expect(readdirSync(folder), text).toHaveLength(1);
-  const home = join(folder, readdirSync(folder)[0]!);
+  const home = join(folder, readdirSync(folder)[0] ?? '');
   const { scenarios, exit } = await readRun(home);
-  const result = scenarios[0]!;
+  const result = scenarios[0] as ScenarioResult;
   const proofs = result.faults.map(
     ({ proof }) => `${proof.proven ? 'proven' : 'NOT'}: ${proof.observations.slice(1).join('; ')}`,
   );

@@ -12,7 +12,7 @@ const lineOf = (number: number) => `${number} ${crc32(String(number))}`.padEnd(5
 const lines = log === undefined ? [] : readFileSync(path, 'latin1').split('\n').slice(0, -1);
 const numbers = lines.map((line) => Number.parseInt(line, 10));
 if (numbers.some((number, at) => lineOf(number) !== lines[at])) {
-  console.error('the log has a bad checksum');
+  process.stderr.write('the log has a bad checksum\n');
   process.exit(3);
 }
 
@@ -24,7 +24,7 @@ createServer((request, response) => {
     if (log !== undefined && habit !== 'lazy') fsyncSync(log);
     numbers.push(number);
   } catch (error) {
-    console.error(`cannot write: ${(error as NodeJS.ErrnoException).code}`);
+    process.stderr.write(`cannot write: ${(error as NodeJS.ErrnoException).code}\n`);
     if (habit === 'fragile') process.exit(4);
     response.statusCode = 500;
   }
