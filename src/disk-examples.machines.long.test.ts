@@ -15,7 +15,12 @@ import { BRIDGE_AND_VETH, REWRITING } from './harness/systems/network/private-ne
 import { isNightly } from './runtime/testing/nightly.ts';
 
 const EXAMPLES = resolve(import.meta.dirname, '../examples');
-const SERVERS = { redis: 'redis-server', postgres: 'postgres', nats: 'nats-server', etcd: 'etcd' };
+const SERVERS = {
+  'redis-power': 'redis-server',
+  'postgres-power': 'postgres',
+  'nats-power': 'nats-server',
+  'etcd-power': 'etcd',
+};
 
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-disk-examples-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
@@ -30,10 +35,10 @@ function missingFor(server: string): string | undefined {
 
 async function run({ skip }: TestContext, system: keyof typeof SERVERS, env: Record<string, string> = {}, ...flags: string[]) {
   const missing = missingFor(SERVERS[system]);
-  if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: the example ${system}-power was NOT run: ${missing}\n\n`);
+  if (missing !== undefined) process.stderr.write(`\n!!! SKIPPED: the example ${system} was NOT run: ${missing}\n\n`);
   skip(missing !== undefined);
   const folder = mkdtempSync(join(results, 'run-'));
-  const file = join(EXAMPLES, `${system}-power/power-failure.scenario.ts`);
+  const file = join(EXAMPLES, `${system}/power-failure.scenario.ts`);
   const command = start(['run', file, '--results', folder, ...flags], { env });
   const { code } = await command.ended;
   const text = command.out() + command.err();
@@ -57,29 +62,29 @@ function accepted({ code, text, result }: Awaited<ReturnType<typeof run>>): void
 }
 
 test('Redis with appendfsync everysec loses acknowledged writes', async (context) => {
-  const { code, text, result, proofs } = await run(context, 'redis');
+  const { code, text, result, proofs } = await run(context, 'redis-power');
   expect(code, text).toBe(95);
   expect(result.operationsLost).toBeGreaterThan(0);
   expect(proofs).toMatch(/unsynced bytes: [\d,]+ of \S*\.aof/);
 });
 
 test('Redis with appendfsync always loses none', async (context) => {
-  accepted(await run(context, 'redis', { APPENDFSYNC: 'always' }));
+  accepted(await run(context, 'redis-power', { APPENDFSYNC: 'always' }));
 });
 
 test('PostgreSQL loses nothing', async (context) => {
-  accepted(await run(context, 'postgres'));
+  accepted(await run(context, 'postgres-power'));
 });
 
 test('PostgreSQL with fsync=off loses orders, or does not start again', async (context) => {
-  const { code, text, result } = await run(context, 'postgres', { FSYNC: 'off' });
+  const { code, text, result } = await run(context, 'postgres-power', { FSYNC: 'off' });
   expect([95, 99], text).toContain(code);
   expect((result.operationsLost ?? 0) + (result.casualties?.length ?? 0), text).toBeGreaterThan(0);
   expect(text).toMatch(/postgres acknowledged [\d,]+ writes and never synced/);
 });
 
 test('NATS JetStream with its defaults loses acknowledged messages', async (context) => {
-  const { code, text, result } = await run(context, 'nats');
+  const { code, text, result } = await run(context, 'nats-power');
   expect(code, text).toBe(95);
   expect(result.operationsLost).toBeGreaterThan(0);
 });
@@ -87,5 +92,5 @@ test('NATS JetStream with its defaults loses acknowledged messages', async (cont
 const SEEDS = Array.from({ length: isNightly ? 20 : 3 }, (_, at) => at + 1);
 
 test.for(SEEDS)('etcd is valid through torn writes and a partition, with seed %i', async (seed, context) => {
-  accepted(await run(context, 'etcd', {}, `--seed=${seed}`));
+  accepted(await run(context, 'etcd-power', {}, `--seed=${seed}`));
 });

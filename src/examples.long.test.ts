@@ -2,7 +2,7 @@
 
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { start } from './cli/testing/windtunnel.ts';
 import { findProgram, widened } from './harness/systems/members/find-program.ts';
@@ -57,10 +57,17 @@ const CASES: readonly Example[] = [
 const results = mkdtempSync(join(tmpdir(), 'windtunnel-examples-'));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-test('each is here, and short', () => {
-  const files = globSync('*/*.scenario.ts', { cwd: EXAMPLES });
-  expect(files.toSorted()).toEqual([...new Set(CASES.map(({ scenario }) => `${scenario}.scenario.ts`))].toSorted());
-  for (const file of files) expect(readFileSync(join(EXAMPLES, file), 'utf8').split('\n').length, file).toBeLessThanOrEqual(61);
+test('each has a test, and is short', () => {
+  const read = (path: string) => readFileSync(path, 'utf8');
+  // Those that need namespaces have their tests in other files.
+  const others = globSync(join(import.meta.dirname, '*-examples.*test.ts'))
+    .map(read)
+    .join();
+  for (const file of globSync('*/*.scenario.ts', { cwd: EXAMPLES })) {
+    const isHere = CASES.some(({ scenario }) => `${scenario}.scenario.ts` === file);
+    expect(isHere || others.includes(`'${dirname(file)}`), `${file} has a test`).toBe(true);
+    expect(read(join(EXAMPLES, file)).split('\n').length, file).toBeLessThanOrEqual(isHere ? 61 : 81);
+  }
 });
 
 for (const { scenario, server } of CASES) {

@@ -39,7 +39,7 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
   test('a store that never syncs loses acknowledged writes, and the report says why', async () => {
     const { code, text, proofs, page } = await run({ habit: 'lazy', faults: [fault('power-failure')] });
     expect(code, text).toBe(95);
-    expect(proofs[0]).toMatch(
+    expect(proofs[0], text).toMatch(
       /^proven: store lost power, and lost [\d,]+ unsynced bytes: [\d,]+ of numbers.log; store came back/,
     );
     for (const report of [text, page()]) {
@@ -58,8 +58,8 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
     const { code, text, result, proofs } = await run({ duration: '7s', faults });
     expect(PASSED, text).toContain(code);
     expect(result.verdicts.correct).toBe('valid');
-    expect(proofs).toEqual([
-      expect.stringMatching(/^proven: \d+ fsyncs? of store took 10ms longer$/),
+    expect(proofs, text).toEqual([
+      expect.stringMatching(/^proven: \d+ fsyncs? of store took 10.0ms longer$/),
       expect.stringMatching(/^proven: store lost power, and .*; store came back on its data$/),
       expect.stringMatching(/^proven: \d+ writes? of store failed with ENOSPC; store kept running$/),
       expect.stringMatching(/^proven: \d+ fsyncs? of store failed with EIO; store kept running$/),
@@ -82,27 +82,29 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
     const nemesis = { every: '1500ms', lasts: '200ms', mix: [{ kind: 'power-failure', target: 'random' }] };
     const { code, text, proofs } = await run({ duration: '4s', nemesis });
     expect(PASSED, text).toContain(code);
-    expect(proofs[0]).toMatch(/^proven: store lost power/);
+    expect(proofs[0], text).toMatch(/^proven: store lost power/);
   });
 
   test.for([false, true])('a member that dies of a failing fsync is started again; mayStop: %s', async (mayStop) => {
     const { code, text, result, proofs } = await run({ habit: 'fragile', faults: [fault('failing-fsync', { mayStop })] });
     expect(mayStop ? PASSED : [99], text).toContain(code);
-    expect(proofs[0]).toMatch(/^proven: .*store ended \(exit code 4\); store came back/);
+    expect(proofs[0], text).toMatch(/^proven: .*store ended \(exit code 4\); store came back/);
     expect(result.casualties).toMatchObject([{ what: 'ended', excused: mayStop, lastLines: ['cannot write: EIO'] }]);
     expect(result.invalid.join()).not.toContain('ended by itself');
   });
 
   test('a member that keeps its data elsewhere proves nothing', async () => {
-    const { proofs } = await run({ habit: 'memory', faults: [fault('power-failure')] });
-    expect(proofs[0]).toMatch(/^NOT: store never wrote to its data folder: tell its program/);
+    const { text, proofs } = await run({ habit: 'memory', faults: [fault('power-failure')] });
+    expect(proofs[0], text).toMatch(/^NOT: store never wrote to its data folder: tell its program/);
   });
 });
 
 test('a member that does not start on a damaged file fails the run, which needs no simulated disk', async () => {
   const { code, text, result, proofs, exit, page } = await run({ faults: [fault('corrupt-file', { files: '*.log', bytes: 3 })] });
   expect(code, text).toBe(99);
-  expect(proofs[0]).toMatch(/^proven: in store, numbers.log has 3 flipped bits, at byte [\d, ]+; store did not start again$/);
+  expect(proofs[0], text).toMatch(
+    /^proven: in store, numbers.log has 3 flipped bits, at byte [\d, ]+; store did not start again$/,
+  );
   expect(exit.reasons[0]).toMatch(/store did not start again after the corrupt-file at \S+: it ended with exit code 3/);
   for (const report of [text, page()]) expect(report).toContain('the log has a bad checksum');
   expect(result.invalid.join()).not.toContain('ended by itself');
