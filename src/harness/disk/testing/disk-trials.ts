@@ -1,4 +1,4 @@
-// What simulated-disk.long.test.ts does inside a mount namespace.
+// What the tests of a mounted disk do inside a mount namespace.
 
 import { deepStrictEqual } from 'node:assert';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -49,6 +49,7 @@ export async function randomOperations(parent: string, model: DiskModel, seeds: 
 /** Runs `work` on a real ext4, and `look` on a copy of its device as it is at that moment. */
 async function onExt4<T>(parent: string, work: (folder: string) => Promise<unknown>, look: (folder: string) => T): Promise<T> {
   const place = fs.mkdtempSync(join(parent, 'ext4-'));
+  execFileSync('mount', ['-n', '-t', 'tmpfs', 'images', place]);
   // The loop devices go with their mounts, and those with the namespace.
   const shell = (script: string) => execFileSync('sh', ['-ec', script], { cwd: place });
   shell('mkdir live after; truncate -s 64M image; mkfs.ext4 -q -b 4096 image; mount -n -o loop image live');
@@ -84,9 +85,12 @@ export async function randomSurvivors(parent: string, where: 'ext4' | 'real ext4
     for (let seed = 0; seed < seeds; seed++) {
       const random = new Random(seed);
       fs.mkdirSync(join(folder, String(seed)));
-      for (let step = 0; step < 60; step++) applyToFolder(join(folder, String(seed)), drawOperation(random));
+      for (let step = 0; step < 60; step++) {
+        applyToFolder(join(folder, String(seed)), drawOperation(random));
+        // Commits the journal. What ext4 keeps only because a commit came late is luck.
+        fs.writeFileSync(join(folder, 'commit'), 'x', { flag: 'a', flush: true });
+      }
     }
-    fs.writeFileSync(join(folder, 'commit'), 'x', { flush: true });
     newest = contentsOf(folder);
     newest.delete('lost+found');
   };
