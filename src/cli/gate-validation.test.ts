@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { RULE } from '../harness/compare/gate-validation.ts';
 import type { Validation } from '../harness/result/gate-validation.ts';
 import { windtunnelHere } from './testing/windtunnel.ts';
 
@@ -19,7 +20,7 @@ describe('gate --validate --from', () => {
   const [file = 'none'] = readdirSync(RECORDED);
   const recorded = JSON.parse(readFileSync(join(RECORDED, file), 'utf8')) as Validation;
   const write = (name: string, change: Partial<Validation>) =>
-    writeFileSync(join(folder, name), JSON.stringify({ ...recorded, gates: [], ...change }));
+    writeFileSync(join(folder, name), JSON.stringify({ ...recorded, rule: RULE, gates: [], ...change }));
   const judge = (path: string) => windtunnelHere('gate', '--validate', '--from', path);
 
   test('takes a file, or all of a folder together, and refuses to mix rules', async () => {

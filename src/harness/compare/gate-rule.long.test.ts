@@ -96,7 +96,7 @@ describe('looks', () => {
   const alternating = (level: number, size: number, count: number) =>
     Array.from({ length: count }, (_, at) => level + size * (1 + at / 1_000) * (at % 2 === 0 ? 1 : -1));
 
-  test('fall at 10, 20 and 30 rounds, and nowhere between', () => {
+  test('for a change fall at 10, 20 and 30 rounds, and nowhere between', () => {
     expect(of([])).toEqual({ verdict: 'undecided', rounds: 0, measured: 0, estimate: undefined, pSlower: 1, pFaster: 1 });
     expect(of(alternating(0.2, 0.01, 9))).toMatchObject({ verdict: 'undecided', rounds: 0 });
     expect(of(alternating(0.2, 0.01, 10))).toMatchObject({ verdict: 'slower', rounds: 10 });
@@ -108,7 +108,7 @@ describe('looks', () => {
 
   test('a verdict stands, whatever comes after it', () => {
     const rounds = [...alternating(0, 0.001, 10), ...alternating(0.5, 0.001, 20)];
-    expect(of(rounds)).toMatchObject({ verdict: 'same', rounds: 10 });
+    expect(of(rounds)).toMatchObject({ verdict: 'same', rounds: 5 });
   });
 
   test('a benchmark among many needs more rounds than one alone', () => {

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
-import { conclude, judgeRounds } from './gate-rule.ts';
+import { conclude, judgeRerun, judgeRounds } from './gate-rule.ts';
 import { normal } from './testing/recordings.ts';
 
 const of = (rounds: readonly number[]) => {
@@ -57,7 +57,10 @@ describe('a slowdown', () => {
 
   test('that the rerun does not confirm says what the rerun said', () => {
     const reason = '+22.1 % was not confirmed by the rerun, which said';
-    expect(conclude(slower, around(0, 0.001, 10))).toEqual({ verdict: 'undecided', reason: `${reason} -0.0 %` });
+    expect(conclude(slower, judgeRerun(Array.from({ length: 10 }, (_, at) => -0.0001 * at)))).toEqual({
+      verdict: 'undecided',
+      reason: `${reason} -0.0 %`,
+    });
     expect(conclude(slower, noise(30))).toEqual({
       verdict: 'undecided',
       reason: expect.stringMatching(/which said [+-]\d+\.\d %$/) as string,
@@ -70,12 +73,14 @@ describe('a slowdown', () => {
   ])('whose rerun ended after %d rounds, with nothing said, says that it was cut short', (count, end) => {
     const { verdict, reason } = conclude(slower, noise(count));
     expect(verdict).toBe('undecided');
-    expect(reason).toMatch(/^\+22\.1 % was not confirmed by the rerun, which said [+-]\d+\.\d %: cut short by the budget /);
+    expect(reason).toMatch(
+      /^\+22\.1 % in the first rounds, and [+-]\d+\.\d % so far in the rerun, which was cut short by the budget /,
+    );
     expect(reason?.endsWith(end)).toBe(true);
   });
 
   test('for whose rerun nothing was left says so', () => {
-    const reason = '+22.1 % was not confirmed by the rerun: the budget left no time for it';
+    const reason = '+22.1 % in the first rounds; the budget left no time for the rerun';
     expect(conclude(slower, undefined)).toEqual({ verdict: 'undecided', reason });
     expect(conclude(slower, of([]))).toEqual({ verdict: 'undecided', reason });
   });

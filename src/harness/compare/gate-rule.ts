@@ -8,7 +8,8 @@
 //              together, and the estimate is above 3 %.
 //   faster     The same on the other side.
 //   same       The interval lies within 5 % on both sides. All looks together call a true
-//              difference of 5 % the same in at most 5 % of cases.
+//              difference of 5 % the same in at most 5 % of cases. An estimate above 3 % waits for
+//              the last look, because among many benchmarks a slowdown needs more than ten rounds.
 //   undecided  None of these yet.
 //
 // Three looks must not triple the errors. So each spends a share of the level, and all shares
@@ -16,10 +17,14 @@
 // p(look) / share(look) so far, adjusted over the benchmarks by Holm's method. Ten rounds cannot
 // use a smaller first share: if all are slower, p = 2^-10 = 0.098 %, and 0.5 % * 0.2 = 0.1 %.
 //
+// Most benchmarks have not changed, and need not wait for a look: from the fifth round on, rounds
+// that agree closely are the same (agreement.ts). That can end a measurement, never raise an alarm.
+//
 // Ranks cannot tell a factor of 100 from one of 1.01. So huge changes have a rule of their own
 // (`HUGE`), which needs only four rounds, and so does memory (`GROWN`), which hardly varies.
 
 import { known } from '../../runtime/assert.ts';
+import { roundsUntilAgreement } from './agreement.ts';
 import { holm } from './holm.ts';
 import { estimateDifference, type PairedEstimate, signedRankTest } from './signed-rank.ts';
 
@@ -76,7 +81,7 @@ export type GateWord = 'slower' | 'faster' | 'same' | 'undecided';
 
 export interface Judgement {
   readonly verdict: GateWord;
-  /** Number of rounds at the deciding look; 0 before the first look. */
+  /** Number of rounds that decided, or of the latest look; 0 before the first look. */
   readonly rounds: number;
   /** Number of all rounds, including those after the look. */
   readonly measured: number;
@@ -107,9 +112,32 @@ export function judgeRounds(
   leastChange: LeastChanges = () => LEAST_CHANGE,
   leaps: readonly Leap[] = [HUGE],
 ): Map<string, Judgement> {
+  return judgeLooks(benchmarks, leastChange, leaps, (id, rounds) =>
+    roundsUntilAgreement(rounds, Math.max(CLOSELY, leastChange(id))),
+  );
+}
+
+/** Judges the rounds that confirm a slowdown. They are under suspicion, so only a look clears them. */
+export function judgeRerun(rounds: readonly number[], leastChange = LEAST_CHANGE): Judgement {
+  return known(judgeLooks(new Map([['', rounds]]), () => leastChange).get(''), 'it is judged');
+}
+
+/** @param agreement after how many rounds a benchmark is the same without a look, if ever */
+export function judgeLooks(
+  benchmarks: ReadonlyMap<string, readonly number[]>,
+  leastChange: LeastChanges = () => LEAST_CHANGE,
+  leaps: readonly Leap[] = [HUGE],
+  agreement: (id: string, rounds: readonly number[]) => number | undefined = () => undefined,
+): Map<string, Judgement> {
   const states = new Map([...benchmarks].map(([id, rounds]) => [id, judgeLeap(rounds, benchmarks.size, leastChange(id), leaps)]));
   const roundsOf = (id: string) => known(benchmarks.get(id), 'every state is of a benchmark');
   for (const look of LOOKS) {
+    for (const [id, state] of states) {
+      const rounds = state.judgement.verdict === 'undecided' ? agreement(id, roundsOf(id).slice(0, look.rounds - 1)) : undefined;
+      if (rounds === undefined) continue;
+      const estimate = estimateDifference(roundsOf(id).slice(0, rounds), confidenceAt(look));
+      state.judgement = { ...state.judgement, verdict: 'same', rounds, estimate };
+    }
     const due = [...states].filter(
       ([id, { judgement }]) => judgement.verdict === 'undecided' && roundsOf(id).length >= look.rounds,
     );
@@ -129,7 +157,7 @@ export function judgeRounds(
 }
 
 /** An undecided benchmark is harmless if it is at most this much slower. */
-const HARMLESS = Math.log(1.2);
+export const HARMLESS = Math.log(1.2);
 const HARMLESS_CONFIDENCE = 0.93;
 
 /**
@@ -160,11 +188,16 @@ export function conclude(
     return { verdict: 'undecided', ...(cut !== undefined && { reason: cut }) };
   }
   if (first.verdict !== 'slower' || rerun?.verdict === 'slower') return { verdict: first.verdict };
-  const seen = `${percent(first.estimate?.estimate ?? 0)} was not confirmed by the rerun`;
-  if (rerun?.estimate === undefined) return { verdict: 'undecided', reason: `${seen}: ${by} left no time for it` };
+  const seen = percent(first.estimate?.estimate ?? 0);
+  if (rerun?.estimate === undefined)
+    return { verdict: 'undecided', reason: `${seen} in the first rounds; ${by} left no time for the rerun` };
   const cut = rerun.verdict === 'undecided' ? cutShort(rerun, by) : undefined;
-  const said = `which said ${percent(rerun.estimate.estimate)}`;
-  return { verdict: 'undecided', reason: cut === undefined ? `${seen}, ${said}` : `${seen}, ${said}: ${cut}` };
+  const said = percent(rerun.estimate.estimate);
+  const reason =
+    cut === undefined
+      ? `${seen} was not confirmed by the rerun, which said ${said}`
+      : `${seen} in the first rounds, and ${said} so far in the rerun, which was ${cut}`;
+  return { verdict: 'undecided', reason };
 }
 
 /** Why an undecided benchmark got no more rounds; undefined if it had all of them. */
@@ -229,7 +262,7 @@ function judgeAt(look: Look, all: readonly number[], pSlower: number, pFaster: n
       ? 'slower'
       : pFaster <= CHANGE_LEVEL && estimate.estimate < -leastChange
         ? 'faster'
-        : same.low > -closely && same.high < closely
+        : same.low > -closely && same.high < closely && (estimate.estimate <= leastChange || look === LOOKS.at(-1))
           ? 'same'
           : 'undecided';
   return { verdict, rounds: look.rounds, measured: all.length, estimate, pSlower, pFaster };

@@ -14,7 +14,18 @@ import type {
   ValidationRow,
   ValidationSummary,
 } from '../result/gate-validation.ts';
-import { CHANGE_LEVEL, CLOSELY, conclude, type GateWord, judgeRounds, LEAST_CHANGE, LOOKS, SAME_LEVEL } from './gate-rule.ts';
+import { AGREEMENT } from './agreement.ts';
+import {
+  CHANGE_LEVEL,
+  CLOSELY,
+  conclude,
+  type GateWord,
+  judgeRerun,
+  judgeRounds,
+  LEAST_CHANGE,
+  LOOKS,
+  SAME_LEVEL,
+} from './gate-rule.ts';
 import { mannWhitney } from './mann-whitney.ts';
 import { alarmsWithSwappedSides } from './swapped-sides.ts';
 
@@ -24,6 +35,7 @@ export const RULE: Validation['rule'] = {
   sameLevel: SAME_LEVEL,
   leastChange: LEAST_CHANGE,
   closely: CLOSELY,
+  agreement: AGREEMENT,
 };
 
 /** Strict, because there are many raw samples. The usual level of benchstat is 5 %. */
@@ -94,7 +106,7 @@ function compareNames(a: string, b: string): number {
 function judgeGate(benchmarks: readonly ValidationBenchmark[]): GateWord[] {
   const judgements = judgeRounds(new Map(benchmarks.map(({ id, first }) => [id, first.map(logRatio)])));
   return benchmarks.map(({ id, rerun }) => {
-    const again = rerun.length === 0 ? undefined : judgeRounds(new Map([[id, rerun.map(logRatio)]])).get(id);
+    const again = rerun.length === 0 ? undefined : judgeRerun(rerun.map(logRatio));
     return conclude(known(judgements.get(id), 'each is judged'), again).verdict;
   });
 }

@@ -7,7 +7,7 @@
 import { known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { SwappedSides } from '../result/gate-validation.ts';
-import { conclude, judgeRounds, LOOKS } from './gate-rule.ts';
+import { conclude, judgeRerun, judgeRounds, LOOKS } from './gate-rule.ts';
 
 const MOST_ROUNDS = known(LOOKS.at(-1), 'there is a last look').rounds;
 
@@ -29,7 +29,7 @@ export function alarmsWithSwappedSides(
         const first = known(judged.get(String(at)), 'each is judged');
         if (first.verdict === 'faster') return true;
         if (first.verdict !== 'slower') return false;
-        const rerun = judgeRounds(new Map([['rerun', resampled(rounds, MOST_ROUNDS, random)]])).get('rerun');
+        const rerun = judgeRerun(resampled(rounds, MOST_ROUNDS, random));
         return conclude(first, rerun).verdict === 'slower';
       });
       alarms += changed.length;

@@ -10,6 +10,8 @@ export interface Contest {
   /** 'suite/name' of a benchmark, or the name of a scenario. */
   readonly id: string;
   readonly metrics: readonly Metric[];
+  /** Whether a round stays on the core that it is given, so that others can use the rest. */
+  readonly needsOneCore?: boolean;
   /**
    * Plays one round. Resolves with a pair for each metric.
    * @throws ContestError when this contest cannot be measured and must be dropped; DisturbedError

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
@@ -50,11 +51,11 @@ const times =
   (factor: number): Play =>
   () => [{ base: about(10), head: about(10 * factor) }];
 
-test('what is the same needs ten rounds, what is slower among two twenty, and ten fresh ones to confirm it', async () => {
+test('what is the same needs five rounds, what is slower among two twenty, and ten fresh ones to confirm it', async () => {
   const [same, slower] = [new FakeContest('same', times(1)), new FakeContest('slower', times(1.2))];
   const series = await playRounds([same, slower], options());
   expect(series.map(({ metric, first, rerun }) => [metric.id, first.length, rerun.length])).toEqual([
-    ['same 0', 10, 0],
+    ['same 0', 5, 0],
     ['slower 0', 20, 10],
   ]);
   expect(series[1]?.base).toHaveLength(30);
@@ -91,7 +92,7 @@ test('a contest that fails is out, and the others are not; a wrong answer is tol
   expect(series.map(({ first, error, violated }) => [first.length, error, violated])).toEqual([
     [2, 'BASE: no such thing', false],
     [0, 'HEAD gave wrong answers', true],
-    [10, undefined, false],
+    [5, undefined, false],
   ]);
 });
 
@@ -104,7 +105,7 @@ test('a round that was disturbed is played again, and a contest that only is dis
     throw new DisturbedError('HEAD: the generator was late');
   });
   const [first, second] = await playRounds([once, always], options());
-  expect([once.played.length, first?.first.length, first?.disturbed]).toEqual([11, 10, undefined]);
+  expect([once.played.length, first?.first.length, first?.disturbed]).toEqual([6, 5, undefined]);
   expect([always.played.length, second?.error, second?.disturbed]).toEqual([5, undefined, 'HEAD: the generator was late']);
 });
 
@@ -114,7 +115,7 @@ test('disturbances count in a row: a round between them begins anew', async () =
     return times(1)(which, round);
   });
   const [series] = await playRounds([often], options());
-  expect([series?.first.length, often.played.length, series?.disturbed]).toEqual([10, 50, undefined]);
+  expect([series?.first.length, often.played.length, series?.disturbed]).toEqual([5, 25, undefined]);
 });
 
 test('an error that is none of a contest ends all', async () => {
@@ -145,7 +146,7 @@ test('when it is aborted, the round under way does not count, whatever it threw'
 test('what is left is told from how long each took', async () => {
   const time = clock();
   const left: (number | undefined)[] = [];
-  const contest = new FakeContest('timed', times(1), ['lower'], time);
+  const contest = new FakeContest('timed', times(0.8), ['lower'], time);
   await playRounds([contest], options({ clock: time, onProgress: ({ remainingMs }) => left.push(remainingMs) }));
   expect(left).toEqual([undefined, ...[3, 2, 1, 6, 5, 4, 3, 2, 1].map((rounds) => rounds * 1_000)]);
 });
@@ -156,18 +157,62 @@ test('what is huge needs four rounds and four fresh ones, beside what needs more
   expect(series.map(({ first, rerun }) => [first.length, rerun.length])).toEqual([
     [4, 4],
     [4, 0],
-    [10, 0],
+    [5, 0],
   ]);
 });
 
 test('without anything to confirm, the whole budget is for first rounds', async () => {
   const time = clock();
   const series = await playRounds(
-    [new FakeContest('same', times(1), ['lower'], time)],
+    [new FakeContest('faster', times(0.8), ['lower'], time)],
     options({ clock: time, budgetMs: 8_500 }),
   );
   expect(series[0]?.first).toHaveLength(9);
 });
+
+test('a contest whose time agrees early stays while its memory is suspect', async () => {
+  const contest = (id: string, factor: number): Contest => ({
+    kind: 'microbenchmark',
+    id,
+    metrics: [
+      { id, measure: 'time', unit: 'ns', better: 'lower' },
+      { id: `${id} memory`, measure: 'retained', unit: 'bytes', better: 'lower', leastChange: Math.log(1.1) },
+    ],
+    play: async () => [...times(1)('first', 0), ...times(factor)('first', 0)],
+  });
+  const series = await playRounds([contest('grown', 1.2), contest('same', 1)], options());
+  expect(series.map(({ first }) => first.length)).toEqual([10, 10, 5, 5]);
+});
+
+test.skipIf(availableParallelism() < 2)(
+  'first rounds share the machine, never a core; later rounds and scenarios are alone',
+  async () => {
+    const running = new Set<number | undefined>();
+    const seen: { id: string; round: number; beside: number; isOnBusyCore: boolean }[] = [];
+    const contest = (id: string, factor: number, needsOneCore: boolean): Contest => ({
+      kind: 'microbenchmark',
+      id,
+      needsOneCore,
+      metrics: [{ id, measure: 'time', unit: 'ns', better: 'lower' }],
+      async play(which, { core, spareCore }) {
+        const round = seen.filter((each) => each.id === id).length + 1;
+        const isOnBusyCore = running.has(core) || (spareCore !== undefined && running.size > 0);
+        const entry = { id, round, beside: running.size, isOnBusyCore };
+        seen.push(entry);
+        running.add(core);
+        await Promise.resolve();
+        entry.beside = Math.max(entry.beside, running.size - 1);
+        running.delete(core);
+        return times(factor)(which, round);
+      },
+    });
+    await playRounds([...['a', 'b', 'c', 'd'].map((id) => contest(id, 1.2, true)), contest('wide', 1.2, false)], options());
+    const shared = seen.filter(({ beside }) => beside > 0);
+    expect(new Set(shared.map(({ id }) => id))).toEqual(new Set(['a', 'b', 'c', 'd']));
+    expect(Math.max(...shared.map(({ round }) => round))).toBe(10);
+    expect(seen.filter(({ isOnBusyCore }) => isOnBusyCore)).toEqual([]);
+  },
+);
 
 test('memory that grew in each of ten rounds is judged then, among however many benchmarks; a time is not', () => {
   const grown = Array.from({ length: 10 }, () => Math.log(about(1.3)));

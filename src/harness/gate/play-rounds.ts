@@ -3,12 +3,17 @@
 //
 // Contests take turns, one round each, so the rounds of a contest are minutes apart, and a busy
 // minute affects only one of them. When the budget ends, all have about as many rounds.
+//
+// The first rounds of a large suite run side by side, one on each core, and clear most of it.
+// What is still open after the first look has the machine to itself.
 
+import { availableParallelism } from 'node:os';
+import { inLanes } from '../../runtime/lanes.ts';
 import { highMedianOf } from '../../runtime/median.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
-import { GROWN, HUGE, type Judgement, judgeRounds, LEAST_CHANGE, LOOKS } from '../compare/gate-rule.ts';
+import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, LEAST_CHANGE, LOOKS } from '../compare/gate-rule.ts';
 import { signedRankTest } from '../compare/signed-rank.ts';
 import {
   type Contest,
@@ -76,6 +81,11 @@ interface Entry {
 /** Contests are judged after these numbers of rounds. */
 const STAGES: readonly number[] = [HUGE.rounds, ...LOOKS.map(({ rounds }) => rounds)];
 
+const FIRST_LOOK = known(LOOKS[0], 'there is a first look').rounds;
+
+/** More rounds at once would compete for memory and caches. */
+const MOST_LANES = 4;
+
 /** Share of the budget that is kept for reruns. */
 export const RERUN_SHARE = 0.15;
 
@@ -96,6 +106,7 @@ class RoundKeeper {
   readonly #options: PlayOptions;
   readonly #entries: readonly Entry[];
   readonly #startMs: number;
+  #begun = 0;
   #rounds = 0;
 
   constructor(contests: readonly Contest[], options: PlayOptions) {
@@ -114,14 +125,11 @@ class RoundKeeper {
 
   /** Plays one round per undecided contest, in turn, until each has `rounds` or the budget ends. */
   measureUntil(rounds: number): Promise<void> {
-    const judged = this.#judged();
-    const isOpen = (entry: Entry) =>
-      entry.contest.metrics.some(
-        (metric, at) =>
-          judged.get(metric.id)?.verdict === 'undecided' &&
-          (metric.measure === 'time' || looksWorse(metric, worsenings(entry, at, 'first'))),
-      );
-    return this.#play(rounds, this.#entries.filter(isOpen), 'first');
+    const open = () => {
+      const judged = this.#judged();
+      return this.#entries.filter((entry) => isOpen(entry, judged));
+    };
+    return this.#play(rounds, open, 'first');
   }
 
   /** Reruns contests that got slower until the slowdown is confirmed or refuted. */
@@ -136,7 +144,7 @@ class RoundKeeper {
           const metric = known(entry.contest.metrics[at], 'it is one of them');
           return judgeAlone(metric, worsenings(entry, at, 'rerun')).verdict === 'undecided';
         });
-      for (const rounds of STAGES) if (isPending()) await this.#play(rounds, [entry], 'rerun');
+      for (const rounds of STAGES) if (isPending()) await this.#play(rounds, () => [entry], 'rerun');
     }
   }
 
@@ -162,19 +170,28 @@ class RoundKeeper {
     });
   }
 
-  async #play(rounds: number, entries: readonly Entry[], which: RoundKind): Promise<void> {
-    const { random, budgetMs, signal } = this.#options;
-    for (;;) {
+  async #play(rounds: number, open: () => readonly Entry[], which: RoundKind): Promise<void> {
+    const { random, budgetMs, signal, cores } = this.#options;
+    for (let isOver = false; !isOver;) {
+      const entries = open();
       const due = random.shuffle(entries.filter((each) => this.#isDue(each, which, rounds)));
       if (due.length === 0) return;
-      for (const entry of due) {
-        const limitMs = which === 'first' && this.#mayNeedRerun() ? (1 - RERUN_SHARE) * budgetMs : budgetMs;
-        if (signal.aborted || this.#elapsedMs() > limitMs) return;
+      const narrow = which === 'first' && rounds <= FIRST_LOOK ? due.filter(({ contest }) => contest.needsOneCore === true) : [];
+      // With fewer than two contests for each, a lane would often wait for the others.
+      const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MOST_LANES, narrow.length >>> 1));
+      const play = async (entry: Entry, lane: number | undefined) => {
+        const isLate = this.#elapsedMs() > (1 - RERUN_SHARE) * budgetMs;
+        isOver ||= signal.aborted || this.#elapsedMs() > budgetMs || (isLate && which === 'first' && this.#mayNeedRerun());
+        if (isOver) return;
         const what = which === 'first' ? '' : ', to confirm';
         const step = `${entry.contest.id}, round ${entry.rounds[which].length + 1} of ${rounds}${what}`;
-        this.#options.onProgress({ step, elapsedMs: this.#elapsedMs(), remainingMs: this.#remainingMs(rounds, entries, which) });
-        await this.#round(entry, which);
-      }
+        const leftMs = this.#remainingMs(rounds, entries, which);
+        this.#options.onProgress({ step, elapsedMs: this.#elapsedMs(), remainingMs: leftMs && leftMs / lanes });
+        await this.#round(entry, which, lane);
+      };
+      const together = lanes > 1 ? narrow : [];
+      await inLanes(together, lanes, play);
+      for (const entry of due) if (!together.includes(entry)) await play(entry, undefined);
     }
   }
 
@@ -188,11 +205,11 @@ class RoundKeeper {
     return entry.rounds[which].length < rounds && entry.error === undefined && !isGivenUp(entry);
   }
 
-  async #round(entry: Entry, which: RoundKind): Promise<void> {
+  async #round(entry: Entry, which: RoundKind, lane: number | undefined): Promise<void> {
     const { clock, signal } = this.#options;
     const startMs = clock.now();
     try {
-      entry.rounds[which].push(await entry.contest.play(which, this.#surroundings()));
+      entry.rounds[which].push(await entry.contest.play(which, this.#surroundings(lane)));
       entry.disturbances = 0;
     } catch (error) {
       if (signal.aborted) return;
@@ -208,16 +225,17 @@ class RoundKeeper {
     }
   }
 
-  /** Each round has its own random numbers, and the next core. */
-  #surroundings(): Surroundings {
+  /** Each round has its own random numbers, and the next core or that of its lane. */
+  #surroundings(lane: number | undefined): Surroundings {
+    const round = this.#begun++;
     const { clock, signal, random, cores } = this.#options;
     const coreAt = (place: number) => known(cores[place % cores.length], 'within the cores');
     return {
       clock,
       signal,
-      random: random.fork(`round ${this.#rounds}`),
-      core: cores.length === 0 ? undefined : coreAt(this.#rounds),
-      spareCore: cores.length < 2 ? undefined : coreAt(this.#rounds + 1),
+      random: random.fork(`round ${round}`),
+      core: cores.length === 0 ? undefined : coreAt(lane ?? round),
+      spareCore: cores.length < 2 || lane !== undefined ? undefined : coreAt(round + 1),
     };
   }
 
@@ -244,6 +262,22 @@ class RoundKeeper {
   #elapsedMs(): number {
     return this.#options.clock.now() - this.#startMs;
   }
+}
+
+/** Whether a time is undecided, or another metric is undecided and suspect. */
+function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
+  const { metrics } = entry.contest;
+  const verdictOf = ({ id }: Metric) => judged.get(id)?.verdict;
+  const { length } = entry.rounds.first;
+  // Few rounds prove little, so a hint keeps the contest from leaving before the first look.
+  const isEarly = length < FIRST_LOOK && metrics.some((metric) => metric.measure === 'time' && verdictOf(metric) === 'same');
+  const looked = STAGES.findLast((rounds) => rounds <= length) ?? 0;
+  return metrics.some((metric, at) => {
+    if (verdictOf(metric) !== 'undecided') return false;
+    const rounds = worsenings(entry, at, 'first');
+    if (isEarly && highMedianOf(rounds) > (metric.leastChange ?? LEAST_CHANGE) / 2) return true;
+    return metric.measure === 'time' || looksWorse(metric, rounds.slice(0, looked));
+  });
 }
 
 function isGivenUp({ disturbances }: Entry): boolean {
@@ -300,5 +334,5 @@ export function judgeMetrics(all: readonly MeasuredMetric[]): Map<string, Judgem
 }
 
 export function judgeAlone(metric: Metric, rounds: readonly number[]): Judgement {
-  return known(judgeMetrics([{ metric, worsenings: rounds }]).get(metric.id), 'it is judged');
+  return judgeRerun(rounds, metric.leastChange);
 }

@@ -39,6 +39,10 @@ export const validationSchema = z.strictObject({
       sameLevel: z.number(),
       leastChange: z.number(),
       closely: z.number(),
+      agreement: z
+        .strictObject({ gain: z.number(), centre: z.number() })
+        .optional()
+        .describe('Absent: only looks called a benchmark the same'),
     })
     .describe('By which it is judged: written before anything was measured'),
   startedAt: z.string(),
