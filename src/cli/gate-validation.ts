@@ -15,7 +15,8 @@ import { git } from '../harness/result/environment.ts';
 import { resultId } from '../harness/result/files.ts';
 import type { Validation } from '../harness/result/gate-validation.ts';
 import { writeWhole } from '../harness/result/whole-file.ts';
-import { type Invocation, text, UsageError, wholeNumber } from './command.ts';
+import { flag, type Invocation, text, UsageError, wholeNumber } from './command.ts';
+import { runInstructionsValidation } from './instructions-validation.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { resultsFolder, shortPath } from './folders.ts';
 
@@ -23,6 +24,10 @@ export const DEFAULT_GATES = 10;
 
 export async function runValidation(invocation: Invocation): Promise<number> {
   const from = text(invocation, 'from');
+  for (const name of from === undefined ? ['base', 'head', 'inject', 'shard'] : [])
+    if (text(invocation, name) !== undefined)
+      throw new UsageError(`--validate measures HEAD against itself: it takes no --${name}`);
+  if (flag(invocation, 'instructions')) return runInstructionsValidation(invocation);
   if (from !== undefined) {
     const recorded = await readValidations(from);
     if (!isDeepStrictEqual(recorded.rule, RULE))
@@ -30,9 +35,6 @@ export async function runValidation(invocation: Invocation): Promise<number> {
     process.stdout.write(renderValidation(summariseValidation(recorded)));
     return EXIT.passed;
   }
-  for (const name of ['base', 'head', 'inject'] as const)
-    if (text(invocation, name) !== undefined)
-      throw new UsageError(`--validate measures HEAD against itself: it takes no --${name}`);
   const note = (line: string) => process.stderr.write(`${line}\n`);
   using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the gates that have ended'));
   const folder = join(text(invocation, 'results') ?? resultsFolder(), 'gate-validation');

@@ -27,6 +27,7 @@ import { findJaegerPage } from '../telemetry/jaeger-page.ts';
 import { canaryEnvironment } from './canaries.ts';
 import { UsageError } from './command.ts';
 import { enterNamespaces } from './enter-namespaces.ts';
+import { countMicrobenchmarks } from './count-microbenchmarks.ts';
 import { shortPath } from './folders.ts';
 import { catchInterrupts } from './interrupt.ts';
 import { LiveUi } from './live-ui.ts';
@@ -47,6 +48,8 @@ export interface Plan {
     readonly filter?: string;
     /** Globs of benchmark files in the working directory. Default: see `suiteFiles`. */
     readonly patterns?: readonly string[] | undefined;
+    /** Whether instructions are counted too. */
+    readonly instructions?: boolean;
   };
   /** Measures the cost of tracing in this many rounds. */
   readonly observerRounds?: number;
@@ -159,6 +162,10 @@ async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroun
     );
     record.yardstick = await machine.summary();
     record.saveUnfinished();
+    if (plan.micro.instructions === true)
+      record.microbenchmarks = await countMicrobenchmarks(record.microbenchmarks, plan.micro, signal, (step) =>
+        progress.note(step),
+      );
   }
   if (plan.observerRounds !== undefined) {
     const costs = measureObserverCost({

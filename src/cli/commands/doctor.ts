@@ -11,6 +11,7 @@ import { medianOf } from '../../runtime/median.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { abandonedFolders, makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { freePorts } from '../../harness/systems/members/free-ports.ts';
+import { valgrindVersion } from '../../harness/micro/instructions/count.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
@@ -153,6 +154,7 @@ async function examine(): Promise<Finding[]> {
       value: `${formatDuration(fsync)} median`,
       ...(fsync > 10 && { warning: 'every durable write waits for it' }),
     },
+    { what: 'valgrind', value: (await valgrindVersion()) ?? 'none, so no --instructions' },
     examineTemporaryFolder(),
     await examineEngine(),
     { what: 'loopback', value: port === undefined ? 'no free port' : 'ports are free' },

@@ -9,6 +9,7 @@ import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/gate/play-rounds.ts';
 import { writeGate } from '../../harness/gate/gate-files.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/injection.ts';
+import type { Shard } from '../../harness/gate/shard.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
@@ -21,6 +22,7 @@ import { canaryEnvironment } from '../canaries.ts';
 import { choice, type CommandDefinition, flag, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder, resultsFolder, shortPath } from '../folders.ts';
 import { DEFAULT_GATES, runValidation } from '../gate-validation.ts';
+import { DEFAULT_TURNS } from '../instructions-validation.ts';
 import { catchInterrupts } from '../interrupt.ts';
 import { BENCHMARKS_OPTION, patternsOf, RESULTS_OPTION } from '../options/measure-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
@@ -51,6 +53,15 @@ export const gate: CommandDefinition = {
     profile: {
       description: 'profile the benchmarks that got slower, and name the functions that take more time',
     },
+    instructions: {
+      description:
+        'count the instructions of synchronous benchmarks with valgrind instead of timing them: finds 1% on a busy machine',
+    },
+    shard: {
+      placeholder: 'I/N',
+      description: 'measure only the I-th of N parts of the benchmarks and scenarios, split by their names: 2/4',
+      defaultText: 'all',
+    },
     prepare: {
       placeholder: 'COMMAND',
       description: "run in both trees before anything is measured: 'npm run build'",
@@ -75,7 +86,7 @@ export const gate: CommandDefinition = {
     budget: {
       placeholder: 'DURATION',
       description: 'time limit for measuring; the gate ends earlier when everything is decided',
-      defaultText: 'as long as the measurements need, at least 10m; with --validate 10m',
+      defaultText: 'as long as the measurements need, at least 10m; with --validate 10m, unless it counts instructions',
     },
     format: {
       placeholder: 'FORMAT',
@@ -103,7 +114,7 @@ export const gate: CommandDefinition = {
     gates: {
       placeholder: 'N',
       description: 'with --validate: number of gates for each condition',
-      defaultText: String(DEFAULT_GATES),
+      defaultText: `${DEFAULT_GATES}; with --instructions ${DEFAULT_TURNS}`,
     },
     from: {
       placeholder: 'PATH',
@@ -115,10 +126,13 @@ export const gate: CommandDefinition = {
 side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     the signed-rank test says so at 0.5% over all benchmarks and looks, by more than 3%, and a fresh rerun confirms it
   faster     the same rule, in the other direction and without a rerun
-  same       the interval lies within 5%
+  same       the interval lies within 5%; rounds that agree closely end a benchmark from the fifth on
   undecided  none of the above
 
 The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.
+
+With --instructions, a synchronous benchmark has more work if three counts of each side agree on more than 0.5%. Its time and memory are not judged.
+Counting does not see caches, the kernel, other threads or waiting. Everything else is timed, and the gate names it.
 
 A round of a scenario starts a fresh system for each side in turn, with the same load, seed and faults. The gate judges p50 and p99 of the response time
 outside faults (a lower percentile if there are few operations), the throughput if every load is a closed loop, and the time from each fault to the next write.
@@ -130,7 +144,8 @@ HEAD and not in BASE. It covers an estimate of up to 3% above its ratio, whateve
 results/thresholds.json lists benchmarks that must change by more than usual: [{ "benchmark": "orders/*", "change": "10%" }].
 
 --validate records every sample under results/gate-validation/, and prints how often the gate and other rules were right. It compares the same code on a quiet
-and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks.
+and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks. With --instructions it counts ten benchmarks of its own
+instead, in trees that differ in paths, comments and unrelated code. Each has five tries of the same work for one of 1% more.
 
 Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
 than 20%; 1 when something cannot be measured; 105 interrupted.
@@ -143,6 +158,7 @@ Examples:
   windtunnel gate --base main --command 'go test -run NONE -bench . -benchtime 100ms -benchmem ./...'
   windtunnel gate --base main --command 'pytest --benchmark-only --benchmark-json {output}'
   windtunnel gate --base "$(git merge-base origin/main HEAD)" --format markdown
+  windtunnel gate --base main --instructions --shard 2/4
   windtunnel gate --validate --gates 20 --budget 2h --filter raft/`,
   async run(invocation) {
     if (invocation.positionals.length > 0)
@@ -157,6 +173,12 @@ Examples:
     const budgetMs = budget === undefined ? undefined : parseDuration(budget);
     if (budgetMs === 0) throw new UsageError('--budget takes a time in which something can be measured, not 0');
     const injection = injectionOf(invocation);
+    const instructions = flag(invocation, 'instructions');
+    if (instructions && injection !== undefined && injection.kind !== 'work')
+      throw new UsageError(`--instructions can only --inject work, not ${injection.kind}`);
+    if (instructions && flag(invocation, 'profile'))
+      throw new UsageError('--profile compares times, so it does not go with --instructions');
+    const shard = shardOf(invocation);
     const { patterns, scenarios, commands } = await subjectsOf(invocation);
     const results = text(invocation, 'results') ?? resultsFolder();
     const progress = gateProgress();
@@ -181,6 +203,8 @@ Examples:
         thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
         shareSuites: choice(invocation, 'suites', ['own', 'head'], 'own') === 'head',
         profile: flag(invocation, 'profile'),
+        instructions,
+        shard,
         clock: systemClock,
         signal: interruption.signal,
         onProgress: progress.update,
@@ -236,6 +260,16 @@ async function scenariosOf(invocation: Invocation): Promise<ValidScenario[]> {
   );
   for (const scenario of scenarios) await checkMachineFor(scenario);
   return scenarios.map((scenario) => withOverrides(scenario, { durationMs }));
+}
+
+/** Reads '2/4'. @throws UsageError */
+function shardOf(invocation: Invocation): Shard | undefined {
+  const value = text(invocation, 'shard');
+  if (value === undefined) return undefined;
+  const [, index = 0, of = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(value)?.map(Number) ?? [];
+  if (index < 1 || index > of)
+    throw new UsageError(`--shard takes I/N such as 2/4, with I from 1 to N and N up to 9999, not '${value}'`);
+  return { index, of };
 }
 
 /** Reads '20%' or 'tail:1%'. @throws UsageError */

@@ -1,7 +1,8 @@
 // `windtunnel micro [PATTERN]`: runs only the microbenchmarks.
 
 import { parseDuration } from '../../runtime/duration.ts';
-import { type CommandDefinition, text, UsageError } from '../command.ts';
+import { requireValgrind } from '../../harness/micro/instructions/count.ts';
+import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../options/measure-options.ts';
 
 const TIME = '1s';
@@ -10,6 +11,7 @@ export const micro: CommandDefinition = {
   options: {
     time: { short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: TIME },
     benchmarks: BENCHMARKS_OPTION,
+    instructions: { description: 'also count the instructions of synchronous benchmarks with valgrind, for compare and history' },
     ...OUTPUT_OPTIONS,
   },
   notes: `PATTERN is text that 'suite/name' contains. Benchmarks are those of the project in the current folder: files that export a suite, and
@@ -25,11 +27,13 @@ Examples:
     if (more.length > 0) throw new UsageError(`micro takes one pattern, not '${invocation.positionals.join(' ')}'`);
     const timeBudgetMs = parseDuration(text(invocation, 'time') ?? TIME);
     if (timeBudgetMs <= 0) throw new UsageError('--time must be above 0');
+    const instructions = flag(invocation, 'instructions');
+    if (instructions) await requireValgrind();
     const { measure } = await import('../measure.ts');
     return measure({
       seed: 0,
       scenarios: [],
-      micro: { timeBudgetMs, patterns: patternsOf(invocation), ...(filter !== undefined && { filter }) },
+      micro: { timeBudgetMs, instructions, patterns: patternsOf(invocation), ...(filter !== undefined && { filter }) },
       ...outputsOf(invocation),
     });
   },

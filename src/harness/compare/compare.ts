@@ -11,7 +11,14 @@ import type { Run, ScenarioResult } from '../result/schema.ts';
 import { environmentDifferences } from './environments.ts';
 import { CLEARLY_WITHOUT_YARDSTICK, driftOf, judge, type MachineSpeed, withoutChange } from './judge.ts';
 import { machineRatio, speedRatio } from './machine-speed.ts';
-import { compareAllocations, compareCounts, compareMicrobenchmark, countsMissing, mayBeNeighbours } from './microbenchmarks.ts';
+import {
+  compareAllocations,
+  compareCounts,
+  compareInstructions,
+  compareMicrobenchmark,
+  countsMissing,
+  mayBeNeighbours,
+} from './microbenchmarks.ts';
 import { compareScenario } from './scenarios.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 
@@ -38,7 +45,10 @@ export function compareRuns(base: Run, head: Run): Comparison {
     return measurements.map((each) => judge(each, speed, clearly)).map((each) => (isDoubtful ? withoutChange(each) : each));
   });
   const compared = scenarios.both.map(([one, other]) => compareScenario(one, other));
-  const counts = micro.both.flatMap(compareCounts);
+  const counts = micro.both.flatMap((both) => [
+    ...compareCounts(both),
+    ...compareInstructions(both, [base.environment, head.environment]),
+  ]);
   const correctness = scenarios.both.flatMap(compareCorrectness);
   const lost = correctness.filter(({ head: verdict }) => verdict === 'violated').map(lossOf);
   const reasons = [...lost, ...counts.filter(({ verdict }) => verdict === 'more').map(riseOf)];

@@ -23,6 +23,11 @@ export function fingerprintOf(environment: Environment): Readonly<Record<string,
   };
 }
 
+/** All that counted instructions depend on, as far as a result knows. */
+export function countingFingerprintOf({ architecture, nodeVersion }: Environment): Readonly<Record<string, string>> {
+  return { architecture, Node: nodeVersion };
+}
+
 const MATTERS: Readonly<Record<string, Difference['matters']>> = {
   CPU: 'much',
   architecture: 'much',

@@ -1,5 +1,8 @@
+import { medianOf as medianOfAll } from '../../runtime/median.ts';
 import type { Allocation, CountComparison, Measurement, Quantity } from '../result/comparison.ts';
-import type { Microbenchmark } from '../result/schema.ts';
+import type { Environment, Microbenchmark } from '../result/schema.ts';
+import { countingFingerprintOf } from './environments.ts';
+import { judgeInstructions } from './instructions.ts';
 import { relate } from './judge.ts';
 
 type Pair = readonly [base: Microbenchmark, head: Microbenchmark];
@@ -79,10 +82,26 @@ export function compareCounts([base, head]: readonly [Counted, Counted]): CountC
   });
 }
 
+/** Compares counted instructions, which mean the same only for one Node on one architecture. */
+export function compareInstructions([base, head]: Pair, environments: readonly [Environment, Environment]): CountComparison[] {
+  const [before, after] = [base.instructions, head.instructions];
+  if (before === undefined || after === undefined) return [];
+  const [one, other] = environments.map((each) => Object.values(countingFingerprintOf(each)).join(' with Node '));
+  const { verdict, reason } =
+    one === other
+      ? judgeInstructions(before, after)
+      : { verdict: 'undecided' as const, reason: `counted on ${one}, and on ${other}` };
+  const inTenths = (counts: readonly number[]) => ({ counted: Math.round(10 * medianOfAll(counts)), operations: 10 });
+  const counts = { base: inTenths(before), head: inTenths(after) };
+  return [{ benchmark: base.id, count: 'instructions', ...counts, verdict, ...(reason !== undefined && { reason }) }];
+}
+
 /** Counts that `other` lacks, such as 'raft/read-index-round messages'. They cannot be gated. */
 export function countsMissing(one: Microbenchmark, other: Microbenchmark): string[] {
   const names = Object.keys(one.counts?.counted ?? {});
-  return names.filter((name) => other.counts?.counted[name] === undefined).map((name) => `${one.id} ${name}`);
+  const missing = names.filter((name) => other.counts?.counted[name] === undefined);
+  if (one.instructions !== undefined && other.instructions === undefined) missing.push('instructions');
+  return missing.map((name) => `${one.id} ${name}`);
 }
 
 export function compareAllocations([base, head]: Pair): Allocation[] {

@@ -9,7 +9,8 @@ import type { Run, ScenarioResult, Speed } from '../result/schema.ts';
 import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../result/trends.ts';
 import { changePoints, FALSE_RATE, LEAST_POINTS } from './change-points.ts';
 import { loadOf } from './configurations.ts';
-import { fingerprintOf } from './environments.ts';
+import { countingFingerprintOf, fingerprintOf } from './environments.ts';
+import { judgeInstructions } from './instructions.ts';
 import { speedRatio } from './machine-speed.ts';
 import { faultTimes } from './scenarios.ts';
 
@@ -33,9 +34,15 @@ interface Reading {
   readonly value: number;
   /** Configuration of the load under which it was measured. */
   readonly condition?: string;
+  /** Instructions for each seed, if that is what `value` is. */
+  readonly counts?: readonly number[];
 }
 
-type Growing = Omit<Trend, 'band' | 'changes' | 'points'> & { readonly points: TrendPoint[] };
+type Growing = Omit<Trend, 'band' | 'changes' | 'points'> & {
+  readonly points: TrendPoint[];
+  /** For each point of counted instructions; otherwise empty. */
+  readonly counts: (readonly number[])[];
+};
 
 export interface TrendOptions {
   readonly refused: Trends['refused'];
@@ -47,32 +54,35 @@ export type Recorded = Run | Gate | Recording;
 
 export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: TrendOptions): Trends {
   const machines: Readonly<Record<string, string>>[] = [];
-  const machineOf = (run: Recorded) => {
-    const fingerprint = run.schema === 'foreign' ? { CPU: run.cpu ?? 'not stated' } : fingerprintOf(run.environment);
+  const machineOf = (fingerprint: Readonly<Record<string, string>>) => {
     const known = machines.findIndex((each) => JSON.stringify(each) === JSON.stringify(fingerprint));
     return known >= 0 ? known : machines.push(fingerprint) - 1;
   };
   const ordered = distinct(runs).sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
-  const results = ordered.map((run) => ({ ...nameOf(run), machine: machineOf(run) }));
+  const factsOf = (run: Recorded) =>
+    run.schema === 'foreign' ? { CPU: run.cpu ?? 'not stated' } : fingerprintOf(run.environment);
+  const results = ordered.map((run) => ({ ...nameOf(run), machine: machineOf(factsOf(run)) }));
   const series = new Map<string, Growing>();
   // Speed of each machine when its yardstick first ran.
   const speeds = new Map<number, Speed>();
   const variants = new Map<string, number>();
   for (const [at, run] of ordered.entries()) {
-    const { machine } = results[at] as { machine: number };
+    const { machine: own } = results[at] as { machine: number };
     const yardstick = 'yardstick' in run ? run.yardstick : undefined;
-    if (yardstick !== undefined && !speeds.has(machine)) speeds.set(machine, yardstick);
-    const readings = readingsOf(run, speeds.get(machine));
-    for (const { value, condition = '', ...what } of readings) {
+    if (yardstick !== undefined && !speeds.has(own)) speeds.set(own, yardstick);
+    const readings = readingsOf(run, speeds.get(own));
+    for (const { value, condition = '', counts, ...what } of readings) {
       if (!what.metric.toLowerCase().includes(metric.toLowerCase())) continue;
+      const machine = counts === undefined || run.schema === 'foreign' ? own : machineOf(countingFingerprintOf(run.environment));
       const name = JSON.stringify([machine, what.metric]);
       const key = JSON.stringify([name, condition]);
       if (!series.has(key)) {
         const variant = (variants.get(name) ?? 0) + 1;
         variants.set(name, variant);
-        series.set(key, { ...what, machine, variant, points: [] });
+        series.set(key, { ...what, machine, variant, points: [], counts: [] });
       }
       series.get(key)?.points.push({ ...nameOf(run), value });
+      if (counts !== undefined) series.get(key)?.counts.push(counts);
     }
   }
   return {
@@ -105,9 +115,12 @@ function readingsOf(run: Recorded, usual: Speed | undefined): Reading[] {
 /** Times of HEAD. They are series of their own, because a gate measures in many fresh processes. */
 function ofGate({ subjects, injected }: Gate): Reading[] {
   if (injected !== undefined) return [];
-  return subjects.flatMap(({ id, unit, better, head }) =>
-    head === undefined ? [] : [{ metric: `${id} in gates`, unit, better, value: head }],
-  );
+  return subjects.flatMap(({ id, unit, better, head }): Reading[] => {
+    if (head === undefined) return [];
+    return unit === 'instructions'
+      ? [{ metric: `${id} instructions in gates`, unit: 'per operation', better, value: head }]
+      : [{ metric: `${id} in gates`, unit, better, value: head }];
+  });
 }
 
 /** @param usual usual speed of the machine, to which medians are converted */
@@ -125,8 +138,13 @@ function ofRun(run: Run, usual: Speed | undefined): Reading[] {
         ({ metric: `${id} ${name}`, unit: 'per operation', ...lower, value: counted / (counts?.operations ?? 1) }) as const,
     ),
   ]);
+  const counted = run.microbenchmarks.flatMap(({ id, instructions: counts }): Reading[] =>
+    counts === undefined
+      ? []
+      : [{ metric: `${id} instructions`, unit: 'per operation', ...lower, value: medianOf(counts), counts }],
+  );
   const usable = run.scenarios.filter(({ status, invalid }) => status === 'complete' && invalid.length === 0);
-  return [...ofBenchmarks, ...usable.flatMap(ofScenario)];
+  return [...ofBenchmarks, ...counted, ...usable.flatMap(ofScenario)];
 }
 
 function ofScenario(scenario: ScenarioResult): Reading[] {
@@ -149,8 +167,20 @@ function ofScenario(scenario: ScenarioResult): Reading[] {
   ];
 }
 
-function finish({ points: all, ...series }: Growing): Trend {
+/** Compares each point with the first of its level, so that small steps add up to a change. */
+function exactChanges(counts: readonly (readonly number[])[]): NonNullable<Trend['changes']> {
+  let [level = []] = counts;
+  return counts.flatMap((each, at) => {
+    const { verdict, change } = judgeInstructions(level, each);
+    if (verdict !== 'more' && verdict !== 'fewer') return [];
+    level = each;
+    return [{ at, ratio: Math.exp(change), p: 0 }];
+  });
+}
+
+function finish({ points: all, counts, ...series }: Growing): Trend {
   const points = all.slice(-MOST_POINTS);
+  if (counts.length > 0) return { ...series, exact: true, points, changes: exactChanges(counts.slice(-MOST_POINTS)) };
   // Noise is proportional to the value, so use logarithms, unless the series contains a 0.
   const hasLogarithm = points.every(({ value }) => value > 0);
   const scaled = points.map(({ value }) => (hasLogarithm ? Math.log(value) : value));

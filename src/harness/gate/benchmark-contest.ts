@@ -2,11 +2,12 @@
 
 import { assert } from '../../runtime/assert.ts';
 import { medianOf } from '../../runtime/median.ts';
+import type { CountedBenchmark } from '../micro/instructions/protocol.ts';
 import type { CountComparison } from '../result/comparison.ts';
 import { compareCounts } from '../compare/microbenchmarks.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
 import type { Contest, Metric, Pair, RoundKind, Surroundings } from './contest.ts';
-import { type DuetRound, type DuetSamples, meanOf, playDuet, type Projects } from './duet.ts';
+import { type DuetRound, type DuetSamples, meanOf, playDuet, type Projects, type Side } from './duet.ts';
 import type { Injection } from './injection.ts';
 import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 
@@ -75,9 +76,11 @@ function figuresOf(id: string, leastChange: number | undefined): readonly Figure
 
 export class BenchmarkContest implements Contest {
   readonly kind = 'microbenchmark';
+  readonly needsOneCore = true;
   readonly id: string;
   readonly metrics: readonly Metric[];
   readonly edited: boolean;
+  readonly leastChange: number | undefined;
   readonly #figures: readonly Figure[];
   readonly #benchmark: CommonBenchmark;
   readonly #options: BenchmarkContestOptions;
@@ -86,6 +89,7 @@ export class BenchmarkContest implements Contest {
   constructor(benchmark: CommonBenchmark, options: BenchmarkContestOptions) {
     this.id = benchmark.id;
     this.edited = benchmark.edited;
+    this.leastChange = options.leastChange;
     this.#figures = figuresOf(benchmark.id, options.leastChange);
     this.metrics = this.#figures;
     this.#benchmark = benchmark;
@@ -114,6 +118,23 @@ export class BenchmarkContest implements Contest {
     surroundings: Surroundings,
   ): Promise<ProfiledBenchmark | undefined> {
     return this.#prepared && profileBenchmark(this.#prepared.duet, medians, surroundings);
+  }
+
+  /** What to count on each side. Undefined if one is asynchronous. @throws as `play` does */
+  async countable(surroundings: Surroundings): Promise<Record<Side, CountedBenchmark> | undefined> {
+    const { projects, injection } = this.#options;
+    const { id, files, names } = this.#benchmark;
+    const prepared = await prepareBenchmark(this.#benchmark, projects, injection, surroundings);
+    // Timing needs a sample size that was found while nothing was being counted.
+    if (prepared.isAsync) return undefined;
+    this.#prepared = prepared;
+    const of = (side: Side) => ({
+      project: projects[side],
+      file: files[side],
+      name: names?.[side] ?? id.slice(id.indexOf('/') + 1),
+      checkout: projects.checkout,
+    });
+    return { base: of('base'), head: { ...of('head'), extraShare: injection?.share } };
   }
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly Pair[]> {

@@ -124,6 +124,8 @@ function problemOf({ message }: DuetError, file: string, project: string): strin
 export interface PreparedBenchmark {
   readonly duet: Duet;
   readonly counts: Readonly<Record<Side, Counts | undefined>>;
+  /** Whether a side returns promises. */
+  readonly isAsync: boolean;
 }
 
 /**
@@ -182,6 +184,7 @@ export async function prepareBenchmark(
   return {
     duet: { projects, name, base: base.side, head: head.side },
     counts: { base: base.counts, head: head.counts },
+    isAsync: base.work.isAsync || head.work.isAsync,
   };
 }
 

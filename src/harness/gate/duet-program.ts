@@ -206,7 +206,7 @@ async function carryOut(command: DuetCommand): Promise<DuetAnswer> {
       await warm(command.calls);
       const { nanoseconds } = await sample(command.calls, undefined);
       const doubt = doubtOf(theBenchmark(), nanoseconds, clock);
-      return { is: 'checked-work', nanoseconds, ...(doubt !== undefined && { doubt }) };
+      return { is: 'checked-work', nanoseconds, isAsync: theBenchmark().kind === 'async', ...(doubt !== undefined && { doubt }) };
     }
     case 'count': {
       const counts = await countTwice(theBenchmark());

@@ -40,7 +40,7 @@ export type DuetAnswer =
   | { readonly is: 'calibrated'; readonly calls: number; readonly sampleMs: number }
   | { readonly is: 'warm' }
   /** `doubt` says why the benchmark seems to do no work. */
-  | { readonly is: 'checked-work'; readonly nanoseconds: number; readonly doubt?: string }
+  | { readonly is: 'checked-work'; readonly nanoseconds: number; readonly isAsync: boolean; readonly doubt?: string }
   | { readonly is: 'counted'; readonly counts?: Counts }
   /** `units` of extra work take as long as a batch. */
   | { readonly is: 'calibrated-injection'; readonly units: number }

@@ -23,6 +23,9 @@ import { BenchmarkContest } from './benchmark-contest.ts';
 import { DuetError } from './duet-process.ts';
 import { whereBenchmarksAre } from '../micro/discover.ts';
 import { listBenchmarks } from './benchmarks.ts';
+import { countSubjects } from './counted-subjects.ts';
+import { requireValgrind } from '../micro/instructions/count.ts';
+import { isInShard, type Shard } from './shard.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import { shareHeadSuites } from './head-suites.ts';
 import type { Injection } from './injection.ts';
@@ -85,6 +88,10 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** Whether HEAD's benchmark files are also measured on the code of BASE. */
   readonly shareSuites: boolean;
   readonly profile: boolean;
+  /** Whether synchronous benchmarks are judged by their instructions instead of their times. */
+  readonly instructions?: boolean | undefined;
+  /** Undefined measures everything. */
+  readonly shard?: Shard | undefined;
   readonly command: readonly string[];
 }
 
@@ -99,7 +106,8 @@ export interface GateOutcome {
  * signal's reason when it is aborted before the first round
  */
 export async function runGate(options: GateOptions): Promise<GateOutcome> {
-  const { clock, seed, signal, onProgress } = options;
+  const { clock, seed, signal, onProgress, shard } = options;
+  const valgrind = options.instructions === true ? await requireValgrind() : undefined;
   const accepted = await readAccepted(options.acceptedPath);
   const thresholds = await readThresholds(options.thresholdsPath);
   const startedWallMs = clock.wallTime();
@@ -117,25 +125,42 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   onStep('listing the benchmarks of both');
   const around = { clock, signal, random: random.fork('list'), core: undefined };
   const list = await listBenchmarks(projects, options, around);
-  const commands = await listCommands(options.commands ?? [], { ...options, trees, folder, thresholds, onStep });
-  const found = [list.both, list.added, list.removed, list.broken, options.scenarios];
+  const isOurs = (id: string) => isInShard(id, shard);
+  const commands = await listCommands(options.commands?.filter(isOurs) ?? [], { ...options, trees, folder, thresholds, onStep });
+  const found = [
+    list.both,
+    list.added,
+    list.removed,
+    list.broken,
+    options.scenarios,
+    options.commands?.filter((each) => !isOurs(each)) ?? [],
+  ];
   if ([...found, commands.contests, commands.added, commands.removed, commands.broken].flat().length === 0)
     throw new DuetError(await whereBenchmarksAre(projects.head, options));
   const { injection, headEnvironment } = options;
-  const benchmarks = list.both.map(
-    (each) => new BenchmarkContest(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }),
-  );
+  const benchmarks = list.both
+    .filter(({ id }) => isOurs(id))
+    .map((each) => new BenchmarkContest(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }));
   const scenarios: ScenarioContest[] = [];
-  for (const scenario of options.scenarios)
+  const ourScenarios = options.scenarios.filter(({ name }) => isOurs(name));
+  for (const scenario of ourScenarios)
     scenarios.push(new ScenarioContest(scenario, { sides: await sidesOf(scenario, trees), folder, headEnvironment }));
-  const budgetMs = options.budgetMs ?? budgetFor(benchmarks.length, options.scenarios) + commands.budgetMs;
-  const series = await playRounds([...benchmarks, ...commands.contests, ...scenarios], { ...options, budgetMs, cores, random });
+  const budgetMs = options.budgetMs ?? budgetFor(benchmarks.length, ourScenarios) + commands.budgetMs;
+  const endMs = clock.now() + budgetMs;
+  const counted = valgrind === undefined ? [] : await countSubjects(benchmarks, { ...options, budgetMs, random });
+  const timed = [...benchmarks, ...commands.contests, ...scenarios].filter(
+    (contest) => !counted.some(({ id }) => id === contest.id),
+  );
+  const series = await playRounds(timed, { ...options, budgetMs: endMs - clock.now(), cores, random });
   const by = signal.aborted ? 'the interruption' : 'the budget';
-  const judged = subjectsOf(series, benchmarks, by).map((subject) => accept(subject, acceptances));
+  const judged = [...counted, ...subjectsOf(series, benchmarks, by)].map((subject) => accept(subject, acceptances));
   const { subjects, profiles } = options.profile
     ? await profileSlower(judged, benchmarks, { clock, signal, random, core: cores[0] }, onStep)
     : { subjects: judged, profiles: new Map<string, Profiler.Profile>() };
   const used = new Set(subjects.map(({ acceptance }) => acceptance));
+  // A shard cannot tell whether another one needs an acceptance.
+  const metrics = new Set([...benchmarks, ...timed].flatMap((contest) => contest.metrics.map(({ id }) => id)));
+  const isHere = (metric: string) => shard === undefined || metrics.has(metric);
   const result: Omit<Gate, 'exit'> = {
     schema: 'windtunnel-gate',
     schemaVersion: GATE_VERSION,
@@ -151,12 +176,14 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     budgetSeconds: budgetMs / 1_000,
     pinnedTo: cores,
     ...(options.injection && { injected: options.injection }),
+    ...(shard && { shard }),
+    ...(valgrind !== undefined && { counting: { valgrind, timed: timed.map(({ id }) => id) } }),
     subjects,
     counts: benchmarks.flatMap(({ counts }) => counts),
-    added: [...list.added, ...commands.added],
-    removed: [...list.removed, ...commands.removed],
+    added: [...list.added.filter(isOurs), ...commands.added],
+    removed: [...list.removed.filter(isOurs), ...commands.removed],
     broken: [...list.broken, ...commands.broken],
-    unused: acceptances.filter((each) => !used.has(each)),
+    unused: acceptances.filter((each) => !used.has(each) && isHere(each.benchmark)),
   };
   return { gate: { ...result, exit: gateExit(result, options.strict) }, profiles };
 }
@@ -172,7 +199,8 @@ async function profileSlower(
   const profiles = new Map<string, Profiler.Profile>();
   const subjects: GateSubject[] = [];
   for (const subject of judged) {
-    const benchmark = subject.verdict === 'slower' && benchmarks.find(({ id }) => id === subject.id);
+    const benchmark =
+      subject.verdict === 'slower' && subject.measure === 'time' && benchmarks.find(({ id }) => id === subject.id);
     if (!benchmark || signal.aborted) {
       subjects.push(subject);
       continue;
@@ -307,12 +335,13 @@ export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean): Gate['exit'
       reasons.push({ code: EXIT.invalid, text: `not compared, because BASE cannot run it: ${error}` });
   }
   if (gate.status === 'interrupted') reasons.push({ code: EXIT.interrupted, text: 'interrupted before the end' });
-  else if (gate.subjects.length + gate.added.length + gate.broken.length === 0)
+  else if (gate.subjects.length + gate.added.length + gate.broken.length === 0 && gate.shard === undefined)
     reasons.push({ code: EXIT.error, text: 'HEAD has no benchmark any more' });
   return exitFor(reasons, SERIOUSNESS);
 }
 
 /** 'orders/total is slower: x2.10', 'orders/total allocated: x3.00'. */
 function worseText({ id, measure, first }: GateSubject): string {
+  if (measure === 'instructions') return `${id} takes more instructions: x${(first.ratio ?? NaN).toFixed(3)}`;
   return `${id}${measure === 'time' ? ' is slower' : ''}: x${(first.ratio ?? NaN).toFixed(2)}`;
 }

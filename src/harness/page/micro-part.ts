@@ -1,7 +1,7 @@
 // Shows the median of each microbenchmark and the spread of its samples.
 
 import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../report/numbers.ts';
-import { spreadOf } from '../report/summary.ts';
+import { countedText, spreadOf } from '../report/summary.ts';
 import type { Microbenchmark, Run } from '../result/schema.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, numberColumns, type Row } from './tables.ts';
@@ -16,18 +16,23 @@ const HEIGHT = 18;
 
 export function microPart({ microbenchmarks: all }: Run): Part {
   if (all.length === 0) return undefined;
+  const isCounted = all.some(({ instructions }) => instructions !== undefined);
   const columns = [
     { head: 'benchmark' },
     ...numberColumns(['median', '±']),
     { head: `spread, ${LEAST} to ${MOST} times the median` },
-    ...numberColumns(['min', 'p75', 'p99', 'max', 'ops/s', 'heap/op', 'samples']),
+    ...numberColumns(['min', 'p75', 'p99', 'max', 'ops/s', 'heap/op', 'samples', ...(isCounted ? ['instructions/op'] : [])]),
   ];
   return markup`<section id="microbenchmarks" aria-labelledby="micro-title"><h2 id="micro-title">Microbenchmarks</h2>
-${dataTable('Microbenchmarks', columns, all.map(row))}
+${dataTable(
+  'Microbenchmarks',
+  columns,
+  all.map((each) => row(each, isCounted)),
+)}
 <p class="note">A sample is the mean of a batch of operations. ± is the 95 % interval of the median, from order statistics. In the spread the line goes from the least to the largest sample, the box is the median absolute deviation around the median, the ticks are p75 and p99.</p></section>`;
 }
 
-function row(benchmark: Microbenchmark): Row {
+function row(benchmark: Microbenchmark, isCounted: boolean): Row {
   const { id, status, error, nanoseconds: ns, samples, operationsPerSecond = 0, heapBytesPerOperation } = benchmark;
   if (status === 'idle') return { cells: [id, 'no work'], below: markup`<p class="reason">${error ?? ''}</p>` };
   if (status === 'failed' || ns === undefined)
@@ -49,6 +54,7 @@ function row(benchmark: Microbenchmark): Row {
       formatRate(operationsPerSecond),
       heapBytesPerOperation === undefined ? '–' : formatBytes(heapBytesPerOperation),
       formatCount(samples),
+      ...(isCounted ? [countedText(benchmark)] : []),
     ],
   };
 }

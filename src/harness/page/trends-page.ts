@@ -1,7 +1,7 @@
 // history.html: plots each series over the results, with its levels and noise band.
 
 import { medianOf } from '../../runtime/median.ts';
-import { ratioText } from '../report/comparison-words.ts';
+import { stepText } from '../report/comparison-words.ts';
 import { plainDeep } from '../report/text.ts';
 import { trendName, trendValueText } from '../report/trend-words.ts';
 import type { Trend, TrendPoint, Trends } from '../result/trends.ts';
@@ -53,11 +53,10 @@ ${shown.length < series.length && markup`<p class="note">${series.length - shown
 ${tableOf(series)}</section>`;
 }
 
-function changesText({ points, changes = [] }: Trend): string | undefined {
+function changesText(trend: Trend): string | undefined {
+  const { points, changes = [] } = trend;
   if (changes.length === 0) return undefined;
-  return changes
-    .map(({ at, ratio, p }) => `${ratioText(ratio)} from ${nameOf(points[at] as TrendPoint)} on, p = ${p}`)
-    .join('; ');
+  return changes.map((change) => stepText(trend, change, nameOf(points[change.at] as TrendPoint))).join('; ');
 }
 
 function chartOf(trend: Trend): ChartData {

@@ -148,14 +148,23 @@ export function countsTable(counts: Comparison['counts'], isWhole: boolean, styl
   const all = isWhole ? counts : counts.filter(({ verdict }) => verdict !== 'same');
   if (all.length === 0) return [];
   const heads = ['', 'BASE', 'HEAD', ''].map((text) => ({ text, paint: style.faint }));
-  const paints = { more: style.bad, fewer: style.good, same: style.faint };
+  const paints = { more: style.bad, fewer: style.good, same: style.faint, undecided: style.doubtful };
   const rows = all.map(({ benchmark, count, base, head, verdict }): (Cell | string)[] => [
     `${benchmark} ${count}`,
     perOperation(base),
     perOperation(head),
     { text: verdict, paint: paints[verdict] },
   ]);
-  return [rule('counts per operation', style, width), ...table([heads, ...rows], { align: 'lrrl', indent: 2, width })];
+  const reasons = [...Map.groupBy(all, ({ reason }) => reason)].flatMap(([reason, of]) =>
+    reason === undefined
+      ? []
+      : hang('  ', `${of.map(({ benchmark }) => benchmark).join(', ')}: ${reason}`, width).map(style.faint),
+  );
+  return [
+    rule('counts per operation', style, width),
+    ...table([heads, ...rows], { align: 'lrrl', indent: 2, width }),
+    ...reasons,
+  ];
 }
 
 function allocations({ allocations: all }: Comparison, style: Style, width: number): string[] {

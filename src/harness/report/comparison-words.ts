@@ -1,15 +1,31 @@
 // Words that the text and markdown of a comparison share.
 
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../result/comparison.ts';
+import type { Trend } from '../result/trends.ts';
+import { formatCount } from './numbers.ts';
 import { trendValueText } from './trend-words.ts';
 
-export function quantityText({ unit }: { readonly unit: Measurement['unit'] | 'bytes' }, value: number | undefined): string {
-  return value === undefined ? '–' : trendValueText(unit, value);
+export function quantityText(
+  { unit }: { readonly unit: Measurement['unit'] | 'bytes' | 'instructions' },
+  value: number | undefined,
+): string {
+  if (value === undefined) return '–';
+  return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value);
+}
+
+/** Has the digits that show a change of 0.5 %. */
+export function instructionsText(perOperation: number): string {
+  return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
 }
 
 /** Formats a ratio, such as 'x1.42'. */
 export function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? '–' : `x${digits(ratio)}`;
+}
+
+/** A change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
+export function stepText({ exact }: Trend, { ratio, p }: { readonly ratio: number; readonly p: number }, where: string): string {
+  return exact === true ? `x${ratio.toFixed(3)} from ${where} on` : `${ratioText(ratio)} from ${where} on, p = ${p}`;
 }
 
 /** Formats an interval, such as '1.21 to 1.66'. */
@@ -49,7 +65,7 @@ export function countsText(counts: Comparison['counts']): string {
   const of = (word: string) => counts.filter(({ verdict }) => verdict === word).length;
   const noun = counts.length === 1 ? 'deterministic count' : 'deterministic counts';
   if (of('same') === counts.length) return `${counts.length} ${noun}, the same`;
-  return `${counts.length} ${noun}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`].join(', ')}`;
+  return `${counts.length} ${noun}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`, ...(of('undecided') > 0 ? [`${of('undecided')} undecided`] : [])].join(', ')}`;
 }
 
 /** Explains how the machine's speed was corrected for. Undefined if it is unknown or the same. */

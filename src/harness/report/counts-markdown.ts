@@ -6,11 +6,11 @@ import { code, grid } from './markdown.ts';
 export function movedCountsGrid(moved: readonly CountComparison[]): string {
   return grid(
     ['count per operation', 'base', 'head', ''],
-    moved.map(({ benchmark, count, base, head, verdict }) => [
+    moved.map(({ benchmark, count, base, head, verdict, reason }) => [
       code(`${benchmark} ${count}`),
       perOperation(base),
       perOperation(head),
-      verdict === 'more' ? '❌ more' : 'fewer',
+      verdict === 'more' ? '❌ more' : reason === undefined ? verdict : `❔ ${verdict}: ${code(reason)}`,
     ]),
   );
 }

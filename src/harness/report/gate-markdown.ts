@@ -13,6 +13,7 @@ import {
   outcomeText,
   remarkText,
   treeText,
+  WHY_TIMED,
   wordText,
 } from './gate-words.ts';
 import { movedCountsGrid } from './counts-markdown.ts';
@@ -43,6 +44,7 @@ export function renderGateMarkdown(original: Gate): string {
   const quiet = gate.subjects.filter(isQuiet);
   const moved = gate.counts.filter(({ verdict }) => verdict !== 'same');
   const injection = injectionText(gate);
+  const timed = gate.counting?.timed ?? [];
   const advice = adviceText(gate);
   const isNews = changed.length + moved.length + gate.broken.length > 0 || gate.exit.code !== 0;
   const blocks = [
@@ -68,6 +70,7 @@ export function renderGateMarkdown(original: Gate): string {
       (gate.subjects.length === 0 || changed.some(({ verdict }) => verdict === 'undecided')) &&
       code(advice),
     gate.broken.length > 0 && `Not measured: ${gate.broken.map(({ error }) => code(error)).join(', ')}`,
+    timed.length > 0 && `${WHY_TIMED} ${timed.map(code).join(', ')}`,
     gate.added.length > 0 && `Only in HEAD: ${gate.added.map(code).join(', ')}`,
     gate.removed.length > 0 && `Only in BASE: ${gate.removed.map(code).join(', ')}`,
     gate.unused.length > 0 &&

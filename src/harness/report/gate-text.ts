@@ -14,6 +14,7 @@ import {
   outcomeText,
   remarkText,
   treeText,
+  WHY_TIMED,
   wordText,
 } from './gate-words.ts';
 import { formatNanoseconds } from './numbers.ts';
@@ -86,6 +87,7 @@ function roundsText({ first, rerun }: GateSubject): string {
 }
 
 function remarks(gate: Gate, style: Style, width: number): string[] {
+  const timed = gate.counting?.timed ?? [];
   const accepted = gate.subjects.flatMap(({ id, acceptance }) => (acceptance === undefined ? [] : [{ id, ...acceptance }]));
   return [
     ...accepted.flatMap(({ id, ratio, reason, commit }) =>
@@ -94,6 +96,7 @@ function remarks(gate: Gate, style: Style, width: number): string[] {
     ...gate.unused.flatMap(({ benchmark, commit }) =>
       hang('unused acceptance  ', `${benchmark} (${commit.slice(0, 7)}) is not slower: it can be removed`, width),
     ),
+    ...(timed.length === 0 ? [] : hang('', `${WHY_TIMED} ${timed.join(', ')}`, width)),
     ...(gate.added.length === 0 ? [] : hang('only in HEAD  ', gate.added, width)),
     ...(gate.removed.length === 0 ? [] : hang('only in BASE  ', gate.removed, width)),
     ...gate.broken.flatMap(({ error }) => hang('not measured  ', error, width)),

@@ -41,6 +41,7 @@ export function contestOf({ id }: Pick<GateSubject, 'id'>): string {
 
 /** Returns the verdict, worded as 'more memory' or 'less memory' for memory metrics. */
 export function wordText({ verdict, unit, measure }: Pick<GateSubject, 'verdict' | 'unit' | 'measure'>): string {
+  if (unit === 'instructions') return verdict === 'slower' ? 'more work' : verdict === 'faster' ? 'less work' : verdict;
   if (unit !== 'bytes' && measure !== 'allocated') return verdict;
   return verdict === 'slower' ? 'more memory' : verdict === 'faster' ? 'less memory' : verdict;
 }
@@ -59,6 +60,7 @@ export function outcomeText(gate: Gate): string {
   if (gate.exit.code === 94) return worseText(gate);
   if (gate.exit.code === 96) return 'undecided: something may have got slower';
   if (gate.exit.code !== 0) return 'failed';
+  if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
   if (gate.subjects.length === 0) return `nothing to compare: ${counted(gate.added.length, 'benchmark')} only in HEAD`;
   const has = (word: string) => gate.subjects.some(({ verdict }) => verdict === word);
   return `nothing got slower${has('undecided') ? ' by more than 20%' : ''}${has('accepted') ? ', except for accepted changes' : ''}`;
@@ -67,6 +69,7 @@ export function outcomeText(gate: Gate): string {
 function worseText({ subjects }: Gate): string {
   const worse = subjects.filter(({ verdict }) => verdict === 'slower');
   if (worse.length === 0) return 'a count rose';
+  if (worse.every(({ unit }) => unit === 'instructions')) return 'more work';
   return worse.every((each) => wordText(each) === 'more memory') ? 'more memory' : 'slower';
 }
 
@@ -82,7 +85,8 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
   if (subjects.length === 0 && added.length > 0 && !hasCommand) return '--suites head measures them on the code of BASE.';
   // All figures of a command share its rounds, and so its seconds.
   const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : contestOf(each));
-  const open = new Map(subjects.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
+  const timed = subjects.filter(({ measure }) => measure !== 'instructions');
+  const open = new Map(timed.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
   if (open.size === 0) return undefined;
   const missing = [...open.values()].map(({ first, seconds }) => {
     const rounds = first.rounds.length;
@@ -103,15 +107,33 @@ const MOST_ROUNDS = 30;
 export function methodText(gate: Gate): string {
   const took = Date.parse(gate.finishedAt) - Date.parse(gate.startedAt);
   const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
-  const has = (kind: GateSubject['kind']) => gate.subjects.some((each) => each.kind === kind);
+  const timed = gate.subjects.filter(({ measure }) => measure !== 'instructions');
+  const has = (kind: GateSubject['kind']) => timed.some((each) => each.kind === kind);
   return [
+    ...(gate.counting === undefined
+      ? []
+      : [
+          `Instructions: counted by valgrind ${gate.counting.valgrind}, blind to caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
+        ]),
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
     ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
     ...(has('scenario') ? ['Scenarios: fresh systems of either side in turn, at the same load.'] : []),
-    'Judged after 10, 20 and 30 rounds, and huge changes after 4. A rerun must confirm a slowdown.',
+    ...(timed.length === 0
+      ? []
+      : [
+          'Judged after 10, 20 and 30 rounds, huge changes after 4, and close agreement from 5 on. A rerun must confirm a slowdown.',
+        ]),
+    ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
     `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,
   ].join(' ');
 }
+
+function shardText({ index, of }: NonNullable<Gate['shard']>): string {
+  return `Shard ${index} of ${of}: each shard has its own chance of a false alarm, so all together have up to ${of} times that of one gate.`;
+}
+
+/** Why a gate that counts instructions has timed something. */
+export const WHY_TIMED = 'Timed, because only synchronous functions can be counted:';
 
 export function injectionText({ injected }: Gate): string | undefined {
   return injected && `HEAD was made slower on purpose: ${injected.kind}, ${Math.round(100 * injected.share)} %.`;

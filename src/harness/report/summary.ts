@@ -1,5 +1,7 @@
 // The terminal summary of a run: the measurements in k6's order, the verdicts, and what to do next.
 
+import { medianOf } from '../../runtime/median.ts';
+import { instructionsText } from './comparison-words.ts';
 import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../result/schema.ts';
 import { headlineTable } from './headline.ts';
@@ -79,7 +81,11 @@ export function commitText({ commit, branch, dirty }: { commit: string; branch?:
 
 function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: number): string[] {
   if (all.length === 0) return [];
-  const heads = ['median', '±', 'ops/s', 'samples', 'heap/op'].map((text) => ({ text, paint: style.faint }));
+  const isCounted = all.some(({ instructions }) => instructions !== undefined);
+  const heads = ['median', '±', 'ops/s', 'samples', 'heap/op', ...(isCounted ? ['instructions/op'] : [])].map((text) => ({
+    text,
+    paint: style.faint,
+  }));
   const rows = all.map((each): (Cell | string)[] => {
     const { id, nanoseconds, samples, operationsPerSecond = 0, heapBytesPerOperation } = each;
     if (each.status === 'idle') return [`  ${id}`, { text: 'no work', paint: style.faint }];
@@ -95,12 +101,17 @@ function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: nu
       formatRate(operationsPerSecond),
       formatCount(samples),
       heapBytesPerOperation === undefined ? '–' : formatBytes(heapBytesPerOperation),
+      ...(isCounted ? [countedText(each)] : []),
     ];
   });
   const failures = all.filter(({ status }) => status === 'failed');
+  const uncounted = [...Map.groupBy(all, ({ notCounted }) => notCounted)].flatMap(([why, of]) =>
+    why === undefined ? [] : hang('  ', `not counted: ${of.map(({ id }) => id).join(', ')}: ${why}`, width).map(style.doubtful),
+  );
   return [
     rule('microbenchmarks', style, width),
-    ...table([['', ...heads], ...rows], { align: 'lrrrrr', indent: 2, width }),
+    ...table([['', ...heads], ...rows], { align: 'lrrrrrr', indent: 2, width }),
+    ...uncounted,
     ...failures.flatMap(({ id, error }) => hang('    ', `${id}: ${error ?? 'no reason given'}`, width).map(style.bad)),
     `  ${style.faint('± is the 95% interval of the median')}`,
     ...(all.some(({ status }) => status === 'idle')
@@ -109,6 +120,10 @@ function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: nu
         )
       : []),
   ];
+}
+
+export function countedText({ instructions }: Microbenchmark): string {
+  return instructions === undefined ? '–' : instructionsText(medianOf(instructions));
 }
 
 /** Returns the wider half of the median's 95 % interval, as a share of the median. */

@@ -2,7 +2,7 @@
 
 import type { Trend, Trends } from '../result/trends.ts';
 import { bar } from './bars.ts';
-import { ratioText } from './comparison-words.ts';
+import { stepText } from './comparison-words.ts';
 import { rule } from './scenario-sections.ts';
 import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from './text.ts';
 import { trendName, trendValueText } from './trend-words.ts';
@@ -25,7 +25,8 @@ export function renderTrends(original: Trends, options: TextOptions): string {
 
 function ofMachine({ machines, results, series: all }: Trends, machine: number, style: Style, width: number): string[] {
   const series = all.filter((each) => each.machine === machine);
-  const own = results.filter((each) => each.machine === machine);
+  const counted = new Set(series.flatMap(({ exact, points }) => (exact === true ? points.map(({ id }) => id) : [])));
+  const own = results.filter((each) => each.machine === machine || counted.has(each.id));
   if (series.length === 0) return [];
   const facts = Object.entries(machines[machine] ?? {}).map(([what, value]) => `${what} ${value}`);
   const range = own.length === 1 ? own[0]?.id : `${own[0]?.id} to ${own.at(-1)?.id}`;
@@ -38,7 +39,11 @@ function ofMachine({ machines, results, series: all }: Trends, machine: number, 
     standing(each, style),
   ]);
   return [
-    rule(`${own.length} ${own.length === 1 ? 'result' : 'results'} of one machine`, style, width),
+    rule(
+      `${own.length} ${own.length === 1 ? 'result' : 'results'} ${counted.size > 0 ? 'with counted instructions' : 'of one machine'}`,
+      style,
+      width,
+    ),
     ...hang('  ', facts, width).map(style.faint),
     ...hang('  ', range ?? '', width).map(style.faint),
     ...table([heads, ...rows], { align: 'llrrl', indent: 2, width }),
@@ -59,7 +64,9 @@ function barsOf({ points, changes = [] }: Trend): string {
   return values.map((value, at) => `${isChange(at) ? CHANGE : ''}${bar((value - least) / range)}`).join('');
 }
 
-function standing({ points, band, changes }: Trend, style: Style): Cell {
+function standing({ points, band, changes, exact }: Trend, style: Style): Cell {
+  if (exact === true)
+    return changes?.length === 0 ? { text: 'same', paint: style.faint } : { text: 'changed', paint: style.doubtful };
   const latest = points.at(-1)?.value ?? 0;
   if (changes !== undefined && changes.length > 0) return { text: 'changed?', paint: style.doubtful };
   if (band === undefined) return { text: 'too few', paint: style.faint };
@@ -72,7 +79,7 @@ function changesOf(trend: Trend, style: Style, width: number): string[] {
   return (trend.changes ?? []).flatMap(({ at, ratio, p }) => {
     const { id = '', commit } = trend.points[at] ?? {};
     const where = commit === undefined ? id : `${id} (commit ${commit.slice(0, 7)})`;
-    return hang('    ', `${trendName(trend)}: ${ratioText(ratio)} from ${where} on, p = ${p}`, width).map(style.doubtful);
+    return hang('    ', `${trendName(trend)}: ${stepText(trend, { ratio, p }, where)}`, width).map(style.doubtful);
   });
 }
 
@@ -82,7 +89,8 @@ function refusals({ refused }: Trends, style: Style, width: number): string[] {
 }
 
 /** Explains how reliable the marks are. */
-function howToRead({ series, falseRate, leastPoints }: Trends, style: Style, width: number): string[] {
+function howToRead({ series: all, falseRate, leastPoints }: Trends, style: Style, width: number): string[] {
+  const series = all.filter(({ exact }) => exact !== true);
   const looked = series.filter(({ changes }) => changes !== undefined).length;
   const changed = series.filter(({ changes = [] }) => changes.length > 0).length;
   const least = `${leastPoints} points or more`;

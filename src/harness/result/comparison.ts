@@ -65,7 +65,10 @@ export const countComparison = z.strictObject({
   count: z.string().describe('What was counted, such as messages'),
   base: countedWork,
   head: countedWork,
-  verdict: z.enum(['more', 'fewer', 'same']).describe('For each operation, exactly'),
+  verdict: z
+    .enum(['more', 'fewer', 'same', 'undecided'])
+    .describe('For each operation, exactly. Instructions are the same within 0.5 %, and only they can be undecided'),
+  reason: z.string().optional().describe('Why it is undecided'),
 });
 export type CountComparison = z.infer<typeof countComparison>;
 

@@ -14,7 +14,7 @@ export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed'
 export type GateWordShown = (typeof GATE_WORDS)[number];
 
 /** The first is always shown, the others if they changed. */
-const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained'] as const;
+const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions'] as const;
 
 const tree = z.strictObject({
   ref: z.string().optional().describe('As it was asked for. Absent: the working tree'),
@@ -29,14 +29,20 @@ const ratios = z.strictObject({
   judged: z
     .int()
     .min(0)
-    .describe('How many of them had been looked at when the verdict fell: 10, 20 or 30, 4 for a huge change, or 0'),
+    .describe(
+      'How many of them had been looked at when the verdict fell: 10, 20 or 30, fewer for a huge change or close agreement, 1 or 3 for counted instructions, or 0',
+    ),
   ratio: z.number().positive().optional().describe('HEAD / BASE: the Hodges-Lehmann estimate. Absent without a round'),
   interval: z
     .tuple([z.number().positive(), z.number().positive()])
     .optional()
     .describe('Exact, from the signed-rank distribution'),
   confidence: z.number().min(0).max(1).optional().describe('Of the interval'),
-  pSlower: z.number().min(0).max(1).describe('One-sided, over all looks and all benchmarks together'),
+  pSlower: z
+    .number()
+    .min(0)
+    .max(1)
+    .describe('One-sided, over all looks and all benchmarks together. Counted instructions have no test: 0 or 1'),
   pFaster: z.number().min(0).max(1),
 });
 export type GateRatios = z.infer<typeof ratios>;
@@ -65,9 +71,9 @@ const subject = z.strictObject({
   measure: z
     .enum(MEASURES)
     .describe(
-      'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. Others than time are listed when they changed',
+      'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. instructions: counted for an operation, instead of all these. Others than time and instructions are listed when they changed',
     ),
-  unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation']),
+  unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation', 'instructions']),
   better: z.enum(['lower', 'higher']),
   verdict: z.enum(GATE_WORDS),
   reason: z.string().optional().describe('Why nothing more can be said, or why it does not count'),
@@ -117,6 +123,17 @@ export const gateSchema = z.strictObject({
     .strictObject({ kind: z.string(), share: z.number().positive() })
     .optional()
     .describe('The slowdown that HEAD was given on purpose, to prove the gate'),
+  shard: z
+    .strictObject({ index: z.int().min(1), of: z.int().min(1) })
+    .optional()
+    .describe('The part of the benchmarks and scenarios that this gate had. Absent: all'),
+  counting: z
+    .strictObject({
+      valgrind: z.string().describe('Its version'),
+      timed: z.array(z.string()).describe('What is no synchronous function, and was timed instead'),
+    })
+    .optional()
+    .describe('Present if instructions were counted'),
   subjects: z.array(subject),
   counts: z.array(countComparison).describe('Deterministic, compared exactly'),
   added: z.array(z.string()).describe('In HEAD only'),

@@ -104,6 +104,12 @@ const microbenchmark = z.strictObject({
     .describe(
       'What so many operations amounted to, such as { messages: 4 }: the same on every machine and in every run of the same code. Absent when the benchmark counts nothing.',
     ),
+  instructions: z
+    .array(z.number().positive())
+    .min(1)
+    .optional()
+    .describe('Instructions of the main thread per operation, from one process for each seed. Only with --instructions'),
+  notCounted: z.string().optional().describe('Why there are no instructions, though they were asked for'),
   speed: speed.optional().describe('The yardstick, just before and after the benchmark was measured'),
   thread: threadUse.optional().describe('Absent where the operating system keeps no account of it'),
 });

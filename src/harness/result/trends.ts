@@ -31,6 +31,10 @@ const series = z.strictObject({
     .int()
     .min(1)
     .describe('Series of the same name and machine whose scenarios were configured differently are numbered'),
+  exact: z
+    .literal(true)
+    .optional()
+    .describe('Counted instructions: each point is compared with the last change, and no test is needed'),
   points: z.array(point).min(1).describe('By time'),
   band: z
     .strictObject({ low: z.number(), median: z.number(), high: z.number(), points: z.int().min(1) })

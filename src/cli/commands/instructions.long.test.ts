@@ -1,0 +1,83 @@
+// Counting instructions with the real valgrind, and shards, as users see them.
+
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { GatedRepository } from '../../harness/gate/testing/gated-repository.ts';
+import { valgrindVersion } from '../../harness/micro/instructions/count.ts';
+import { gateSchema } from '../../harness/result/gate.ts';
+import type { Run } from '../../harness/result/schema.ts';
+import { start } from '../testing/windtunnel.ts';
+
+const hasValgrind = (await valgrindVersion()) !== undefined;
+if (!hasValgrind) process.stderr.write('\n!!! SKIPPED: instructions were NOT counted: valgrind is not on the PATH\n\n');
+
+const LIMIT_MS = 900_000;
+
+const ASYNCHRONOUS = `export default { name: 'later', prepare: () => ({ benchmarks: [{ name: 'parse', operation: async () => JSON.parse('[1]') }] }) };`;
+
+async function windtunnel(repository: GatedRepository, words: string[], env: Record<string, string> = {}) {
+  const running = start(words, { cwd: repository.folder, env });
+  const { code } = await running.ended;
+  return { code, out: running.out(), err: running.err() };
+}
+
+function saved(repository: GatedRepository, file: string): string {
+  const [path = 'none'] = globSync(join(repository.folder, 'results', '*', file));
+  return readFileSync(path, 'utf8');
+}
+
+describe.skipIf(!hasValgrind)('with valgrind', () => {
+  test('the gate finds 1 % more work, still compares other counts, and names what it timed', { timeout: LIMIT_MS }, async () => {
+    using repository = new GatedRepository();
+    writeFileSync(join(repository.bench, 'later.mjs'), ASYNCHRONOUS);
+    repository.commit({ steps: 4_000, messages: 40 });
+    repository.commit({ steps: 4_040, messages: 41 });
+    const { code, out, err } = await windtunnel(repository, ['gate', '--base', 'HEAD~1', '--instructions']);
+    expect(code, out + err).toBe(94);
+    const gate = gateSchema.parse(JSON.parse(saved(repository, 'gate.json')));
+    expect(gate.subjects[0]).toMatchObject({ id: 'work/loop', measure: 'instructions', verdict: 'slower' });
+    expect(gate.subjects[0]?.first.ratio).toBeCloseTo(1.01, 2);
+    expect(gate.subjects[1]).toMatchObject({ id: 'later/parse', measure: 'time' });
+    expect(gate.exit.reasons).toContain('work/loop: 4 messages an operation became 4.1');
+    expect(out).toContain('only synchronous functions can be counted: later/parse');
+    expect(saved(repository, 'gate.md')).toContain('more work');
+  });
+
+  test('micro records counts that repeat, and names what it cannot count', { timeout: LIMIT_MS }, async () => {
+    using repository = new GatedRepository();
+    writeFileSync(join(repository.bench, 'later.mjs'), ASYNCHRONOUS);
+    repository.commit({ steps: 4_000, messages: 40 });
+    const { code, out, err } = await windtunnel(repository, ['micro', '--instructions', '--time', '50ms']);
+    expect(code, out + err).toBe(0);
+    expect(out).toContain('not counted: later/parse: only synchronous functions can be counted');
+    const { microbenchmarks } = JSON.parse(saved(repository, 'run.json')) as Run;
+    const counts = microbenchmarks.find(({ id }) => id === 'work/loop')?.instructions ?? [];
+    expect(counts).toHaveLength(3);
+    expect(Math.max(...counts) / Math.min(...counts)).toBeLessThan(1.002);
+    // A step is a few instructions once it is compiled, and hundreds before.
+    expect(Math.min(...counts) / 4_000).toBeGreaterThan(4);
+    expect(Math.max(...counts) / 4_000).toBeLessThan(60);
+  });
+});
+
+test.each([['micro'], ['gate', '--base', 'HEAD'], ['gate', '--validate']])(
+  '%s says that valgrind is missing',
+  async (...words) => {
+    using repository = new GatedRepository();
+    const { code, err } = await windtunnel(repository, [...words, '--instructions'], { PATH: repository.folder });
+    expect([code, err]).toEqual([1, expect.stringContaining('--instructions needs valgrind on the PATH')]);
+  },
+);
+
+test('a benchmark is in one shard, and a shard without any passes', { timeout: LIMIT_MS }, async () => {
+  using repository = new GatedRepository();
+  repository.commit({ steps: 300, messages: 40 });
+  repository.commit({ steps: 300, messages: 41 });
+  const shard = (part: string) => windtunnel(repository, ['gate', '--base', 'HEAD~1', '--budget', '1s', '--shard', part]);
+  const [empty, full] = [await shard('1/2'), await shard('2/2')].sort((a, b) => Number(a.code) - Number(b.code));
+  expect([empty?.code, full?.code]).toEqual([0, 94]);
+  expect(empty?.out).toContain('nothing to compare in this shard');
+  expect(full?.out).toContain('work/loop');
+  expect((await shard('3/2')).err).toContain("--shard takes I/N such as 2/4, with I from 1 to N and N up to 9999, not '3/2'");
+});

@@ -1,0 +1,53 @@
+// `micro --instructions`: adds counted instructions to benchmarks that have been timed.
+
+import { systemClock } from '../runtime/clock.ts';
+import { inLanes } from '../runtime/lanes.ts';
+import { Random } from '../runtime/random.ts';
+import { hideSecrets } from '../runtime/secrets.ts';
+import { COUNT_SEEDS } from '../harness/compare/instructions.ts';
+import { listBenchmarks, type Selection } from '../harness/gate/benchmarks.ts';
+import { countingLanes, countInstructions } from '../harness/micro/instructions/count.ts';
+import type { Microbenchmark } from '../harness/result/schema.ts';
+
+const NOT_SYNCHRONOUS = 'only synchronous functions can be counted';
+
+/** Each benchmark that was timed gets `instructions` or `notCounted`, or fails. */
+export async function countMicrobenchmarks(
+  timed: readonly Microbenchmark[],
+  selection: Selection,
+  signal: AbortSignal,
+  onStep: (step: string) => void,
+): Promise<Microbenchmark[]> {
+  const project = process.cwd();
+  const clock = systemClock;
+  const results = timed.map((each) => (each.status === 'ok' ? { ...each, notCounted: 'the run was interrupted' } : each));
+  try {
+    const { both } = await listBenchmarks({ base: project, head: project }, selection, {
+      clock,
+      signal,
+      random: new Random(0),
+      core: undefined,
+    });
+    const count = async (result: Microbenchmark): Promise<Microbenchmark> => {
+      const { id } = result;
+      const found = both.find((each) => each.id === id);
+      if (found === undefined) return { ...result, notCounted: NOT_SYNCHRONOUS };
+      onStep(`counting the instructions of ${id}`);
+      const benchmark = { project, file: found.files.head, name: found.names?.head ?? id.slice(id.indexOf('/') + 1) };
+      const instructions: number[] = [];
+      for (const seed of COUNT_SEEDS) {
+        const answer = await countInstructions(benchmark, { seed, clock, signal });
+        if (answer.is === 'asynchronous') return { ...result, notCounted: NOT_SYNCHRONOUS };
+        if (answer.is === 'failed') return { ...result, status: 'failed', error: hideSecrets(`while counting: ${answer.error}`) };
+        instructions.push(answer.perOperation);
+      }
+      return { ...result, instructions };
+    };
+    await inLanes([...timed.entries()], countingLanes(), async ([at, result]) => {
+      if (result.status === 'ok') results[at] = await count(result);
+    });
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  return results;
+}

@@ -1,0 +1,74 @@
+// `windtunnel gate --validate --instructions`: measures how often counting is right, or judges
+// recorded counts.
+
+import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { systemClock } from '../runtime/clock.ts';
+import { parseDuration } from '../runtime/duration.ts';
+import { EXIT } from '../runtime/exit-code.ts';
+import { freshSeed } from '../runtime/random.ts';
+import { judgeInstructions } from '../harness/compare/instructions.ts';
+import { CORPUS_NAMES, validateInstructions } from '../harness/gate/instructions-validation.ts';
+import { renderCountingTries } from '../harness/report/instructions-validation-text.ts';
+import { plainDeep } from '../harness/report/text.ts';
+import { readChecked } from '../harness/result/checked-json.ts';
+import { resultId } from '../harness/result/files.ts';
+import { type InstructionsValidation, instructionsValidationSchema } from '../harness/result/instructions-validation.ts';
+import { writeWhole } from '../harness/result/whole-file.ts';
+import { type Invocation, text, UsageError, wholeNumber } from './command.ts';
+import { resultsFolder, shortPath } from './folders.ts';
+import { catchInterrupts } from './interrupt.ts';
+
+/** With ten benchmarks: 20 tries of more work, and 100 of the same. */
+export const DEFAULT_TURNS = 2;
+
+export async function runInstructionsValidation(invocation: Invocation): Promise<number> {
+  const from = text(invocation, 'from');
+  if (from !== undefined) {
+    print(await readChecked(from, instructionsValidationSchema, 'recorded validation of counting'));
+    return EXIT.passed;
+  }
+  const filter = text(invocation, 'filter') ?? '';
+  const names = CORPUS_NAMES.filter((name) => name.includes(filter));
+  if (names.length === 0) throw new UsageError(`counting is validated on ${CORPUS_NAMES.join(', ')}: none contains '${filter}'`);
+  const note = (line: string) => process.stderr.write(`${line}\n`);
+  using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the tries that have ended'));
+  const folder = join(text(invocation, 'results') ?? resultsFolder(), 'instructions-validation');
+  const pathOf = ({ startedAt, environment }: InstructionsValidation) =>
+    join(folder, `${resultId(Date.parse(startedAt), environment.git)}.json`);
+  const budget = text(invocation, 'budget');
+  const over = new AbortController();
+  using cleanup = new DisposableStack();
+  if (budget !== undefined) cleanup.defer(systemClock.schedule(parseDuration(budget), () => over.abort()));
+  const validation = await validateInstructions({
+    names,
+    turns: wholeNumber(invocation, 'gates', 1, 10_000) ?? DEFAULT_TURNS,
+    seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
+    clock: systemClock,
+    signal: AbortSignal.any([interruption.signal, over.signal]),
+    onTry: async (soFar, planned) => {
+      note(`try ${soFar.tries.length} of ${planned}`);
+      await mkdir(dirname(pathOf(soFar)), { recursive: true });
+      await writeWhole(pathOf(soFar), (file) => file.writeFile(layOut(soFar)));
+    },
+  });
+  if (validation.tries.length === 0) note('no try has ended');
+  else {
+    print(validation);
+    process.stdout.write(`\n${shortPath(pathOf(validation))}\n`);
+  }
+  if (interruption.signal.aborted) return EXIT.interrupted;
+  return validation.tries.length > 0 ? EXIT.passed : EXIT.invalid;
+}
+
+function print({ tries }: InstructionsValidation): void {
+  process.stdout.write(
+    renderCountingTries(plainDeep(tries).map((each) => ({ ...each, ...judgeInstructions(each.base, each.head) }))),
+  );
+}
+
+/** Writes one try per line. */
+function layOut({ tries, ...head }: InstructionsValidation): string {
+  const opening = JSON.stringify(head, null, 2).replace(/\n\}$/, ',\n  "tries": [');
+  return `${opening}\n${tries.map((each) => JSON.stringify(each)).join(',\n')}\n]}\n`;
+}

@@ -1,0 +1,77 @@
+// Records how often counting is right. In each try, HEAD is a new tree that differs from BASE in
+// what must not matter, and in one try of six it also does 1 % more work. The tries of a benchmark
+// share one BASE, which halves their cost.
+
+import { join } from 'node:path';
+import { known } from '../../runtime/assert.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { inLanes } from '../../runtime/lanes.ts';
+import { Random } from '../../runtime/random.ts';
+import { countingLanes, countInstructions, requireValgrind } from '../micro/instructions/count.ts';
+import type { InstructionCount } from '../micro/instructions/protocol.ts';
+import { captureEnvironment } from '../result/environment.ts';
+import type { InstructionsValidation } from '../result/instructions-validation.ts';
+import { ContestError } from './contest.ts';
+import { countSides } from './counted-subjects.ts';
+import { makeGateFolder } from './gate-folder.ts';
+import { CORPUS, CORPUS_FILE, ITEMS, writeCorpusTree } from './instructions-corpus.ts';
+
+/** Tries of the same work for each one of more work. */
+const SAME_TRIES = 5;
+
+export interface InstructionsValidationOptions {
+  /** Names of benchmarks of `CORPUS`. */
+  readonly names: readonly string[];
+  /** Tries of more work for each benchmark. */
+  readonly turns: number;
+  readonly seed: number;
+  readonly clock: Clock;
+  /** When aborted, the tries so far are the result. */
+  readonly signal: AbortSignal;
+  /** Called after every try, one call at a time, so that its record survives whatever happens later. */
+  readonly onTry: (soFar: InstructionsValidation, planned: number) => Promise<void>;
+}
+
+export const CORPUS_NAMES: readonly string[] = Object.keys(CORPUS);
+
+/** @throws MissingValgrindError; ContestError if a benchmark cannot be counted */
+export async function validateInstructions(options: InstructionsValidationOptions): Promise<InstructionsValidation> {
+  const { names, seed, clock, signal } = options;
+  const validation: InstructionsValidation = {
+    schema: 'windtunnel-instructions-validation',
+    schemaVersion: 1,
+    startedAt: new Date(clock.wallTime()).toISOString(),
+    valgrind: await requireValgrind(),
+    environment: await captureEnvironment(clock),
+    seed,
+    tries: [],
+  };
+  await using cleanup = new AsyncDisposableStack();
+  const folder = await makeGateFolder(cleanup);
+  const random = new Random(seed);
+  /** Writes a tree. The function that it returns counts it once for each seed. */
+  const treeOf = async (name: string, label: string, items: number) => {
+    const project = await writeCorpusTree(join(folder, name, label), name, items, random.fork(`${name} ${label}`));
+    const count = async (by: number) => {
+      const answer = await countInstructions({ project, file: CORPUS_FILE, name }, { seed: by, clock, signal });
+      if (answer.is === 'counted') return answer;
+      throw new ContestError(`${name} cannot be counted: ${answer.is === 'failed' ? answer.error : answer.is}`);
+    };
+    const counts = new Map<number, Promise<InstructionCount>>();
+    return (by: number) => known(counts.get(by) ?? counts.set(by, count(by)).get(by), 'it was set');
+  };
+  const bases = new Map(await Promise.all(names.map(async (name) => [name, await treeOf(name, 'base', ITEMS)] as const)));
+  const planned = Array.from({ length: options.turns * (SAME_TRIES + 1) }, (_, at) =>
+    names.map((name) => ({ name, label: String(at), moreItems: at % (SAME_TRIES + 1) === 1 ? 1 : 0 })),
+  ).flat();
+  let saved = Promise.resolve();
+  await inLanes(planned, countingLanes(), async ({ name, label, moreItems }) => {
+    const trees = { base: known(bases.get(name), 'each has one'), head: await treeOf(name, label, ITEMS + moreItems) };
+    const { base, head } = await countSides((side, by) => trees[side](by), undefined);
+    validation.tries.push({ benchmark: name, moreWork: moreItems / ITEMS, base: [...base], head: [...head] });
+    await (saved = saved.then(() => options.onTry(validation, planned.length)));
+  }).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+  });
+  return validation;
+}
