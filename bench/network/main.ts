@@ -2,7 +2,7 @@
 // throughput of Redis and of an HTTP server without a fault. The three take turns, so that the
 // machine's drift favours none. Needs redis-server and redis-benchmark.
 //
-//   npm run bench:network -- [ROUNDS]
+//   node bench/network/main.ts [ROUNDS]
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';

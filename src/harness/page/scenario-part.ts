@@ -109,7 +109,7 @@ function totalsPart(scenario: ScenarioResult): Markup {
     ['duration', formatDuration(durationMs)],
     ['warm-up', warmUpWords(scenario)],
     ['members', nodes.length === 0 ? undefined : String(nodes.length)],
-    ['system', target],
+    ['system', scenario.memberNetwork === 'private' ? `${target}, on a private network` : target],
     ['seed', String(seed)],
   ])}${conditions !== undefined && markup`<p class="note">${conditions}</p>`}</section>`;
 }

@@ -62,6 +62,7 @@ function heading(scenario: ScenarioResult, style: Style, width: number): string[
     // Only the address of an external service is known.
     ...(nodes.length === 0 ? [] : [`${nodes.length} ${nodes.length === 1 ? 'member' : 'members'}`]),
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
+    ...(scenario.memberNetwork === 'private' ? ['private network'] : []),
     `seed ${seed}`,
     formatDuration(durationMs),
     ...(warmUp === undefined ? [] : [warmUp]),

@@ -576,6 +576,10 @@ const scenarioResult = z.strictObject({
   target: z
     .string()
     .describe("Kind of the system: 'processes', 'containers', 'external'; of our own nodes 'process', 'docker' or 'compose'"),
+  memberNetwork: z
+    .enum(['links', 'private'])
+    .optional()
+    .describe('What carried the traffic of programs: proxies on loopback, or a private network; absent for other systems'),
   status: z.enum(['complete', 'interrupted', 'aborted', 'failed']),
   statusReason: z.string().optional().describe('Why, when it is not complete'),
   seed: count,

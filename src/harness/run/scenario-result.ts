@@ -102,7 +102,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   return {
     name: scenario.name,
     description: scenario.description,
-    target: factsOf(scenario.system).name,
+    ...systemOf(scenario),
     ...statusOf(parts, own),
     seed: parts.seed,
     ...(variables.length > 0 && { variables }),
@@ -329,12 +329,17 @@ export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): S
   };
 }
 
+function systemOf({ system }: ValidScenario): Pick<ScenarioResult, 'target' | 'memberNetwork'> {
+  const { name, network } = factsOf(system);
+  return { target: name, ...(network !== undefined && { memberNetwork: network }) };
+}
+
 /** Returns the result of a scenario that failed before it could measure anything. */
 export function failedResult(scenario: ValidScenario, seed: number, startedWallMs: number, reason: string): ScenarioResult {
   return {
     name: scenario.name,
     description: scenario.description,
-    target: factsOf(scenario.system).name,
+    ...systemOf(scenario),
     status: 'failed',
     statusReason: reason,
     seed,

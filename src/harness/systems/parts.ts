@@ -42,7 +42,7 @@ export const PARTS: Readonly<Record<Part, string>> = {
   disks: 'a program whose writes can be delayed or made to fail',
   simulatedDisks: 'a simulated disk, which members of processes({...}) can have',
   files: 'the data folder of a member of processes({...})',
-  disconnecting: 'members in containers, which containers({...}) makes',
+  disconnecting: "members in containers, which containers({...}) makes, or processes({...}, { network: 'private' })",
   packetFilter: 'Windtunnel nodes in containers (--target docker), which have iptables',
   packetDelay: 'pods and Chaos Mesh: kubernetes({ chaosMesh: true })',
 };

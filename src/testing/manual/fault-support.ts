@@ -18,7 +18,11 @@ const running = { services: { api: ['127.0.0.1:80'] } };
 const pods = { services: { api: { labels: { app: 'api' } } } };
 
 const USERS: readonly Column[] = [
-  { call: 'processes()', system: processes({ api: { command: ['api'] } }) },
+  {
+    call: 'processes()',
+    system: processes({ api: { command: ['api'] } }),
+    more: { network: processes({ api: { command: ['api'] } }, { network: 'private' }) },
+  },
   { call: 'containers()', system: containers({ api: { image: 'api', port: 80 } }) },
   { call: 'compose()', system: compose('compose.yml', { api: 80 }) },
   {
