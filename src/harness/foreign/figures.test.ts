@@ -87,6 +87,10 @@ test("hyperfine's parameters tell equal commands apart", () => {
   expect(valuesOf(JSON.stringify({ results }))).toEqual({ 'a size=1': 1e9, 'a size=2': 2e9 });
 });
 
+test('a benchmark of Go may print without a line break', () => {
+  expect(valuesOf('BenchmarkA-2 \tready 3...    1000\t 5 ns/op\t 8 B/op')).toEqual({ A: 5, 'A B/op': 8 });
+});
+
 test('a line of Go says which direction is better', () => {
   const { figures } = readFigures('Unit hits/op assume=exact better=higher\nBenchmarkA 1 5 hits/op', 'x') ?? {};
   expect(figures).toMatchObject([{ id: 'A hits/op', better: 'higher', value: 5 }]);

@@ -55,8 +55,8 @@ function linesOf(text: string) {
     const named = NAME.exec(line)?.[1];
     begun = named ?? begun;
     if (begun === undefined) continue;
-    const values = valuesOf(line.split(/\s+/).slice(named === undefined ? 0 : 1));
-    if (values === undefined || (named === undefined && !values.some(([each]) => each === 'ns/op'))) continue;
+    const values = (named === undefined ? undefined : valuesOf(line.split(/\s+/).slice(1))) ?? valuesAfterText(line);
+    if (values === undefined) continue;
     lines.push({ place: settings.has('pkg') ? `${settings.get('pkg')}/` : '', name: begun, values });
     begun = undefined;
   }
@@ -69,6 +69,13 @@ function valuesOf([iterations = '', ...pairs]: readonly string[]): Line['values'
   const values = pairs.filter((_, at) => at % 2 === 0);
   if (!values.every((value) => NUMBER.test(value))) return undefined;
   return values.map((value, at) => [pairs[2 * at + 1] as string, Number(value)]);
+}
+
+/** Reads numbers that follow what the benchmark printed, with or without a line break. */
+function valuesAfterText(line: string): Line['values'] | undefined {
+  const fields = line.split(/\s+/);
+  const at = fields.indexOf('ns/op');
+  return at < 2 ? undefined : valuesOf(fields.slice(at - 2));
 }
 
 /** Joins the output in the events of `go test -json`, which may split a line and mix packages. */
