@@ -73,7 +73,7 @@ test('reads {output}, pairs names that hold the folder, and judges only what the
   expect([gate.verdicts, gate.exit.code]).toEqual([{ 'a .': 'same' }, 0]);
 });
 
-test.concurrent.each([
+test.each([
   ['fails in HEAD', FINE, `${FINE}; echo boom >&2; exit 3`, 1, /in head: it ended with exit code 3: [^]*boom/],
   ['fails in BASE', 'exit 3', FINE, 96, /BASE cannot run it/],
   ['prints nothing', FINE, '', 1, /it printed nothing/],

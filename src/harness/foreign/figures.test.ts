@@ -31,6 +31,18 @@ describe('output of the real programs', () => {
     });
   });
 
+  test('Criterion 0.8, in a second run: a long name, a group, and no line about a change', () => {
+    const text = recorded('criterion.txt');
+    expect(valuesOf(text)).toEqual({
+      'sum 100': expect.closeTo(18_276),
+      'a name that is too long for the first column': 397.96,
+      'sizes/sum/1000': expect.closeTo(184_190),
+      'sizes/sum/200000': expect.closeTo(25_672_000),
+    });
+    const { figures } = readFigures('a time:   [900.00 ns 1.0000 µs 1.5000 µs]', 'x') ?? {};
+    expect(figures).toMatchObject([{ value: 1_000, interval95: [900, 1_500] }]);
+  });
+
   test('go test -json', () => {
     expect(valuesOf(recorded('go-events.txt'))).toEqual({ 'example.com/shop/b/Copy': 1.302 });
   });
@@ -136,7 +148,7 @@ describe('a runner is never timed as a process', () => {
     },
   );
 
-  test.each(['go.txt', 'pytest-table.txt', 'hyperfine-table.txt'])('nor is a script that prints %s', async (name) => {
+  test.each(['go.txt', 'criterion.txt', 'pytest-table.txt', 'hyperfine-table.txt'])('nor is a script that prints %s', async (name) => {
     await expect(getReady({ name: 'a', kind: 'process', command: ['cat', pathOf(name)] })).rejects.toThrow(/for a fixed time/);
   });
 });
