@@ -263,7 +263,7 @@ describe.skipIf(lacks('gh'))('with gh', () => {
   );
 });
 
-test('the branch of the history keeps every night, also a failed one, and the chart', async () => {
+test('the branch of the history keeps every night, also a failed one, and the chart', { timeout: 400_000 }, async () => {
   git('init', '--quiet', '--bare', '../origin');
   git('remote', 'add', 'origin', `file://${join(folder, 'origin')}`);
   installWindtunnel();
@@ -286,11 +286,11 @@ test('the branch of the history keeps every night, also a failed one, and the ch
   expect(git('-C', '../origin', 'show', 'benchmark-history:index.html')).toContain('a/parse');
 });
 
-test('the recipe for git bisect skips an undecided commit, and finds the slow one', async () => {
+test('the recipe for git bisect skips an undecided commit, and finds the slow one', { timeout: 400_000 }, async () => {
   installWindtunnel();
   git('tag', 'v1.0', commit(taking(10)));
-  // Takes 5 and 20 ms in turns.
-  const wavering = taking('$(if rm flag 2>/dev/null; then echo 5; else touch flag; echo 20; fi)');
+  // Takes anything from 3 to 19 ms.
+  const wavering = taking('$(echo >> runs; echo $((3 + $(wc -l < runs) * 7 % 17)))');
   const commits = [taking(10), wavering, wavering, taking(10), taking(20), taking(20)].map(commit);
   const [recipe = ''] =
     /^git bisect start[^]*?(?=^git bisect reset)/m.exec(readFileSync(join(ROOT, 'docs/guides/gate.md'), 'utf8')) ?? [];

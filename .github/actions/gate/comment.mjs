@@ -18,6 +18,8 @@ const { GITHUB_EVENT_PATH, GITHUB_REPOSITORY, GITHUB_API_URL } = process.env;
 const run = JSON.parse(readFileSync(GITHUB_EVENT_PATH, 'utf8')).workflow_run;
 const marker = `<!-- windtunnel comment of workflow ${run.workflow_id} -->`;
 
+const say = (line) => process.stdout.write(`${line}\n`);
+
 function api(path, words, input) {
   const url = `${GITHUB_API_URL}/repos/${GITHUB_REPOSITORY}/${path}`;
   return execFileSync('gh', ['api', url, ...words], { input, encoding: 'utf8', maxBuffer: 2 ** 28 });
@@ -77,7 +79,7 @@ const texts = textsIn(process.argv[2]);
 const isNews = texts.some((text) => !text.startsWith('<!-- windtunnel: unchanged -->'));
 const input = JSON.stringify({ body: bodyOf(texts) });
 const pulls = pullRequests();
-if (pulls.length === 0) console.log(`No open pull request is at commit ${run.head_sha}.`);
+if (pulls.length === 0) say(`No open pull request is at commit ${run.head_sha}.`);
 for (const { number } of pulls) {
   // Anybody can write the marker, so the author counts too.
   const ours = list(`issues/${number}/comments?per_page=100`).find(
@@ -85,7 +87,5 @@ for (const { number } of pulls) {
   );
   if (ours !== undefined) api(`issues/comments/${ours.id}`, ['--method', 'PATCH', '--input', '-'], input);
   else if (isNews) api(`issues/${number}/comments`, ['--method', 'POST', '--input', '-'], input);
-  console.log(
-    `Pull request ${number}: ${ours ? 'updated the comment' : isNews ? 'commented' : 'nothing changed, so no comment'}.`,
-  );
+  say(`Pull request ${number}: ${ours ? 'updated the comment' : isNews ? 'commented' : 'nothing changed, so no comment'}.`);
 }

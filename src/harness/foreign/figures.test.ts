@@ -148,9 +148,12 @@ describe('a runner is never timed as a process', () => {
     },
   );
 
-  test.each(['go.txt', 'criterion.txt', 'pytest-table.txt', 'hyperfine-table.txt'])('nor is a script that prints %s', async (name) => {
-    await expect(getReady({ name: 'a', kind: 'process', command: ['cat', pathOf(name)] })).rejects.toThrow(/for a fixed time/);
-  });
+  test.each(['go.txt', 'criterion.txt', 'pytest-table.txt', 'hyperfine-table.txt'])(
+    'nor is a script that prints %s',
+    async (name) => {
+      await expect(getReady({ name: 'a', kind: 'process', command: ['cat', pathOf(name)] })).rejects.toThrow(/for a fixed time/);
+    },
+  );
 });
 
 describe('recorded files', () => {
