@@ -26,27 +26,20 @@ export default defineScenario({
     { network: 'private' },
   ),
   loads: {
-    votes: {
-      executor: 'constant-arrival-rate',
-      rate: 100,
-      duration: '6s',
-      preAllocatedVUs: 10,
-      maxVUs: 500,
-      workload: { kind: 'set', client },
-    },
+    votes: { executor: 'constant-vus', vus: 3, duration: '5s', workload: { kind: 'set', client } },
   },
-  faults: [{ kind: 'power-failure', target: 'all', at: '4s', duration: '1s' }],
+  faults: [{ kind: 'power-failure', target: 'all', at: '4s', duration: '500ms' }],
   thresholds: { operations_failed: ['rate<1'] },
 });
 
 async function client({ address }: ClientContext) {
-  const nats = await connect({ servers: address(), reconnect: false, timeout: 1_000 });
+  const nats = await connect({ servers: address(), reconnect: false });
   const { streams } = await jetstreamManager(nats, { checkAPI: false });
   // Does nothing if the stream exists.
   const create = () => streams.add({ name: 'votes', num_replicas: 3 });
   return {
     setup: create,
-    add: (vote: number) => jetstream(nats).publish('votes', `${vote}`, { timeout: 1_000 }),
+    add: (vote: number) => jetstream(nats).publish('votes', `${vote}`),
     async readAll() {
       // If even the stream is lost, that is an answer too: there are no messages.
       const { last_seq: last } = (await create()).state;

@@ -55,7 +55,9 @@ describe('a system', () => {
     expect(problems(shop, crashOf('api-2'))).toEqual([]);
     expect(problems(shop, crashOf('api-3'))).toEqual([expect.stringContaining("not 'api-3'; did you mean 'api-")]);
     expect(problems(shop, { faults: [{ kind: 'slow-disk', target: 'db', delay: '1s', at: '4s', duration: '1s' }] })).toEqual([]);
-    const damage = (files: string) => ({ faults: [{ kind: 'corrupt-file', target: 'db', files, at: '4s', duration: '1s' }] });
+    const damage = (files: string) => ({
+      faults: [{ kind: 'corrupt-file', target: 'db', files, at: '4s', duration: '1s' } as const],
+    });
     expect(problems(shop, damage('wal/*.log'))).toEqual([]);
     for (const outside of ['../api-1/*', '/etc/*'])
       expect(problems(shop, damage(outside))).toEqual([
