@@ -102,7 +102,7 @@ test('beside the sources it imports them', async () => {
   mkdirSync(inside);
   try {
     expect(await windtunnelIn(inside, 'init', 'mine.ts')).toMatchObject({ code: 0 });
-    expect(readFileSync(join(inside, 'mine.ts'), 'utf8')).toContain("from '../../harness/scenario/scenario.ts';");
+    expect(readFileSync(join(inside, 'mine.ts'), 'utf8')).toContain("from '../../src/harness/scenario/scenario.ts';");
     expect((await loadScenarios([join(inside, 'mine.ts')], inside))[0]).toMatchObject({ name: 'mine' });
   } finally {
     rmSync(inside, { recursive: true });

@@ -1,5 +1,8 @@
 // The API for scenario modules. Each module default-exports the result of `defineScenario`.
 
+// These declarations and zod's name types of Node, which a user's tsconfig.json may not load.
+/// <reference types="node" preserve="true" />
+
 import type { Duration } from '../../runtime/duration.ts';
 import type { Fault } from '../faults/registry.ts';
 import type { Check } from '../workloads/checks.ts';

@@ -8,7 +8,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { secretsOfEnvironment } from '../../../runtime/hidden-values.ts';
 import { rememberSecrets } from '../../../runtime/secrets.ts';
 import type { ValidComposeFile } from './options.ts';
-import type { FoundPlace } from '../found/found-member.ts';
+import type { FoundPlace } from '../found/found-place.ts';
 import { LaunchError } from '../running-system.ts';
 import { isolate } from './isolation.ts';
 import { type ComposeModel, parseComposeModel } from './model.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { matching, oneOf, options, text } from '../../options/options.ts';
-import type { FoundPlace } from '../found/found-member.ts';
+import type { FoundPlace } from '../found/found-place.ts';
 import { type MetricsPaths, metricsPaths, strangersIn } from '../found/metrics-paths.ts';
 import { isOwnNodeHere } from './own-node-here.ts';
 

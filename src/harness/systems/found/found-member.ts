@@ -6,27 +6,11 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { LaunchError } from '../running-system.ts';
+import type { FoundPlace, MemberControl } from './found-place.ts';
 import { FoundProcess, isNewerThan, pidIn, startForGood } from './found-process.ts';
 import { Readiness } from '../services/readiness.ts';
 import type { BodyEnd, ServerBody } from '../members/server-body.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
-
-export interface FoundPlace {
-  readonly name: string;
-  readonly service: string;
-  /** host:port */
-  readonly address: string;
-  /** Undefined if the member cannot be killed and paused. */
-  readonly control?: MemberControl | undefined;
-}
-
-export type MemberControl =
-  | {
-      readonly kind: 'process';
-      /** A process id, or the path of a file that holds one. */ readonly process: number | string;
-      readonly start?: readonly string[] | undefined;
-    }
-  | { readonly kind: 'container'; /** Name or id. */ readonly container: string };
 
 export interface FoundMemberOptions extends Omit<ServerProcessOptions, 'id' | 'startTimeoutMs'> {
   readonly member: FoundPlace;

@@ -6,7 +6,8 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { pausingOf } from '../members/launched-system.ts';
 import { memberAt, type RunningSystem } from '../running-system.ts';
 import { AttachedSystem } from './attached-system.ts';
-import { FoundMember, type FoundPlace } from './found-member.ts';
+import { FoundMember } from './found-member.ts';
+import type { FoundPlace } from './found-place.ts';
 
 export interface FoundSystemOptions extends Pick<RunningSystem, 'spans'> {
   /** Working directory of the commands that start members again. */

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { AskedFor, Launched } from '../system-kind.ts';
-import type { FoundPlace } from './found-member.ts';
+import type { FoundPlace } from './found-place.ts';
 
 /** A path such as '/metrics' of the servers that requests go to, or a path for each service. */
 export type MetricsPaths = string | Readonly<Record<string, string>>;

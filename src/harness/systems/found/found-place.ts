@@ -1,0 +1,18 @@
+// Where a running member is. Public types lead here, so it must not import an optional package.
+
+export interface FoundPlace {
+  readonly name: string;
+  readonly service: string;
+  /** host:port */
+  readonly address: string;
+  /** Undefined if the member cannot be killed and paused. */
+  readonly control?: MemberControl | undefined;
+}
+
+export type MemberControl =
+  | {
+      readonly kind: 'process';
+      /** A process id, or the path of a file that holds one. */ readonly process: number | string;
+      readonly start?: readonly string[] | undefined;
+    }
+  | { readonly kind: 'container'; /** Name or id. */ readonly container: string };
