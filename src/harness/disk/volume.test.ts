@@ -157,6 +157,16 @@ describe('a power failure', () => {
     expect([read('cut'), read('skipped')]).toEqual([cut, skipped]);
   });
 
+  test('does not bring back what was cut off', () => {
+    const { volume, write, synced, read } = setUp('strict');
+    const file = synced('a', 'abcd');
+    write(file, 'X', 0);
+    volume.truncate(file.inode, 2);
+    volume.truncate(file.inode, 4);
+    volume.lose(undefined);
+    expect(read('a')).toBe('ab\0\0');
+  });
+
   test('reaches a file through a hard link that was there before the mount', () => {
     const fill = (folder: string) => {
       writeFileSync(join(folder, 'a'), 'old');
