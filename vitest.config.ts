@@ -25,6 +25,8 @@ process.env['NODE_COMPILE_CACHE'] ||= join(tmpdir(), 'node-compile-cache');
 
 const TESTS = ['src/**/*.test.ts', 'bench/**/*.test.ts', 'scenarios/**/*.test.ts', 'dashboards/**/*.test.ts'];
 const LONG = '**/*.long.test.ts';
+/** Real clusters on private networks and simulated disks. */
+const MACHINES = '**/*.machines.long.test.ts';
 /** Need registries to which no other test has added kinds of its own. */
 const ALONE = ['src/kinds.test.ts', 'src/harness/run/run.test.ts'];
 /** Long tests that compare times. They run last, when the others no longer disturb them. */
@@ -49,9 +51,10 @@ export default defineConfig({
       // Most long tests wait for the schedule of a run, so four keep two cores busy.
       {
         extends: true,
-        test: { name: 'long', include: [LONG], exclude: QUIET, retry, maxWorkers: 4, sequence: { groupOrder: 1 } },
+        test: { name: 'long', include: [LONG], exclude: [...QUIET, MACHINES], retry, maxWorkers: 4, sequence: { groupOrder: 1 } },
       },
       { extends: true, test: { name: 'long-quiet', include: QUIET, sequence: { groupOrder: 2 } } },
+      { extends: true, test: { name: 'long-machines', include: [MACHINES], retry, maxWorkers: 3, sequence: { groupOrder: 3 } } },
     ],
     reporters: ['default', closingLine],
     // Simulations and process clusters share the machine; two at a time keep a 2-core machine responsive.
