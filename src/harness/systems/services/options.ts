@@ -150,7 +150,8 @@ function validService<Definition extends Pick<CommonDefinition<never>, 'count' |
 export function servicesSchema<
   const Kind extends string,
   Service extends z.ZodType<CommonDefinition<never>>,
-  Settings extends z.ZodRawShape = Record<never, never>,
+  // oxlint-disable-next-line typescript/no-empty-object-type -- no settings
+  Settings extends z.ZodRawShape = {},
 >(kind: Kind, service: Service, settings?: Settings) {
   type Valid = z.output<z.ZodObject<Settings>> & {
     readonly kind: Kind;

@@ -19,5 +19,5 @@ const reader = new SocketReader();
 parentPort?.on('message', (request: LookRequest) => {
   const sockets = reader.read(request);
   const look: Look = { bypasses: bypassesOf(sockets, request.blocked, request.links), unseen: sockets.unseen };
-  parentPort?.postMessage(look);
+  parentPort?.postMessage(look, []);
 });

@@ -110,7 +110,7 @@ function unixConnections(owners: ReadonlyMap<number, string>, networks: Readonly
   if (paths.size === 0) return [];
   const ours = readlinkSync('/proc/self/ns/net');
   return [...networks].flatMap(([network, pid]) => {
-    const [program = '', ...words] = [...(network === ours ? [] : ['nsenter', `--net=/proc/${pid}/ns/net`]), 'ss', '-xaH'];
+    const [program, ...words] = network === ours ? ['ss', '-xaH'] : ['nsenter', `--net=/proc/${pid}/ns/net`, 'ss', '-xaH'];
     const listing = execFileSync(program, words, {
       encoding: 'utf8',
       env: { PATH: widened(process.env['PATH']) },

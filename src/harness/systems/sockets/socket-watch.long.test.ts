@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { known } from '../../../runtime/assert.ts';
 import { systemClock, sleep } from '../../../runtime/clock.ts';
 import type { ProcessMember } from '../processes/options.ts';
 import type { RunningSystem } from '../running-system.ts';
@@ -12,7 +13,8 @@ import { launchPrograms } from '../testing/launch-programs.ts';
 
 const PATIENCE = { timeout: 60_000 };
 const node = (script: string) => [process.execPath, '-e', script];
-const look = (system: RunningSystem, from = 'a') => system.sockets!.watch([{ from, to: 'b' }]).stop();
+const watchOf = ({ sockets }: RunningSystem, from = 'a') => known(sockets, 'this is Linux').watch([{ from, to: 'b' }]);
+const look = (system: RunningSystem, from = 'a') => watchOf(system, from).stop();
 
 /** `b` listens in every way. `a` knows its real port, as `port`. */
 async function launchWith(script: string) {
@@ -61,7 +63,7 @@ test('a connection that comes and goes is found', async () => {
     again();`,
   );
   await vi.waitFor(async () => {
-    const watch = system.sockets!.watch([{ from: 'a', to: 'b' }]);
+    const watch = watchOf(system);
     await sleep(systemClock, 1_000);
     expect((await watch.stop()).bypasses).toHaveLength(1);
   }, PATIENCE);

@@ -56,7 +56,7 @@ async function lookUntil(
         const family = familyOf(member);
         return family ? [[member, family] as const] : [];
       });
-      worker.postMessage({ families: Object.fromEntries(running), load, blocked, links } satisfies LookRequest);
+      worker.postMessage({ families: Object.fromEntries(running), load, blocked, links } satisfies LookRequest, []);
       const [look] = (await once(worker, 'message')) as [Look];
       for (const { from, inode, text } of look.bypasses) if (from !== CLIENT || !own.has(inode)) bypasses.add(text);
       // A process that is ending cannot be read either, so only lasting gaps count.
