@@ -12,6 +12,7 @@ import { freshSeed, Random } from '../../runtime/random.ts';
 import { abandonedFolders, makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { freePorts } from '../../harness/systems/members/free-ports.ts';
 import { valgrindVersion } from '../../harness/micro/instructions/count.ts';
+import { tryMechanisms } from '../../harness/systems/namespaces/mechanisms.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
@@ -102,6 +103,16 @@ async function examineEngine(): Promise<Finding> {
   }
 }
 
+/** Those of private networks and simulated disks. Without namespaces, the others cannot be tried. */
+async function examineMechanisms(): Promise<Finding[]> {
+  const { MECHANISMS } = await import('../../harness/scenario/namespace-needs.ts');
+  return (await tryMechanisms(MECHANISMS)).map(({ mechanism: { name, remedy }, problem }) =>
+    problem === undefined
+      ? { what: name, value: 'works' }
+      : { what: name, value: `missing (${problem})`, warning: `scenarios that need it are refused; ${remedy}` },
+  );
+}
+
 function examineTemporaryFolder(): Finding {
   const finding = { what: 'temporary folder', value: tmpdir() };
   const { length } = abandonedFolders();
@@ -157,6 +168,7 @@ async function examine(): Promise<Finding[]> {
     { what: 'valgrind', value: (await valgrindVersion()) ?? 'none, so no --instructions' },
     examineTemporaryFolder(),
     await examineEngine(),
+    ...(await examineMechanisms()),
     { what: 'loopback', value: port === undefined ? 'no free port' : 'ports are free' },
     {
       what: 'checkout',
