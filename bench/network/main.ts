@@ -43,8 +43,13 @@ function launch(way: Way, services: Readonly<Record<string, Service>>): Promise<
   mkdirSync(own, { recursive: true });
   return launchSystem({
     system: processesSchema.parse(processes(services, { network: way === 'private' ? way : 'links' })),
-    ...{ systemId: `bench-${way}`, folder, dataFolder: own, logFolder: own },
-    ...{ clock: systemClock, random: new Random(freshSeed()), links: way === 'loopback' ? undefined : { seed: 1 } },
+    systemId: `bench-${way}`,
+    folder,
+    dataFolder: own,
+    logFolder: own,
+    clock: systemClock,
+    random: new Random(freshSeed()),
+    links: way === 'loopback' ? undefined : { seed: 1 },
   });
 }
 

@@ -12,7 +12,7 @@ export function listen(server: Server, port = 0, host = '127.0.0.1'): Promise<nu
 }
 
 /** `listen`, or something that stands in for it. */
-export type Listen = typeof listen;
+export type Listen = (server: Server, port: number, host: string) => Promise<number>;
 
 /** Closes a server without waiting for its requests. */
 export function closeNow(server: Pick<HttpServer, 'close' | 'closeAllConnections'>): Promise<void> {

@@ -55,8 +55,14 @@ export function inNamespaces(needs: readonly Need[], words: readonly string[]): 
     tool('unshare'),
     // The user stays the same, because programs such as PostgreSQL refuse to run as root.
     ...(isRoot() ? [] : ['--user', '--map-current-user', '--keep-caps']),
-    ...['--mount', '--ipc', ...(hasNetwork ? ['--net'] : [])],
-    ...['/bin/sh', '-c', script.join('\n'), 'sh', ...words],
+    '--mount',
+    '--ipc',
+    ...(hasNetwork ? ['--net'] : []),
+    '/bin/sh',
+    '-c',
+    script.join('\n'),
+    'sh',
+    ...words,
   ];
 }
 

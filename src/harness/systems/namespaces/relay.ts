@@ -68,7 +68,7 @@ export class Relay {
   }
 
   /** Like `listen`, but in the machine's network. */
-  readonly listen: Listen = async (server: Server, port = 0, host = '127.0.0.1') => {
+  readonly listen: Listen = async (server: Server, port: number, host: string) => {
     const name = `server-${++this.#servers}`;
     const asker = this.#ask({ kind: 'listen', socket: name, host, port });
     try {
