@@ -4,7 +4,7 @@ import { CLIENT, type PacketCounters } from '../links/rule.ts';
 import { type Reading, rise, totalBefore } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 
-/** A proof names this many directions, and counts the rest. */
+/** A proof names this many directions, and counts the rest if those are several. */
 const MOST_NAMED = 4;
 /** A delay that loses a larger share of its packets is another fault than the one asked for. */
 const MOST_OVERFLOW = 0.01;
@@ -71,8 +71,9 @@ function where(met: readonly Reading[], packets: (some: readonly Reading[]) => n
   const name = (end: string) => (end === CLIENT ? 'the load' : end);
   const way = ({ direction: { from, to } }: Reading) => `from ${name(from)} to ${name(to)}`;
   if (met.length === 1) return met.map(way).join('');
-  const busiest = met.toSorted((one, other) => packets([other]) - packets([one])).slice(0, MOST_NAMED);
-  const rest = met.length > MOST_NAMED ? [`the rest in ${count(met.length - MOST_NAMED, 'more direction')}`] : [];
+  const named = met.length <= MOST_NAMED + 1 ? met.length : MOST_NAMED;
+  const busiest = met.toSorted((one, other) => packets([other]) - packets([one])).slice(0, named);
+  const rest = met.length > named ? [`the rest in ${met.length - named} more directions`] : [];
   return `(${[...busiest.map((reading) => `${packets([reading]).toLocaleString('en')} ${way(reading)}`), ...rest].join(', ')})`;
 }
 

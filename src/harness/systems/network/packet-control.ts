@@ -201,12 +201,6 @@ export class PacketControl implements NetworkControl {
     for (const [path, { bytesPerSecond }] of rules)
       if (bytesPerSecond !== undefined && !this.#beforeQueue.has(path)) this.#beforeQueue.set(path, count(path, 'passed').bytes);
     await this.#queues.limit(rules.map(([path, { bytesPerSecond }]) => [path, bytesPerSecond]));
-    const freed = rules.flatMap(([path, { bytesPerSecond }]) => (bytesPerSecond === undefined ? [path] : []));
-    if (freed.length === 0) return;
-    // A queue sleeps until the time that the old limit gave it, unless a packet wakes it.
-    const queues = await this.#queues.counts();
-    const asleep = freed.filter((path) => (queues.get(path)?.backlog ?? 0) > 0);
-    await Promise.all(asleep.map((path) => this.#probes.probe(path, 1, 0)));
   }
 
   #refusals(): string[][] {

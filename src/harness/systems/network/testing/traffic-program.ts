@@ -8,7 +8,7 @@ import { sleep, systemClock } from '../../../../runtime/clock.ts';
 
 const [ECHO, SINK, UDP] = [7_000, 7_001, 7_002];
 const [mode = '', host = '', amount = '0'] = process.argv.slice(2);
-const print = (value: unknown) => console.log(JSON.stringify(value));
+const print = (value: unknown) => process.stdout.write(`${JSON.stringify(value)}\n`);
 
 const MODES: Record<string, () => Promise<void>> = {
   /** Prints the number of each datagram, and how each connection to the echo ends. */

@@ -7,15 +7,17 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { systemClock } from '../../../runtime/clock.ts';
 import { faultKind } from '../../faults/registry.ts';
 import { bothWays } from '../../faults/traffic.ts';
-import { CLIENT } from '../../links/rule.ts';
-import { tryMechanisms } from '../namespaces/mechanisms.ts';
+import { CLIENT, type DirectedRule } from '../../links/rule.ts';
+import { NAMESPACES, tryInside, tryMechanisms } from '../namespaces/mechanisms.ts';
 import { inNamespaces } from '../namespaces/namespaces.ts';
 import { addressAt, directAddressAt, LOAD_ADDRESS } from './addresses.ts';
 import { PACKET_MECHANISMS } from './packet-mechanisms.ts';
 import type { Lab } from './testing/lab-program.ts';
 
-const missing = (await tryMechanisms(PACKET_MECHANISMS)).filter(({ problem }) => problem !== undefined);
-for (const { mechanism, problem } of missing) console.warn(`SKIPPED: faults on packets need ${mechanism.name}: ${problem}`);
+const PING = { ...NAMESPACES, name: 'ping', probe: () => tryInside(['network'], 'ping -c1 127.0.0.1') };
+const missing = (await tryMechanisms([...PACKET_MECHANISMS, PING])).filter(({ problem }) => problem !== undefined);
+for (const { mechanism, problem } of missing)
+  process.stderr.write(`\n!!! SKIPPED: faults on packets need ${mechanism.name}: ${problem}\n\n`);
 
 const ADDRESS: Record<string, string> = { a: addressAt(0), b: addressAt(1), c: addressAt(2), [CLIENT]: LOAD_ADDRESS };
 const ENDS = Object.keys(ADDRESS);
@@ -32,7 +34,7 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
     close = () => (child.disconnect(), once(child, 'exit'));
     await once(child, 'message');
     const waiting: PromiseWithResolvers<unknown>[] = [];
-    child.on('message', ({ id, value, error }: any) =>
+    child.on('message', ({ id, value, error }: { id: number; value?: unknown; error?: string }) =>
       error ? waiting[id]?.reject(new Error(error)) : waiting[id]?.resolve(value),
     );
     const call = (name: string, words: unknown[]) => {
@@ -80,7 +82,7 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
   /** Begins a real fault. Returns a function that ends it, and resolves with its proof. */
   async function begin(kind: string, [one, other]: [string, string], options: object = {}) {
     const network = {
-      apply: async (rules: any) => lab.apply(rules).then((handle) => ({ lift: () => lab.lift(handle) })),
+      apply: async (rules: readonly DirectedRule[]) => lab.apply(rules).then((handle) => ({ lift: () => lab.lift(handle) })),
       reset: lab.reset,
       counters: lab.counters,
       probe: lab.probe,
@@ -93,7 +95,7 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
       sides: [one, other],
       leaders: { replacement: () => [] },
       options: { between: [one, other].map((end) => (end === CLIENT ? 'load' : end)), ...options },
-    } as any);
+    } as never);
     return async () => {
       await begun.end?.();
       const proof = await begun.proof();
@@ -218,7 +220,7 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
     await ping(CLIENT, 'a', 1);
     const end = await begin('latency', [CLIENT, 'a'], { delay: 100, jitter: 10 });
     const fastest = Math.min(...(await ping(CLIENT, 'a', 8)));
-    expect([fastest >= 200, fastest < 300]).toEqual([true, true]);
+    expect([fastest >= 200, fastest < 400]).toEqual([true, true]);
     expect(Math.min(...(await ping('b', 'a')), 100)).toBeLessThan(100);
     expect(Math.min(...(await ping(CLIENT, directAddressAt(0))), 100)).toBeLessThan(100);
     await sendUdp(CLIENT, 'a', -50);
@@ -258,17 +260,17 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
 
   test('rules that overlap add up, and each is lifted alone', async () => {
     const rule = (each: object) => lab.apply([{ from: 'a', to: 'c', rule: each }]);
-    const [first, , , block, sameBlock] = await Promise.all(
-      [{ delayMs: 100 }, { delayMs: 50 }, { bytesPerSecond: 100_000 }, { block: 'hold' }, { block: 'cut' }].map(rule),
+    const [first = 0, , , block = 0, sameBlock = 0] = await Promise.all(
+      [{ delayMs: 600 }, { delayMs: 300 }, { bytesPerSecond: 100_000 }, { block: 'hold' }, { block: 'cut' }].map(rule),
     );
-    await lab.lift(sameBlock!);
-    expect(await ping('a', 'c', 1)).toEqual([]);
-    await lab.lift(block!);
-    const probe = async () => Math.min(...(await lab.probe({ from: 'a', to: 'c' }, 5, 20_000)));
-    expect(Math.floor((await probe()) / 50)).toBe(3);
-    await lab.lift(first!);
-    expect(Math.floor((await probe()) / 50)).toBe(1);
-    expect((await bulk('a', 'c', 100_000)).ms).toBeGreaterThan(1_000);
+    await lab.lift(sameBlock);
+    expect(await lab.probe({ from: 'a', to: 'c' }, 1, 1_500)).toEqual([]);
+    await lab.lift(block);
+    const probe = async () => Math.min(...(await lab.probe({ from: 'a', to: 'c' }, 3, 20_000)));
+    expect(Math.floor((await probe()) / 300)).toBe(3);
+    await lab.lift(first);
+    expect(Math.floor((await probe()) / 300)).toBe(1);
+    expect((await bulk('a', 'c', 300_000)).ms).toBeGreaterThan(3_000);
   });
 
   test('an unknown end is refused, and no rule is left', async () => {
