@@ -87,7 +87,7 @@ export class FileTree {
   }
 
   realPath(inode: Inode): Buffer {
-    return Buffer.from(this.#rootPath + this.#relativePath(inode), 'latin1');
+    return this.#real(this.#relativePath(inode));
   }
 
   create(place: Place, file: NewFile): Inode {
@@ -237,6 +237,11 @@ export class FileTree {
   }
 
   #realPathAt({ folder, name }: Place): Buffer {
-    return Buffer.from(`${this.#rootPath}${this.#relativePath(folder)}/${name}`, 'latin1');
+    return this.#real(`${this.#relativePath(folder)}/${name}`);
+  }
+
+  /** Without "./", the longest path that a program may use fits here too. */
+  #real(relativePath: string): Buffer {
+    return Buffer.from((this.#rootPath + relativePath).replace(/^\.\//, ''), 'latin1');
   }
 }

@@ -136,6 +136,7 @@ export async function oddities(parent: string, simulated: boolean) {
     sparse: shell('truncate -s 5G s; echo end >> s; tail -c 6 s | od -c; stat -c %s s; rm s'),
     times: shell('touch -d @1000000000.5 t; touch -m -d @-5 t; stat -c "%.1X %.1Y" t'),
     long: shell(`touch ${'x'.repeat(255)}; touch ${'x'.repeat(256)}`),
+    deep: shell(`p=${`${'d'.repeat(203)}/`.repeat(20)}; mkdir -p $p; touch \${p}${'f'.repeat(15)}; ls $p; rm -r ddd*`),
     program: shell('cp /bin/echo echo; ./echo runs'),
     removedFolder: shell('mkdir gone; cd gone; rmdir ../gone; ls; touch x'),
     exchange: shell(
