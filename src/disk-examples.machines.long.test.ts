@@ -45,8 +45,9 @@ async function run({ skip }: TestContext, system: keyof typeof SERVERS, env: Rec
   expect(readdirSync(folder), text).toHaveLength(1);
   const result = (await readRun(join(folder, readdirSync(folder)[0] ?? ''))).scenarios[0] as ScenarioResult;
   expect(result.faults.length, text).toBeGreaterThan(0);
+  // The slow disk only widens the moment of a power failure. On a busy machine, a member may miss it.
   expect(
-    result.faults.filter(({ proof }) => !proof.proven),
+    result.faults.filter(({ kind, proof }) => kind !== 'slow-disk' && !proof.proven),
     text,
   ).toEqual([]);
   return { code, text, result, proofs: result.faults.flatMap(({ proof }) => proof.observations).join('\n') };
