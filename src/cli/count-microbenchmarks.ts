@@ -7,6 +7,7 @@ import { hideSecrets } from '../runtime/secrets.ts';
 import { COUNT_SEEDS } from '../harness/compare/instructions.ts';
 import { listBenchmarks, type Selection } from '../harness/gate/benchmarks.ts';
 import { countingLanes, countInstructions } from '../harness/micro/instructions/count.ts';
+import { serveVitest } from '../harness/micro/runners/vitest-servers.ts';
 import type { Microbenchmark } from '../harness/result/schema.ts';
 
 const NOT_SYNCHRONOUS = 'only synchronous functions can be counted';
@@ -20,6 +21,8 @@ export async function countMicrobenchmarks(
 ): Promise<Microbenchmark[]> {
   const project = process.cwd();
   const clock = systemClock;
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.use(serveVitest());
   const results = timed.map((each) => (each.status === 'ok' ? { ...each, notCounted: 'the run was interrupted' } : each));
   try {
     const { both } = await listBenchmarks({ base: project, head: project }, selection, {

@@ -2,11 +2,12 @@
 
 import { systemClock } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';
-import { discoverSuites, whereBenchmarksAre } from '../harness/micro/discover.ts';
-import { failed } from '../harness/micro/measure.ts';
+import { whereBenchmarksAre } from '../harness/micro/discover.ts';
 import { OwnTime } from '../harness/micro/own-time.ts';
 import { MachineSpeed } from '../harness/micro/yardstick.ts';
-import { type MicroOptions, runSuites } from '../harness/micro/runner.ts';
+import { hideSecrets } from '../runtime/secrets.ts';
+import { measureProject } from '../harness/micro/project.ts';
+import type { MicroOptions } from '../harness/micro/runner.ts';
 import { type ListenAddress, type MetricsServer, serveMetrics } from '../harness/metrics/metrics-server.ts';
 import { formatCount } from '../harness/report/numbers.ts';
 import { createProgress } from '../harness/report/progress.ts';
@@ -220,8 +221,8 @@ async function runMicro(
   { progress, ui, onResult }: Show & { readonly onResult: (result: Microbenchmark) => void },
   signal: AbortSignal,
 ): Promise<Microbenchmark[]> {
-  const { suites, errors } = await discoverSuites(process.cwd(), micro.patterns);
-  const results = await runSuites(suites, {
+  const { results, skipped, suites } = await measureProject(process.cwd(), {
+    patterns: micro.patterns,
     timeBudgetMs: micro.timeBudgetMs,
     ...(micro.filter !== undefined && { filter: micro.filter }),
     signal,
@@ -236,14 +237,11 @@ async function runMicro(
       ui?.microbenchmark(step);
     },
   });
-  results.push(...errors.map((error) => failed(error.file, error)));
-  if (suites.length + errors.length === 0 && isAlone)
-    throw new UsageError(await whereBenchmarksAre(process.cwd(), { patterns: micro.patterns }));
-  if (results.length === 0 && micro.filter !== undefined && suites.length > 0 && !signal.aborted) {
-    throw new UsageError(
-      `no microbenchmark matches '${micro.filter}'; the suites are ${suites.map((suite) => suite.name).join(', ')}`,
-    );
-  }
+  for (const { file, reason } of skipped) progress.note(hideSecrets(`not run: ${file}: ${reason}`));
+  if (signal.aborted || results.length > 0) return results;
+  if (micro.filter !== undefined && suites.length > 0)
+    throw new UsageError(`no microbenchmark matches '${micro.filter}'; the suites are ${suites.join(', ')}`);
+  if (isAlone) throw new UsageError(await whereBenchmarksAre(process.cwd(), { patterns: micro.patterns }));
   return results;
 }
 

@@ -101,7 +101,7 @@ export const gate: CommandDefinition = {
     },
     accepted: {
       placeholder: 'FILE',
-      description: 'file that lists accepted slowdowns',
+      description: 'file that lists accepted slowdowns; it must exist',
       defaultText: 'results/accepted.json of the working tree',
     },
     inject: {
@@ -142,6 +142,8 @@ results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason
 HEAD and not in BASE. It covers an estimate of up to 3% above its ratio, whatever the interval.
 
 results/thresholds.json lists benchmarks that must change by more than usual: [{ "benchmark": "orders/*", "change": "10%" }].
+
+results/renamed.json pairs what was renamed: [{ "from": "orders/sum", "to": "orders/total" }], or whole suites.
 
 --validate records every sample under results/gate-validation/, and prints how often the gate and other rules were right. It compares the same code on a quiet
 and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks. With --instructions it counts ten benchmarks of its own
@@ -200,6 +202,7 @@ Examples:
         seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
         strict: flag(invocation, 'strict'),
         acceptedPath: text(invocation, 'accepted') ?? join(process.cwd(), 'results', 'accepted.json'),
+        isAcceptedNamed: text(invocation, 'accepted') !== undefined,
         thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
         shareSuites: choice(invocation, 'suites', ['own', 'head'], 'own') === 'head',
         profile: flag(invocation, 'profile'),

@@ -24,10 +24,9 @@ beforeAll(() => {
   // Before vitest 5, with an import that only a bundler resolves.
   put(
     'src/sort.bench.ts',
-    `import { beforeAll, bench, describe, vi } from 'vitest';
+    `import { beforeAll, bench, describe } from 'vitest';
     import { sort } from './sort';
     let numbers: number[] = [];
-    vi.mock('./nothing');
     beforeAll(() => { numbers = Array.from({ length: 50 }, (_, at) => (at * 7919) % 101); });
     describe('sorting', () => {
       bench('Array.sort (50)', () => { if (sort(numbers).length !== 50) throw new Error('no numbers'); }, { time: 1 });
@@ -45,9 +44,9 @@ beforeAll(() => {
   put(
     'src/parse.bench.ts',
     `import { test } from 'vitest';
-    test('JSON', async ({ bench, expect }) => {
+    test('JSON', async ({ bench }) => {
       const result = await bench('parse', () => JSON.parse('{"a":[1,2,3]}')).run();
-      expect(result.throughput.mean).toBeGreaterThan(10_000);
+      if (!(result.throughput.mean > 0)) throw new Error('it has no result');
     });`,
   );
   put(
@@ -64,7 +63,7 @@ beforeAll(() => {
     import { Bench } from 'tinybench';
     async function main() {
       const text = await readFile('package.json', 'utf8');
-      const bench = new Bench({ setup: (task, mode) => { if (task.name + mode !== 'parserun') throw new Error('no task'); } });
+      const bench = new Bench({ setup: (task, mode) => { if (task.name !== 'parse' || !['warmup', 'run'].includes(mode)) throw new Error('no task'); } });
       bench.add('parse', () => JSON.parse(text));
     }
     main();`,

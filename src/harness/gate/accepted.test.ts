@@ -8,7 +8,7 @@ import { renderGateMarkdown } from '../report/gate-markdown.ts';
 import { renderGate } from '../report/gate-text.ts';
 import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../result/gate.ts';
 import { sampleRun } from '../result/testing/sample-run.ts';
-import { accept, acceptancesBetween, readAccepted } from './accepted.ts';
+import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';
 import { gateExit } from './gate.ts';
 import { leastChangeFor, readThresholds } from './thresholds.ts';
 import { GatedRepository } from './testing/gated-repository.ts';
@@ -45,6 +45,7 @@ describe('the file', () => {
 
   test('need not be there, and is read when it is', async () => {
     expect(await readAccepted(join(folder, 'none.json'))).toEqual([]);
+    await expect(readAccepted(join(folder, 'none.json'), true)).rejects.toThrow(/no list of accepted slowdowns at .*none.json/);
     expect(await read(JSON.stringify([ENTRY]))).toEqual([ENTRY]);
   });
 
@@ -76,6 +77,8 @@ test('an acceptance holds while its commit is in HEAD and not in BASE', async ()
   expect(await of(first)).toBe(0);
   expect(await of(third, first, second)).toBe(0);
   expect(await of('0123456')).toBe(0);
+  const entries = [first, third, '0123456'].map((commit = '') => ({ ...ENTRY, commit }));
+  expect(await lapsedAcceptances(entries, tree(second), systemClock)).toEqual(entries.slice(1));
   // In a shallow clone, as CI makes it, nobody can tell whether HEAD has the commit.
   const clone = join(folder, 'clone');
   execFileSync('git', ['clone', '--quiet', '--depth', '1', `file://${repository.folder}`, clone]);

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { LEAST_CHANGE } from '../compare/gate-rule.ts';
+import { LEAST_COUNTED_CHANGE } from '../compare/instructions.ts';
 import { readChecked } from '../result/checked-json.ts';
 import { git } from '../result/environment.ts';
 import { ResultError } from '../result/error.ts';
@@ -16,9 +17,11 @@ class AcceptanceError extends ExpectedError {
   override readonly name = 'AcceptanceError';
 }
 
-/** Reads accepted.json. A missing file is an empty list. @throws ResultError */
-export function readAccepted(path: string): Promise<Acceptance[]> {
-  return readReviewed(path, acceptanceSchema);
+/** Reads accepted.json. A missing file is an empty list, unless the user named it. @throws ResultError */
+export function readAccepted(path: string, isNamed = false): Promise<Acceptance[]> {
+  return isNamed
+    ? readChecked(path, z.array(acceptanceSchema), 'list of accepted slowdowns')
+    : readReviewed(path, acceptanceSchema);
 }
 
 /** Reads a hand-written JSON list. A missing file is an empty list. @throws ResultError */
@@ -53,16 +56,25 @@ export async function acceptancesBetween(
   return holding;
 }
 
+/** Acceptances whose commit is not part of HEAD, as after a rebase or a squash. */
+export async function lapsedAcceptances(accepted: readonly Acceptance[], head: Tree, clock: Clock): Promise<Acceptance[]> {
+  const lapsed: Acceptance[] = [];
+  for (const each of accepted)
+    if ((await git(head.folder, clock, 'merge-base', '--is-ancestor', each.commit, head.commit)) === undefined) lapsed.push(each);
+  return lapsed;
+}
+
 /**
- * Accepts a slower subject whose estimate exceeds an accepted ratio by at most 3 %, because no two
+ * Accepts a slower subject whose estimate exceeds an accepted ratio by at most 3 % (0.5 % if counted), because no two
  * runs agree exactly. The interval does not count: the wider it is, the more would pass.
  */
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
   const { verdict, better, first, id } = subject;
   if (verdict !== 'slower' || first.ratio === undefined) return subject;
   const slowdown = slowdownOf(first.ratio, better);
+  const margin = subject.measure === 'instructions' ? LEAST_COUNTED_CHANGE : LEAST_CHANGE;
   const acceptance = acceptances.find(
-    ({ benchmark, ratio }) => benchmark === id && slowdown <= slowdownOf(ratio, better) + LEAST_CHANGE,
+    ({ benchmark, ratio }) => benchmark === id && slowdown <= slowdownOf(ratio, better) + margin,
   );
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }

@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import type { Counts } from '../micro/benchmark.ts';
-import { suiteFiles } from '../micro/discover.ts';
+import { benchmarkFiles, type Skipped } from '../micro/discover.ts';
+import { isExcludedBy } from '../micro/names.ts';
 import type { BrokenSuite } from '../result/gate.ts';
 import { IdleError, type Surroundings } from './contest.ts';
 import type { Duet, DuetSide, Projects, Side } from './duet.ts';
@@ -12,6 +13,7 @@ import { DuetError, DuetProcess } from './duet-process.ts';
 import type { DuetAnswer } from './duet-protocol.ts';
 import type { Injection } from './injection.ts';
 import { textOf } from './manifests.ts';
+import { type FoundBenchmark, pairBenchmarks, type Renaming } from './pairing.ts';
 
 export interface CommonBenchmark {
   readonly id: string;
@@ -28,6 +30,8 @@ export interface BenchmarkList {
   readonly added: readonly string[];
   readonly removed: readonly string[];
   readonly broken: readonly BrokenSuite[];
+  /** What looks like a benchmark and is not compared, though it does not fail the gate. */
+  readonly skipped: readonly Skipped[];
 }
 
 export interface Selection {
@@ -35,32 +39,55 @@ export interface Selection {
   readonly patterns?: readonly string[] | undefined;
   /** Text that 'suite/name' must contain; undefined selects all. */
   readonly filter?: string | undefined;
+  readonly renamings?: readonly Renaming[] | undefined;
 }
 
 /** @throws the signal's reason */
 export async function listBenchmarks(
   projects: Projects,
-  selection: Selection,
+  { patterns, filter = '', renamings = [] }: Selection,
   surroundings: Surroundings,
 ): Promise<BenchmarkList> {
   const [base, head] = await Promise.all([
-    listSide('base', projects, selection, surroundings),
-    listSide('head', projects, selection, surroundings),
+    // The filter names what HEAD has, and BASE may call it something else.
+    listSide('base', projects, { patterns, filter: renamings.length === 0 ? filter : '' }, surroundings),
+    listSide('head', projects, { patterns, filter }, surroundings),
   ]);
+  const isWanted = ({ id }: FoundBenchmark) => id.includes(filter);
+  const pairs = pairBenchmarks(base.found, head.found, renamings);
   const both: CommonBenchmark[] = [];
-  for (const [id, file] of head.files) {
-    const before = base.files.get(id);
+  const skipped = [...head.skipped];
+  for (const after of head.found.filter(isWanted)) {
+    const before = pairs.get(after);
     if (before === undefined) continue;
-    const texts = await Promise.all([readFile(join(projects.base, before)), readFile(join(projects.head, file))]);
-    both.push({ id, files: { base: before, head: file }, edited: !texts[0].equals(texts[1]) });
+    const texts = await Promise.all([readFile(join(projects.base, before.file)), readFile(join(projects.head, after.file))]);
+    const edited = !texts[0].equals(texts[1]);
+    const isUnclear = (before.twins ?? after.twins) !== undefined && (edited || before.twins !== after.twins);
+    if (isUnclear)
+      skipped.push({ file: after.file, reason: `${after.id} has the name of another benchmark, so it cannot be paired` });
+    else
+      both.push({
+        id: after.id,
+        files: { base: before.file, head: after.file },
+        names: { base: before.key, head: after.key },
+        edited,
+      });
   }
   // Benchmarks of a file that the other side cannot load are neither added nor removed.
+  const paired = new Set([...pairs].flat());
   const missing = (one: SideList, other: SideList) =>
-    [...one.files].flatMap(([id, file]) => (other.files.has(id) || other.broken.some((each) => each.file === file) ? [] : [id]));
-  const ofBase = await Promise.all(
-    base.broken.map(async (each) => ((await isUnchanged(each.file, projects)) ? { ...each, unchanged: true as const } : each)),
-  );
-  return { both, added: missing(head, base), removed: missing(base, head), broken: [...ofBase, ...head.broken] };
+    one.found.flatMap((each) =>
+      paired.has(each) || !isWanted(each) || other.broken.some(({ file }) => file === each.file) ? [] : [each.id],
+    );
+  const wanted = [...base.found, ...head.found].filter(isWanted);
+  const broken: BrokenSuite[] = [];
+  for (const each of [...base.broken, ...head.broken]) {
+    const { side, file, error } = each;
+    const isExcluded = wanted.length > 0 && isExcludedBy(filter, file) && !wanted.some((found) => found.file === file);
+    if (!isExcluded) broken.push(side === 'base' && (await isUnchanged(file, projects)) ? { ...each, unchanged: true } : each);
+    else if (side === 'head') skipped.push({ file, reason: `the filter excludes it, and it is broken: ${error}` });
+  }
+  return { both, added: missing(head, base), removed: missing(base, head), broken, skipped };
 }
 
 async function isUnchanged(file: string, projects: Projects): Promise<boolean> {
@@ -69,20 +96,22 @@ async function isUnchanged(file: string, projects: Projects): Promise<boolean> {
 }
 
 interface SideList {
-  readonly files: ReadonlyMap<string, string>;
+  readonly found: readonly FoundBenchmark[];
   readonly broken: readonly BrokenSuite[];
+  readonly skipped: readonly Skipped[];
 }
 
-/** Loads all files in one process. A file that crashes or hangs it does not affect the others. */
+/** Suites share one process. A file that crashes or hangs it does not affect the others. */
 async function listSide(
   side: Side,
   projects: Projects,
   { patterns, filter = '' }: Selection,
   { clock, signal }: Surroundings,
 ): Promise<SideList> {
-  const files = new Map<string, string>();
+  const found = new Map<string, FoundBenchmark>();
   const broken: BrokenSuite[] = [];
-  const waiting = await suiteFiles(projects[side], patterns);
+  const files = await benchmarkFiles(projects[side], patterns, projects.checkout);
+  const [waiting, skipped] = [[...files.files], [...files.skipped]];
   while (waiting.length > 0) {
     await using cleanup = new AsyncDisposableStack();
     const process = new DuetProcess({
@@ -94,15 +123,19 @@ async function listSide(
       signal,
     });
     cleanup.defer(() => process.close());
-    while (process.isAlive && waiting.length > 0) {
+    for (let isReusable = true; isReusable && process.isAlive && waiting.length > 0;) {
       const file = known(waiting.shift(), 'one is waiting');
+      isReusable = false;
       try {
-        const { suite } = await process.ask({ do: 'list', file, filter }, 'listed');
-        for (const id of suite?.benchmarks.map((name) => `${suite.name}/${name}`) ?? []) {
-          if (!id.includes(filter)) continue;
-          const other = files.get(id);
-          if (other === undefined) files.set(id, file);
-          else broken.push({ side, file, error: `'${id}' is in ${other} too` });
+        const { listing } = await process.ask({ do: 'list', file, filter }, 'listed');
+        const { suite } = listing;
+        isReusable = listing.isReusable;
+        skipped.push(...listing.notes.map((reason) => ({ file, reason: reason.replaceAll(join(projects[side], sep), '') })));
+        for (const each of listing.benchmarks) {
+          const id = `${suite}/${each.name}`;
+          const other = found.get(id);
+          if (other === undefined) found.set(id, { ...each, id, suite, file });
+          else if (id.includes(filter)) broken.push({ side, file, error: `'${id}' is in ${other.file} too` });
         }
       } catch (error) {
         if (!(error instanceof DuetError)) throw error;
@@ -110,7 +143,7 @@ async function listSide(
       }
     }
   }
-  return { files, broken };
+  return { found: [...found.values()], broken, skipped };
 }
 
 /** The error with the name of its file, and without the temporary folder, which will be gone. */
@@ -144,7 +177,7 @@ const ALIKE = 1.5;
  * only HEAD does nothing, because that is no improvement
  */
 export async function prepareBenchmark(
-  { id, files }: Pick<CommonBenchmark, 'id' | 'files'>,
+  { id, files, names }: Pick<CommonBenchmark, 'id' | 'files' | 'names'>,
   projects: Projects,
   injection: Injection | undefined,
   surroundings: Surroundings,
@@ -161,13 +194,13 @@ export async function prepareBenchmark(
       core: on,
     });
     cleanup.defer(() => process.close());
-    await process.ask({ do: 'prepare', file: files[side], name }, 'prepared');
+    await process.ask({ do: 'prepare', file: files[side], name: names?.[side] ?? name }, 'prepared');
     return { process, own: await process.ask({ do: 'calibrate' }, 'calibrated') };
   };
   const finish = async (side: Side, process: DuetProcess, { calls, sampleMs }: Size) => {
     const work = await process.ask({ do: 'check-work', calls }, 'checked-work');
     const { counts } = await process.ask({ do: 'count' }, 'counted');
-    const measured: DuetSide = { file: files[side], calls, sampleMs };
+    const measured: DuetSide = { file: files[side], name: names?.[side], calls, sampleMs };
     if (side === 'base' || injection === undefined) return { work, counts, side: measured };
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');
     return { work, counts, side: { ...measured, injected: { injection, units } } };

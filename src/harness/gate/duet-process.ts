@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Clock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
+import { NODE_FLAGS } from '../micro/load.ts';
 import { moveToCore, pinned } from './cores.ts';
 import { ContestError } from './contest.ts';
 import type { DuetAnswer, DuetCommand } from './duet-protocol.ts';
@@ -41,6 +42,7 @@ export class DuetProcess {
     this.#options = options;
     const program = fileURLToPath(entryPoint(new URL('./duet-program.ts', import.meta.url), import.meta.url));
     const [command, words] = pinned(options.core, process.execPath, [
+      ...NODE_FLAGS,
       program,
       options.folder,
       ...(options.checkout === undefined ? [] : [options.checkout]),

@@ -12,12 +12,11 @@ import { assert, known, unreachable } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { batchOf, calibrate, emptySink, MOST_CALLS, primeLoops } from '../micro/batch.ts';
-import { loadSuite } from '../micro/discover.ts';
-import { loadBenchmark, type LoadedBenchmark } from '../micro/load.ts';
+import { listFile, loadBenchmark, type LoadedBenchmark } from '../micro/load.ts';
 import { countTwice, doubtOf, failed } from '../micro/measure.ts';
 import { OwnTime } from '../micro/own-time.ts';
 import type { ReadyBenchmark } from '../micro/ready-benchmark.ts';
-import type { DuetAnswer, DuetCommand, Injected, ListedSuite, Memory, Sample } from './duet-protocol.ts';
+import type { DuetAnswer, DuetCommand, Injected, Sample } from './duet-protocol.ts';
 import { watchHelperThreads } from './helper-threads.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
 import { wasPreempted } from './preemption.ts';
@@ -44,23 +43,7 @@ const random = new Random(freshSeed());
 const never = new AbortController().signal;
 
 let loaded: LoadedBenchmark | undefined;
-let operations = 0;
 let helperTimeMs = () => 0;
-
-async function list(file: string, filter: string): Promise<ListedSuite | undefined> {
-  const suite = await loadSuite(folder, file, checkout);
-  if (suite === undefined || !canContain(suite.name, filter)) return undefined;
-  const ready = await suite.prepare();
-  const names = ready.benchmarks.map(({ name }) => name);
-  await ready.close?.();
-  return { name: suite.name, benchmarks: names };
-}
-
-/** A suite without a possible match need not be prepared, which may take long. */
-function canContain(suiteName: string, filter: string): boolean {
-  const slash = filter.indexOf('/');
-  return slash < 0 || suiteName.endsWith(filter.slice(0, slash));
-}
 
 async function prepare(file: string, name: string): Promise<DuetAnswer> {
   primeLoops();
@@ -68,21 +51,23 @@ async function prepare(file: string, name: string): Promise<DuetAnswer> {
   return { is: loaded === undefined ? 'missing' : 'prepared' };
 }
 
-async function warm(calls: number, injected?: Injected): Promise<void> {
-  const batch = batchOf(theBenchmark(), calls);
+/** Returns the memory in use after exactly `memoryAfter` calls, if that is above 0. */
+async function warm(calls: number, injected?: Injected, memoryAfter = 0): Promise<number | undefined> {
   const startedMs = clock.now();
   const batches: { readonly endMs: number; readonly tookMs: number }[] = [];
-  const beganMs = ownTime.now();
-  let endMs = beganMs;
+  let [left, workedMs] = [memoryAfter, 0];
+  let usedBytes: number | undefined;
   do {
-    const fromMs = endMs;
-    await batch();
-    operations += calls * theBenchmark().operationsPerCall;
+    const fromMs = ownTime.now();
+    await batchOf(theBenchmark(), left > 0 ? Math.min(left, calls) : calls)();
     if (injected !== undefined) injectedWork(injected.injection, injected.units, calls, random)();
-    endMs = ownTime.now();
-    batches.push({ endMs: endMs - beganMs, tookMs: endMs - fromMs });
-  } while (clock.now() - startedMs < LONGEST_WARM_UP_MS && !isWarm(batches));
+    const tookMs = ownTime.now() - fromMs;
+    batches.push({ endMs: (workedMs += tookMs), tookMs });
+    if (left > 0 && left <= calls) usedBytes = measureMemory();
+    left -= calls;
+  } while (left > 0 || (clock.now() - startedMs < LONGEST_WARM_UP_MS && !isWarm(batches)));
   helperTimeMs = watchHelperThreads();
+  return usedBytes;
 }
 
 const SIZE_ATTEMPTS = 10;
@@ -119,18 +104,21 @@ async function sample(calls: number, work: (() => void) | undefined): Promise<Sa
   const clockStartMs = clock.now();
   const startMs = ownTime.now();
   // Awaiting a value that is not a promise would cost a turn of the microtask queue.
-  if (each.kind === 'async') await batch();
+  let timedMs: number | undefined;
+  if (each.timeCalls !== undefined) timedMs = await each.timeCalls(calls);
+  else if (each.kind === 'async') await batch();
   else void batch();
+  const workStartMs = clock.now();
   work?.();
+  const workMs = work === undefined ? 0 : clock.now() - workStartMs;
   const ownMs = ownTime.now() - startMs;
   const clockMs = clock.now() - clockStartMs;
   const after = process.resourceUsage();
   const helpedMs = Math.max(0, helperTimeMs() - helpedBeforeMs);
   // `ownTime` excludes the work that helpers did while this thread was ready to run.
   const elapsedMs = Math.min(clockMs, ownMs + helpedMs);
-  operations += calls * each.operationsPerCall;
   return {
-    nanoseconds: (elapsedMs * 1e6) / (calls * each.operationsPerCall),
+    nanoseconds: ((timedMs === undefined ? elapsedMs : timedMs + workMs) * 1e6) / (calls * each.operationsPerCall),
     // If another process does the work, this one leaves its core, which looks like preemption.
     preempted: !each.isProcess && wasPreempted(elapsedMs - helpedMs, before, after),
   };
@@ -142,11 +130,12 @@ function collectGarbage(): void {
   (runInNewContext('gc') as () => void)();
 }
 
-function measureMemory(): Memory {
+/** Bytes on the heap and in buffers, after garbage collection. */
+function measureMemory(): number {
   emptySink();
   collectGarbage();
   const { heapUsed, external } = process.memoryUsage();
-  return { usedBytes: heapUsed + external, operations };
+  return heapUsed + external;
 }
 
 /** Compiling and measuring allocate some tens of KiB themselves. */
@@ -155,6 +144,8 @@ const ALLOCATION_NOISE_BYTES = 128 * 1_024;
 /** Measures heap growth plus collected bytes. V8's own total moves in steps of 256 KiB. */
 async function measureAllocation(calls: number): Promise<number> {
   const each = theBenchmark();
+  // What hooks allocate cannot be told from what the calls do.
+  if (each.timeCalls !== undefined) return ALLOCATION_NOISE_BYTES / calls;
   const batch = batchOf(each, calls);
   const collections = new GCProfiler();
   collections.start();
@@ -191,17 +182,17 @@ function theBenchmark(): ReadyBenchmark {
 
 async function carryOut(command: DuetCommand): Promise<DuetAnswer> {
   switch (command.do) {
-    case 'list': {
-      const suite = await list(command.file, command.filter);
-      return { is: 'listed', ...(suite && { suite }) };
-    }
+    case 'list':
+      return {
+        is: 'listed',
+        listing: await listFile({ project: folder, file: command.file, forbidden: checkout }, command.filter),
+      };
     case 'prepare':
       return prepare(command.file, command.name);
     case 'calibrate':
       return { is: 'calibrated', ...(await sizeOfSample()) };
     case 'warm':
-      await warm(command.calls, command.injected);
-      return { is: 'warm' };
+      return { is: 'warm', usedBytes: await warm(command.calls, command.injected, command.memoryAfter) };
     case 'check-work': {
       await warm(command.calls);
       const { nanoseconds } = await sample(command.calls, undefined);
@@ -222,7 +213,7 @@ async function carryOut(command: DuetCommand): Promise<DuetAnswer> {
       return { is: 'sampled', sample: await sample(calls, work) };
     }
     case 'measure-memory':
-      return { is: 'memory', memory: measureMemory() };
+      return { is: 'memory', usedBytes: measureMemory() };
     case 'measure-allocation':
       return { is: 'allocated', bytes: await measureAllocation(command.calls) };
     case 'profile':
@@ -240,14 +231,18 @@ function textOf(error: unknown): string {
   return failed('', error).error ?? 'no reason given';
 }
 
+// A file of benchmarks, or its runner, may replace both.
+const send = process.send?.bind(process);
+const exit = process.exit.bind(process);
+
 function answer(message: DuetAnswer, then: () => void = () => {}): void {
-  process.send?.(message, then);
+  send?.(message, then);
 }
 
 process.on('message', (command: DuetCommand) => {
   carryOut(command).then(
-    (message) => answer(message, command.do === 'close' ? () => process.exit(0) : undefined),
+    (message) => answer(message, command.do === 'close' ? () => exit(0) : undefined),
     (error: unknown) => answer({ is: 'failed', error: textOf(error) }),
   );
 });
-process.on('disconnect', () => process.exit(0));
+process.on('disconnect', () => exit(0));

@@ -3,17 +3,18 @@
 
 import type { Profiler } from 'node:inspector';
 import type { Counts } from '../micro/benchmark.ts';
+import type { Listing } from '../micro/load.ts';
 import type { Injection } from './injection.ts';
 
 export type DuetCommand =
-  /** Lists the file's benchmarks whose 'suite/name' contains `filter`. */
+  /** Lists the file's benchmarks, unless no 'suite/name' can contain `filter`. */
   | { readonly do: 'list'; readonly file: string; readonly filter: string }
   /** Answered by `missing` if the suite lacks the benchmark. */
   | { readonly do: 'prepare'; readonly file: string; readonly name: string }
   /** Finds the number of calls in a sample. */
   | { readonly do: 'calibrate' }
-  /** Runs batches until their times are steady. */
-  | { readonly do: 'warm'; readonly calls: number; readonly injected?: Injected }
+  /** Runs batches until their times are steady. Measures memory after `memoryAfter` calls. */
+  | { readonly do: 'warm'; readonly calls: number; readonly memoryAfter?: number; readonly injected?: Injected }
   /** Checks whether the benchmark does anything at all. */
   | { readonly do: 'check-work'; readonly calls: number }
   | { readonly do: 'count' }
@@ -32,20 +33,19 @@ export interface Injected {
 }
 
 export type DuetAnswer =
-  /** `suite` is absent if the file has no benchmarks. */
-  | { readonly is: 'listed'; readonly suite?: ListedSuite }
+  | { readonly is: 'listed'; readonly listing: Listing }
   | { readonly is: 'prepared' }
   | { readonly is: 'missing' }
   /** `sampleMs` is roughly how long that many calls take. */
   | { readonly is: 'calibrated'; readonly calls: number; readonly sampleMs: number }
-  | { readonly is: 'warm' }
+  | { readonly is: 'warm'; readonly usedBytes?: number | undefined }
   /** `doubt` says why the benchmark seems to do no work. */
   | { readonly is: 'checked-work'; readonly nanoseconds: number; readonly isAsync: boolean; readonly doubt?: string }
   | { readonly is: 'counted'; readonly counts?: Counts }
   /** `units` of extra work take as long as a batch. */
   | { readonly is: 'calibrated-injection'; readonly units: number }
   | { readonly is: 'sampled'; readonly sample: Sample }
-  | { readonly is: 'memory'; readonly memory: Memory }
+  | { readonly is: 'memory'; readonly usedBytes: number }
   /** Bytes allocated per operation, or the noise floor if that is higher. */
   | { readonly is: 'allocated'; readonly bytes: number }
   | { readonly is: 'profiled'; readonly profile: Profiler.Profile }
@@ -57,16 +57,4 @@ export interface Sample {
   readonly nanoseconds: number;
   /** Whether another process took the core during the sample, so that its time is included. */
   readonly preempted: boolean;
-}
-
-export interface Memory {
-  /** Bytes on the heap and in buffers, after garbage collection. */
-  readonly usedBytes: number;
-  /** Operations performed since the process started. */
-  readonly operations: number;
-}
-
-export interface ListedSuite {
-  readonly name: string;
-  readonly benchmarks: readonly string[];
 }

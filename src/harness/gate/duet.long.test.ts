@@ -139,7 +139,8 @@ test('what only one side has is listed apart', async () => {
   head.write({ steps: 1, messages: 1, more: { fresh: 'return 1' } });
   const projects = { base: base.folder, head: head.folder };
   expect(await listBenchmarks(projects, {}, surroundings())).toEqual({
-    both: [{ ...benchmark('loop'), edited: true }],
+    both: [{ ...benchmark('loop'), names: { base: 'loop', head: 'loop' }, edited: true }],
+    skipped: [],
     added: ['work/fresh'],
     removed: ['work/old'],
     broken: [],
@@ -154,13 +155,15 @@ test('a file that cannot be loaded, one that ends the process, and a helper cost
   const put = (name: string, text: string) => writeFileSync(join(both.bench, name), text);
   put('a.ts', "import '../gone.js';");
   put('b.ts', 'process.exit(3);');
+  put('c.ts', "process.kill(process.pid, 'SIGKILL');");
   put('helper.ts', 'export const sizes = [1];');
   put('x.ts', "export default { name: 'x', prepare() { throw new Error('no database'); } };");
   const { both: common, broken } = await listBenchmarks({ base: both.folder, head: both.folder }, {}, surroundings());
   expect(common.map(({ id }) => id)).toEqual(['work/loop']);
   expect(broken.filter(({ side }) => side === 'head').map(({ error }) => error)).toEqual([
     expect.stringContaining('bench/a.ts cannot be loaded: Cannot find module'),
-    'bench/b.ts: the process of head ended (exit code 3)',
+    'bench/b.ts cannot be loaded: it called process.exit(3)',
+    'bench/c.ts: the process of head ended (SIGKILL)',
     'bench/x.ts: no database',
   ]);
 });

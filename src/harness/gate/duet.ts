@@ -4,7 +4,7 @@
 import { known } from '../../runtime/assert.ts';
 import type { Surroundings } from './contest.ts';
 import { DuetProcess } from './duet-process.ts';
-import type { Injected, Memory, Sample } from './duet-protocol.ts';
+import type { Injected, Sample } from './duet-protocol.ts';
 
 export const SIDES = ['base', 'head'] as const;
 export type Side = (typeof SIDES)[number];
@@ -24,6 +24,9 @@ const LEAST_UNDISTURBED = 1 / 3;
 /** Allocation is measured over the calls of this many samples. */
 const ALLOCATION_SAMPLES = 8;
 
+/** Retained memory is measured after the calls that the slower side makes in this time. */
+const RETAINING_MS = 90;
+
 export interface Projects extends Readonly<Record<Side, string>> {
   /** The checkout in which the gate was started. Neither side may load modules from it. */
   readonly checkout?: string | undefined;
@@ -32,6 +35,8 @@ export interface Projects extends Readonly<Record<Side, string>> {
 export interface DuetSide {
   /** Benchmark file, relative to the project. */
   readonly file: string;
+  /** The benchmark's key in that file. Default: the duet's `name`. */
+  readonly name?: string | undefined;
   readonly calls: number;
   readonly sampleMs: number;
   readonly injected?: Injected | undefined;
@@ -64,7 +69,8 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   const { random, signal, clock, core, spareCore } = surroundings;
   const { projects, name } = duet;
   const processes = new Map<Side, DuetProcess>();
-  const prepared = new Map<Side, Memory>();
+  const held = new Map<Side, Omit<MemoryUse, 'allocatedBytes'>>();
+  const memoryAfter = Math.ceil(Math.min(...SIDES.map((side) => (duet[side].calls * RETAINING_MS) / duet[side].sampleMs)));
   const commandFor = (side: Side) => {
     const { calls, injected } = duet[side];
     return { calls, ...(injected !== undefined && { injected }) };
@@ -74,9 +80,10 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
     const process = new DuetProcess({ side, folder: projects[side], checkout: projects.checkout, core: on, clock, signal });
     cleanup.defer(() => process.close());
     processes.set(side, process);
-    await process.ask({ do: 'prepare', file: duet[side].file, name }, 'prepared');
-    prepared.set(side, await memoryOf(process));
-    await process.ask({ do: 'warm', ...commandFor(side) }, 'warm');
+    await process.ask({ do: 'prepare', file: duet[side].file, name: duet[side].name ?? name }, 'prepared');
+    const before = await process.ask({ do: 'measure-memory' }, 'memory');
+    const after = await process.ask({ do: 'warm', ...commandFor(side), memoryAfter }, 'warm');
+    held.set(side, { preparedBytes: before.usedBytes, finalBytes: known(after.usedBytes, 'it was asked for') });
     return process;
   };
   const processOf = (side: Side) => known(processes.get(side), 'one of each side was started');
@@ -98,18 +105,11 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   // Always sample in pairs: after a sample of the same side, caches and core are still warm.
   while (!SIDES.every(isEnough) && samples.base.length < MOST_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
-  const after = { base: await memoryOf(processOf('base')), head: await memoryOf(processOf('head')) };
-  const operations = Math.min(after.base.operations, after.head.operations);
   // The same number for both sides, because the noise floor depends on it.
   const calls = ALLOCATION_SAMPLES * Math.min(duet.base.calls, duet.head.calls);
   const memoryUse = async (side: Side): Promise<MemoryUse> => {
-    const before = known(prepared.get(side), 'it is ready');
     const allocated = await processOf(side).ask({ do: 'measure-allocation', calls }, 'allocated');
-    return {
-      allocatedBytes: allocated.bytes,
-      preparedBytes: before.usedBytes,
-      finalBytes: finalBytes(before, after[side], operations),
-    };
+    return { allocatedBytes: allocated.bytes, ...known(held.get(side), 'it is ready') };
   };
   return {
     samples: countedOf(samples, wanted),
@@ -119,15 +119,6 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
 
 function samplesFor({ sampleMs }: DuetSide): number {
   return Math.min(SAMPLES, Math.max(LEAST_SAMPLES, Math.floor(MOST_SAMPLING_MS / sampleMs)));
-}
-
-async function memoryOf(process: DuetProcess): Promise<Memory> {
-  return (await process.ask({ do: 'measure-memory' }, 'memory')).memory;
-}
-
-/** Memory in use after `operations`, interpolated between the two measurements. */
-function finalBytes(before: Memory, after: Memory, operations: number): number {
-  return before.usedBytes + Math.max(0, after.usedBytes - before.usedBytes) * (operations / after.operations);
 }
 
 function undisturbed(samples: readonly Sample[]): Sample[] {

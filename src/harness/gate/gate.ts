@@ -1,6 +1,7 @@
 // Runs a gate: both trees, the rounds, the verdicts, the acceptances, the exit code.
 
 import type { Profiler } from 'node:inspector';
+import { join } from 'node:path';
 import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
@@ -15,13 +16,14 @@ import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/files.ts';
 import { type Gate, GATE_VERSION, type GateRatios, type GateSubject } from '../result/gate.ts';
 import { commandWithoutSecrets } from '../result/secrets.ts';
-import { accept, acceptancesBetween, readAccepted } from './accepted.ts';
+import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';
 import { listCommands } from './command-contest.ts';
 import { pinnableCores } from './cores.ts';
 import { SIDES } from './duet.ts';
 import { BenchmarkContest } from './benchmark-contest.ts';
 import { DuetError } from './duet-process.ts';
 import { whereBenchmarksAre } from '../micro/discover.ts';
+import { serveVitest } from '../micro/runners/vitest-servers.ts';
 import { listBenchmarks } from './benchmarks.ts';
 import { countSubjects } from './counted-subjects.ts';
 import { requireValgrind } from '../micro/instructions/count.ts';
@@ -29,6 +31,7 @@ import { isInShard, type Shard } from './shard.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import { shareHeadSuites } from './head-suites.ts';
 import type { Injection } from './injection.ts';
+import { readRenamings } from './pairing.ts';
 import {
   judgeAlone,
   judgeMetrics,
@@ -85,6 +88,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** Paths of accepted.json and thresholds.json; the files may be missing. */
   readonly acceptedPath: string;
   readonly thresholdsPath: string;
+  /** Whether the user gave `acceptedPath`, so that the file must exist. */
+  readonly isAcceptedNamed?: boolean;
   /** Whether HEAD's benchmark files are also measured on the code of BASE. */
   readonly shareSuites: boolean;
   readonly profile: boolean;
@@ -108,7 +113,8 @@ export interface GateOutcome {
 export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const { clock, seed, signal, onProgress, shard } = options;
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
-  const accepted = await readAccepted(options.acceptedPath);
+  const accepted = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
+  const renamings = await readRenamings(join(options.checkout, 'results', 'renamed.json'));
   const thresholds = await readThresholds(options.thresholdsPath);
   const startedWallMs = clock.wallTime();
   const startMs = clock.now();
@@ -117,6 +123,8 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const onStep = (step: string) => onProgress({ step, elapsedMs: clock.now() - startMs, remainingMs: undefined });
   const trees = await prepareTrees({ ...options, folder, onStep }, cleanup);
   const acceptances = await acceptancesBetween(accepted, trees.base, trees.head, clock);
+  const lapsed = await lapsedAcceptances(accepted, trees.head, clock);
+  cleanup.use(serveVitest());
   const environment = await captureEnvironment(clock, { folder: trees.head.folder });
   const cores = pinnableCores();
   const random = new Random(seed).fork('gate');
@@ -124,7 +132,7 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   if (options.shareSuites) await shareHeadSuites(projects, options.patterns);
   onStep('listing the benchmarks of both');
   const around = { clock, signal, random: random.fork('list'), core: undefined };
-  const list = await listBenchmarks(projects, options, around);
+  const list = await listBenchmarks(projects, { ...options, renamings }, around);
   const isOurs = (id: string) => isInShard(id, shard);
   const commands = await listCommands(options.commands?.filter(isOurs) ?? [], { ...options, trees, folder, thresholds, onStep });
   const found = [
@@ -136,7 +144,11 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     options.commands?.filter((each) => !isOurs(each)) ?? [],
   ];
   if ([...found, commands.contests, commands.added, commands.removed, commands.broken].flat().length === 0)
-    throw new DuetError(await whereBenchmarksAre(projects.head, options));
+    throw new DuetError(
+      (await whereBenchmarksAre(projects.head, options)) +
+        list.skipped.map(({ file, reason }) => `\nnot run: ${file}: ${reason}`).join(''),
+    );
+  const skipped = [...list.skipped, ...commands.skipped].map(({ file, reason }) => ({ file, reason: hideSecrets(reason) }));
   const { injection, headEnvironment } = options;
   const benchmarks = list.both
     .filter(({ id }) => isOurs(id))
@@ -183,6 +195,8 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     added: [...list.added.filter(isOurs), ...commands.added],
     removed: [...list.removed.filter(isOurs), ...commands.removed],
     broken: [...list.broken, ...commands.broken],
+    ...(skipped.length > 0 && { skipped }),
+    ...(lapsed.length > 0 && { lapsed }),
     unused: acceptances.filter((each) => !used.has(each) && isHere(each.benchmark)),
   };
   return { gate: { ...result, exit: gateExit(result, options.strict) }, profiles };

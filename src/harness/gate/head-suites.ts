@@ -2,12 +2,12 @@
 
 import { cp, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { suiteFiles } from '../micro/discover.ts';
+import { benchmarkFiles } from '../micro/discover.ts';
 import type { Projects } from './duet.ts';
 
 /** Copies suite files, and whole `bench` or `benchmark(s)` folders with their helpers and data. */
 export async function shareHeadSuites({ base, head }: Projects, patterns: readonly string[] | undefined): Promise<void> {
-  const files = await suiteFiles(head, patterns);
+  const { files } = await benchmarkFiles(head, patterns);
   const folders = files.map((file) => dirname(file)).filter((folder) => /(^|\/)(bench|benchmarks?)$/.test(folder));
   for (const path of new Set([...folders, ...files])) {
     await mkdir(dirname(join(base, path)), { recursive: true });

@@ -1,6 +1,6 @@
 // Profiles a benchmark on both sides, to name the functions that take more time in HEAD.
 
-import { relative } from 'node:path';
+import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Profiler } from 'node:inspector';
 import type { GrownFunction } from '../result/gate.ts';
@@ -37,8 +37,8 @@ export async function profileBenchmark(
       checkout: duet.projects.checkout,
     });
     cleanup.defer(() => process.close());
-    const { file, calls } = duet[side];
-    await process.ask({ do: 'prepare', file, name: duet.name }, 'prepared');
+    const { file, name = duet.name, calls } = duet[side];
+    await process.ask({ do: 'prepare', file, name }, 'prepared');
     await process.ask({ do: 'warm', calls }, 'warm');
     return await process.ask({ do: 'profile', calls }, 'profiled');
   };
@@ -70,6 +70,8 @@ function nameOf({ functionName, url }: Profiler.Profile['nodes'][number]['callFr
   if (functionName === '(garbage collector)') return functionName;
   if (/^node:(inspector|internal\/process)/.test(url)) return undefined;
   if (url === '' || url.startsWith('node:')) return functionName.startsWith('(') ? undefined : `${functionName} ${url}`.trim();
-  const path = url.startsWith('file:') ? relative(project, fileURLToPath(url)) : url;
+  // vitest names its modules by their paths.
+  const named = url.startsWith('file:') ? fileURLToPath(url) : url;
+  const path = isAbsolute(named) ? relative(project, named) : named;
   return path.startsWith('..') ? undefined : `${functionName || '(anonymous)'} ${path}`;
 }

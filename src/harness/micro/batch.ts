@@ -16,7 +16,11 @@ const sink: { value: unknown } = { value: undefined };
 
 export type Batch = () => void | Promise<void>;
 
-export function batchOf({ operation, kind }: Pick<ReadyBenchmark, 'operation' | 'kind'>, calls: number): Batch {
+export function batchOf(
+  { operation, kind, timeCalls }: Pick<ReadyBenchmark, 'operation' | 'kind' | 'timeCalls'>,
+  calls: number,
+): Batch {
+  if (timeCalls !== undefined) return async () => void (await timeCalls(calls));
   return kind === 'async' ? () => awaitTimes(operation, calls) : () => callTimes(operation, calls);
 }
 
@@ -26,6 +30,12 @@ function callTimes(operation: () => unknown, calls: number): void {
 
 async function awaitTimes(operation: () => unknown, calls: number): Promise<void> {
   for (let call = 0; call < calls; call++) sink.value = await operation();
+}
+
+/** Returns a result, and keeps it so that the compiler cannot drop the work. */
+export function keep<T>(result: T): T {
+  sink.value = result;
+  return result;
 }
 
 /** Forgets the last result, so that its memory does not burden the next benchmark. */

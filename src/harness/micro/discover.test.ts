@@ -2,7 +2,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { discoverSuites, SuiteError, suiteFiles, whereBenchmarksAre } from './discover.ts';
+import { discoverSuites, suiteFiles, whereBenchmarksAre } from './discover.ts';
+import { SuiteError } from './suite-file.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -48,7 +49,7 @@ test('a glob names files or folders, and packages may have suites of one name', 
 test.each([
   ['a name that is none', "export default { name: 'My Suite', prepare() {} };", 'calls its suite "My Suite"'],
   ['no prepare', "export default { name: 'x', benchmarks: [] };", 'has a suite without prepare()'],
-  ['code that throws', "throw new Error('at the door');", 'cannot be loaded: at the door'],
+  ['code that throws', "throw new Error('at the door'); export default {};", 'cannot be loaded: at the door'],
 ])('%s costs only its file, which is named', async (_, text, message) => {
   await put('bench/bad.js', text);
   await put('bench/good.js', suite('good'));

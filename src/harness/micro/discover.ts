@@ -1,32 +1,24 @@
-// Finds a project's benchmarks. A file exports a `Suite`, or registers them with vitest or
-// tinybench.
+// Finds a project's files of benchmarks, and the files that look like one and are left out.
 
 import { glob, readdir, stat } from 'node:fs/promises';
-import { basename, dirname, join, sep } from 'node:path';
-import { ExpectedError } from '../../runtime/exit-code.ts';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { importUserModule } from '../../runtime/user-modules.ts';
+import { readSavedTextSync } from '../../runtime/saved-text.ts';
 import type { Suite } from './benchmark.ts';
-import { collect, isEmpty, prepareCollected, slugOf } from './collector.ts';
-import { hookModules, usesTinybench } from './module-hooks.ts';
-import * as vitest from './vitest-stand-in.ts';
-
-export class SuiteError extends ExpectedError {
-  override readonly name = 'SuiteError';
-  /** Relative to the project. */
-  readonly file: string;
-
-  constructor(file: string, problem: string, options?: ErrorOptions) {
-    super(`${file} ${problem}`, options);
-    this.file = file;
-  }
-}
+import { kindOf, NAMED_BENCHMARK } from './file-kind.ts';
+import { findRoot, findVitest } from './runners/vitest-project.ts';
+import { askVitest } from './runners/vitest-servers.ts';
+import { loadSuite, SuiteError } from './suite-file.ts';
 
 /** Files directly in `bench`, and those that vitest treats as benchmarks. */
 const DEFAULT_PATTERNS = ['bench/*', '**/*.{bench,benchmark}.*'];
 
-const MODULE = /\.[cm]?[jt]s$/;
-const NO_SUITE = /\.(test|spec|test-d|d)\.[cm]?[jt]s$/;
+/** Where else people keep benchmarks. */
+const LIKELY_PATTERNS = ['**/{bench,benches,benchmark,benchmarks,perf}/**/*', '**/*bench*.*'];
+
+const MODULE = /\.([cm]?[jt]s|[jt]sx)$/;
+const NO_SUITE = /\.(test|spec|test-d|d)\.[cm]?[jt]sx?$/;
 
 /** Never searched. */
 const DEPENDENCIES = new Set(['node_modules', '.git']);
@@ -34,78 +26,78 @@ const DEPENDENCIES = new Set(['node_modules', '.git']);
 /** Not searched by the default patterns. */
 const BUILT = new Set(['dist', 'build', 'coverage', 'results', ...DEPENDENCIES]);
 
-/** Folders whose names say nothing about their benchmarks. */
-const PLAIN_FOLDERS = /^(benchmarks?|bench|benches|src|lib|packages|apps|tests?|__.*__)$/;
-
 /**
  * Modules that may hold benchmarks, sorted, relative to `project`. Tests and declarations are left
  * out.
  * @param patterns globs of files, or of folders whose own files count. Default: `DEFAULT_PATTERNS`
  */
-export async function suiteFiles(project: string, patterns: readonly string[] | undefined): Promise<string[]> {
-  const skipped = patterns === undefined ? BUILT : DEPENDENCIES;
+export function suiteFiles(project: string, patterns: readonly string[] | undefined): Promise<string[]> {
+  return patterns === undefined ? modulesOf(project, DEFAULT_PATTERNS, BUILT) : modulesOf(project, patterns, DEPENDENCIES);
+}
+
+async function modulesOf(project: string, patterns: readonly string[], skipped: ReadonlySet<string>): Promise<string[]> {
   const found = new Set<string>();
   const exclude = (path: string) => skipped.has(basename(path));
-  for await (const path of glob([...(patterns ?? DEFAULT_PATTERNS)], { cwd: project, exclude })) {
-    const isFolder = patterns !== undefined && (await stat(join(project, path))).isDirectory();
+  const statOf = (path: string) => stat(join(project, path)).catch(() => undefined);
+  for await (const path of glob([...patterns], { cwd: project, exclude })) {
+    const isFolder = skipped !== BUILT && (await statOf(path))?.isDirectory() === true;
     const paths = isFolder ? (await readdir(join(project, path))).map((name) => join(path, name)) : [path];
     for (const each of paths)
-      if (MODULE.test(each) && !NO_SUITE.test(each) && (await stat(join(project, each))).isFile())
+      if (MODULE.test(each) && !NO_SUITE.test(each) && (await statOf(each))?.isFile() === true)
         found.add(each.replaceAll(sep, '/'));
   }
   return [...found].sort();
 }
 
-/** vitest needs no imports with `globals: true`. */
-function provideGlobals(): void {
-  for (const [name, value] of Object.entries(vitest)) if (!(name in globalThis)) Object.assign(globalThis, { [name]: value });
+export interface Skipped {
+  readonly file: string;
+  readonly reason: string;
 }
 
-/** Undefined for a module without benchmarks, such as a helper. @throws SuiteError */
-export async function loadSuite(project: string, path: string, forbidden?: string): Promise<Suite | undefined> {
-  hookModules({ root: project, forbidden });
-  provideGlobals();
-  const file = join(project, path);
-  const { value: module, collected } = await collect(
-    () => importUserModule(file),
-    () => usesTinybench(file),
-  ).catch((error: unknown) => {
-    throw new SuiteError(path, `cannot be loaded: ${errorMessage(error)}`, { cause: error });
+export interface BenchmarkFiles {
+  readonly files: readonly string[];
+  readonly skipped: readonly Skipped[];
+}
+
+/** Without `patterns`, vitest's configuration adds and removes files too. */
+export async function benchmarkFiles(
+  project: string,
+  patterns: readonly string[] | undefined,
+  forbidden?: string,
+): Promise<BenchmarkFiles> {
+  const usual = await suiteFiles(project, patterns);
+  if (patterns !== undefined) return { files: usual, skipped: [] };
+  const skipped: Skipped[] = [];
+  const configured = await filesOfVitest(project, forbidden).catch((error: unknown) => {
+    const file = relative(project, findRoot(project, project).configuration ?? project);
+    skipped.push({ file, reason: `vitest cannot tell which benchmarks it names: ${errorMessage(error)}` });
   });
-  const exported = exportedBy(module);
-  if (isSuiteLike(exported)) return { ...checked(path, exported), name: nameFor(path, exported.name) };
-  if (isEmpty(collected)) return undefined;
-  return { name: nameFor(path, undefined), prepare: () => prepareCollected(collected) };
+  const isForVitest = (file: string) => kindOf(join(project, file)).is === 'vitest';
+  const isExcluded = (file: string) =>
+    configured?.includes(file) === false &&
+    NAMED_BENCHMARK.test(file) &&
+    isForVitest(file) &&
+    findRoot(project, dirname(join(project, file))).root === project;
+  const files = [...new Set([...usual.filter((file) => !isExcluded(file)), ...(configured ?? [])])].sort();
+  for (const file of usual.filter(isExcluded)) skipped.push({ file, reason: "vitest's configuration leaves it out" });
+  for (const file of await modulesOf(project, LIKELY_PATTERNS, BUILT)) {
+    if (usual.includes(file) || files.includes(file)) continue;
+    const kind = kindOf(join(project, file));
+    if (kind.is === 'unsupported') skipped.push({ file, reason: kind.reason });
+    else if (kind.is === 'script' || (kind.is === 'vitest' && /\bbench\s*[(.]/.test(kind.text)))
+      skipped.push({ file, reason: `it lies outside the usual places: add --benchmarks '${file}'` });
+  }
+  return { files, skipped };
 }
 
-/** The default export. In a module that was compiled to CommonJS, it is one level deeper. */
-function exportedBy(module: { default?: unknown }): unknown {
-  const exported = module.default as { default?: unknown; __esModule?: unknown } | undefined | null;
-  return exported?.__esModule === true ? exported.default : exported;
-}
-
-function isSuiteLike(exported: unknown): exported is Partial<Suite> {
-  return typeof exported === 'object' && exported !== null && ('prepare' in exported || 'benchmarks' in exported);
-}
-
-function checked(path: string, suite: Partial<Suite>): Pick<Suite, 'prepare'> {
-  const { name, prepare } = suite;
-  if (name !== undefined && (typeof name !== 'string' || !/^[a-z][a-z0-9-]*$/.test(name)))
-    throw new SuiteError(path, `calls its suite ${JSON.stringify(name)}: a name is lower case letters, digits and '-'`);
-  if (typeof prepare !== 'function') throw new SuiteError(path, 'has a suite without prepare()');
-  return { prepare: () => prepare.call(suite) };
-}
-
-/** Prefixes a suite's name with its folders ('core' for packages/core/bench) to avoid clashes. */
-function nameFor(path: string, own: string | undefined): string {
-  const parts = path.split('/');
-  const file = (parts.pop() as string).replace(/(\.(bench|benchmark))?\.[cm]?[jt]s$/, '');
-  const name = own ?? slugOf(file);
-  const folders = parts
-    .filter((part) => !PLAIN_FOLDERS.test(part))
-    .map(slugOf)
-    .join('-');
-  return folders === '' || name === folders || name.startsWith(`${folders}-`) ? name : `${folders}-${name}`;
+/** Undefined unless the project has vitest, and a configuration that speaks of benchmarks. */
+async function filesOfVitest(project: string, forbidden: string | undefined): Promise<string[] | undefined> {
+  const [vitest, root] = [findVitest(project), findRoot(project, project)];
+  const text = attempt(() => readSavedTextSync(root.configuration ?? '')) ?? '';
+  if (vitest === undefined || !/\bbenchmark\s*:/.test(text)) return undefined;
+  const answer = await askVitest({ ...root, vitest, project, forbidden }, { do: 'find-files' });
+  const files = answer.is === 'files' ? answer.files.map((file) => relative(project, file)) : [];
+  return files.filter((file) => !file.startsWith('..') && !file.split(sep).some((part) => BUILT.has(part)));
 }
 
 /** Where benchmarks were looked for, and where there may be some. */
@@ -125,16 +117,24 @@ export async function whereBenchmarksAre(
 export interface DiscoveredSuites {
   readonly suites: readonly Suite[];
   readonly errors: readonly SuiteError[];
+  /** Files that export no suite. Each needs a process of its own. */
+  readonly others: readonly string[];
+  readonly skipped: readonly Skipped[];
 }
 
-/** See `suiteFiles` for the arguments. */
+/** Loads the suites into this process. See `suiteFiles` for the arguments. */
 export async function discoverSuites(project: string, patterns?: readonly string[]): Promise<DiscoveredSuites> {
   const suites = new Map<string, { suite: Suite; path: string }>();
   const errors: SuiteError[] = [];
-  for (const path of await suiteFiles(project, patterns)) {
+  const others: string[] = [];
+  const { files, skipped } = await benchmarkFiles(project, patterns);
+  for (const path of files) {
     try {
-      const suite = await loadSuite(project, path);
-      if (suite === undefined) continue;
+      const suite = kindOf(join(project, path)).is === 'suite' ? await loadSuite(project, path) : undefined;
+      if (suite === undefined) {
+        others.push(path);
+        continue;
+      }
       const other = suites.get(suite.name);
       if (other !== undefined) throw new SuiteError(path, `calls its suite '${suite.name}', as ${other.path} does`);
       suites.set(suite.name, { suite, path });
@@ -143,5 +143,6 @@ export async function discoverSuites(project: string, patterns?: readonly string
       errors.push(error);
     }
   }
-  return { suites: [...suites.values()].map(({ suite }) => suite).sort((a, b) => (a.name < b.name ? -1 : 1)), errors };
+  const sorted = [...suites.values()].map(({ suite }) => suite).sort((a, b) => (a.name < b.name ? -1 : 1));
+  return { suites: sorted, errors, others, skipped };
 }

@@ -89,7 +89,9 @@ async function measureUntil(
   const doubt = doubtOf(benchmark, nanoseconds.median, clock);
   if (doubt !== undefined) return { id, status: 'idle', error: doubt, samples: samplesMs.length, operationsPerSample };
   const counts = await countTwice(benchmark);
-  const heapBytesPerOperation = heapBytes(allocatedBytes, samplesMs.length * operationsPerSample);
+  // What hooks allocate cannot be told from what the calls do.
+  const heapBytesPerOperation =
+    benchmark.timeCalls === undefined ? heapBytes(allocatedBytes, samplesMs.length * operationsPerSample) : undefined;
   return {
     id,
     status: 'ok',
@@ -135,7 +137,12 @@ async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number
     retainSamples: true,
     signal,
   });
-  bench.add('batch', batchOf(benchmark, calls), {
+  const { timeCalls } = benchmark;
+  const selfTimed = async () => {
+    const startMs = now();
+    return { overriddenDuration: await timeCalls?.(calls), overriddenIterationCost: now() - startMs };
+  };
+  bench.add('batch', timeCalls === undefined ? batchOf(benchmark, calls) : selfTimed, {
     async: benchmark.kind === 'async',
     beforeAll: () => void (allocated.before = getHeapStatistics().total_allocated_bytes),
     afterAll: () => void (allocated.after = getHeapStatistics().total_allocated_bytes),

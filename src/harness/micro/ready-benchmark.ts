@@ -4,7 +4,15 @@ import { spawn } from 'node:child_process';
 import { whyNotTimed } from '../foreign/figures.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
 
-export interface ReadyBenchmark {
+export interface SelfTimed {
+  /**
+   * Makes so many calls, and returns the milliseconds that count. For a benchmark with hooks around
+   * each call, or one that states its own time. `operation` is then never called alone.
+   */
+  readonly timeCalls?: (calls: number) => Promise<number>;
+}
+
+export interface ReadyBenchmark extends SelfTimed {
   readonly kind: 'sync' | 'async';
   readonly operation: () => unknown;
   readonly operationsPerCall: number;
@@ -20,7 +28,7 @@ const LAST_WORDS_LENGTH = 2_000;
  * @throws what the operation throws; TypeError if it is declared synchronous but returns a promise;
  * RangeError for a bad `operationsPerCall`
  */
-export async function getReady(benchmark: Benchmark): Promise<ReadyBenchmark> {
+export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyBenchmark> {
   const { count } = benchmark;
   if (benchmark.kind === 'process') {
     const operation = () => runCommand(benchmark);
@@ -32,6 +40,11 @@ export async function getReady(benchmark: Benchmark): Promise<ReadyBenchmark> {
   if (!Number.isInteger(operationsPerCall) || operationsPerCall < 1)
     throw new RangeError(`operationsPerCall must be an integer >= 1, not ${operationsPerCall}`);
   await setUp?.();
+  const { timeCalls } = benchmark;
+  if (timeCalls !== undefined) {
+    await timeCalls(1);
+    return { kind: 'async', operation, operationsPerCall, count, isProcess: false, timeCalls };
+  }
   const result = operation();
   const isPromise = typeof (result as PromiseLike<unknown> | undefined)?.then === 'function';
   if (benchmark.kind === 'sync' && isPromise) {

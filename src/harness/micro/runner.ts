@@ -8,8 +8,7 @@ import type { Microbenchmark, Speed, ThreadUse } from '../result/schema.ts';
 import { primeLoops } from './batch.ts';
 import type { Benchmark, PreparedSuite, Suite } from './benchmark.ts';
 import { failed, measure } from './measure.ts';
-
-const NAME = /^[a-z0-9]+(-[a-z0-9]+)*$/;
+import { slugOf } from './names.ts';
 
 export interface MicroProgress {
   /** 'suite/name' of the benchmark that begins (without `result`) or has ended. */
@@ -133,7 +132,7 @@ function selected(
       return false;
     }
     names.add(benchmark.name);
-    if (!NAME.test(benchmark.name)) {
+    if (slugOf(benchmark.name) !== benchmark.name) {
       results.push(failed(id, new Error(`a name is lower case words joined with '-', not '${benchmark.name}'`)));
       return false;
     }

@@ -71,6 +71,9 @@ export function renderGateMarkdown(original: Gate): string {
       code(advice),
     gate.broken.length > 0 && `Not measured: ${gate.broken.map(({ error }) => code(error)).join(', ')}`,
     timed.length > 0 && `${WHY_TIMED} ${timed.map(code).join(', ')}`,
+    gate.skipped !== undefined && `Not run: ${gate.skipped.map(({ file, reason }) => code(`${file}: ${reason}`)).join(', ')}`,
+    gate.lapsed !== undefined &&
+      `Accepted for a commit that is not part of HEAD, as after a rebase: ${gate.lapsed.map(({ benchmark, commit }) => code(`${benchmark} (${commit.slice(0, 7)})`)).join(', ')}`,
     gate.added.length > 0 && `Only in HEAD: ${gate.added.map(code).join(', ')}`,
     gate.removed.length > 0 && `Only in BASE: ${gate.removed.map(code).join(', ')}`,
     gate.unused.length > 0 &&

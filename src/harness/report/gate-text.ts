@@ -97,6 +97,14 @@ function remarks(gate: Gate, style: Style, width: number): string[] {
       hang('unused acceptance  ', `${benchmark} (${commit.slice(0, 7)}) is not slower: it can be removed`, width),
     ),
     ...(timed.length === 0 ? [] : hang('', `${WHY_TIMED} ${timed.join(', ')}`, width)),
+    ...(gate.lapsed ?? []).flatMap(({ benchmark, commit }) =>
+      hang(
+        'lapsed acceptance  ',
+        `${benchmark} names ${commit.slice(0, 7)}, which is not part of HEAD: after a rebase, name the new commit`,
+        width,
+      ),
+    ),
+    ...(gate.skipped ?? []).flatMap(({ file, reason }) => hang('not run  ', `${file}: ${reason}`, width)),
     ...(gate.added.length === 0 ? [] : hang('only in HEAD  ', gate.added, width)),
     ...(gate.removed.length === 0 ? [] : hang('only in BASE  ', gate.removed, width)),
     ...gate.broken.flatMap(({ error }) => hang('not measured  ', error, width)),

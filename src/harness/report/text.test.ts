@@ -58,6 +58,22 @@ describe('lines', () => {
 });
 
 describe('tables', () => {
+  test('names that are cut stay distinct', () => {
+    const names = ['a.com', 'b.com', 'b.org'].map((end) => `parse-cookie/parse-top-sites-${end}`);
+    const more = ['x', 'y'].map((middle) => `stringify-cookie/of-a-${middle}-and-then-a-long-shared-end`);
+    const lines = table(
+      [...names, ...more].map((name) => [name, '1']),
+      { align: 'lr', indent: 0, width: 24 },
+    );
+    expect(lines).toEqual([
+      'parse-…op-sites-a.com  1',
+      'parse-…op-sites-b.com  1',
+      'parse-…op-sites-b.org  1',
+      'string…x-and-then-a-…  1',
+      'string…y-and-then-a-…  1',
+    ]);
+  });
+
   test('align their columns and leave no spaces at the ends of lines', () => {
     expect(
       table(

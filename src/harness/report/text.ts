@@ -90,6 +90,33 @@ export function fit(text: string, width: number): string {
   return `${/[\ud800-\udbff]$/.test(kept) ? kept.slice(0, -1) : kept}…`;
 }
 
+/** Cuts texts to `width`. Those that would then look alike lose a part that they share instead. */
+export function fitDistinct(texts: readonly string[], width: number): Map<string, string> {
+  const shown = new Map(texts.map((text) => [text, fit(text, width)]));
+  const separate = (all: readonly string[]) => {
+    for (const alike of Map.groupBy(all, (text) => shown.get(text)).values()) {
+      const [first = ''] = alike;
+      if (alike.length === 1) continue;
+      let shared = 0;
+      while (alike.every((text) => text[shared] === first[shared])) shared++;
+      for (const text of alike) {
+        const head = fit(text, Math.ceil(width / 3));
+        const room = width - head.length;
+        // Show the place where they differ, and as much before it as the longest leaves room for.
+        const from = Math.min(shared, Math.max(...alike.map(({ length }) => length)) - room);
+        shown.set(text, head + fit(text.slice(from).toWellFormed(), room));
+      }
+      if (new Set(alike.map((text) => shown.get(text))).size > 1) separate(alike);
+    }
+  };
+  separate([...shown.keys()]);
+  // Where no cut helps, numbers do.
+  for (const alike of Map.groupBy(shown.keys(), (text) => shown.get(text)).values())
+    for (const [at, text] of alike.length === 1 ? [] : alike.entries())
+      shown.set(text, `${fit(shown.get(text) ?? '', width - `#${at + 1}`.length)}#${at + 1}`);
+  return shown;
+}
+
 /** Breaks lines between words if possible. */
 export function wrap(text: string, width: number): string[] {
   return fill(text.split(/\s+/), width);
@@ -158,10 +185,14 @@ export function table(
   const widths = Array.from(align, (_, column) => Math.max(0, ...cells.map((row) => row[column]?.text.length ?? 0)));
   const excess = indent + widths.reduce((sum, each) => sum + each + 2, -2) - width;
   if (excess > 0) widths[elastic] = Math.max(8, (widths[elastic] ?? 0) - excess);
+  const names = fitDistinct(
+    cells.map((row) => row[elastic]?.text ?? ''),
+    widths[elastic] ?? 0,
+  );
   return cells.map((row) => {
     const parts = row.map(({ text, paint = identity }, column) => {
       const columnWidth = widths[column] ?? 0;
-      const shown = fit(text, columnWidth);
+      const shown = (column === elastic ? names.get(text) : undefined) ?? fit(text, columnWidth);
       const space = ' '.repeat(columnWidth - shown.length);
       // The last column needs no padding.
       if (align[column] === 'r') return space + paint(shown);

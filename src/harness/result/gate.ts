@@ -139,6 +139,11 @@ export const gateSchema = z.strictObject({
   added: z.array(z.string()).describe('In HEAD only'),
   removed: z.array(z.string()).describe('In BASE only'),
   broken: z.array(brokenSuite).describe('Files of benchmarks that cannot be loaded or prepared'),
+  skipped: z
+    .array(z.strictObject({ file: z.string(), reason: z.string() }))
+    .optional()
+    .describe('What looks like a benchmark of HEAD and was not run, or not as its runner would. It does not fail the gate'),
+  lapsed: z.array(acceptanceSchema).optional().describe('Acceptances whose commit is not part of HEAD, as after a rebase'),
   unused: z.array(acceptanceSchema).describe('What results/accepted.json accepts and nothing needed'),
   exit: z.strictObject({
     code: z.int().describe('0, 94 slower, 96 undecided, 105 interrupted, 1 failed'),

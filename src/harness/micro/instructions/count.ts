@@ -10,6 +10,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { entryPoint } from '../../../runtime/entry-point.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { NODE_FLAGS } from '../load.ts';
 import {
   ANSWER_FILE,
   type CountAnswer,
@@ -116,6 +117,7 @@ function wordsFor(job: CountJob, seed: number): string[] {
     `--dump-before=${MARKER}`,
     `--callgrind-out-file=${join(job.folder, DUMP_FILE).replaceAll('%', '%%')}`,
     process.execPath,
+    ...NODE_FLAGS,
     // Compiles and collects on the main thread, at moments that do not depend on the clock.
     '--predictable',
     '--predictable-gc-schedule',

@@ -1,0 +1,85 @@
+// Ids of suites and benchmarks, made from the names of files and from what users called them.
+
+import { createHash } from 'node:crypto';
+
+/** Folders whose names say nothing about their benchmarks. */
+const PLAIN_FOLDERS = /^(benchmarks?|bench|benches|src|lib|packages|apps|tests?|__.*__)$/;
+
+/** 'JSON.parse (small)' becomes 'json-parse-small'. Letters and digits of any script stay. */
+export function slugOf(text: string): string {
+  const words = text
+    .normalize()
+    .toLowerCase()
+    .match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}]*/gu);
+  return words?.join('-') ?? 'benchmark';
+}
+
+/** Prefixes a suite's name with its folders ('core' for packages/core/bench) to avoid clashes. */
+export function suiteNameFor(path: string, own?: string): string {
+  const parts = path.split('/');
+  const file = (parts.pop() as string).replace(/(\.(bench|benchmark))?\.[cm]?[jt]sx?$/, '');
+  const name = own ?? slugOf(file);
+  const folders = parts
+    .filter((part) => !PLAIN_FOLDERS.test(part))
+    .map(slugOf)
+    .join('-');
+  return folders === '' || name === folders || name.startsWith(`${folders}-`) ? name : `${folders}-${name}`;
+}
+
+export interface RealName {
+  readonly path: readonly string[];
+  readonly group?: string | undefined;
+}
+
+export interface ListedBenchmark {
+  /** The second part of its id. */
+  readonly name: string;
+  /** Its real name, such as 'sorting > Array.sort (50)', by which two commits pair it. */
+  readonly key: string;
+  /** How many have this real name, if several do. Only their order tells them apart. */
+  readonly twins?: number;
+}
+
+function titleOf({ path, group }: RealName): string {
+  return [...(group === undefined ? [] : [group]), ...path].join(' > ');
+}
+
+/** Returns a function that gives the benchmarks of a file their keys, in the order of the file. */
+export function makeKeys(): (name: RealName) => string {
+  const seen = new Map<string, number>();
+  return (name) => {
+    const title = titleOf(name);
+    const count = (seen.get(title) ?? 0) + 1;
+    seen.set(title, count);
+    return count === 1 ? title : `${title}\0${count}`;
+  };
+}
+
+/** Real names with the same slug, such as 'a + b' and 'a - b', all get a mark of their own. */
+export function nameBenchmarks(all: readonly RealName[]): ListedBenchmark[] {
+  const ways = [
+    ({ path }: RealName) => slugOf(path.join(' ')),
+    (name: RealName) => slugOf(titleOf(name)),
+    (name: RealName) => `${slugOf(titleOf(name))}-${createHash('sha256').update(titleOf(name)).digest('hex').slice(0, 6)}`,
+  ].map((slug) => ({ slug, users: Map.groupBy(all, slug) }));
+  const twins = Map.groupBy(all, titleOf);
+  const keyOf = makeKeys();
+  return all.map((each) => {
+    const same = twins.get(titleOf(each)) ?? [];
+    const slug = ways.find((way) => way.users.get(way.slug(each))?.length === same.length)?.slug(each) ?? slugOf(titleOf(each));
+    const at = same.indexOf(each);
+    return { name: at === 0 ? slug : `${slug}-no-${at + 1}`, key: keyOf(each), ...(same.length > 1 && { twins: same.length }) };
+  });
+}
+
+/** Whether a filter leaves out a file whose benchmarks are unknown, judged by the file's name. */
+export function isExcludedBy(filter: string, file: string): boolean {
+  const suite = suiteNameFor(file);
+  return filter.includes('/') ? !canContain(suite, filter) : !suite.includes(filter);
+}
+
+/** Whether the id of a benchmark of this suite can contain the filter. */
+export function canContain(suite: string, filter: string): boolean {
+  const slash = filter.indexOf('/');
+  return slash < 0 || suite.endsWith(filter.slice(0, slash));
+}

@@ -1,0 +1,64 @@
+// Offers the benchmarks in a tree of `describe` blocks, as vitest up to version 4 declares them.
+// Those versions run only the file's own beforeAll and afterAll. We run the other hooks too.
+
+import { andThen, offers, type Started } from './offers.ts';
+
+type Hook = (...values: unknown[]) => unknown;
+export type Hooks = Readonly<Record<'beforeAll' | 'afterAll' | 'beforeEach' | 'afterEach', Hook[]>>;
+
+/** A file, a `describe`, a benchmark or a test. */
+export interface Declared {
+  readonly name: string;
+  readonly mode: string;
+  readonly tasks?: Declared[];
+  readonly context?: unknown;
+}
+
+export interface Tree {
+  hooksOf(suite: Declared): Hooks | undefined;
+  /** How a benchmark starts. Undefined for anything else. */
+  starterOf(task: Declared): (() => Promise<Started>) | undefined;
+  /** Runs a test, which may declare benchmarks. */
+  runTest?(task: Declared, path: readonly string[]): Promise<void>;
+}
+
+/** The caller runs the file's beforeAll and afterAll. Other hooks run only for what is started. */
+export async function offerTree(tree: Tree, suite: Declared, outer: readonly Declared[] = [], open = new Map<Declared, Hook>()) {
+  const around = [...outer, suite];
+  const enter = async (task: Declared) => {
+    for (const each of around.slice(1)) if (!open.has(each)) open.set(each, await runHooks(tree.hooksOf(each), 'All', each));
+    const ends: Hook[] = [];
+    for (const each of around) ends.unshift(await runHooks(tree.hooksOf(each), 'Each', task.context, each));
+    return () => inTurn(ends);
+  };
+  const running = (suite.tasks ?? []).filter(({ mode }) => mode === 'run' || mode === 'queued');
+  for (const task of running) {
+    const path = [...around.slice(1), task].map(({ name }) => name);
+    const starter = tree.starterOf(task);
+    if (task.tasks !== undefined) await offerTree(tree, task, around, open);
+    else if (starter !== undefined) {
+      const start = async (): Promise<Started> => {
+        const leave = await enter(task);
+        const { benchmark, stop } = await starter().catch((error: unknown) => leave().then(() => Promise.reject(error as Error)));
+        return { benchmark, stop: () => andThen(stop(), leave) };
+      };
+      await offers.make({ path, start });
+    } else if (tree.runTest !== undefined) {
+      const leave = await enter(task);
+      await andThen(tree.runTest(task, path), leave);
+    }
+  }
+  await open.get(suite)?.();
+}
+
+/** Runs the `before` hooks. Returns a function that runs the `after` hooks and their clean-ups. */
+export async function runHooks(hooks: Hooks | undefined, of: 'All' | 'Each', ...values: unknown[]): Promise<() => Promise<void>> {
+  const cleanUps: unknown[] = [];
+  for (const hook of hooks?.[`before${of}`] ?? []) cleanUps.unshift(await hook(...values));
+  const after = (hooks?.[`after${of}`] ?? []).toReversed().map((hook) => () => hook(...values));
+  return () => inTurn([...after, ...cleanUps.filter((each): each is Hook => typeof each === 'function')]);
+}
+
+async function inTurn(hooks: readonly Hook[]): Promise<void> {
+  for (const hook of hooks) await hook();
+}

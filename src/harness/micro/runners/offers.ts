@@ -1,0 +1,59 @@
+// A file for another runner runs as it always does, until its runner would measure a benchmark.
+// There it offers the benchmark to us, and waits. So all that the file set up is still there.
+
+import type { Benchmark } from '../benchmark.ts';
+import type { SelfTimed } from '../ready-benchmark.ts';
+
+export interface Offer {
+  /** Names of the enclosing groups, and the benchmark's own. */
+  readonly path: readonly string[];
+  /** Name of a tinybench `Bench`. It is part of an id only where the path is not enough. */
+  readonly group?: string | undefined;
+  /** Runs the hooks that precede the benchmark. @throws Error naming what is not supported */
+  start(): Promise<Started>;
+}
+
+export interface Started {
+  readonly benchmark: Benchmark & SelfTimed;
+  /** Runs the hooks that follow the benchmark. */
+  readonly stop: () => Promise<void>;
+}
+
+export type Visit = (offer: Offer) => Promise<void>;
+
+/** The offers of one file. A process runs one such file, because runners keep global state. */
+class Offers {
+  /** What the file asks for and does not get, though its benchmarks are measured. */
+  readonly notes = new Set<string>();
+  /** Benchmarks that were declared, and that no runner has come to yet. */
+  readonly declared = new Set<Offer>();
+  /** The runners that the file has imported. */
+  readonly runners = new Set<'vitest' | 'tinybench' | 'mitata'>();
+  count = 0;
+  visit: Visit | undefined;
+  /** Settles when all offers so far have been visited. */
+  queue: Promise<void> = Promise.resolve();
+
+  /** Offers wait for each other, also if the file starts several runs at once. */
+  make(offer: Offer): Promise<void> {
+    this.declared.delete(offer);
+    this.count++;
+    this.queue = this.queue.then(() => this.visit?.(offer));
+    return this.queue;
+  }
+}
+
+export const offers = new Offers();
+
+/** Awaits `work`, and then `end`, also if the work failed. */
+export async function andThen<T>(work: Promise<T>, end: () => Promise<void>): Promise<T> {
+  try {
+    return await work;
+  } finally {
+    await end();
+  }
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
+}
