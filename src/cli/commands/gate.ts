@@ -126,7 +126,7 @@ export const gate: CommandDefinition = {
 side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     the signed-rank test says so at 0.5% over all benchmarks and looks, by more than 3%, and a fresh rerun confirms it
   faster     the same rule, in the other direction and without a rerun
-  same       the interval lies within 5%; rounds that agree closely end a benchmark from the fifth on
+  same       the interval lies within 5%; rounds that agree closely end a benchmark from the seventh on
   undecided  none of the above
 
 The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.

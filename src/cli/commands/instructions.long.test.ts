@@ -1,16 +1,40 @@
-// Counting instructions with the real valgrind, and shards, as users see them.
+// Counting instructions, and shards, as users see them. The real valgrind takes over a minute, so it
+// runs at night. A mock of it tests everything around the counting process.
 
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { GatedRepository } from '../../harness/gate/testing/gated-repository.ts';
 import { valgrindVersion } from '../../harness/micro/instructions/count.ts';
 import { gateSchema } from '../../harness/result/gate.ts';
 import type { Run } from '../../harness/result/schema.ts';
+import { isNightly } from '../../runtime/testing/nightly.ts';
 import { start } from '../testing/windtunnel.ts';
 
-const hasValgrind = (await valgrindVersion()) !== undefined;
-if (!hasValgrind) process.stderr.write('\n!!! SKIPPED: instructions were NOT counted: valgrind is not on the PATH\n\n');
+const isReal = isNightly && (await valgrindVersion()) !== undefined;
+if (!isReal)
+  process.stderr.write(
+    '\n!!! SKIPPED: the real valgrind did NOT count: that needs the nightly tests, and valgrind on the PATH\n\n',
+  );
+
+/** Answers ten instructions for each step of the benchmark's loop. */
+const MOCK = String.raw`#!/bin/sh
+[ "$2" = --version ] && { echo valgrind-0.0; exit; }
+for job; do :; done
+folder=$(echo "$job" | sed 's/.*"folder":"\([^"]*\)".*/\1/')
+steps=$(sed -n 's/.*step < \([0-9]*\);.*/\1/p' bench/work.ts)
+case "$job" in
+  *later.mjs*) echo '{"is":"asynchronous"}' ;;
+  *) echo '{"is":"counted","isSteady":true,"perOperation":'$steps'0}' ;;
+esac > "$folder/answer.json"
+`;
+
+function withMock(repository: GatedRepository): Record<string, string> {
+  const folder = join(repository.folder, '.git', 'mock');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'valgrind'), MOCK, { mode: 0o755 });
+  return { PATH: `${folder}:${process.env.PATH}` };
+}
 
 const LIMIT_MS = 900_000;
 
@@ -27,13 +51,19 @@ function saved(repository: GatedRepository, file: string): string {
   return readFileSync(path, 'utf8');
 }
 
-describe.skipIf(!hasValgrind)('with valgrind', () => {
+describe.each(['a mock', ...(isReal ? ['valgrind'] : [])])('with %s', (counter) => {
+  const environmentOf = (repository: GatedRepository) => (counter === 'valgrind' ? {} : withMock(repository));
+
   test('the gate finds 1 % more work, still compares other counts, and names what it timed', { timeout: LIMIT_MS }, async () => {
     using repository = new GatedRepository();
     writeFileSync(join(repository.bench, 'later.mjs'), ASYNCHRONOUS);
     repository.commit({ steps: 4_000, messages: 40 });
     repository.commit({ steps: 4_040, messages: 41 });
-    const { code, out, err } = await windtunnel(repository, ['gate', '--base', 'HEAD~1', '--instructions']);
+    const { code, out, err } = await windtunnel(
+      repository,
+      ['gate', '--base', 'HEAD~1', '--instructions', '--budget', counter === 'valgrind' ? '10m' : '1m'],
+      environmentOf(repository),
+    );
     expect(code, out + err).toBe(94);
     const gate = gateSchema.parse(JSON.parse(saved(repository, 'gate.json')));
     expect(gate.subjects[0]).toMatchObject({ id: 'work/loop', measure: 'instructions', verdict: 'slower' });
@@ -48,7 +78,11 @@ describe.skipIf(!hasValgrind)('with valgrind', () => {
     using repository = new GatedRepository();
     writeFileSync(join(repository.bench, 'later.mjs'), ASYNCHRONOUS);
     repository.commit({ steps: 4_000, messages: 40 });
-    const { code, out, err } = await windtunnel(repository, ['micro', '--instructions', '--time', '50ms']);
+    const { code, out, err } = await windtunnel(
+      repository,
+      ['micro', '--instructions', '--time', '50ms'],
+      environmentOf(repository),
+    );
     expect(code, out + err).toBe(0);
     expect(out).toContain('not counted: later/parse: only synchronous functions can be counted');
     const { microbenchmarks } = JSON.parse(saved(repository, 'run.json')) as Run;

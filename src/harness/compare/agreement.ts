@@ -2,16 +2,17 @@
 //
 // Each round bets a part of a stake that HEAD is less than `closely` slower, and another that it is
 // less than `closely` faster. If the rounds are symmetric around such a limit, the bet is fair. A
-// fair bet ever multiplies its stake by 20 in at most one case of 20, however often one looks
+// fair bet ever multiplies its stake by 60 in at most one case of 60, however often one looks
 // (Ville's inequality).
 
 import { medianOf } from '../../runtime/median.ts';
 
 export const AGREEMENT = {
-  /** Factor by which both stakes must have grown. That takes five rounds or more. */
-  gain: 20,
+  /** Factor by which both stakes must have grown. That takes seven rounds or more. With 20, the
+   * rule missed one more in a hundred slowdowns of 5 % among rounds that scatter by 5 %. */
+  gain: 60,
   /** Share of `closely` within which the median must lie. A slowdown near the limit seldom does. */
-  centre: 0.35,
+  centre: 0.25,
 } as const;
 
 /** One disturbed round loses no more than this share of a stake. */

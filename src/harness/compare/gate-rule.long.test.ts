@@ -108,7 +108,7 @@ describe('looks', () => {
 
   test('a verdict stands, whatever comes after it', () => {
     const rounds = [...alternating(0, 0.001, 10), ...alternating(0.5, 0.001, 20)];
-    expect(of(rounds)).toMatchObject({ verdict: 'same', rounds: 5 });
+    expect(of(rounds)).toMatchObject({ verdict: 'same', rounds: 7 });
   });
 
   test('a benchmark among many needs more rounds than one alone', () => {

@@ -17,7 +17,7 @@
 // p(look) / share(look) so far, adjusted over the benchmarks by Holm's method. Ten rounds cannot
 // use a smaller first share: if all are slower, p = 2^-10 = 0.098 %, and 0.5 % * 0.2 = 0.1 %.
 //
-// Most benchmarks have not changed, and need not wait for a look: from the fifth round on, rounds
+// Most benchmarks have not changed, and need not wait for a look: from the seventh round on, rounds
 // that agree closely are the same (agreement.ts). That can end a measurement, never raise an alarm.
 //
 // Ranks cannot tell a factor of 100 from one of 1.01. So huge changes have a rule of their own

@@ -51,11 +51,11 @@ const times =
   (factor: number): Play =>
   () => [{ base: about(10), head: about(10 * factor) }];
 
-test('what is the same needs five rounds, what is slower among two twenty, and ten fresh ones to confirm it', async () => {
+test('what is the same needs seven rounds, what is slower among two twenty, and ten fresh ones to confirm it', async () => {
   const [same, slower] = [new FakeContest('same', times(1)), new FakeContest('slower', times(1.2))];
   const series = await playRounds([same, slower], options());
   expect(series.map(({ metric, first, rerun }) => [metric.id, first.length, rerun.length])).toEqual([
-    ['same 0', 5, 0],
+    ['same 0', 7, 0],
     ['slower 0', 20, 10],
   ]);
   expect(series[1]?.base).toHaveLength(30);
@@ -92,7 +92,7 @@ test('a contest that fails is out, and the others are not; a wrong answer is tol
   expect(series.map(({ first, error, violated }) => [first.length, error, violated])).toEqual([
     [2, 'BASE: no such thing', false],
     [0, 'HEAD gave wrong answers', true],
-    [5, undefined, false],
+    [7, undefined, false],
   ]);
 });
 
@@ -105,7 +105,7 @@ test('a round that was disturbed is played again, and a contest that only is dis
     throw new DisturbedError('HEAD: the generator was late');
   });
   const [first, second] = await playRounds([once, always], options());
-  expect([once.played.length, first?.first.length, first?.disturbed]).toEqual([6, 5, undefined]);
+  expect([once.played.length, first?.first.length, first?.disturbed]).toEqual([8, 7, undefined]);
   expect([always.played.length, second?.error, second?.disturbed]).toEqual([5, undefined, 'HEAD: the generator was late']);
 });
 
@@ -115,7 +115,7 @@ test('disturbances count in a row: a round between them begins anew', async () =
     return times(1)(which, round);
   });
   const [series] = await playRounds([often], options());
-  expect([series?.first.length, often.played.length, series?.disturbed]).toEqual([5, 25, undefined]);
+  expect([series?.first.length, often.played.length, series?.disturbed]).toEqual([7, 35, undefined]);
 });
 
 test('an error that is none of a contest ends all', async () => {
@@ -157,7 +157,7 @@ test('what is huge needs four rounds and four fresh ones, beside what needs more
   expect(series.map(({ first, rerun }) => [first.length, rerun.length])).toEqual([
     [4, 4],
     [4, 0],
-    [5, 0],
+    [7, 0],
   ]);
 });
 
@@ -181,7 +181,7 @@ test('a contest whose time agrees early stays while its memory is suspect', asyn
     play: async () => [...times(1)('first', 0), ...times(factor)('first', 0)],
   });
   const series = await playRounds([contest('grown', 1.2), contest('same', 1)], options());
-  expect(series.map(({ first }) => first.length)).toEqual([10, 10, 5, 5]);
+  expect(series.map(({ first }) => first.length)).toEqual([10, 10, 7, 7]);
 });
 
 test.skipIf(availableParallelism() < 2)(

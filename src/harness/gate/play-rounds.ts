@@ -172,10 +172,11 @@ class RoundKeeper {
 
   async #play(rounds: number, open: () => readonly Entry[], which: RoundKind): Promise<void> {
     const { random, budgetMs, signal, cores } = this.#options;
-    for (let isOver = false; !isOver;) {
+    let isOver = false;
+    for (;;) {
       const entries = open();
       const due = random.shuffle(entries.filter((each) => this.#isDue(each, which, rounds)));
-      if (due.length === 0) return;
+      if (isOver || due.length === 0) return;
       const narrow = which === 'first' && rounds <= FIRST_LOOK ? due.filter(({ contest }) => contest.needsOneCore === true) : [];
       // With fewer than two contests for each, a lane would often wait for the others.
       const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MOST_LANES, narrow.length >>> 1));

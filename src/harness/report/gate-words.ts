@@ -121,7 +121,7 @@ export function methodText(gate: Gate): string {
     ...(timed.length === 0
       ? []
       : [
-          'Judged after 10, 20 and 30 rounds, huge changes after 4, and close agreement from 5 on. A rerun must confirm a slowdown.',
+          'Judged after 10, 20 and 30 rounds, huge changes after 4, and close agreement from 7 on. A rerun must confirm a slowdown.',
         ]),
     ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
     `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,
