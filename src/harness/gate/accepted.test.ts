@@ -45,7 +45,7 @@ describe('the file', () => {
 
   test('need not be there, and is read when it is', async () => {
     expect(await readAccepted(join(folder, 'none.json'))).toEqual([]);
-    await expect(readAccepted(join(folder, 'none.json'), true)).rejects.toThrow(/no list of accepted slowdowns at .*none.json/);
+    await expect(readAccepted(join(folder, 'none.json'), true)).rejects.toThrow(/no list at .*none.json/);
     expect(await read(JSON.stringify([ENTRY]))).toEqual([ENTRY]);
   });
 

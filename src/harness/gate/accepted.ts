@@ -19,9 +19,7 @@ class AcceptanceError extends ExpectedError {
 
 /** Reads accepted.json. A missing file is an empty list, unless the user named it. @throws ResultError */
 export function readAccepted(path: string, isNamed = false): Promise<Acceptance[]> {
-  return isNamed
-    ? readChecked(path, z.array(acceptanceSchema), 'list of accepted slowdowns')
-    : readReviewed(path, acceptanceSchema);
+  return isNamed ? readChecked(path, z.array(acceptanceSchema), 'list') : readReviewed(path, acceptanceSchema);
 }
 
 /** Reads a hand-written JSON list. A missing file is an empty list. @throws ResultError */
