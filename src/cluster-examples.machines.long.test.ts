@@ -78,3 +78,11 @@ test('redis-cli forms a cluster, a member joins it and one leaves, and a fault r
     'read-nodes: nodes.conf of redis-1 had 3 members',
   ]);
 });
+
+test.concurrent('Redis Cluster replaces a primary that is cut off, and its last writes are lost', async (context) => {
+  const { code, result, logs, output } = await run('redis-cluster/partition.scenario.ts', 'redis-server', context);
+  expect(code, output).toBe(95);
+  expect(result.checks).toContainEqual(expect.objectContaining({ checker: 'acknowledged-writes', verdict: 'violated' }));
+  expect(logs('redis-1')).toMatch(/Cluster state changed: fail.*Reconfiguring myself as a replica/s);
+  expect(logs('redis-4', 'redis-5', 'redis-6')).toContain('Failover election won');
+});
