@@ -37,7 +37,7 @@ export default defineScenario({
 });
 
 /** All users share one client, which follows the cluster's redirects. It takes long to make. */
-let shared: ReturnType<typeof connect> | undefined;
+let shared: Promise<Awaited<ReturnType<typeof connect>>> | undefined;
 
 async function client({ address }: ClientContext) {
   const cluster = await (shared ??= connect(address()));

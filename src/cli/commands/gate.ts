@@ -157,7 +157,7 @@ Examples:
   windtunnel gate --base HEAD~1 --head HEAD --filter raft/ --budget 2m
   windtunnel gate --base origin/main --prepare 'npm run build' --benchmarks 'packages/*/bench'
   windtunnel gate --base main --benchmarks off --scenarios steady,closed-loop --window 6s --budget 20m
-  windtunnel gate --base main --command 'go test -run NONE -bench . -benchtime 100ms -benchmem ./...'
+  windtunnel gate --base main --command 'go test -run NONE -bench . -benchtime 100ms ./...'
   windtunnel gate --base main --command 'pytest --benchmark-only --benchmark-json {output}'
   windtunnel gate --base "$(git merge-base origin/main HEAD)" --format markdown
   windtunnel gate --base main --instructions --shard 2/4
