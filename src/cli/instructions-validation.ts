@@ -38,7 +38,7 @@ export async function runInstructionsValidation(invocation: Invocation): Promise
     join(folder, `${resultId(Date.parse(startedAt), environment.git)}.json`);
   const budget = text(invocation, 'budget');
   const over = new AbortController();
-  using cleanup = new DisposableStack();
+  await using cleanup = new AsyncDisposableStack();
   if (budget !== undefined) cleanup.defer(systemClock.schedule(parseDuration(budget), () => over.abort()));
   const validation = await validateInstructions({
     names,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CleanupStack } from './node-22.ts';
 
-interface Stack extends Pick<AsyncDisposableStack, 'defer' | 'use' | 'disposeAsync'> {
+interface Stack extends Pick<AsyncDisposableStack, 'adopt' | 'defer' | 'use' | 'disposeAsync'> {
   move(): Stack;
 }
 
@@ -16,6 +16,7 @@ async function eventsOf(stack: Stack, failing: readonly number[]): Promise<unkno
     });
   const resource = { [Symbol.asyncDispose]: async () => void events.push('resource') };
   events.push(stack.use(resource) === resource);
+  events.push(stack.adopt('adopted', (value) => void events.push(`end of ${value}`)));
   stack.use({ [Symbol.dispose]: () => void events.push('plain') });
   const reasonOf = (error: unknown): unknown =>
     error instanceof Error && 'suppressed' in error

@@ -2,7 +2,7 @@
 
 type End = () => unknown;
 
-/** The subset of AsyncDisposableStack that we use. */
+/** AsyncDisposableStack, without `disposed`. */
 export class CleanupStack {
   readonly #ends: End[] = [];
 
@@ -14,6 +14,11 @@ export class CleanupStack {
     if (resource)
       this.defer(() => (Symbol.asyncDispose in resource ? resource[Symbol.asyncDispose]() : resource[Symbol.dispose]()));
     return resource;
+  }
+
+  adopt<T>(value: T, end: (value: T) => unknown): T {
+    this.defer(() => end(value));
+    return value;
   }
 
   /** Makes all deferred calls, last first. Throws the error, or a SuppressedError for several. */
