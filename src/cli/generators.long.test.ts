@@ -62,7 +62,8 @@ test('a generator that is too slow makes the run invalid: exit 96, with the caus
   const spent = '(({ user, system }) => user + system)(process.threadCpuUsage())';
   const busy = `async () => { const until = ${spent} + 20_000; while (${spent} < until); }`;
   const load = `busy: { executor: 'constant-arrival-rate', rate: 75, duration: '3s', preAllocatedVUs: 4, maxVUs: 400, workload: { kind: 'function', run: ${busy} } }`;
-  const { code, out, exit, result } = await run(scenarioFile(load));
+  // Delays before the end of a warm-up are forgotten, and a busy machine may reach it only after the load.
+  const { code, out, exit, result } = await run(scenarioFile(load), '--warmup', '0s');
   expect(code, out).toBe(96);
   expect(result.status, result.statusReason).toBe('complete');
   expect(result.verdicts.fast).toBe('invalid');
