@@ -45,7 +45,9 @@ async function play(name: string, seed: number, nodes: number, load: Partial<Tes
 }
 
 test.each([1, 2, 3])('answers are right while the network breaks and loses messages (seed %i)', async (seed) => {
-  const { checked, partitions, unread, messages } = await play('broken', seed, 2 + seed, { partitionEveryMs: 2_500, loss: 0.03 });
+  // No partition is due at the very end, where rounding would decide whether it begins.
+  const load = { durationMs: 19_990, partitionEveryMs: 2_500, loss: 0.03 };
+  const { checked, partitions, unread, messages } = await play('broken', seed, 2 + seed, load);
   expect(partitions).toHaveLength(7);
   expect(messages.arrived).toBeLessThan(0.97 * messages.sent);
   expect(unread).toEqual([]);
