@@ -25,8 +25,10 @@ function api(path, words, input) {
   return execFileSync('gh', ['api', url, ...words], { input, encoding: 'utf8', maxBuffer: 2 ** 28 });
 }
 
+/** Asks for one item a line, because older versions of gh lack --slurp. */
 function list(path) {
-  return JSON.parse(api(path, ['--paginate', '--slurp'])).flat();
+  const lines = api(path, ['--paginate', '--jq', '.[] | @json']).split('\n');
+  return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
 }
 
 function textsIn(folder) {
