@@ -1,11 +1,10 @@
 // Schema of the JSON in which `windtunnel check` reports on a recorded history.
 
 import { z } from 'zod';
+import { count } from './fields.ts';
 
 /** Raise it when a reader of the old shape would misread the new one. */
 export const CHECKED_HISTORY_VERSION = 1;
-
-const count = z.int().min(0);
 
 const operation = z.strictObject({
   name: z.string().optional().describe('What the dependencies call it, such as T1'),

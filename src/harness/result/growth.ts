@@ -1,8 +1,7 @@
 // Which parts of a request's time grew between two runs. Comparisons and gates both store it.
 
 import { z } from 'zod';
-
-const ms = z.number().min(0);
+import { ms } from './fields.ts';
 
 const grownPart = z.strictObject({
   part: z.string().describe('As in the breakdown of a run'),

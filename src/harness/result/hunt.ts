@@ -1,12 +1,10 @@
 // Schema of hunt.json: every try of `windtunnel hunt`, and what came of them.
 
 import { z } from 'zod';
+import { count, ms } from './fields.ts';
 
 /** Raise it when a reader of the old shape would misread the new one. */
 export const HUNT_VERSION = 1;
-
-const count = z.int().min(0);
-const ms = z.number().min(0);
 
 const finding = z.strictObject({
   kind: z.string().describe("What must stay the same while a failure is shrunk, such as 'acknowledged-writes of set: lost'"),

@@ -1,10 +1,9 @@
 // What a run saw of its members: their resources and runtimes, their errors, and their CPU profiles.
 
 import { z } from 'zod';
+import { count, share } from './fields.ts';
 
-const count = z.int().min(0);
 const atMs = z.number().describe('Milliseconds from the start of the scenario');
-const share = z.number().min(0).max(1);
 
 const series = (meaning: string) => z.array(z.number().nullable()).optional().describe(meaning);
 
@@ -126,3 +125,17 @@ export const memberFields = {
 export function isOfRuntime(name: string): boolean {
   return /^(process|system|nodejs|v8js|go|c?python|jvm|ruby|dotnet|erlang)_/.test(name);
 }
+
+export const memberMetric = z.strictObject({
+  name: z.string(),
+  kind: z.enum(['value', 'per second']).describe('Counters are shown by how fast they grow'),
+  at: z.array(z.number()).describe('Milliseconds from the start of the scenario'),
+  series: z.array(
+    z.strictObject({
+      member: z.string(),
+      labels: z.string().optional().describe('As its member writes them; absent without any'),
+      values: z.array(z.number().nullable()).describe('One for each moment; null while the member said nothing'),
+    }),
+  ),
+});
+export type MemberMetric = z.infer<typeof memberMetric>;

@@ -1,8 +1,8 @@
 // What flows measure besides their times: checks, metrics of their own, and streamed answers.
 
 import { z } from 'zod';
+import { count } from './fields.ts';
 
-const count = z.int().min(0);
 const percentile = z.number().optional().describe('Absent when fewer than 10 values lie above it');
 
 const trendFigures = z.strictObject({

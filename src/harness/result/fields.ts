@@ -1,0 +1,24 @@
+// Kinds of fields that many parts of a result have.
+
+import { z } from 'zod';
+
+export const count = z.int().min(0);
+export const ms = z.number().min(0);
+export const timestamp = z.iso.datetime({ precision: 3 });
+
+/** The phases of a scenario, in order. Every statistic is split by them. */
+export const PHASES = ['warmup', 'baseline', 'fault', 'recovery', 'after'] as const;
+export const phase = z.enum(PHASES).describe('Every statistic is split by phase');
+export type Phase = z.infer<typeof phase>;
+
+/** Jepsen's words, except that a compare-and-set which found another value is `ok`, not `fail`. */
+export const outcome = z
+  .enum(['ok', 'fail', 'info'])
+  .describe(
+    'ok: done, or answered that a condition of the operation does not hold, as when a compare-and-set finds another value. fail: definitely not applied. info: maybe applied. Older versions called a condition that does not hold a fail.',
+  );
+export type Outcome = z.infer<typeof outcome>;
+
+export const share = z.number().min(0).max(1);
+
+export const percentile = ms.optional().describe('Absent when fewer than 10 samples lie above it');
