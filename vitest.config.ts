@@ -29,6 +29,8 @@ const TESTS = ['src/**/*.test.ts', 'bench/**/*.test.ts', 'scenarios/**/*.test.ts
 const LONG = '**/*.long.test.ts';
 /** Real clusters on private networks and simulated disks. */
 const MACHINES = '**/*.machines.long.test.ts';
+/** Share one real Kubernetes. */
+const CLUSTER = '**/*.cluster.long.test.ts';
 /** Need registries to which no other test has added kinds of its own. */
 const ALONE = ['src/kinds.test.ts', 'src/harness/run/run.test.ts'];
 /** Long tests that compare times. They run last, when the others no longer disturb them. */
@@ -52,10 +54,27 @@ export default defineConfig({
       // Most long tests wait for the schedule of a run, so four keep two cores busy.
       {
         extends: true,
-        test: { name: 'long', include: [LONG], exclude: [...QUIET, MACHINES], retry, maxWorkers: 4, sequence: { groupOrder: 1 } },
+        test: {
+          name: 'long',
+          include: [LONG],
+          exclude: [...QUIET, MACHINES, CLUSTER],
+          retry,
+          maxWorkers: 4,
+          sequence: { groupOrder: 1 },
+        },
       },
       { extends: true, test: { name: 'long-quiet', include: QUIET, sequence: { groupOrder: 2 } } },
       { extends: true, test: { name: 'long-machines', include: [MACHINES], retry, maxWorkers: 3, sequence: { groupOrder: 3 } } },
+      {
+        extends: true,
+        test: {
+          name: 'long-cluster',
+          include: [CLUSTER],
+          globalSetup: ['src/harness/kubernetes/testing/cluster/setup.ts'],
+          retry,
+          sequence: { groupOrder: 4 },
+        },
+      },
     ],
     reporters: ['default', closingLine],
     // Simulations and process clusters share the machine; two at a time keep a 2-core machine responsive.
