@@ -15,6 +15,7 @@ import { type ComposeModel, parseComposeModel } from './model.ts';
 import { composeProgram, runCompose } from './compose-program.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
+import { engineFiles } from '../docker/engine-files.ts';
 import { FoundSystem, type FoundSystemOptions } from '../found/found-system.ts';
 import { isFree } from '../members/free-ports.ts';
 import { Guard } from '../members/guard.ts';
@@ -54,7 +55,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<{ 
   const model = parseComposeModel(await run(file, 'config'));
   for (const { environment = {} } of Object.values(model.services ?? {})) rememberSecrets(secretsOfEnvironment(environment));
   await checkServices(model, system);
-  const copies = new MountCopies();
+  const copies = new MountCopies(engineFiles(engine, labelsOf(project)));
   const guard = new Guard();
   const remove = async () => {
     await removeMadeFor(engine, project, copies);

@@ -5,7 +5,7 @@ import type { ContainerServiceDefinition } from './options.ts';
 import { command, type Member } from '../services/options.ts';
 import { LaunchError } from '../running-system.ts';
 import { partsOf } from '../docker/mount-parts.ts';
-import { ContainerBody, READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
+import { ContainerBody, portBindings, type PublishedPort, READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
 import { valueFor } from '../services/member-values.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';
 import type { ServerBody } from '../members/server-body.ts';
@@ -18,8 +18,9 @@ export interface ContainerMemberOptions extends ServiceMemberOptions<Member, Con
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
-  /** Ports inside the container, and where they are published at 127.0.0.1. */
-  readonly ports: readonly { readonly inside: number; readonly outside: number }[];
+  readonly ports: readonly PublishedPort[];
+  /** See `EnginePlace`. */
+  readonly bindAddress: string;
   /** See `controlGroupOf`. */
   readonly controlGroup: string | undefined;
 }
@@ -81,7 +82,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
   }
 
   #make(): GenericContainer {
-    const { member, service, name, labels, network, ports, controlGroup } = this.#options;
+    const { member, service, name, labels, network, ports, bindAddress, controlGroup } = this.#options;
     const container = this.#definition();
     const given = Object.entries(this.variables()).filter((variable): variable is [string, string] => variable[1] !== undefined);
     container
@@ -99,9 +100,7 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     });
     Object.assign(hostConfig, {
       ...(controlGroup !== undefined && { CgroupParent: controlGroup }),
-      PortBindings: Object.fromEntries(
-        ports.map(({ inside, outside }) => [`${inside}/tcp`, [{ HostIp: '127.0.0.1', HostPort: String(outside) }]]),
-      ),
+      PortBindings: portBindings(ports, bindAddress),
     });
     return container;
   }

@@ -1,7 +1,6 @@
 // A system of containers on its own network. The links run as a process of this machine, which the
-// containers reach at its address in that network.
+// containers reach by the way back.
 
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
@@ -11,8 +10,10 @@ import { definition, type Member } from '../services/options.ts';
 import { ContainerMember } from './member.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { controlGroupOf, dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
-import { ContainerNetwork } from '../docker/docker-network.ts';
-import { launchOnFreePorts, type LocalSystemOptions, LINKS_LISTEN, startedOrStopped } from '../members/launched-system.ts';
+import { ContainerNetwork, uniqueName } from '../docker/docker-network.ts';
+import { engineFiles } from '../docker/engine-files.ts';
+import { bracketed, type EnginePlace, enginePlace, receiverBy, type WayBack, wayBack } from '../docker/engine-place.ts';
+import { launchOnFreePorts, type LocalSystemOptions, startedOrStopped } from '../members/launched-system.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
 import { MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
 import { tracingEnvironment, type TraceReceiverAddresses } from '../members/tracing-environment.ts';
@@ -23,15 +24,13 @@ export interface ContainerSystemOptions extends LocalSystemOptions {
   readonly tracing: TraceReceiverAddresses | undefined;
 }
 
-/** This machine, as containers see it if the engine runs in a virtual machine. */
-const HOST_ALIAS = 'host.docker.internal';
-
 type ContainerPlace = Place<Member, ContainerServiceDefinition>;
 
 /** Resolves when every member is ready. @throws LaunchError; then nothing is left running */
 export async function launchContainerSystem(options: ContainerSystemOptions): Promise<ContainerSystem> {
   const engine = await dockerEngine();
   const controlGroup = await controlGroupOf(engine);
+  const { host, bindAddress } = await enginePlace(engine);
   const places = options.system.services.flatMap(({ name: service, members, [definition]: own }) =>
     members.map((name, index) => ({ name, index, service, definition: own })),
   );
@@ -40,18 +39,20 @@ export async function launchContainerSystem(options: ContainerSystemOptions): Pr
     const left = [...ports];
     const placed = places.map((place) => ({
       ...place,
+      host: { address: host, directAddress: host },
       ports: Object.fromEntries(Object.keys(insidePorts(place)).map((port) => [port, left.shift() as number])),
     }));
     const system = new ContainerSystem(options, placed, {
       engine,
       controlGroup,
-      name: `windtunnel-${options.systemId}-${ports[0] ?? process.pid}`,
+      bindAddress,
+      name: uniqueName(options.systemId),
     });
     return startedOrStopped(system, () => system.start());
   });
 }
 
-interface Means {
+interface Means extends Pick<EnginePlace, 'bindAddress'> {
   readonly engine: ContainerRuntimeClient;
   readonly controlGroup: string | undefined;
   /** Name of the network, and prefix of the containers' names. */
@@ -62,16 +63,16 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
   disconnecting: DisconnectControl | undefined;
   readonly #options: ContainerSystemOptions;
   readonly #means: Means;
-  readonly #copies = new MountCopies();
+  readonly #copies: MountCopies;
   #network: ContainerNetwork | undefined;
-  /** This machine's address in the network. Undefined if it has none there. */
-  #gateway: string | undefined;
+  #wayBack: WayBack | undefined;
   #receiver: string | undefined;
 
   constructor(options: ContainerSystemOptions, places: readonly ContainerPlace[], means: Means) {
     super(options, places);
     this.#options = options;
     this.#means = means;
+    this.#copies = new MountCopies(engineFiles(means.engine, labelsOf(means.name)));
   }
 
   override async start(): Promise<void> {
@@ -80,10 +81,8 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     await this.guard.watchEngine(thisHarness());
     this.#network = await ContainerNetwork.create(engine, name, labelsOf(name));
     this.disconnecting = this.#network.disconnecting((member) => this.servers.get(member)?.container);
-    const { gateway } = this.#network;
-    if (gateway !== undefined && (await isOurs(gateway))) this.#gateway = gateway;
-    this.#receiver =
-      tracing && (this.#gateway === undefined ? onHost(tracing.receiver) : await tracing.receiverAt(this.#gateway));
+    this.#wayBack = await wayBack(engine, name);
+    this.#receiver = tracing && (await receiverBy(this.#wayBack, tracing));
     await super.start();
   }
 
@@ -94,11 +93,11 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
   }
 
   protected override get linksListen(): string {
-    return this.#gateway === undefined ? LINKS_LISTEN : `${this.#gateway}:0`;
+    return `${bracketed(known(this.#wayBack, 'it was found first').listen)}:0`;
   }
 
   protected override linkAddress(listens: string): string {
-    return onHost(`//${listens}`).slice(2);
+    return `${known(this.#wayBack, 'it was found first').host}${listens.slice(listens.lastIndexOf(':'))}`;
   }
 
   protected memberOf(_place: ContainerPlace, common: Member): Member {
@@ -114,11 +113,12 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
   }
 
   protected makeServer(place: ContainerPlace, member: Member): ContainerMember {
-    const { engine, controlGroup, name } = this.#means;
+    const { engine, controlGroup, bindAddress, name } = this.#means;
     const { logFolder } = this.#options;
     return new ContainerMember({
       engine,
       controlGroup,
+      bindAddress,
       copies: this.#copies,
       member,
       service: place.definition,
@@ -136,16 +136,4 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
 
 function insidePorts({ definition: { port, ports } }: Pick<ContainerPlace, 'definition'>): Readonly<Record<string, number>> {
   return { ...(port !== undefined && { [MAIN_PORT]: port }), ...ports };
-}
-
-function isOurs(host: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(0, host, () => server.close(() => resolve(true)));
-  });
-}
-
-function onHost(url: string): string {
-  return url.replace(/\/\/127\.0\.0\.1(?=:)/, `//${HOST_ALIAS}`);
 }

@@ -9,6 +9,7 @@ import type { PausedProcess } from '../members/process-pause.ts';
 import type { UsageStream } from '../members/seen-member.ts';
 import { type BodyEnd, endOfExitCode, type ServerBody, type StopSignal } from '../members/server-body.ts';
 import { containerUsage } from './container-usage.ts';
+import { HOST_ALIAS } from './engine-place.ts';
 
 export interface ContainerPlan {
   readonly image: string;
@@ -20,17 +21,30 @@ export interface ContainerPlan {
   /** Arguments of `windtunnel`. */
   readonly words: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** Ports inside the container, and the loopback ports of this machine mapped to them. */
-  readonly ports: readonly { readonly inside: number; readonly outside: number }[];
+  readonly ports: readonly PublishedPort[];
+  /** See `EnginePlace`. */
+  readonly bindAddress: string;
   /** Name of the volume to mount on /data. */
   readonly volume?: string;
   readonly limits: ContainerLimits;
   /** Whether the container gets the capabilities that dropping packets needs. */
   readonly netAdmin: boolean;
-  /** Host name of this machine for the container. */
-  readonly hostAlias: string;
+  /** What `HOST_ALIAS` means in the container: an IP address, or 'host-gateway'. */
+  readonly hostAddress: string;
   /** See `controlGroupOf`. */
   readonly controlGroup: string | undefined;
+}
+
+/** A port inside a container, and the port of the engine's machine that leads to it. */
+export interface PublishedPort {
+  readonly inside: number;
+  readonly outside: number;
+}
+
+export function portBindings(ports: readonly PublishedPort[], bindAddress: string): Record<string, unknown> {
+  return Object.fromEntries(
+    ports.map(({ inside, outside }) => [`${inside}/tcp`, [{ HostIp: bindAddress, HostPort: String(outside) }]]),
+  );
 }
 
 export interface ContainerLimits {
@@ -231,7 +245,7 @@ class OwnContainer extends GenericContainer {
       .withEnvironment({ ...plan.environment })
       .withNetworkMode(plan.network)
       .withDroppedCapabilities('ALL')
-      .withExtraHosts([{ host: plan.hostAlias, ipAddress: 'host-gateway' }])
+      .withExtraHosts([{ host: HOST_ALIAS, ipAddress: plan.hostAddress }])
       .withTmpFs({ '/tmp': 'rw,mode=1777' })
       .withWaitStrategy(READY_BY_ITS_OUTPUT);
     if (plan.netAdmin) this.withAddedCapabilities('NET_ADMIN', 'NET_RAW');
@@ -249,9 +263,7 @@ class OwnContainer extends GenericContainer {
     Object.assign(this.hostConfig, {
       ReadonlyRootfs: true,
       ...(plan.controlGroup !== undefined && { CgroupParent: plan.controlGroup }),
-      PortBindings: Object.fromEntries(
-        plan.ports.map(({ inside, outside }) => [`${inside}/tcp`, [{ HostIp: '127.0.0.1', HostPort: String(outside) }]]),
-      ),
+      PortBindings: portBindings(plan.ports, plan.bindAddress),
       ...(plan.volume !== undefined && { Mounts: [{ Type: 'volume', Source: plan.volume, Target: '/data' }] }),
       ...(cpus !== undefined && { NanoCpus: Math.round(cpus * 1e9) }),
       // No swap, because it would hide the effect of the limit.

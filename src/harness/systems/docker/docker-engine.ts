@@ -1,11 +1,12 @@
-// The Docker engine, found as Testcontainers does (DOCKER_HOST, the socket, a rootless engine), and
-// our leftovers in it.
+// The client of the Docker engine, and our leftovers in that engine.
 
 import { hostname } from 'node:os';
 import { type ContainerRuntimeClient, getContainerRuntimeClient, ImageName } from 'testcontainers';
 import { systemClock } from '../../../runtime/clock.ts';
 import { isRunning, processNamespace, startTimeOf } from '../../../runtime/process-identity.ts';
 import { LaunchError } from '../running-system.ts';
+import { chooseEngine, passEngineOn } from './engine-choice.ts';
+import { removeNetwork } from './engine-place.ts';
 
 /** Label on everything that we create. Holds the id of the system. */
 const SYSTEM_LABEL = 'windtunnel.cluster';
@@ -28,11 +29,16 @@ const BUILT_HERE = /^windtunnel:[0-9a-f]{12}$/;
 /** The reaper of Testcontainers, which cleans up after a process that is gone. */
 const RYUK = 'testcontainers/ryuk:0.14.0';
 
-/** @throws LaunchError if no engine answers */
+/**
+ * The engine that `docker` would use, or else one that Testcontainers finds. From then on, the
+ * environment names it, so the programs that we start use it too.
+ * @throws LaunchError if it does not answer
+ */
 export async function dockerEngine(): Promise<ContainerRuntimeClient> {
   const ryuk = process.env['RYUK_CONTAINER_IMAGE'] ?? RYUK;
   // Testcontainers fails without the reaper's image. So the reaper is off until we find the image.
   process.env['TESTCONTAINERS_RYUK_DISABLED'] ??= 'true';
+  await chooseEngine();
   let engine: ContainerRuntimeClient;
   try {
     engine = await getContainerRuntimeClient();
@@ -42,6 +48,7 @@ export async function dockerEngine(): Promise<ContainerRuntimeClient> {
       { cause: error },
     );
   }
+  passEngineOn(engine);
   if (!chosenByUser && (await engine.image.exists(ImageName.fromString(ryuk))))
     process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'false';
   return engine;
@@ -122,10 +129,11 @@ export function madeBy(engine: ContainerRuntimeClient, harness: string): Promise
 }
 
 async function labelled(
-  { container: { dockerode } }: ContainerRuntimeClient,
+  engine: ContainerRuntimeClient,
   isMeant: (labels: Readonly<Record<string, string>> | undefined) => boolean,
   isMeantContainer = ({ Labels: labels }: ContainerInfo): boolean => isMeant(labels),
 ): Promise<Leftover[]> {
+  const { dockerode } = engine.container;
   const filters = { label: [HARNESS_LABEL] };
   const [containers, networks, { Volumes: volumes }] = await Promise.all([
     dockerode.listContainers({ all: true }),
@@ -143,7 +151,7 @@ async function labelled(
     })),
     ...networks
       .filter(({ Labels: labels }) => isMeant(labels))
-      .map(({ Id: id, Name: name }) => ({ kind: 'network' as const, name, remove: () => dockerode.getNetwork(id).remove() })),
+      .map(({ Id: id, Name: name }) => ({ kind: 'network' as const, name, remove: () => removeNetwork(engine, id) })),
     ...volumes
       .filter(({ Labels: labels }) => isMeant(labels))
       .map(({ Name: name }) => ({ kind: 'volume' as const, name, remove: () => dockerode.getVolume(name).remove() })),

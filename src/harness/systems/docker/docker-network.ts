@@ -1,9 +1,11 @@
 // The network of a system in containers, and faults at a member's connection to it.
 
+import { randomBytes } from 'node:crypto';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { DisconnectControl, PacketFilter } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
+import { removeNetwork } from './engine-place.ts';
 
 type Engine = ContainerRuntimeClient;
 
@@ -13,21 +15,21 @@ const CHAINS = [
   { chain: 'OUTPUT', others: ['!', '-o', 'lo'] },
 ] as const;
 
+/** Name for a network, and prefix for its containers. Runs with one seed may share an engine. */
+export function uniqueName(systemId: string): string {
+  return `windtunnel-${systemId}-${randomBytes(4).toString('hex')}`;
+}
+
 export class ContainerNetwork {
   readonly name: string;
-  /** This machine's address in the network. Undefined if the engine runs elsewhere. */
-  readonly gateway: string | undefined;
   readonly #engine: Engine;
 
   /** @throws LaunchError */
   static async create(engine: Engine, name: string, labels: Record<string, string>): Promise<ContainerNetwork> {
     const { dockerode } = engine.container;
     try {
-      const network = await dockerode.createNetwork({ Name: name, Driver: 'bridge', Labels: labels, CheckDuplicate: true });
-      const { IPAM: { Config: [config] = [] } = {} } = (await network.inspect()) as {
-        IPAM?: { Config?: { Gateway?: string }[] };
-      };
-      return new ContainerNetwork(engine, name, config?.Gateway);
+      await dockerode.createNetwork({ Name: name, Driver: 'bridge', Labels: labels, CheckDuplicate: true });
+      return new ContainerNetwork(engine, name);
     } catch (error) {
       throw new LaunchError(
         `the network ${name} could not be made: ${errorMessage(error)}; windtunnel doctor --clean removes what earlier runs left`,
@@ -36,10 +38,9 @@ export class ContainerNetwork {
     }
   }
 
-  private constructor(engine: Engine, name: string, gateway: string | undefined) {
+  private constructor(engine: Engine, name: string) {
     this.#engine = engine;
     this.name = name;
-    this.gateway = gateway;
   }
 
   /** Resolves with the reason if packets cannot be dropped in a container. */
@@ -72,7 +73,7 @@ export class ContainerNetwork {
   /** Resolves with the problem, if any. */
   async remove(): Promise<string | undefined> {
     try {
-      await this.#engine.container.dockerode.getNetwork(this.name).remove();
+      await removeNetwork(this.#engine, this.name);
       return undefined;
     } catch (error) {
       return `the network ${this.name} could not be removed: ${errorMessage(error)}`;

@@ -8,7 +8,7 @@ let folder: string;
 let copies: MountCopies;
 beforeEach(() => {
   folder = makeTemporaryFolder('test');
-  copies = new MountCopies();
+  copies = new MountCopies({ has: async (path) => existsSync(path), send: () => Promise.reject(new Error('not needed')) });
 });
 afterEach(() => [folder, copies.folder].forEach((path) => rmSync(path, { recursive: true })));
 
@@ -39,4 +39,34 @@ test('a folder that is too large is refused before it is copied', async () => {
   writeFileSync(join(folder, 'large'), '');
   truncateSync(join(folder, 'large'), 2 ** 31 + 1);
   await expect(copies.add([{ source: folder, isReadOnly: false }])).rejects.toThrow('it has more than 2 GiB. Mount it read-only');
+});
+
+test('an engine elsewhere gets our files, keeps its own, and never an empty folder in place of either', async () => {
+  const its = [join(folder, 'both'), '/srv/only-there', '/run/only-there.sock'];
+  const far = new MountCopies({
+    has: async (path) => its.includes(path),
+    send: async (from, name) => `/there/${readFileSync(join(from, name), 'utf8')}`,
+  });
+  rmSync(copies.folder, { recursive: true });
+  copies = far;
+  for (const name of ['read', 'written', 'both']) writeFileSync(join(folder, name), name);
+  const read = [join(folder, 'read'), join(folder, 'both'), '/srv/only-there'];
+  const written = [join(folder, 'written'), '/run/only-there.sock'];
+  await far.add([...read, ...written].map((source) => ({ source, isReadOnly: read.includes(source) })));
+  expect([...read, ...written].map((path) => far.placeOf(path))).toEqual([
+    '/there/read',
+    '/there/both',
+    '/srv/only-there',
+    '/there/written',
+    '/run/only-there.sock',
+  ]);
+  await expect(far.add([{ source: '/srv/only-there', isReadOnly: false }])).rejects.toThrow(
+    "only the Docker engine's machine has",
+  );
+});
+
+test('a device that the engine lacks is refused', async () => {
+  rmSync(copies.folder, { recursive: true });
+  copies = new MountCopies({ has: async () => false, send: async () => '' });
+  await expect(copies.add([{ source: '/dev/null', isReadOnly: true }])).rejects.toThrow('cannot be sent there');
 });

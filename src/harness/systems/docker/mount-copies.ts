@@ -1,4 +1,5 @@
 // Copies of the files and folders that containers may write to. The originals stay as they are.
+// An engine that does not see our files gets copies of those that containers only read, too.
 
 import { execFile } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
@@ -9,6 +10,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { LaunchError } from '../running-system.ts';
+import type { EngineFiles } from './engine-files.ts';
 
 export interface HostMount {
   /** Absolute path on this machine. */
@@ -25,17 +27,22 @@ const NOT_DATA = /^\/(proc|sys|dev(?!\/shm\/)|run(?!\/media\/)|var\/run)(\/|$)/;
 export class MountCopies {
   /** Only this user can enter it. */
   readonly folder: string = makeTemporaryFolder('mounts');
-  /** By the real path of the original. */
+  /** Paths on the engine's machine, by the real path of the original. */
   readonly #copies = new Map<string, string>();
   #copying: Promise<void> = Promise.resolve();
+  readonly #engine: EngineFiles;
+  #isFolderSeen: Promise<boolean> | undefined;
 
-  /** Copies what may be written. Mounts of the same place share a copy. @throws LaunchError */
+  constructor(engine: EngineFiles) {
+    this.#engine = engine;
+  }
+
+  /** Copies what needs it. Mounts of the same place share a copy. @throws LaunchError */
   add(mounts: readonly HostMount[]): Promise<void> {
-    // The engine would create a missing source, even for a read-only mount.
-    const written = mounts.filter(({ source, isReadOnly }) => !existsSync(source) || (!isReadOnly && isData(source)));
-    const outerFirst = written.map(({ source }) => realPath(source)).toSorted((a, b) => a.length - b.length);
     return (this.#copying = this.#copying.then(async () => {
-      for (const source of outerFirst) await this.#copy(source);
+      const needs = await Promise.all(mounts.map((mount) => this.#needsCopy(mount)));
+      const copied = mounts.filter((_, at) => needs[at]).map((mount) => ({ ...mount, source: realPath(mount.source) }));
+      for (const mount of copied.toSorted((a, b) => a.source.length - b.source.length)) await this.#copy(mount);
     }));
   }
 
@@ -75,26 +82,57 @@ export class MountCopies {
     }
   }
 
+  /** The engine would create a missing source as an empty folder. @throws LaunchError */
+  async #needsCopy({ source, isReadOnly }: HostMount): Promise<boolean> {
+    const [isHere, isThere] = [existsSync(source), await this.#engine.has(source)];
+    if (!isHere) {
+      if (!isThere || isReadOnly || NOT_DATA.test(source)) return !isThere;
+      throw new LaunchError(
+        `a container may write to ${source}, which only the Docker engine's machine has, so the run cannot copy it. Mount it read-only (:ro), or mount a volume instead`,
+      );
+    }
+    if (isData(source)) {
+      if (!isReadOnly || !isThere) return true;
+      // On another machine, the same path may hold other files.
+      return !(await this.#seesFolder()) && whyTooLarge(realPath(source)) === undefined;
+    }
+    if (isThere) return false;
+    throw new LaunchError(
+      `a container mounts ${source}, which the Docker engine's machine does not have. Sockets, devices and what is in /run cannot be sent there: remove the mount, or use an engine on this machine`,
+    );
+  }
+
+  #seesFolder(): Promise<boolean> {
+    return (this.#isFolderSeen ??= this.#engine.has(this.folder));
+  }
+
   #copyOf(path: string): string | undefined {
     const found = [...this.#copies].find(([original]) => path === original || path.startsWith(`${original}/`));
     return found && join(found[1], relative(found[0], path));
   }
 
-  async #copy(source: string): Promise<void> {
+  async #copy({ source, isReadOnly }: HostMount): Promise<void> {
     if (this.#copyOf(source) !== undefined) return;
-    const copy = join(this.folder, 'copies', String(this.#copies.size));
+    let copy = join(this.folder, 'copies', String(this.#copies.size));
     try {
       mkdirSync(dirname(copy), { recursive: true });
       if (existsSync(source)) {
-        refuseLarge(source);
+        const problem = whyTooLarge(source);
+        if (problem !== undefined) throw new RangeError(problem);
         // Unlike `fs.cp`, it keeps owners if it may. Databases check them.
         await promisify(execFile)('cp', ['-a', source, copy]);
       } else mkdirSync(copy);
+      if (!(await this.#seesFolder())) copy = await this.#engine.send(dirname(copy), basename(copy));
     } catch (error) {
       const reason = errorMessage(error).trim().split('\n').slice(0, 3).join(' ');
+      const [why, remedy] = isReadOnly
+        ? [`the Docker engine does not see ${source}`, 'Put it into the image']
+        : [`a container may write to ${source}`, 'Mount it read-only (:ro)'];
       throw new LaunchError(
-        `a container may write to ${source}, so the run needs a copy, and cannot make one: ${reason}. Mount it read-only (:ro), or mount a volume instead`,
-        { cause: error },
+        `${why}, so the run needs a copy, and cannot make one: ${reason}. ${remedy}, or mount a volume instead`,
+        {
+          cause: error,
+        },
       );
     }
     this.#copies.set(source, copy);
@@ -111,14 +149,15 @@ function realPath(path: string): string {
   return existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));
 }
 
-function refuseLarge(source: string): void {
+function whyTooLarge(source: string): string | undefined {
   const paths = [source];
   let bytes = 0;
   for (const path of paths) {
     const facts = lstatSync(path, { throwIfNoEntry: false });
     bytes += facts?.size ?? 0;
     if (facts?.isDirectory() === true) for (const name of readdirSync(path)) paths.push(join(path, name));
-    if (bytes > MOST_BYTES) throw new RangeError(`it has more than ${MOST_BYTES / 2 ** 30} GiB`);
-    if (paths.length > MOST_FILES) throw new RangeError(`it has more than ${MOST_FILES} files`);
+    if (bytes > MOST_BYTES) return `it has more than ${MOST_BYTES / 2 ** 30} GiB`;
+    if (paths.length > MOST_FILES) return `it has more than ${MOST_FILES} files`;
   }
+  return undefined;
 }

@@ -126,6 +126,8 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     );
     const [first] = failures;
     if (first === undefined) return;
+    // Not the member's failure: the system starts again on other ports.
+    for (const { error } of failures) if (isPortTaken(error)) throw error;
     if (onFailure === undefined || 2 * failures.length >= servers.length) throw first.error;
     for (const { member, error } of failures) onFailure(member, error);
   }
@@ -146,7 +148,14 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   }
 }
 
-/** Another program may take a free port before our member does. */
+function isPortTaken(error: unknown): boolean {
+  return (
+    error instanceof LaunchError &&
+    /EADDRINUSE|cannot listen|address already in use|port is already allocated/.test(error.message)
+  );
+}
+
+/** Another program may take a free port before our member does, or have it on a remote engine. */
 const MOST_TRIES = 5;
 
 /**
@@ -162,10 +171,7 @@ export async function launchOnFreePorts<Started extends RunningSystem>(
     try {
       return await start(await freePorts(count, random));
     } catch (error) {
-      const portTaken =
-        error instanceof LaunchError &&
-        /EADDRINUSE|cannot listen|address already in use|port is already allocated/.test(error.message);
-      if (!portTaken || attempt === MOST_TRIES) throw error;
+      if (!isPortTaken(error) || attempt === MOST_TRIES) throw error;
     }
   }
 }

@@ -7,6 +7,7 @@ import { AttachedSystem } from '../found/attached-system.ts';
 import { type RunningSystem, LaunchError } from '../running-system.ts';
 import { ComposeNode } from './compose-node.ts';
 import { dockerEngine } from '../docker/docker-engine.ts';
+import { enginePlace, hostOfPublished } from '../docker/engine-place.ts';
 import { IMAGE_PORTS } from './image.ts';
 import { pausingOf, startedOrStopped } from '../members/launched-system.ts';
 import type { ClusterEvent } from './node-process.ts';
@@ -104,6 +105,7 @@ async function findNodes(engine: ContainerRuntimeClient, options: ComposeCluster
   const own = nodes.filter((node) => node.project === project);
   if (own.length !== options.nodes)
     throw new LaunchError(`the scenario is for ${options.nodes} nodes, and the compose project '${project}' has ${own.length}`);
+  const place = await enginePlace(engine);
   return own.map((node) => {
     if (node.State === 'paused')
       throw new LaunchError(
@@ -119,7 +121,12 @@ async function findNodes(engine: ContainerRuntimeClient, options: ComposeCluster
         throw new LaunchError(
           `${node.id} of the compose project '${project}' does not publish its port ${inside} on this machine`,
         );
-      return `${port.IP === '0.0.0.0' ? '127.0.0.1' : port.IP}:${port.PublicPort}`;
+      const host = hostOfPublished(place, port.IP);
+      if (host === undefined)
+        throw new LaunchError(
+          `${node.id} of the compose project '${project}' publishes its port ${inside} at ${port.IP} of the engine's machine, which cannot be reached from here: publish it at ${place.bindAddress}`,
+        );
+      return `${host}:${port.PublicPort}`;
     };
     return { id: node.id, project, container: node.Id, grpc: published(IMAGE_PORTS.grpc), http: published(IMAGE_PORTS.http) };
   });

@@ -1,5 +1,5 @@
 // Starts a cluster of our nodes with Testcontainers. Each node has a container and a volume, and
-// the links have a container. This process and the generators reach the nodes at loopback ports.
+// the links have a container. This process and the generators reach the nodes at published ports.
 // Containers reach one another by name.
 
 import { mkdirSync } from 'node:fs';
@@ -14,7 +14,8 @@ import type { MemberTracing } from '../system-kind.ts';
 import { type ContainerBody, type ContainerLimits, type ContainerPlan, startOwnContainer } from '../docker/docker-body.ts';
 import { controlGroupOf, dockerEngine, labelsOf } from '../docker/docker-engine.ts';
 import { IMAGE_PORTS, imageOfCheckout } from './image.ts';
-import { ContainerNetwork } from '../docker/docker-network.ts';
+import { ContainerNetwork, uniqueName } from '../docker/docker-network.ts';
+import { type EnginePlace, enginePlace, HOST_ALIAS, wayBack } from '../docker/engine-place.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
@@ -32,8 +33,6 @@ export interface DockerClusterOptions extends NodeClusterOptions {
 /** First port of the clients' links in their container. Links between nodes take free ports. */
 const FIRST_LINK_PORT = 7_500;
 const LINKS_ALIAS = 'links';
-/** This machine, as containers see it. */
-const HOST_ALIAS = 'host.docker.internal';
 
 /** Resolves when every node listens. @throws LaunchError; then nothing is left running */
 export async function launchContainers(options: DockerClusterOptions): Promise<DockerCluster> {
@@ -41,19 +40,21 @@ export async function launchContainers(options: DockerClusterOptions): Promise<D
   mkdirSync(options.logFolder, { recursive: true });
   const engine = await dockerEngine();
   const controlGroup = await controlGroupOf(engine);
+  const place = await enginePlace(engine);
   const image = options.image ?? (await imageOfCheckout(engine, (name) => onStep?.(`building the image ${name}`)));
   // Each node needs two direct ports and two for its links.
   return launchOnFreePorts(nodes * 4, random, (ports) => {
-    const cluster = new DockerCluster(options, { engine, image, controlGroup, ports });
+    const cluster = new DockerCluster(options, { engine, place, image, controlGroup, ports });
     return startedOrStopped(cluster, () => cluster.start());
   });
 }
 
 interface Means {
   readonly engine: ContainerRuntimeClient;
+  readonly place: EnginePlace;
   readonly image: string;
   readonly controlGroup: string | undefined;
-  /** Loopback ports. */
+  /** Ports of the engine's machine. */
   readonly ports: readonly number[];
 }
 
@@ -67,6 +68,8 @@ export class DockerCluster extends NodeCluster {
   readonly #bodies = new Map<string, ContainerBody>();
   #network: ContainerNetwork | undefined;
   #volumes: string[] = [];
+  /** This machine, as containers see it. The engine knows its own. */
+  #hostAddress = 'host-gateway';
 
   constructor(options: DockerClusterOptions, means: Means) {
     const places = Array.from({ length: options.nodes }, (_, at) => {
@@ -75,20 +78,22 @@ export class DockerCluster extends NodeCluster {
         id,
         listen: addresses('0.0.0.0', IMAGE_PORTS.grpc, IMAGE_PORTS.http),
         inside: addresses(id, IMAGE_PORTS.grpc, IMAGE_PORTS.http),
-        outside: addresses('127.0.0.1', known(means.ports[2 * at], 'two each'), known(means.ports[2 * at + 1], 'two each')),
+        outside: addresses(means.place.host, known(means.ports[2 * at], 'two each'), known(means.ports[2 * at + 1], 'two each')),
       };
     });
     super(options, places);
     this.#options = options;
     this.#means = means;
-    // The port makes the name unique on this machine.
-    this.#name = `windtunnel-${options.systemId}-${means.ports[0]}`;
+    this.#name = uniqueName(options.systemId);
   }
 
   async start(): Promise<void> {
     const { systemId, tracing, netAdmin } = this.#options;
-    const network = await ContainerNetwork.create(this.#means.engine, this.#name, labelsOf(systemId));
+    const { engine, place } = this.#means;
+    const network = await ContainerNetwork.create(engine, this.#name, labelsOf(systemId));
     this.#network = network;
+    if (tracing?.destination !== undefined && (place.kind === 'remote' || place.kind === 'around'))
+      this.#hostAddress = (await wayBack(engine, network.name)).listen;
     await this.startNodes(fromContainers(tracing));
     const container = (node: string) => known(this.#bodies.get(node), `no such node: ${node}`).id;
     this.disconnecting = network.disconnecting(container);
@@ -116,7 +121,7 @@ export class DockerCluster extends NodeCluster {
   protected addressOfLink({ from }: LinkPlan, listens: string): string {
     const port = Number(listens.split(':')[1]);
     if (from !== CLIENT) return `${LINKS_ALIAS}:${port}`;
-    return `127.0.0.1:${
+    return `${this.#means.place.host}:${
       known(
         this.#linkPorts.find(({ inside }) => inside === port),
         'a link of clients has a port',
@@ -170,7 +175,7 @@ export class DockerCluster extends NodeCluster {
   }
 
   #plan(alias: string, words: readonly string[]) {
-    const { image, controlGroup } = this.#means;
+    const { image, place, controlGroup } = this.#means;
     const name = `${this.#name}-${alias}`;
     const network = known(this.#network, 'it was made first').name;
     return {
@@ -180,7 +185,8 @@ export class DockerCluster extends NodeCluster {
       alias,
       words,
       environment: {},
-      hostAlias: HOST_ALIAS,
+      bindAddress: place.bindAddress,
+      hostAddress: this.#hostAddress,
       controlGroup,
       labels: labelsOf(this.#options.systemId),
     };

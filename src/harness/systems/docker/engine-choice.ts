@@ -1,0 +1,95 @@
+// Which Docker engine a run uses. Testcontainers knows no contexts, and silently takes the local
+// engine if the chosen one does not answer. Compose and the guard must use the same engine as we do.
+
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { LaunchError } from '../running-system.ts';
+
+type Dockerode = ContainerRuntimeClient['container']['dockerode'];
+
+const ANSWER_TIMEOUT_MS = 20_000;
+
+/**
+ * Writes the engine that `docker` would use into the environment, in the form that Testcontainers
+ * reads. Leaves the default engine for Testcontainers to find.
+ * @throws LaunchError if that engine does not answer
+ */
+export async function chooseEngine(): Promise<void> {
+  const { env } = process;
+  const context = env['DOCKER_HOST'] ? undefined : await currentContext();
+  const host = context?.host ?? env['DOCKER_HOST'];
+  if (!host) return;
+  const chosen = `${shownUrl(host)} (${context === undefined ? 'DOCKER_HOST' : `the Docker context '${context.name}'`})`;
+  const url = host.includes('://') ? host : `tcp://${host}`;
+  if (!/^(unix|npipe|tcp|https?):/.test(url))
+    throw new LaunchError(
+      `the Docker engine at ${chosen} cannot be used: only unix://, npipe:// and tcp:// work. For ssh://, forward the engine's socket with ssh -L, name it in DOCKER_HOST, and its machine in TESTCONTAINERS_HOST_OVERRIDE`,
+    );
+  const certificates = context === undefined ? certificatesOf(env) : context.certificates;
+  const hasPort = !url.startsWith('tcp:') || /:\d+\/?$/.test(url);
+  env['DOCKER_HOST'] = hasPort ? url : `${url}:${certificates === undefined ? 2375 : 2376}`;
+  if (certificates !== undefined) Object.assign(env, { DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: certificates });
+  try {
+    // The copy that Testcontainers uses. Without options, it reads the environment.
+    const Client = createRequire(import.meta.resolve('testcontainers'))('dockerode') as new (options: object) => Dockerode;
+    await new Client({ timeout: ANSWER_TIMEOUT_MS, connectionTimeout: ANSWER_TIMEOUT_MS }).ping();
+  } catch (error) {
+    const isTls = certificates !== undefined || /:2376\b/.test(url);
+    const advice = isTls
+      ? '. With TLS, set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder of ca.pem, cert.pem and key.pem'
+      : '';
+    throw new LaunchError(`no Docker engine answers at ${chosen}: ${errorMessage(error).trim()}${advice}`, { cause: error });
+  }
+}
+
+/** Names the engine that Testcontainers has found in the environment, for the programs that we start. */
+export function passEngineOn({ container: { dockerode } }: ContainerRuntimeClient): void {
+  const { host, port, socketPath } = dockerode.modem as { host?: string; port?: string; socketPath?: unknown };
+  if (host !== undefined) process.env['DOCKER_HOST'] = `tcp://${host}:${port}`;
+  else if (typeof socketPath === 'string' && process.platform !== 'win32') process.env['DOCKER_HOST'] = `unix://${socketPath}`;
+}
+
+/** Any value of DOCKER_TLS_VERIFY means yes to `docker`. */
+function certificatesOf(env: NodeJS.ProcessEnv): string | undefined {
+  return env['DOCKER_TLS_VERIFY'] ? env['DOCKER_CERT_PATH'] || env['DOCKER_CONFIG'] || join(homedir(), '.docker') : undefined;
+}
+
+interface Context {
+  readonly name: string;
+  readonly host: string;
+  readonly certificates: string | undefined;
+}
+
+interface InspectedContext {
+  readonly Name: string;
+  readonly Endpoints: { readonly docker: { readonly Host: string } };
+  readonly Storage: { readonly TLSPath: string };
+}
+
+/** Undefined for the default context, and without `docker`. @throws LaunchError */
+async function currentContext(): Promise<Context | undefined> {
+  let inspected: InspectedContext | undefined;
+  try {
+    const { stdout } = await promisify(execFile)('docker', ['context', 'inspect'], { timeout: ANSWER_TIMEOUT_MS });
+    [inspected] = JSON.parse(stdout) as InspectedContext[];
+  } catch (error) {
+    const { stderr = '' } = error as { stderr?: string };
+    // Podman's `docker` has no contexts.
+    if (!/context .*(not found|does not exist)/.test(stderr)) return undefined;
+    throw new LaunchError(`the chosen Docker context cannot be read: ${stderr.trim()}`, { cause: error });
+  }
+  if (inspected?.Endpoints === undefined || inspected.Name === 'default') return undefined;
+  const certificates = join(inspected.Storage.TLSPath, 'docker');
+  return {
+    name: inspected.Name,
+    host: inspected.Endpoints.docker.Host,
+    certificates: existsSync(certificates) ? certificates : undefined,
+  };
+}

@@ -1,0 +1,70 @@
+// The files of the engine's machine, which may not be ours. A bind mount names a path there.
+
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { BUILT_LABEL } from './docker-engine.ts';
+
+export interface EngineFiles {
+  has(path: string): Promise<boolean>;
+  /** Copies `name` of our `folder` to the engine's machine, with owners. Resolves with its path there. */
+  send(folder: string, name: string): Promise<string>;
+}
+
+/** A tar archive without files. */
+const EMPTY_ARCHIVE = Buffer.alloc(1_024);
+
+/** @param labels of the volume, container and image that `send` makes. Their owner removes them. */
+export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Record<string, string>>): EngineFiles {
+  const { dockerode } = engine.container;
+  let store: ReturnType<typeof makeStore> | undefined;
+  return {
+    // The engine checks the mounts before it looks for the image, so nothing is created.
+    has: (path) =>
+      dockerode
+        .createContainer({
+          Image: `windtunnel-none-${randomUUID()}`,
+          HostConfig: { Mounts: [{ Type: 'bind', Source: path, Target: '/probe', ReadOnly: true }] },
+        })
+        .then(
+          () => true,
+          (error: unknown) => !/source path does not exist/.test(errorMessage(error)),
+        ),
+    async send(folder, name) {
+      const { container, path } = await (store ??= makeStore(engine, labels));
+      // Without the variable, the tar of macOS adds a file of attributes beside each file.
+      const env = { ...process.env, COPYFILE_DISABLE: '1' };
+      const tar = spawn('tar', ['--numeric-owner', '-C', folder, '-cf', '-', name], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+      try {
+        const [[code], problem] = await Promise.all([
+          once(tar, 'close'),
+          text(tar.stderr),
+          container.putArchive(tar.stdout, { path: '/copies' }),
+        ]);
+        if (code !== 0) throw new Error(problem);
+      } finally {
+        tar.kill();
+      }
+      return `${path}/${name}`;
+    },
+  };
+}
+
+/** Files enter a volume only through a container. This one never runs, so its image can be empty. */
+async function makeStore({ container: { dockerode } }: ContainerRuntimeClient, labels: Readonly<Record<string, string>>) {
+  const name = `windtunnel-copies-${randomUUID()}`;
+  await text(await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo: name }));
+  await dockerode.createVolume({ Name: name, Labels: { ...labels } });
+  const container = await dockerode.createContainer({
+    name,
+    Image: name,
+    Cmd: ['none'],
+    Labels: { ...labels, [BUILT_LABEL]: name },
+    HostConfig: { Mounts: [{ Type: 'volume', Source: name, Target: '/copies' }], NetworkMode: 'none' },
+  });
+  return { container, path: (await dockerode.getVolume(name).inspect()).Mountpoint };
+}

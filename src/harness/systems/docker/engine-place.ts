@@ -1,0 +1,205 @@
+// Where the Docker engine is, seen from this process: how we reach its containers, and they us.
+
+import { createSocket } from 'node:dgram';
+import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { BlockList, createServer, isIP, isIPv6 } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { LaunchError } from '../running-system.ts';
+import type { TraceReceiverAddresses } from '../members/tracing-environment.ts';
+
+export interface EnginePlace {
+  /**
+   * - `here`: the engine shares our network. Only then do we reach a container's own address.
+   * - `forwarded`: it has a network of its own, and forwards ports to our loopback: Docker Desktop.
+   * - `around`: this process runs in one of its containers.
+   * - `remote`: it is on another machine, or in a container beside ours.
+   */
+  readonly kind: 'here' | 'forwarded' | 'around' | 'remote';
+  /** Where published ports are dialled. IPv6 is in brackets, so `${host}:${port}` is an address. */
+  readonly host: string;
+  /** `HostIp` for the ports that we publish: the narrowest address that we can reach. */
+  readonly bindAddress: string;
+  /** Id of the container in which this process runs, if the kind is `around`. */
+  readonly ownContainer?: string;
+}
+
+/** How the containers of one network reach a server of this process. */
+export interface WayBack {
+  /** IP address at which the server must listen. */
+  readonly listen: string;
+  /** Host that the containers dial. IPv6 is in brackets. */
+  readonly host: string;
+}
+
+/** This machine, for the containers of an engine in a virtual machine. */
+export const HOST_ALIAS = 'host.docker.internal';
+
+const LOOPBACK = '127.0.0.1';
+const AT_LOOPBACK = { host: LOOPBACK, bindAddress: LOOPBACK } as const;
+
+const places = new WeakMap<ContainerRuntimeClient, Promise<EnginePlace>>();
+
+/** Asks the engine once. @throws LaunchError if the name of its host has no address */
+export function enginePlace(engine: ContainerRuntimeClient): Promise<EnginePlace> {
+  const place = places.get(engine) ?? findPlace(engine).then((found) => shareWithTestcontainers(engine, found));
+  places.set(engine, place);
+  return place;
+}
+
+/**
+ * Where to dial a port that somebody else has published.
+ * @param hostIp the address to which it is bound on the engine's machine; '' means all
+ * @returns a host as in `EnginePlace`, or undefined if the port is at a loopback that is not ours
+ */
+export function hostOfPublished({ kind, host }: EnginePlace, hostIp: string): string | undefined {
+  if (hostIp === '' || hostIp === '0.0.0.0') return host;
+  if (hostIp === '::') return host === LOOPBACK ? '[::1]' : host;
+  return isLoopback(hostIp) && (kind === 'around' || kind === 'remote') ? undefined : bracketed(hostIp);
+}
+
+/**
+ * If this process runs in a container of the engine, that container joins the network, because the
+ * engine keeps networks apart. `removeNetwork` undoes that.
+ * @param network name or id of a network that exists
+ */
+export async function wayBack(engine: ContainerRuntimeClient, network: string): Promise<WayBack> {
+  const { kind, host, ownContainer } = await enginePlace(engine);
+  const { dockerode } = engine.container;
+  const at = (address: string): WayBack => ({ listen: address, host: bracketed(address) });
+  if (kind === 'remote') return at(await ownAddressTowards(bare(host)));
+  if (ownContainer !== undefined) {
+    const joined = async () => (await inspectNetwork(engine, network)).Containers?.[ownContainer]?.IPv4Address;
+    if ((await joined()) === undefined) await dockerode.getNetwork(network).connect({ Container: ownContainer });
+    return at((await joined())?.split('/')[0] ?? LOOPBACK);
+  }
+  const gateway = gatewayOf(await inspectNetwork(engine, network));
+  return gateway !== undefined && (await isOurs(gateway)) ? at(gateway) : { listen: LOOPBACK, host: HOST_ALIAS };
+}
+
+/** Resolves with the URL at which containers reach our receiver of OTLP. */
+export async function receiverBy({ listen, host }: WayBack, tracing: TraceReceiverAddresses): Promise<string> {
+  const url = new URL(listen === LOOPBACK ? tracing.receiver : await tracing.receiverAt(listen));
+  url.hostname = host;
+  return url.href;
+}
+
+/** Removes a network of ours, which the container of a run may have joined: see `wayBack`. */
+export async function removeNetwork(engine: ContainerRuntimeClient, id: string): Promise<void> {
+  const network = engine.container.dockerode.getNetwork(id);
+  const { Containers: joined } = await inspectNetwork(engine, id);
+  for (const container of Object.keys(joined ?? {}))
+    await network.disconnect({ Container: container, Force: true }).catch(() => {});
+  await network.remove();
+}
+
+/**
+ * Its wait strategies must dial where we publish. In any container it would dial the gateway of the
+ * default bridge, even if the engine runs in the same container.
+ */
+function shareWithTestcontainers(engine: ContainerRuntimeClient, place: EnginePlace): EnginePlace {
+  const address = bare(place.host);
+  Object.assign(engine.info.containerRuntime, { host: address, hostIps: [{ address, family: isIP(address) }] });
+  return place;
+}
+
+async function findPlace(engine: ContainerRuntimeClient): Promise<EnginePlace> {
+  const { host: dialled } = engine.container.dockerode.modem as { host?: string };
+  const name = process.env['TESTCONTAINERS_HOST_OVERRIDE'] || dialled;
+  const address = name === undefined ? undefined : await addressOf(name);
+  const isNamed = address !== undefined && !isLoopback(address);
+  const own = await findOwnContainer(engine);
+  if (own !== undefined) return { kind: 'around', ...(await reachedAt(isNamed ? address : own.gateway)), ownContainer: own.id };
+  if (isNamed) return { kind: 'remote', ...(await reachedAt(address)) };
+  const gateway = gatewayOf(await inspectNetwork(engine, 'bridge').catch(() => ({})));
+  return { kind: gateway === undefined || (await isOurs(gateway)) ? 'here' : 'forwarded', ...AT_LOOPBACK };
+}
+
+/** Beyond a router, the address may be a translated one, which the engine's machine cannot bind. */
+async function reachedAt(address: string): Promise<Pick<EnginePlace, 'host' | 'bindAddress'>> {
+  const neighbours = new BlockList();
+  for (const { address: own, cidr } of ownInterfaces())
+    neighbours.addSubnet(own, Number(cidr?.split('/')[1] ?? 32), familyOf(own));
+  const isExact = neighbours.check(address, familyOf(address)) || (await isOurs(address));
+  return { host: bracketed(address), bindAddress: isExact ? address : isIPv6(address) ? '::' : '0.0.0.0' };
+}
+
+/** Host names of containers can be set, so it compares the addresses of interfaces. */
+async function findOwnContainer(engine: ContainerRuntimeClient): Promise<{ id: string; gateway: string } | undefined> {
+  if (!existsSync('/.dockerenv') && !existsSync('/run/.containerenv')) return undefined;
+  const { dockerode } = engine.container;
+  const interfaces = ownInterfaces();
+  for (const { Id: id, NetworkSettings: settings } of await dockerode.listContainers())
+    for (const { IPAddress: ip, MacAddress: mac, Gateway: gateway } of Object.values(settings.Networks))
+      if (gateway !== '' && interfaces.some((each) => each.address === ip && each.mac === mac)) return { id, gateway };
+  return undefined;
+}
+
+interface NetworkFacts {
+  readonly IPAM?: { readonly Config?: readonly { readonly Gateway?: string }[] | null };
+  readonly Containers?: Readonly<Record<string, { readonly IPv4Address: string }>> | null;
+}
+
+function inspectNetwork(engine: ContainerRuntimeClient, network: string): Promise<NetworkFacts> {
+  return engine.container.dockerode.getNetwork(network).inspect() as Promise<NetworkFacts>;
+}
+
+function gatewayOf({ IPAM: addresses }: NetworkFacts): string | undefined {
+  return addresses?.Config?.find(({ Gateway: gateway }) => gateway !== undefined && !isIPv6(gateway))?.Gateway;
+}
+
+/** Prefers IPv4, because not every engine publishes ports by IPv6. */
+async function addressOf(name: string): Promise<string> {
+  try {
+    return (await lookup(bare(name), { order: 'ipv4first' })).address;
+  } catch (error) {
+    throw new LaunchError(
+      `'${name}', where the Docker engine publishes ports, has no address (${errorMessage(error)}): TESTCONTAINERS_HOST_OVERRIDE must be a host name or an IP address`,
+      { cause: error },
+    );
+  }
+}
+
+/** Connecting a datagram socket chooses the route, and sends nothing. */
+async function ownAddressTowards(address: string): Promise<string> {
+  const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4');
+  try {
+    socket.connect(9, address);
+    await once(socket, 'connect');
+    return socket.address().address;
+  } finally {
+    socket.close();
+  }
+}
+
+/** `networkInterfaces` leaves out a bridge without containers. */
+function isOurs(address: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once('error', () => resolve(false));
+    server.listen(0, address, () => server.close(() => resolve(true)));
+  });
+}
+
+function ownInterfaces() {
+  return Object.values(networkInterfaces()).flatMap((some) => some ?? []);
+}
+
+function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || address === '::1';
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return isIPv6(address) ? 'ipv6' : 'ipv4';
+}
+
+export function bracketed(address: string): string {
+  return isIPv6(address) ? `[${address}]` : address;
+}
+
+function bare(host: string): string {
+  return host.replace(/^\[(.*)\]$/, '$1');
+}
