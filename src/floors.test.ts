@@ -214,7 +214,7 @@ describe('systems', () => {
   });
 
   test('a kind imports no other kind, and in the harness only the registry and the scenario API import a kind', () => {
-    const mayImport = /^src\/(cli\/|harness\/(systems\/registry|scenario\/(scenario|discover))\.ts)/;
+    const mayImport = /^src\/(cli\/|harness\/(systems\/registry|scenario\/(scenario|released-types|discover))\.ts)/;
     expect(
       importsWhere(
         (file, imported) => kindOf(imported) !== undefined && kindOf(imported) !== kindOf(file) && !mayImport.test(file),

@@ -13,7 +13,7 @@ test('the exported types, their members and their options only grow', () => {
   expect(compareWithList('types.txt', exportedTypes()), ADVICE).toEqual({ removed: [], unlisted: [] });
 });
 
-test.each(globSync('releases/*/program.ts', { cwd: ROOT }))('%s runs', (program) => {
+test.each(globSync('releases/*/*.ts', { cwd: ROOT }))('%s runs', (program) => {
   const { status, stderr } = spawnSync(process.execPath, ['--conditions=source', program], {
     cwd: ROOT,
     encoding: 'utf8',

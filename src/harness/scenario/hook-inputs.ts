@@ -1,9 +1,9 @@
-import type { FunctionContext } from '../workloads/function/inputs.ts';
+import type { FlowContext } from '../workloads/function/inputs.ts';
 
 /** What `setup` gets. Its requests are not measured. */
-export interface SetupContext extends Pick<FunctionContext, 'http' | 'grpc' | 'address' | 'endpoints' | 'httpEndpoints'> {
+export interface SetupContext extends Pick<FlowContext, 'http' | 'grpc' | 'address' | 'endpoints' | 'httpEndpoints'> {
   /** Aborted when `setupTimeout` is over. */
-  readonly signal: FunctionContext['signal'];
+  readonly signal: FlowContext['signal'];
 }
 
-export interface TeardownContext extends SetupContext, Pick<FunctionContext, 'setup'> {}
+export interface TeardownContext extends SetupContext, Pick<FlowContext, 'setup'> {}

@@ -32,16 +32,10 @@ export type {
   SequentialModel,
 } from '../workloads/checks.ts';
 export * from './loads.ts';
-export {
-  processes,
-  type Processes,
-  type ProcessesSettings,
-  type ProcessMember,
-  type Service,
-} from '../systems/processes/options.ts';
+export { processes, type Processes, type ProcessesSettings, type Service } from '../systems/processes/options.ts';
 export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers/options.ts';
 export { compose, type ComposeFile } from '../systems/compose/options.ts';
-export type { ForMember, Member, Readiness } from '../systems/services/options.ts';
+export type { ForMember, Readiness } from '../systems/services/options.ts';
 export { external, type External, type ExternalOptions } from '../systems/external/options.ts';
 export { kubernetes, type Kubernetes, type KubernetesOptions, type KubernetesService } from '../systems/kubernetes/options.ts';
 export { etcd, type EtcdOptions } from '../systems/etcd/etcd.ts';
@@ -50,6 +44,16 @@ export { reference, type ReferenceOptions, type ContainerOptions } from '../syst
 export type { System } from '../systems/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';
+// By name, so that they replace the types of the same names below.
+export type {
+  FunctionContext,
+  FunctionWorkload,
+  GrpcWorkload,
+  HttpWorkload,
+  Member,
+  ProcessMember,
+  RequestContext,
+} from './released-types.ts';
 export type { OwnWorkload, Workload, WorkloadOf } from '../workloads/registry.ts';
 export type * from '../workloads/inputs.ts';
 export type * from './hook-inputs.ts';

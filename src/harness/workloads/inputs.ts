@@ -3,7 +3,7 @@
 import type { Token, TokenOptions } from './users/inputs.ts';
 
 /** What a function gets that makes a request. A flow gets all of it too. */
-export interface RequestContext {
+export interface IterationContext {
   /** Number of the operation in this load, from 0. */
   readonly iteration: number;
   /** The virtual user that sends the request, from 0. */

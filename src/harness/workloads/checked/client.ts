@@ -14,7 +14,7 @@ export interface ClientContext {
    * Name of the member that this client reads at the end, to compare it with the others. `address`
    * and paths then lead to it. Undefined for all other clients.
    */
-  readonly member: string | undefined;
+  readonly member?: string | undefined;
   /**
    * Distinguishes runs on a system that was already running, and is '' on one that was started for
    * the run. Keys begin with it automatically. Use it in the names of sets, queues and counters.

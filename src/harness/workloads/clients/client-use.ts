@@ -1,10 +1,10 @@
 // What the clients of one virtual user have in common: their defaults, and their requests under way.
 
 import { isDefinite } from '../function-errors.ts';
-import type { GrpcClient, HttpClient } from './inputs.ts';
+import type { GrpcClient, FlowHttp } from './inputs.ts';
 
 export interface UserClients {
-  readonly http: HttpClient;
+  readonly http: FlowHttp;
   readonly grpc: GrpcClient;
   readonly use: ClientUse;
 }

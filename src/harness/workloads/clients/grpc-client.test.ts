@@ -1,7 +1,7 @@
 import { createServer } from 'node:http2';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { FunctionContext } from '../function/inputs.ts';
+import type { FlowContext } from '../function/inputs.ts';
 import { listenGrpc, refuse, reply } from '../grpc/testing/server.ts';
 import type { ShownRequest } from '../measures.ts';
 import { driverOf } from '../testing/driver-of.ts';
@@ -15,7 +15,7 @@ const grpc = {
   timeoutMs: undefined,
 };
 
-async function run(flow: (context: FunctionContext) => Promise<unknown>) {
+async function run(flow: (context: FlowContext) => Promise<unknown>) {
   const metadata: unknown[] = [];
   const http2 = createServer().on('stream', (_stream, { a, b }) => metadata.push([a, b]));
   const server = await listenGrpc(http2, (stream, _call, path) => {

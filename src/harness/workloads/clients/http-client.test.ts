@@ -3,11 +3,11 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import type { DriverContext } from '../driver.ts';
-import type { FunctionContext } from '../function/inputs.ts';
+import type { FlowContext } from '../function/inputs.ts';
 import { flowOf } from '../testing/flow-of.ts';
 import { httpServer } from '../testing/servers.ts';
 import { UserCookies } from './cookies.ts';
-import type { HttpReply } from './inputs.ts';
+import type { FlowReply } from './inputs.ts';
 import { defaultName } from './request-parts.ts';
 
 /** Repeats the request. The query says with which status and headers. */
@@ -31,8 +31,8 @@ const servers = [first, second, foreign];
 afterAll(() => Promise.all(servers.map((server) => server.close())));
 const system = { httpEndpoints: [first.address, second.address] };
 
-async function run(flow: (context: FunctionContext) => Promise<unknown>, more: Partial<DriverContext> = {}) {
-  let result: ReturnType<HttpReply['json']>;
+async function run(flow: (context: FlowContext) => Promise<unknown>, more: Partial<DriverContext> = {}) {
+  let result: ReturnType<FlowReply['json']>;
   const { as, requests } = await flowOf(async (context) => void (result = await flow(context)), { ...system, ...more });
   return { answer: await as(), result, requests };
 }
@@ -160,7 +160,7 @@ test('an unexpected status fails the flow, and is counted even if the flow goes 
   expect((await run(({ http }) => http.get('/?hang', { timeout: 20 }))).answer).toMatchObject({ code: 'deadline-exceeded' });
 });
 
-test.each<[(context: FunctionContext) => Promise<unknown>, string]>([
+test.each<[(context: FlowContext) => Promise<unknown>, string]>([
   [({ http }) => http.post('/', { jsno: 1 } as never), "a request has no option 'jsno'; did you mean 'json'?"],
   [({ http }) => http.post('/', 'text' as never), 'the options of a request are an object'],
   [

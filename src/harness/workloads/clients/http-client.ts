@@ -15,7 +15,7 @@ import type { ClientUse } from './client-use.ts';
 import { UserCookies } from './cookies.ts';
 import { EventStream, FORMATS } from './event-stream.ts';
 import { Hop } from './hop.ts';
-import type { Cookies, HttpClient, HttpReply, RequestOptions, StreamOptions, StreamReply } from './inputs.ts';
+import type { Cookies, FlowHttp, FlowReply, RequestOptions, StreamOptions, StreamReply } from './inputs.ts';
 import { refuseUnknown, RequestError, unsendable, unsent } from './request-error.ts';
 import { addHeaders, addQuery, bodyOf, defaultName } from './request-parts.ts';
 import type { SharedHttp } from './shared-http.ts';
@@ -54,7 +54,7 @@ interface Received {
   readonly stream: EventStream | undefined;
 }
 
-export class ClientHttp implements HttpClient {
+export class ClientHttp implements FlowHttp {
   readonly headers: Record<string, string | undefined> = {};
   readonly #shared: SharedHttp;
   readonly #use: ClientUse;
@@ -65,7 +65,7 @@ export class ClientHttp implements HttpClient {
     this.#use = use;
   }
 
-  readonly request = (method: string, url: string, options = NO_OPTIONS): Promise<HttpReply> =>
+  readonly request = (method: string, url: string, options = NO_OPTIONS): Promise<FlowReply> =>
     this.#use.keep(this.#send(method, url, options, false, replyOf));
   readonly get = (url: string, options?: RequestOptions) => this.request('GET', url, options);
   readonly put = (url: string, options?: RequestOptions) => this.request('PUT', url, options);
@@ -217,7 +217,7 @@ export class ClientHttp implements HttpClient {
   }
 }
 
-function replyOf({ hop: { status, headers, body }, url }: Received): HttpReply {
+function replyOf({ hop: { status, headers, body }, url }: Received): FlowReply {
   return {
     status,
     // Equal answers share one object.

@@ -1,10 +1,12 @@
 // The clients that flows, `setup`, `teardown` and checked workloads get.
 
 import type { Duration } from '../../../runtime/duration.ts';
+import type { Released } from '../../options/released.ts';
 import type { GrpcMessage } from '../grpc/inputs.ts';
 import type { TlsOptions } from '../inputs.ts';
 
 type Status = number | '2xx' | '3xx' | '4xx' | '5xx';
+type Method = 'get' | 'put' | 'post' | 'patch' | 'delete';
 type Field = string | number | boolean;
 
 export interface RequestOptions {
@@ -20,7 +22,8 @@ export interface RequestOptions {
   /** Fields to send as a form. With a File or Blob among them, it is multipart/form-data. */
   readonly form?: Readonly<Record<string, unknown>>;
   /** Text, bytes, a Blob, a stream, URLSearchParams or FormData. */
-  readonly body?: unknown;
+  // oxlint-disable-next-line typescript/no-explicit-any -- doubles of HttpClient read it as text.
+  readonly body?: any;
   readonly headers?: Readonly<Record<string, string>>;
   /** Statuses that resolve. Others reject, with codes such as HTTP_503. Default: 200 to 299. */
   readonly expect?: Status | readonly Status[];
@@ -37,7 +40,7 @@ export interface RequestOptions {
   readonly maxAnswerBytes?: number;
 }
 
-export interface HttpReply {
+export interface FlowReply {
   readonly status: number;
   /** Names are in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -79,7 +82,7 @@ export interface StreamOptions extends RequestOptions {
   readonly timeout?: Duration;
 }
 
-export interface StreamReply extends Pick<HttpReply, 'status' | 'headers' | 'url'> {
+export interface StreamReply extends Pick<FlowReply, 'status' | 'headers' | 'url'> {
   /** Empty if `onEvent` has received them. */
   readonly events: readonly StreamEvent[];
 }
@@ -99,19 +102,34 @@ export interface Cookies {
  * '/kv/1' go to the system's HTTP endpoints in turn. Errors have a `code`, the `status` if there
  * was one, and `maybeApplied`, which says whether the server may have acted.
  */
-export interface HttpClient {
-  readonly get: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly put: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly post: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly patch: (url: string, options?: RequestOptions) => Promise<HttpReply>;
-  readonly delete: (url: string, options?: RequestOptions) => Promise<HttpReply>;
+export interface FlowHttp {
+  readonly get: (url: string, options?: RequestOptions) => Promise<FlowReply>;
+  readonly put: (url: string, options?: RequestOptions) => Promise<FlowReply>;
+  readonly post: (url: string, options?: RequestOptions) => Promise<FlowReply>;
+  readonly patch: (url: string, options?: RequestOptions) => Promise<FlowReply>;
+  readonly delete: (url: string, options?: RequestOptions) => Promise<FlowReply>;
   /** Sends a request with any method, such as 'HEAD' or 'OPTIONS'. */
-  readonly request: (method: string, url: string, options?: RequestOptions) => Promise<HttpReply>;
+  readonly request: (method: string, url: string, options?: RequestOptions) => Promise<FlowReply>;
   /** Reads a streamed answer to its end, and measures when its events arrive. */
   readonly stream: (url: string, options?: StreamOptions) => Promise<StreamReply>;
   /** Headers of all later requests of this user: `http.headers.authorization = ...`. */
   readonly headers: Record<string, string | undefined>;
   readonly cookies: Cookies;
+}
+
+/** An answer for the client of a checked workload: a `FlowReply`, which a test can write by hand. */
+export interface HttpReply extends Released<FlowReply, 'url' | 'body'> {}
+
+/**
+ * The `http` of a checked workload's client. A run passes a whole `FlowHttp`. A test's double needs
+ * only the five methods from `get` to `delete`.
+ */
+export interface HttpClient extends Released<Omit<FlowHttp, Method>, 'request' | 'stream' | 'headers' | 'cookies'> {
+  readonly get: (url: string, options?: RequestOptions) => Promise<HttpReply>;
+  readonly put: (url: string, options?: RequestOptions) => Promise<HttpReply>;
+  readonly post: (url: string, options?: RequestOptions) => Promise<HttpReply>;
+  readonly patch: (url: string, options?: RequestOptions) => Promise<HttpReply>;
+  readonly delete: (url: string, options?: RequestOptions) => Promise<HttpReply>;
 }
 
 export interface CallOptions {

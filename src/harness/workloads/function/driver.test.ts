@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { sleep } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import type { FunctionContext, FunctionWorkload } from './inputs.ts';
+import type { FlowContext, FunctionWorkload } from './inputs.ts';
 import { contextOf } from '../testing/driver-of.ts';
 import { functionDriverOf } from '../testing/flow-of.ts';
 
@@ -72,9 +72,9 @@ test("the first error of a kind has a stack trace of the lines that are the user
 });
 
 test('it is given what it needs, and random numbers that depend on seed and iteration alone', async () => {
-  const seen: FunctionContext[] = [];
+  const seen: FlowContext[] = [];
   const draws: number[] = [];
-  const run = async (context: FunctionContext) => {
+  const run = async (context: FlowContext) => {
     seen.push(context);
     draws.push(context.random.integer(0, 1_000_000_000));
     expect(await context.execute('select 1')).toEqual({ rows: [['select 1']] });
@@ -134,7 +134,7 @@ describe('a user flow', () => {
   });
 
   test('ends with the step that fails, unless the function goes on', async () => {
-    const failing = ({ step }: FunctionContext) => step('buy', () => Promise.reject(new RangeError('sold out')));
+    const failing = ({ step }: FlowContext) => step('buy', () => Promise.reject(new RangeError('sold out')));
     const steps = [{ name: 'buy', startMs: 0, durationMs: 0, outcome: 'info', code: 'RangeError', message: 'sold out' }];
     expect(await flow(failing)).toMatchObject({ outcome: 'info', code: 'RangeError', steps });
     expect(await flow((context) => failing(context).catch(() => {}))).toMatchObject({ outcome: 'ok', steps });

@@ -6,10 +6,10 @@ import { addressBook, servicesOf } from '../addresses.ts';
 import type { UserClients } from '../clients/client-use.ts';
 import type { ClientSource } from '../clients/clients.ts';
 import type { Driver, DriverContext } from '../driver.ts';
-import type { RequestContext } from '../inputs.ts';
+import type { IterationContext } from '../inputs.ts';
 import type { Answer } from '../operation.ts';
 import type { connectSql } from '../sql/driver.ts';
-import type { FunctionContext, FunctionWorkload } from './inputs.ts';
+import type { FlowContext, FunctionWorkload } from './inputs.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { finishResponses } from './fetched-answer.ts';
 import { FlowTimes } from './flow-times.ts';
@@ -20,7 +20,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
   readonly #workload: FunctionWorkload;
   readonly #context: DriverContext;
   readonly #makeClients: () => UserClients;
-  readonly #address: FunctionContext['address'];
+  readonly #address: FlowContext['address'];
   readonly #metrics: OwnMetrics;
   readonly #flows = new Map<NumberedAction, { readonly flow: FlowTimes; readonly use: UserClients['use'] }>();
   readonly #stacks = new StackTraces();
@@ -78,11 +78,11 @@ export class FunctionDriver implements Driver<NumberedAction> {
 
   /** Names each field, because spreading would take longer than the rest of a short flow. */
   #contextOf(
-    { iteration, user, random, state, data, files, setup, token }: RequestContext,
+    { iteration, user, random, state, data, files, setup, token }: IterationContext,
     { http, grpc }: UserClients,
     flow: FlowTimes,
     signal: AbortSignal,
-  ): FunctionContext {
+  ): FlowContext {
     const { endpoints, httpEndpoints } = this.#context;
     const { check, count, rate, trend } = this.#metrics;
     return {
@@ -111,10 +111,10 @@ export class FunctionDriver implements Driver<NumberedAction> {
   }
 
   /** Spans that the function makes lie between those of the operation and of its calls. */
-  readonly #executeBelow: FunctionContext['execute'] = (...statement) => belowUserSpan(() => this.#execute(...statement));
+  readonly #executeBelow: FlowContext['execute'] = (...statement) => belowUserSpan(() => this.#execute(...statement));
 
   /** Connects on demand, because most functions execute nothing. */
-  async #execute(...statement: Parameters<FunctionContext['execute']>): ReturnType<FunctionContext['execute']> {
+  async #execute(...statement: Parameters<FlowContext['execute']>): ReturnType<FlowContext['execute']> {
     const { store, shared } = this.#context;
     if (store?.protocol === 'etcd') {
       const problem = 'execute needs a system that speaks SQL, and this one is etcd: use the endpoints of the context';

@@ -1,15 +1,15 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { GrpcClient, HttpClient } from '../clients/inputs.ts';
-import type { RequestContext } from '../inputs.ts';
+import type { GrpcClient, FlowHttp } from '../clients/inputs.ts';
+import type { IterationContext } from '../inputs.ts';
 
 /** An AbortSignal. That name needs the types of Node or of browsers, which some projects lack. */
 type Signal = typeof globalThis extends { readonly AbortSignal: { readonly prototype: infer Known } }
   ? Known
   : { readonly aborted: boolean; throwIfAborted(): void };
 
-export interface FunctionContext extends RequestContext {
+export interface FlowContext extends IterationContext {
   /** Sends HTTP requests with this user's cookies. Each is measured and traced under its name. */
-  readonly http: HttpClient;
+  readonly http: FlowHttp;
   /** Makes gRPC calls. Each is measured and traced under its name. */
   readonly grpc: GrpcClient;
   /** Counts whether something holds, and returns that. The flow goes on either way. */
@@ -55,7 +55,7 @@ export interface FunctionContext extends RequestContext {
 export interface FunctionWorkload {
   readonly kind: 'function';
   /** Carries out one operation. */
-  readonly run: (context: FunctionContext) => Promise<unknown>;
+  readonly run: (context: FlowContext) => Promise<unknown>;
   /** Limit in bytes for the body of a Response that a step returns. Default 32 MiB. */
   readonly maxAnswerBytes?: number;
 }

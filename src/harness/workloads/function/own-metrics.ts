@@ -3,12 +3,12 @@
 import { cut } from '../../result/text-limits.ts';
 import type { Measures, OwnKind } from '../measures.ts';
 import { isThenable } from '../http/check.ts';
-import type { FunctionContext } from './inputs.ts';
+import type { FlowContext } from './inputs.ts';
 
 /** Each name gets a row in the result. Names with an id in them would make thousands. */
 const MOST_NAMES = 100;
 
-export type OwnMetrics = Pick<FunctionContext, 'check' | 'count' | 'rate' | 'trend'>;
+export type OwnMetrics = Pick<FlowContext, 'check' | 'count' | 'rate' | 'trend'>;
 
 export function ownMetrics(load: string, measures: Measures | undefined): OwnMetrics {
   const names: Record<OwnKind, Set<string>> = { check: new Set(), rate: new Set(), counter: new Set(), trend: new Set() };

@@ -1,5 +1,5 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { RequestContext, TlsOptions } from '../inputs.ts';
+import type { IterationContext, TlsOptions } from '../inputs.ts';
 
 /** A message as protobuf's JSON. */
 export type GrpcMessage = Readonly<Record<string, unknown>>;
@@ -38,7 +38,7 @@ export interface GrpcWorkload {
   readonly request?:
     | GrpcMessage
     | readonly GrpcMessage[]
-    | ((context: RequestContext) => GrpcMessage | readonly GrpcMessage[] | Promise<GrpcMessage | readonly GrpcMessage[]>);
+    | ((context: IterationContext) => GrpcMessage | readonly GrpcMessage[] | Promise<GrpcMessage | readonly GrpcMessage[]>);
   /** Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
   readonly metadata?: Readonly<Record<string, string>>;
   /**

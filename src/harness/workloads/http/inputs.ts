@@ -1,5 +1,5 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { RequestContext, TlsOptions } from '../inputs.ts';
+import type { IterationContext, TlsOptions } from '../inputs.ts';
 
 /** One request. Omitted fields come from the workload. Headers are added to the workload's. */
 export interface HttpRequest {
@@ -50,7 +50,7 @@ export interface HttpWorkload {
    */
   readonly body?: unknown;
   /** Makes each request. Results list it under its own method. A wait for its promise is not timed. */
-  readonly request?: (context: RequestContext) => HttpRequest | Promise<HttpRequest>;
+  readonly request?: (context: IterationContext) => HttpRequest | Promise<HttpRequest>;
   /** Statuses that count as ok, such as ['2xx', 404]. Default: 200 to 299. */
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
   /** Follows up to 20 redirects, and times them as one operation. Default false. */

@@ -4,7 +4,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { NumberedAction } from '../action.ts';
 import type { UserClients } from '../clients/client-use.ts';
-import type { RequestContext } from '../inputs.ts';
+import type { IterationContext } from '../inputs.ts';
 import type { LoadFiles } from './load-files.ts';
 import { Tokens } from './tokens.ts';
 
@@ -23,7 +23,7 @@ export interface LoadUsersOptions extends Partial<LoadFiles> {
 
 interface OwnOfUser {
   readonly state: object;
-  readonly token: RequestContext['token'];
+  readonly token: IterationContext['token'];
   clients: UserClients | undefined;
 }
 
@@ -40,7 +40,7 @@ export class LoadUsers {
   }
 
   /** Every operation has its own random numbers, so that its draws do not depend on others. */
-  contextOf({ iteration, user }: Pick<NumberedAction, 'iteration' | 'user'>): RequestContext {
+  contextOf({ iteration, user }: Pick<NumberedAction, 'iteration' | 'user'>): IterationContext {
     const { load, random, setup, files = NOTHING } = this.#options;
     const { state, token } = this.#ownOf(user);
     const data = this.#rowsOf(iteration, user);

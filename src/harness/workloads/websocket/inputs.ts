@@ -1,5 +1,5 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { RequestContext, TlsOptions } from '../inputs.ts';
+import type { IterationContext, TlsOptions } from '../inputs.ts';
 
 /** Text is sent as a text message, bytes as a binary one, and anything else as JSON. */
 export type WebSocketData = string | number | boolean | Uint8Array | readonly unknown[] | { readonly [key: string]: unknown };
@@ -42,7 +42,7 @@ export interface WebSocketWorkload {
   /** Runs once for each connection, before its first operation: to log in or to subscribe. */
   readonly opened?: (socket: OpenedWebSocket) => unknown;
   /** The message of each operation, or a function that makes it. Needs `until`. */
-  readonly send?: WebSocketData | ((context: RequestContext) => WebSocketData);
+  readonly send?: WebSocketData | ((context: IterationContext) => WebSocketData);
   /** Whether a message ends the operation. Others are skipped. `sent` is what `send` gave. */
   // oxlint-disable-next-line typescript/no-explicit-any -- whatever `send` gave.
   readonly until?: (message: WebSocketMessage, sent: any) => unknown;

@@ -1,0 +1,36 @@
+// Types of earlier releases whose values users may write by hand, for example to test a function.
+// What was added since is optional in them. A function written inside a scenario gets the full type.
+
+import type { Released } from '../options/released.ts';
+import type { ProcessMember as FullProcessMember } from '../systems/processes/options.ts';
+import type { Member as FullMember } from '../systems/services/options.ts';
+import type { FlowContext, FunctionWorkload as FullFunctionWorkload } from '../workloads/function/inputs.ts';
+import type { GrpcWorkload as FullGrpcWorkload } from '../workloads/grpc/inputs.ts';
+import type { HttpWorkload as FullHttpWorkload } from '../workloads/http/inputs.ts';
+import type { IterationContext } from '../workloads/inputs.ts';
+
+type OfUsers = 'state' | 'data' | 'files' | 'setup' | 'token';
+type OfFlows = 'user' | 'http' | 'grpc' | 'check' | 'count' | 'rate' | 'trend';
+
+/** `Workload`, whose function `Key` can be called with a `Context`. */
+type Calling<Workload, Key extends keyof Workload, Context> = {
+  [Each in keyof Workload]: Each extends Key ? Taking<Exclude<Workload[Each], undefined>, Context> : Workload[Each];
+};
+type Taking<Value, Context> = Value extends (context: never) => infer Result ? (context: Context) => Result : Value;
+
+/** @deprecated Use `IterationContext`, which has the types of all members. */
+export type RequestContext = Released<IterationContext, OfUsers>;
+/** @deprecated Use `FlowContext`, which has the types of all members. */
+export type FunctionContext = Released<FlowContext, OfUsers | OfFlows>;
+
+/** A workload of the kind 'function'. `WorkloadOf<'function'>` has the types of its whole context. */
+export type FunctionWorkload = Calling<FullFunctionWorkload, 'run', FunctionContext>;
+/** A workload of the kind 'http'. `WorkloadOf<'http'>` has the types of its whole context. */
+export type HttpWorkload = Calling<FullHttpWorkload, 'request', RequestContext>;
+/** A workload of the kind 'grpc'. `WorkloadOf<'grpc'>` has the types of its whole context. */
+export type GrpcWorkload = Calling<FullGrpcWorkload, 'request', RequestContext>;
+
+/** What the functions of a service know about one of its members. */
+export type Member = Released<FullMember, 'endpoints'>;
+/** The same for a member that is a process. */
+export type ProcessMember = Released<FullProcessMember, 'endpoints' | 'host'>;
