@@ -6,7 +6,10 @@ export interface ClientContext {
   readonly address: (service?: string) => string;
   /** host:port of every member, by service. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
-  /** The client that flows have. It follows no redirect unasked, and measures only named requests. */
+  /**
+   * The client that flows have. Unless asked, it follows no redirect and keeps no cookie. It measures
+   * only named requests.
+   */
   readonly http: HttpClient;
   /** The virtual user of this client, from 0, or -1 for the clients that do the final reads. */
   readonly user: number;

@@ -4,6 +4,7 @@ import type { Answer } from '../operation.ts';
 import type { ClientContext, Workload } from '../../scenario/scenario.ts';
 import { closedPort, httpServer } from '../testing/servers.ts';
 import type { Call } from '../action.ts';
+import { clientsOptions, type ValidClients } from '../clients/options.ts';
 import { driverOf, type TestDriver } from '../testing/driver-of.ts';
 
 const { signal } = new AbortController();
@@ -17,6 +18,7 @@ interface Options {
   readonly httpEndpoints?: readonly string[];
   readonly namespace?: string;
   readonly preparesSystem?: boolean;
+  readonly clients?: ValidClients | undefined;
 }
 
 async function clientsOf(workload: Workload, options: Options = {}): Promise<TestDriver<Call>> {
@@ -205,6 +207,23 @@ describe('requests of a client', () => {
     const outcomes = [];
     for (const key of [500, 204, 409]) outcomes.push(await call('write', { key, value: 1 }, 60_000));
     expect(outcomes).toMatchObject(['info', 'info', 'fail'].map((outcome) => ({ outcome, code: 'ECONNREFUSED' })));
+  });
+
+  test.each([
+    ['carry no cookie that an answer has set', undefined, undefined],
+    ['carry cookies if `clients` asks for it', { http: { cookies: true } }, 'session=1'],
+  ])('%s', async (_, asked, cookie) => {
+    const sent: (string | undefined)[] = [];
+    const server = await httpServer((request, response) => {
+      sent.push(request.headers.cookie);
+      response.setHeader('set-cookie', 'session=1').end();
+    });
+    cleanup.push(() => server.close());
+    const client = ({ http }: ClientContext) => ({ read: async () => 1, write: () => http.put('/') });
+    const clients = asked && clientsOptions.parse(asked);
+    const call = calling(await clientsOf(registers(client), { httpEndpoints: [server.address], clients }));
+    for (const value of [1, 2]) await call('write', { key: 1, value }, 60_000);
+    expect(sent).toEqual([undefined, cookie]);
   });
 
   test('end with their operation, and then may have been carried out', async () => {

@@ -14,7 +14,7 @@ export interface ClientDefaults {
   readonly load: string | undefined;
   /** Time limit of a request, unless `clients` or the request has one. */
   readonly timeoutMs: number;
-  /** Whether redirects are followed and requests without a name are measured. */
+  /** Whether redirects are followed, cookies kept, and requests without a name are measured. */
   readonly isFlow: boolean;
 }
 

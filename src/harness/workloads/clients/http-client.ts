@@ -116,7 +116,7 @@ export class ClientHttp implements FlowHttp {
       let answer = await hop.answer;
       use.underWay.delete(hop);
       const cookies = hop.headers['set-cookie'];
-      if (cookies !== undefined) this.#jar.receive(cookies, site + pathname);
+      if (cookies !== undefined && (clients?.http?.cookies ?? use.isFlow)) this.#jar.receive(cookies, site + pathname);
       if (earlier !== undefined) answer = { ...answer, exchange: sumOf(earlier, answer.exchange ?? {}) };
       if (hop.location !== undefined) {
         // Only 307 and 308 say that the server has not acted.

@@ -162,6 +162,11 @@ export interface HttpClientOptions {
   readonly headers?: Readonly<Record<string, string>>;
   /** Time limit of a request. Default: operationTimeout, or setupTimeout in `setup` and `teardown`. */
   readonly timeout?: Duration;
+  /**
+   * Keeps the cookies that answers set, and sends them again. Default true, but false for the
+   * client of a checked workload.
+   */
+  readonly cookies?: boolean;
   /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */
   readonly http2?: boolean;
   /** Certificates for https. */

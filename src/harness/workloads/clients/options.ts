@@ -13,6 +13,7 @@ const http = options({
     .optional(),
   headers: texts,
   timeout,
+  cookies: trueOrFalse().optional(),
   http2: trueOrFalse().default(false),
   tls: tlsOptions.optional(),
 }).transform(({ timeout: timeoutMs, ...same }) => ({ ...same, timeoutMs }));
@@ -39,6 +40,7 @@ interface ValidClient {
 export interface ValidHttpClient extends ValidClient {
   readonly baseUrl?: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  readonly cookies?: boolean | undefined;
   readonly http2: boolean;
 }
 
