@@ -3,9 +3,9 @@
 
 import { attempt } from '../../runtime/attempt.ts';
 import { formatDuration } from '../../runtime/duration.ts';
-import { isSecretName } from '../../runtime/hidden-values.ts';
 import { HIDDEN, hideSecrets } from '../../runtime/secrets.ts';
 import type { ShownMessage, ShownRequest } from '../workloads/measures.ts';
+import { isTokenName, withoutHtmlSecrets } from './html-secrets.ts';
 
 const MOST_LINES = 20;
 const MOST_CHARACTERS = 2_000;
@@ -34,7 +34,7 @@ function messageLines({ headers, body = '' }: ShownMessage): string[] {
 function headerValue(name: string, value: string): string {
   if (/^cookie$/i.test(name)) return value.replaceAll(/=[^;]+/g, `=${HIDDEN}`);
   if (/^set-cookie$/i.test(name)) return value.replace(/^([^=;]*=)[^;]+/, `$1${HIDDEN}`);
-  if (!isSecretName(name)) return value;
+  if (!isTokenName(name)) return value;
   const [, scheme = '', rest] = /^([A-Za-z]+ )?(.*)$/s.exec(value) ?? [];
   return rest === 'undefined' || rest === '' ? value : scheme + HIDDEN;
 }
@@ -42,10 +42,14 @@ function headerValue(name: string, value: string): string {
 function bodyLines(body: string): string[] {
   if (body.includes('\0')) return ['(binary)'];
   const data = attempt((): unknown => JSON.parse(body));
-  const hide = (name: string, value: unknown) => (isCredential(name) && typeof value !== 'boolean' ? HIDDEN : value);
+  const hide = (name: string, value: unknown) => {
+    if (isCredential(name) && typeof value !== 'boolean') return HIDDEN;
+    return typeof value === 'string' ? withoutHtmlSecrets(value) : value;
+  };
   const json = data === undefined ? undefined : attempt(() => JSON.stringify(data, hide));
   const isForm = /^[\w.%[\]-]+=\S*$/.test(body);
-  const whole = json !== undefined && json !== JSON.stringify(data) ? json : isForm ? shownForm(body) : withoutSecretParts(body);
+  const isChanged = json !== undefined && json !== JSON.stringify(data);
+  const whole = isChanged ? json : isForm ? shownForm(body) : withoutHtmlSecrets(withoutSecretParts(body));
   const text = shownText(whole.replaceAll('\r\n', '\n')).trimEnd();
   const lines = text.slice(0, MOST_CHARACTERS).split('\n').slice(0, MOST_LINES);
   return lines.join('\n').length < text.length ? [...lines, '(and more)'] : lines;
@@ -53,16 +57,16 @@ function bodyLines(body: string): string[] {
 
 /** Errors of most APIs have a `code`. */
 function isCredential(name: string): boolean {
-  return name !== 'code' && isSecretName(name);
+  return name !== 'code' && isTokenName(name);
 }
 
 function shownForm(form: string): string {
-  return form.replaceAll(/([^&=]+)=([^&]+)/g, (pair, name: string) => (isSecretName(name) ? `${name}=${HIDDEN}` : pair));
+  return form.replaceAll(/([^&=]+)=([^&]+)/g, (pair, name: string) => (isTokenName(name) ? `${name}=${HIDDEN}` : pair));
 }
 
 /** For multipart/form-data. */
 function withoutSecretParts(body: string): string {
   return body.replaceAll(/( name="([^"]*)"\r\n\r\n)[^\r]*/g, (part, head: string, name: string) =>
-    isSecretName(name) ? head + HIDDEN : part,
+    isTokenName(name) ? head + HIDDEN : part,
   );
 }
