@@ -40,6 +40,19 @@ async function windtunnel(
   return { code, out: running.out(), err: running.err(), scenario };
 }
 
+test('with -L, it says that the requests ended on a login page', async () => {
+  const url = await serve((request, response) => {
+    if (request.url?.startsWith('/login')) response.end('<form>');
+    else response.writeHead(302, { location: '/login?state=k3j4h5g6f7d8' }).end();
+  });
+  const { code, out, err, scenario } = await windtunnel('http', `${url}account`, '-L', '--rate', '10', '--duration', '1s');
+  // A busy machine may make the run INVALID.
+  expect([0, 96], out + err).toContain(code);
+  const { ok } = scenario.totals;
+  expect(scenario.network?.[0]?.redirects).toEqual({ followed: ok, requests: ok, endings: [{ place: '/login', count: ok }] });
+  expect(out).toContain(`all ${ok} requests ended at /login,`);
+});
+
 test(
   'sends what was asked for, says what it does, and saves it as a scenario that does the same',
   async () => {

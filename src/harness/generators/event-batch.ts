@@ -6,7 +6,16 @@ import { assert, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { cut, cutIfAny } from '../result/text-limits.ts';
 import type { Measures, SampleKind } from '../workloads/measures.ts';
-import type { Answer, EndEvent, Exchange, LoadEvent, PlannedOperation, RequestLine, Step } from '../workloads/operation.ts';
+import type {
+  Answer,
+  EndEvent,
+  Exchange,
+  LoadEvent,
+  PlannedOperation,
+  Redirected,
+  RequestLine,
+  Step,
+} from '../workloads/operation.ts';
 import type { LoadRecorder } from '../load/run-loads.ts';
 import { countedAs, type Ended } from '../statistics/ended.ts';
 import { MOST_MESSAGES } from '../statistics/failure-counts.ts';
@@ -28,6 +37,8 @@ export interface EventBatch {
   readonly lines: readonly RequestLine[];
   /** Server-Timing headers of requests with a trace, referred to in the same way. */
   readonly timings?: readonly string[];
+  /** Redirects of the requests that followed any, referred to in the same way. */
+  readonly redirects?: readonly Redirected[];
 }
 
 const SCHEDULED = 0;
@@ -43,7 +54,7 @@ const REQUEST = 6;
 /** A value of a check, a metric or a stream. The code of its label is its kind. */
 const SAMPLE = 7;
 /** Numbers that an event of each kind takes, the kind included. */
-const LENGTHS = [2, 3, 3, 7, 19, 4, 16, 4];
+const LENGTHS = [2, 3, 3, 7, 20, 4, 17, 4];
 const LONGEST = Math.max(...LENGTHS);
 
 /** Stands for the number of a missing trace. */
@@ -77,6 +88,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
   #labelCount = 0;
   #lines: RequestLine[] = [];
   #timings: string[] = [];
+  #redirects: Redirected[] = [];
   #clock: Clock | undefined;
   #originMs = 0;
 
@@ -157,8 +169,9 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#values[this.#size++] = exchange.status ?? ABSENT;
     this.#values[this.#size++] = exchange.loopMs ?? ABSENT;
     this.#values[this.#size++] = isTraced && exchange.line !== undefined ? this.#lineOf(exchange.line) : ABSENT;
-    const { serverTiming } = exchange;
+    const { serverTiming, redirected } = exchange;
     this.#values[this.#size++] = isTraced && serverTiming !== undefined ? this.#timings.push(serverTiming) - 1 : ABSENT;
+    this.#values[this.#size++] = redirected === undefined ? ABSENT : this.#redirects.push(redirected) - 1;
   }
 
   /** Requests of a load mostly share one object, so comparing with the last one suffices. */
@@ -188,6 +201,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
       once: this.#once,
       lines: this.#lines,
       timings: this.#timings,
+      redirects: this.#redirects,
     };
     this.#size = 0;
     this.#newLoads = [];
@@ -195,6 +209,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#once = [];
     this.#lines = [];
     this.#timings = [];
+    this.#redirects = [];
     return batch;
   }
 
@@ -335,9 +350,10 @@ function interned<Word extends string>(word: Word): Word {
   return Object.keys({ [word]: true })[0] as Word;
 }
 
-function exchangeOf(values: Float64Array, at: number, { lines, timings }: EventBatch): Exchange {
+function exchangeOf(values: Float64Array, at: number, { lines, timings, redirects }: EventBatch): Exchange {
   const line = present(values[at + 10]);
   const timing = present(values[at + 11]);
+  const redirect = present(values[at + 12]);
   return {
     waitMs: present(values[at]),
     connectMs: present(values[at + 1]),
@@ -351,6 +367,7 @@ function exchangeOf(values: Float64Array, at: number, { lines, timings }: EventB
     loopMs: present(values[at + 9]),
     line: line === undefined ? undefined : lines[line],
     serverTiming: timing === undefined ? undefined : timings?.[timing],
+    redirected: redirect === undefined ? undefined : redirects?.[redirect],
   };
 }
 

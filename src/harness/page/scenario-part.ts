@@ -6,6 +6,7 @@ import { noSuccessWords } from '../report/loads-table.ts';
 import { formatCount, formatRate } from '../report/numbers.ts';
 import { reasonsOf } from '../report/reasons.ts';
 import { boundOfLosses, loadsWithoutSuccess } from '../result/evidence.ts';
+import { redirectedLoads } from '../report/redirects.ts';
 import { conditionWords } from '../report/scenario-sections.ts';
 import { windowWords } from '../report/seconds.ts';
 import { unsteadyLoads, warmUpWords } from '../report/steadiness.ts';
@@ -140,6 +141,9 @@ function alarms(scenario: ScenarioResult): Part {
       markup`<div class="alarm" role="note"><p><strong>invalid</strong> do not use the numbers of this scenario:</p><ul>${invalid.map((reason) => markup`<li>${reason}</li>`)}</ul></div>`,
     notes.length > 0 &&
       markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> not everything could be kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
+    redirectedLoads(scenario).map(
+      (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>redirected</strong> ${sentence}</p></div>`,
+    ),
     unsteady.length > 0 &&
       markup`<div class="alarm doubtful" role="note"><p><strong>not steady</strong> the baseline has a trend, so its numbers depend on when it was measured:</p><ul>${unsteady.map((sentence) => markup`<li>${sentence}</li>`)}</ul></div>`,
   ];

@@ -30,11 +30,14 @@ export function networkTable({ network = [] }: ScenarioResult, style: Style, wid
 }
 
 function factsOf(load: NetworkResult, all: readonly NetworkResult[]): string[] {
-  const { connections, resent, bytesSent, bytesReceived } = load;
+  const { connections, resent, redirects, bytesSent, bytesReceived } = load;
   return [
     label(`${formatBytes(bytesSent)} sent`, load, all),
     `${formatBytes(bytesReceived)} received`,
     ...(connections === 0 ? [] : [`${formatCount(connections)} ${connections === 1 ? 'connection' : 'connections'} made`]),
+    ...(redirects === undefined
+      ? []
+      : [`${formatCount(redirects.followed)} ${redirects.followed === 1 ? 'redirect' : 'redirects'} followed`]),
     ...(resent === 0
       ? []
       : [`${formatCount(resent)} sent again, because the server had closed the idle connection before they arrived`]),

@@ -8,6 +8,7 @@ import { outcomeOf } from './outcome.ts';
 import { ownFigures } from './own-metric-lines.ts';
 import { briefReasonsOf } from './reasons.ts';
 import { failureName, scenarioFacts, shownFailures } from './screen-parts.ts';
+import { redirectedLoads } from './redirects.ts';
 import { unsteadyLoads } from './steadiness.ts';
 import { commitText } from './summary.ts';
 import { fit, plainDeep } from './text.ts';
@@ -39,7 +40,7 @@ function scenarioBlocks(scenario: ScenarioResult): string[] {
   const { name, invalid, status, diagnosis, notes = [] } = scenario;
   const { heads, rows } = figuresOf(scenario);
   const thresholds = askedThresholds(scenario).toSorted((a, b) => Number(a.passed) - Number(b.passed));
-  const sentences = [...briefReasonsOf(scenario), ...unsteadyLoads(scenario), ...notes];
+  const sentences = [...redirectedLoads(scenario), ...briefReasonsOf(scenario), ...unsteadyLoads(scenario), ...notes];
   return [
     `### ${quoted(name)}`,
     scenarioFacts(scenario).join(' · '),

@@ -16,6 +16,7 @@ import { networkTable } from './network-table.ts';
 import { ownMetricSection } from './own-metric-lines.ts';
 import { pathTable } from './path-table.ts';
 import { targetWords, unavailableWords } from './reasons.ts';
+import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads, warmUpWords } from './steadiness.ts';
 import { type Cell, fit, fold, hang, type Style, table, wrap, wrapFacts } from './text.ts';
@@ -91,6 +92,11 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
   if (invalid.length > 0) {
     lines.push(`  ${style.alarm(' INVALID ')} ${style.bad('do not use the numbers of this scenario:')}`);
     for (const reason of invalid) lines.push(...hang('    - ', reason, width));
+  }
+  const redirected = redirectedLoads(scenario);
+  if (redirected.length > 0) {
+    lines.push(`  ${style.alarm(' REDIRECTED ')} ${style.doubtful('requests did not end where they were sent:')}`);
+    for (const sentence of redirected) lines.push(...hang('    - ', sentence, width));
   }
   const unsteady = unsteadyLoads(scenario);
   if (unsteady.length > 0) {

@@ -12,6 +12,7 @@ import { memberScreenParts } from './member-sections.ts';
 import { formatBytes, formatCount } from './numbers.ts';
 import { ownFigureLines, ownFigures } from './own-metric-lines.ts';
 import { briefReasonsOf } from './reasons.ts';
+import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads } from './steadiness.ts';
 import { type Cell, fit, fold, hang, type Style, table } from './text.ts';
@@ -30,6 +31,7 @@ export function scenarioParts(scenario: ScenarioResult, style: Style, width: num
     all.map((text) => clip(hang(`    ${lead} `, text, width), SENTENCE_LINES, width));
   const skipped = (scenario.skippedFaults ?? []).map(({ kind, target, reason }) => `${kind} of ${target} skipped: ${reason}`);
   const unsteady = unsteadyLoads(scenario).map((text) => `not steady: ${text}`);
+  const redirected = redirectedLoads(scenario).map((text) => `redirected: ${text}`);
   return [
     { rank: RANK.fixed, items: [[heading(scenario, style, width), ...alarm(scenario, style, width)]] },
     SPACE,
@@ -37,6 +39,7 @@ export function scenarioParts(scenario: ScenarioResult, style: Style, width: num
     SPACE,
     ...thresholds(scenario, style, width),
     { rank: RANK.cause, items: verdicts(scenario, style, width) },
+    { rank: RANK.cause, items: sentences('!', redirected).map((lines) => lines.map(style.doubtful)), keep: 1 },
     { rank: RANK.figure, items: ownFigures(scenario).map((each) => ownFigureLines(each, style, width)), keep: 1 },
     failures(scenario, style, width),
     { rank: RANK.figure, items: sentences('·', briefReasonsOf(scenario)), keep: 1 },

@@ -218,3 +218,13 @@ describe('Markdown', () => {
     ).toHaveLength(5);
   });
 });
+
+test('a run whose requests ended on a login page says so, on the screen and in Markdown', () => {
+  const redirects = { followed: 200, requests: 200, endings: [{ place: '/login', count: 200 }] };
+  const run = httpRun({
+    network: [{ load: 'a', connections: 1, resent: 0, bytesSent: 1, bytesReceived: 1, redirects }],
+    loads: [],
+  });
+  expect(screenOf(run)).toContain('! redirected: all 200 requests ended at /login,');
+  expect(renderRunMarkdown(run)).toContain('all 200 requests ended at /login,');
+});

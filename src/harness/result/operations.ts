@@ -97,11 +97,25 @@ export const loadResult = z.strictObject({
 });
 export type LoadResult = z.infer<typeof loadResult>;
 
+const redirects = z.strictObject({
+  followed: count,
+  requests: count.describe('All requests of the load, with and without redirects. A chain of them is one request'),
+  endings: z
+    .array(
+      z.strictObject({
+        place: z.string().describe("A path without its query, with the origin if that is another; '(other)' beyond the limit"),
+        count,
+      }),
+    )
+    .describe('Where requests ended, if not where they were sent; most frequent first'),
+});
+
 const partTimes = z.strictObject({ p50: percentile, p99: percentile, max: ms }).optional();
 export const networkResult = z.strictObject({
   load: z.string(),
   connections: count.describe('How many were made'),
   resent: count.describe('Requests sent again because the server had closed the idle connection before they arrived'),
+  redirects: redirects.optional().describe('Of the workload http with followRedirects; absent when none was followed'),
   bytesSent: count,
   bytesReceived: count,
   wait: partTimes.describe('For a connection or stream, inside the client: part of the response time, not of the service time'),

@@ -7,6 +7,19 @@ function ended(scheduledMs: number, more: Partial<Ended>): Ended {
   return { ...request, scheduledMs, sentMs: scheduledMs, atMs: scheduledMs + 5, ...more };
 }
 
+test('redirects are counted, with at most 20 places at which requests ended', () => {
+  const recorder = new NetworkRecorder(() => 'baseline');
+  const places = [...Array.from({ length: 23 }, (_, at) => `/page-${at}`), '/page-5', undefined];
+  for (const place of places) recorder.ended(ended(0, { exchange: { redirected: { count: 2, place } } }));
+  recorder.ended(ended(0, { exchange: {} }));
+  const { redirects } = recorder.results()[0] ?? {};
+  expect(redirects).toMatchObject({ followed: 50, requests: 26, endings: { length: 21 } });
+  expect(redirects?.endings.slice(0, 2)).toEqual([
+    { place: '(other)', count: 3 },
+    { place: '/page-5', count: 2 },
+  ]);
+});
+
 test('bytes, connections and repetitions are those of all requests, times those of successes after the warm-up', () => {
   const recorder = new NetworkRecorder((ms) => (ms < 1_000 ? 'warmup' : 'baseline'));
   const exchange = { waitMs: 1, firstByteMs: 3, bodyMs: 1, bytesSent: 100, bytesReceived: 200, resent: 0 };

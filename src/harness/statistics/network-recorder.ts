@@ -3,6 +3,7 @@
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { NetworkResult, Phase } from '../result/schema.ts';
 import type { Ended } from './ended.ts';
+import { RedirectCounts } from './redirect-counts.ts';
 import type { Listener } from './recorder.ts';
 import { percentilesMs } from '../result/latency.ts';
 
@@ -10,6 +11,7 @@ const PARTS = ['wait', 'connect', 'tls', 'firstByte', 'body'] as const satisfies
 
 interface LoadNetwork {
   readonly times: Readonly<Record<(typeof PARTS)[number], LatencyHistogram>>;
+  readonly redirects: RedirectCounts;
   connections: number;
   resent: number;
   bytesSent: number;
@@ -30,10 +32,14 @@ export class NetworkRecorder implements Listener {
     let network = this.#loads.get(load);
     if (network === undefined) {
       const times = Object.fromEntries(PARTS.map((part) => [part, new LatencyHistogram()])) as LoadNetwork['times'];
-      this.#loads.set(load, (network = { times, connections: 0, resent: 0, bytesSent: 0, bytesReceived: 0 }));
+      this.#loads.set(
+        load,
+        (network = { times, redirects: new RedirectCounts(), connections: 0, resent: 0, bytesSent: 0, bytesReceived: 0 }),
+      );
     }
     if (exchange.connectMs !== undefined) network.connections++;
     network.resent += exchange.resent ?? 0;
+    network.redirects.add(exchange.redirected);
     network.bytesSent += exchange.bytesSent ?? 0;
     network.bytesReceived += exchange.bytesReceived ?? 0;
     // Only successes are timed: a failure is not a fast answer.
@@ -54,9 +60,10 @@ export class NetworkRecorder implements Listener {
 
   /** Leaves out loads without requests over HTTP or gRPC. */
   results(): NetworkResult[] {
-    return [...this.#loads].map(([load, { times, ...counts }]) => ({
+    return [...this.#loads].map(([load, { times, redirects, ...counts }]) => ({
       load,
       ...counts,
+      ...redirects.result(),
       ...Object.fromEntries(PARTS.flatMap((part) => timesOf(part, times[part]))),
     }));
   }

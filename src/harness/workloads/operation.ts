@@ -23,6 +23,13 @@ export interface RequestLine {
   readonly url: string;
 }
 
+/** The redirects that a request of the workload `http` has followed. */
+export interface Redirected {
+  readonly count: number;
+  /** Path at which it ended, with the origin if that is another. Undefined: where it was sent. */
+  readonly place: string | undefined;
+}
+
 /** An operation's use of the network, in milliseconds and bytes. Unknown parts are absent. */
 export interface Exchange {
   /** Wait in the client for a connection or stream, which is response time but not service time. */
@@ -36,6 +43,7 @@ export interface Exchange {
   readonly bytesReceived?: number | undefined;
   /** How often it was sent again, because the server closed the connection before it arrived. */
   readonly resent?: number | undefined;
+  readonly redirected?: Redirected | undefined;
   /** For its trace. `loopMs` is how long the event loop was busy before the answer was read. */
   readonly line?: RequestLine | undefined;
   readonly status?: number | undefined;

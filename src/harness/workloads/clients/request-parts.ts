@@ -9,7 +9,12 @@ const IDS = /\/(?:\d+|(?=(?:[^/\d]*\d){3})[^/]{8,}|[^/]*(?:@|%40)[^/]*|[^/]{32,}
 
 /** Such as 'GET /items/:id'. */
 export function defaultName(method: string, path: string): string {
-  return `${method} ${path.replace(IDS, '/:id')}`;
+  return `${method} ${withoutIds(path)}`;
+}
+
+/** Such as '/items/:id'. */
+export function withoutIds(path: string): string {
+  return path.replace(IDS, '/:id');
 }
 
 /** Returns the body anew each time, because a form with files can be read only once. */

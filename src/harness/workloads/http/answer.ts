@@ -28,7 +28,9 @@ export function answered(request: JudgedRequest, status: number, explanation?: B
   if (isExpected(request, status)) return { outcome: 'ok' };
   const [location] = REDIRECTS.has(status) ? [headers?.['location']].flat() : [];
   const message =
-    location === undefined ? explanation && readable(request, explanation, headers ?? {}) : redirectWords(request, location);
+    location === undefined
+      ? explanation && readable(request, explanation, headers ?? {})
+      : `redirects to ${shownPlace(request, location) || 'the same path'}`;
   return { outcome: outcomeOf(request, saysNothing(status)), code: `HTTP_${status}`, ...(message !== undefined && { message }) };
 }
 
@@ -44,12 +46,12 @@ const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
 const LONGEST_MESSAGE = 200;
 
 /** Leaves out the user, the query and parameters such as ';jsessionid=', which may be secret. */
-function redirectWords({ secrets }: JudgedRequest, location: string): string {
+export function shownPlace({ secrets }: JudgedRequest, location: string): string {
   const place = location
     .replace(/[?#].*/s, '')
     .replace(/^([^/]*\/\/)[^/]*@/, '$1')
     .replace(/;.*/s, '');
-  return `redirects to ${hideSecrets(place, secrets).slice(0, LONGEST_MESSAGE) || 'the same path'}`;
+  return hideSecrets(place, secrets).slice(0, LONGEST_MESSAGE);
 }
 
 /** Beginning of a body on one line. Undefined for HTML and binary data. */

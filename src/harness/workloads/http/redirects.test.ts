@@ -46,6 +46,14 @@ test.each([
   expect(answer.requests).toHaveLength(count);
 });
 
+test.each([
+  ['/200', undefined],
+  ['/to?/to?/201', { count: 2, place: '/:id' }],
+  ['/loop', { count: 20, place: undefined }],
+])('%s tells its redirects, and where it ended if that is elsewhere', async (path, redirected) => {
+  expect((await against(path)).exchange?.redirected).toEqual(redirected);
+});
+
 test('all requests of an operation share one timeout', async () => {
   const clock = new VirtualClock();
   let requests = 0;

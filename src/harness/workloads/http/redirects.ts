@@ -3,9 +3,10 @@
 
 import { type Deadlines, Timed } from '../../../runtime/deadlines.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { Answer, Exchange } from '../operation.ts';
+import type { Answer, Exchange, Redirected } from '../operation.ts';
+import { withoutIds } from '../clients/request-parts.ts';
 import type { Caller } from '../driver.ts';
-import { unanswered } from './answer.ts';
+import { shownPlace, unanswered } from './answer.ts';
 import { REDIRECT_FAILED } from './error-codes.ts';
 import type { HttpCaller, HttpExchange } from './exchange.ts';
 import { onlyReads } from './options.ts';
@@ -46,8 +47,9 @@ export class Redirects extends Timed implements HttpCaller {
 
   redirected(status: number, location: string, exchange: Exchange): void {
     try {
-      if (++this.#count > MOST_REDIRECTS) throw new Error(`there were more than ${MOST_REDIRECTS} redirects`);
+      if (this.#count === MOST_REDIRECTS) throw new Error(`there were more than ${MOST_REDIRECTS} redirects`);
       this.#outgoing = this.#outgoing.redirected(status, location);
+      this.#count++;
       this.#exchange = this.#start(this.#outgoing, this);
       this.#before = sumOf(this.#before, exchange);
     } catch (error) {
@@ -59,11 +61,19 @@ export class Redirects extends Timed implements HttpCaller {
     this.#deadlines.remove(this);
     // The first request may have been carried out, whatever became of the last.
     const isOpen = answer.outcome === 'fail' && this.#outgoing.method !== this.#first.method && !onlyReads(this.#first.method);
-    const exchange = sumOf(this.#before, answer.exchange ?? {});
+    const sum = sumOf(this.#before, answer.exchange ?? {});
+    const exchange = this.#count === 0 ? sum : { ...sum, redirected: this.#redirected() };
     this.#caller.answered({ ...answer, ...(isOpen && { outcome: 'info' }), exchange } as Answer);
   }
 
   timeIsUp(): void {
     this.#exchange?.expire();
+  }
+
+  #redirected(): Redirected {
+    const [first, last] = [new URL(this.#first.line.url), new URL(this.#outgoing.line.url)];
+    const origin = last.origin === first.origin ? '' : last.origin;
+    const isThere = origin === '' && last.pathname === first.pathname;
+    return { count: this.#count, place: isThere ? undefined : shownPlace(this.#first, origin + withoutIds(last.pathname)) };
   }
 }
