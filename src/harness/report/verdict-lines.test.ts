@@ -20,3 +20,15 @@ test('what was checked names each workload once', () => {
     /^linearizability of registers, acknowledged-writes and consistency of set; /,
   );
 });
+
+test.each([
+  [{ nodes: 3, compared: 2 }, '; the databases of 2 of 3 were compared'],
+  [{ nodes: 3, compared: 0 }, '; their databases were not compared'],
+  [{ nodes: 1, compared: 0 }, ''],
+  [{ nodes: 3 }, ''],
+])('the verdict on nodes with %j says whether their databases were compared', (counts, words) => {
+  const [scenario] = sampleRun().scenarios as [ScenarioResult];
+  const checks: CheckResult[] = [{ checker: 'raft-invariants', verdict: 'valid', operations: 9, durationMs: 1, counts }];
+  const verdicts = verdictsOf({ ...scenario, checks, verdicts: { ...scenario.verdicts, nodes: 'valid' } });
+  expect(verdicts.find(({ question }) => question === 'nodes?')?.words).toBe(`they kept Raft's invariants in 9 events${words}`);
+});

@@ -1,7 +1,7 @@
 // Describes the verdicts of a scenario, with evidence.
 
 import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../result/evidence.ts';
-import type { CheckedOperations, Failure, ScenarioResult } from '../result/schema.ts';
+import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../result/schema.ts';
 import { formatCount } from './numbers.ts';
 import { formatPercent } from './path-table.ts';
 import { hang, type Paint, type Style } from './text.ts';
@@ -149,9 +149,16 @@ export function checkedWords({ operations, of, succeeded }: CheckedOperations): 
 function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
   const own = checks.filter(isAboutNodes);
   const events = sumOf(own, ({ operations }) => operations);
-  if (nodes === 'valid') return `they kept Raft's invariants in ${formatCount(events)} events`;
+  if (nodes === 'valid')
+    return [`they kept Raft's invariants in ${formatCount(events)} events`, ...own.flatMap(databaseWords)].join('; ');
   const reasons = own.flatMap(({ reason }) => reason ?? []).join('; ');
   return nodes === 'violated' ? `they broke Raft's invariants${reasons && `: ${reasons}`}` : reasons || 'they said too little';
+}
+
+/** Empty for a single node, and for results of older versions. */
+function databaseWords({ counts: { nodes = 0, compared } }: CheckResult): string[] {
+  if (compared === undefined || nodes < 2) return [];
+  return [compared === 0 ? 'their databases were not compared' : `the databases of ${compared} of ${nodes} were compared`];
 }
 
 function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string {

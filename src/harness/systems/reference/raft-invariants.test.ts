@@ -45,7 +45,7 @@ describe('what nodes say about themselves', () => {
     expect(checkRaftInvariants(events(HEALTHY))).toEqual({
       checker: 'raft-invariants',
       verdict: 'valid',
-      counts: { nodes: 2, terms: 2, roles: 6, applied: 5 },
+      counts: { nodes: 2, terms: 2, roles: 6, applied: 5, compared: 0 },
     });
   });
 
@@ -95,7 +95,10 @@ test('databases that differ after the same entries are a violation', () => {
   const at = (digest: string) => `n1 applied 7 1 aa d1
     n2 applied 7 1 aa
     n2 applied 7 1 aa ${digest}`;
-  expect(checkRaftInvariants(events(at('d1')))).toMatchObject({ verdict: 'valid' });
+  expect(checkRaftInvariants(events(at('d1')))).toMatchObject({ verdict: 'valid', counts: { compared: 2 } });
+  // Neither a node's own earlier database nor one after another entry is a comparison.
+  const apart = events('n1 applied 7 1 aa d1\nn1 applied 7 1 aa d1\nn2 applied 8 1 ab d2');
+  expect(checkRaftInvariants(apart)).toMatchObject({ verdict: 'valid', counts: { compared: 0 } });
   expect(checkRaftInvariants(events(at('d2')))).toMatchObject({
     verdict: 'violated',
     reason: 'the databases of n1 and n2 differ after entry 7',

@@ -45,7 +45,7 @@ interface Finding {
 }
 
 class InvariantCheck {
-  readonly counts = { nodes: 0, terms: 0, roles: 0, applied: 0 };
+  readonly counts = { nodes: 0, terms: 0, roles: 0, applied: 0, compared: 0 };
   readonly #nodes = new Set<string>();
   readonly #leaders = new Map<number, RoleChange>();
   readonly #latestRole = new Map<string, RoleChange>();
@@ -53,6 +53,8 @@ class InvariantCheck {
   readonly #latestApplied = new Map<string, Applied>();
   readonly #byIndex = new Map<number, Applied>();
   readonly #digested = new Map<number, Applied>();
+  /** Nodes whose database has equalled that of another node after the same entry. */
+  readonly #compared = new Set<string>();
   #firstMs: number | undefined;
 
   add(event: NodeEvent): Finding | undefined {
@@ -115,6 +117,7 @@ class InvariantCheck {
           twin,
           event,
         );
+      else if (twin.member !== event.member) this.counts.compared = this.#compared.add(twin.member).add(event.member).size;
     }
     const other = this.#byIndex.get(event.index);
     if (other === undefined) this.#byIndex.set(event.index, event);
