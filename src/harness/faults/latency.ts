@@ -26,10 +26,11 @@ export const latency = defineFault({
   },
   hunted: { options: () => [{ delay: '50ms', jitter: '50ms' }, { delay: '200ms' }] },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, system, directions }) {
-    const before = await fastest(system.network, directions, PROBE_PATIENCE_MS);
+    const joined = directions.filter((direction) => system.network.joins?.(direction) ?? true);
+    const before = await fastest(system.network, joined, PROBE_PATIENCE_MS);
     const disturbance = await disturb(system.network, withRule(directions, { delayMs, jitterMs }));
     // Probes run during the fault, because messages that are on their way at its end stay late.
-    const probing = fastest(system.network, directions, PROBE_PATIENCE_MS + (delayMs + jitterMs) * (PROBES + 1));
+    const probing = fastest(system.network, joined, PROBE_PATIENCE_MS + (delayMs + jitterMs) * (PROBES + 1));
     probing.catch(() => {});
     let during: readonly (number | undefined)[] = [];
     return {
@@ -44,7 +45,7 @@ export const latency = defineFault({
         const readings = disturbance.readings();
         return [
           demandBefore(readings),
-          ...directions.map((direction, at) => slower(direction, delayMs, before[at], during[at])),
+          ...joined.map((direction, at) => slower(direction, delayMs, before[at], during[at])),
           ...(isOnPackets(readings) ? delayedPackets(readings) : [delayedChunks(readings)]),
         ];
       },

@@ -4,8 +4,14 @@ import type { LinkPlan, SocksPlan } from './link-table.ts';
 import type { DirectedRule, Direction, DirectionCounters } from './rule.ts';
 
 /** Requests and answers by command. */
-export interface LinkCommands {
+export type Commands<All> = { readonly [name in keyof All]: { readonly ask: object; readonly answer: unknown } };
+
+export interface LinkCommands extends NetworkCommands {
   readonly open: { readonly ask: { readonly links: readonly (LinkPlan | SocksPlan)[] }; readonly answer: readonly string[] };
+}
+
+/** What every network in another process takes. */
+export interface NetworkCommands {
   readonly apply: { readonly ask: { readonly name: string; readonly rules: readonly DirectedRule[] }; readonly answer: null };
   readonly lift: { readonly ask: { readonly name: string }; readonly answer: null };
   readonly reset: { readonly ask: { readonly directions: readonly Direction[] }; readonly answer: number };
@@ -16,8 +22,8 @@ export interface LinkCommands {
   };
 }
 
-export type LinkRequest = {
-  [name in keyof LinkCommands]: { readonly id: number; readonly command: name } & LinkCommands[name]['ask'];
-}[keyof LinkCommands];
+export type RequestOf<All extends Commands<All>> = {
+  [name in keyof All]: { readonly id: number; readonly command: name } & All[name]['ask'];
+}[keyof All];
 
 export type LinkResponse = { readonly id: number; readonly answer: unknown } | { readonly id: number; readonly error: string };

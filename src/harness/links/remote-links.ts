@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { LinkError, type LinkPlan, type SocksPlan } from './link-table.ts';
-import type { LinkCommands, LinkResponse } from './protocol.ts';
+import type { Commands, LinkCommands, LinkResponse, NetworkCommands } from './protocol.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './rule.ts';
 
 interface Pending {
@@ -9,25 +9,20 @@ interface Pending {
   readonly reject: (error: LinkError) => void;
 }
 
-/** The links of another process. Methods reject with LinkError if they fail or it is gone. */
-export class RemoteLinks {
+/** A network in another process. Methods reject with LinkError if they fail or it is gone. */
+export class RemoteNetwork<More extends Commands<More>> {
   readonly #output: Writable;
   readonly #pending = new Map<number, Pending>();
   #lastId = 0;
   #ended: string | undefined;
 
-  /** @param input from the process of the links @param output to that process */
-  constructor(input: Readable, output: Writable) {
+  /** @param input from the other process @param output to it @param name of it, for messages */
+  constructor(input: Readable, output: Writable, name = 'the process of the links') {
     this.#output = output;
     output.on('error', (error) => this.#end(error.message));
     createInterface({ input })
       .on('line', (line) => this.#receive(line))
-      .on('close', () => this.#end('the process of the links has ended'));
-  }
-
-  /** Opens links. Resolves with host:port of each, in order. */
-  open(links: readonly (LinkPlan | SocksPlan)[]): Promise<readonly string[]> {
-    return this.#ask('open', { links });
+      .on('close', () => this.#end(`${name} has ended`));
   }
 
   /** Adds rules to those that apply already. Resolves when they take effect. */
@@ -55,7 +50,22 @@ export class RemoteLinks {
     return this.#ask('probe', { direction, messages, timeoutMs });
   }
 
-  #ask<Name extends keyof LinkCommands>(command: Name, ask: LinkCommands[Name]['ask']): Promise<LinkCommands[Name]['answer']> {
+  protected get hasEnded(): boolean {
+    return this.#ended !== undefined;
+  }
+
+  protected ask<Name extends keyof More>(command: Name, ask: More[Name]['ask']): Promise<More[Name]['answer']> {
+    return this.#send(command, ask);
+  }
+
+  #ask<Name extends keyof NetworkCommands>(
+    command: Name,
+    ask: NetworkCommands[Name]['ask'],
+  ): Promise<NetworkCommands[Name]['answer']> {
+    return this.#send(command, ask);
+  }
+
+  #send(command: PropertyKey, ask: object): Promise<never> {
     if (this.#ended !== undefined) return Promise.reject(new LinkError(this.#ended));
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
@@ -76,5 +86,12 @@ export class RemoteLinks {
     this.#ended ??= reason;
     for (const { reject } of this.#pending.values()) reject(new LinkError(this.#ended));
     this.#pending.clear();
+  }
+}
+
+export class RemoteLinks extends RemoteNetwork<LinkCommands> {
+  /** Opens links. Resolves with host:port of each, in order. */
+  open(links: readonly (LinkPlan | SocksPlan)[]): Promise<readonly string[]> {
+    return this.ask('open', { links });
   }
 }

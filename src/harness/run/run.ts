@@ -10,6 +10,7 @@ import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/violation-files.ts';
 import { casualtiesOf } from '../faults/casualties.ts';
+import { packetFaultsOf } from '../faults/on-packets.ts';
 import type { Agent } from '../generators/agents/agent.ts';
 import { type AgentsOptions, agentProblems, checkReach, connectAgents } from '../generators/agents/agents.ts';
 import { Generators, type Histories } from '../generators/generators.ts';
@@ -246,6 +247,7 @@ export async function startSystem(
     folder: options.systemFolder ?? folderOf(scenario.basedOn ?? module),
     faultControl: [...faults, ...(nemesis?.mix ?? [])].some(needsFaultControl),
     simulatesDisks: needsSimulatedDisks(scenario),
+    packetFaults: packetFaultsOf(faults, nemesis?.mix ?? []),
     dataFolder,
     logFolder: folder,
     clock,

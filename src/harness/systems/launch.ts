@@ -14,7 +14,8 @@ export interface LaunchedSystem extends Launched {
 export async function launch(system: SystemData, context: LaunchContext): Promise<LaunchedSystem> {
   const launched = await systemKind(system).launch(system, context);
   const { name, offers, isLaunched } = factsOf(system);
-  const missing = Object.keys(offers).filter((part) => offers[part as Part] === true && !launched.system[part as Part]);
+  const due = (Object.keys(offers) as Part[]).filter((part) => part !== 'network' || context.packetFaults !== undefined);
+  const missing = due.filter((part) => offers[part] === true && !launched.system[part]);
   if (missing.length > 0) await launched.system.stop();
   assert(missing.length === 0, `${name} has what it offers: ${missing.join(', ')}`);
   // Data may outlive the run. A value of an earlier run would look like one that nobody wrote.

@@ -85,6 +85,8 @@ export interface NetworkControl {
   counters(): Promise<readonly DirectionCounters[]>;
   /** Sends messages one after another. Returns the latency in ms of each that arrived in time. */
   probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]>;
+  /** False if nothing can go that way now, as between containers of different networks. */
+  joins?(direction: Direction): boolean;
 }
 
 /** The sockets of the members' processes, and of the load. */

@@ -80,6 +80,14 @@ export interface MemberTracing {
   readonly destination: TraceDestination | undefined;
 }
 
+/** What a scenario's faults ask of a network of packets. */
+export interface PacketFaults {
+  /** Names of what the kernel must be able to do. */
+  readonly mechanisms: readonly string[];
+  /** Options that have a meaning only on links. */
+  readonly problems: readonly string[];
+}
+
 export interface LaunchContext {
   /** Default: nothing. */
   readonly askedFor?: AskedFor;
@@ -96,6 +104,8 @@ export interface LaunchContext {
   readonly faultControl: boolean;
   /** Whether the data folders must lie on simulated disks. Default false. */
   readonly simulatesDisks?: boolean;
+  /** Present if a fault acts on the network. Without it, a system may leave that part out. */
+  readonly packetFaults?: PacketFaults | undefined;
   /** Environment variables of each Windtunnel node, for known-bad variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: ours. */

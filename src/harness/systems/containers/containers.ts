@@ -13,7 +13,8 @@ export const containersKind: SystemKind<ValidContainers> = {
   async launch(system, context) {
     const load = () => import('./system.ts');
     const { launchContainerSystem } = await withPackage('testcontainers', 'containers need', load);
-    const running = await launchContainerSystem({ ...commonOptions(system, context), system, tracing: context.tracing });
+    const { tracing, packetFaults } = context;
+    const running = await launchContainerSystem({ ...commonOptions(system, context), system, tracing, packetFaults });
     return launchedServices(running, system);
   },
 };

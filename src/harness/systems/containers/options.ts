@@ -1,7 +1,7 @@
 // Options for systems of containers, as scenarios write them.
 
 import { z } from 'zod';
-import { aFunction, integer, options, text } from '../../options/options.ts';
+import { aFunction, integer, oneOf, options, text } from '../../options/options.ts';
 import {
   COMMAND,
   command,
@@ -37,7 +37,16 @@ export interface ContainerService extends CommonService {
   readonly ports?: Readonly<Record<string, number>>;
 }
 
-export interface Containers {
+export interface ContainerSettings {
+  /**
+   * What carries faults of the network. 'packets': they act on all that containers send each
+   * other, by a helper container with privileges. 'links': only on connections to `address()`, by
+   * proxies. Default: packets, or links where packets are not possible.
+   */
+  readonly network?: 'packets' | 'links';
+}
+
+export interface Containers extends ContainerSettings {
   readonly kind: 'containers';
   /** The containers, by the names of their services. */
   readonly services: Readonly<Record<string, ContainerService>>;
@@ -53,8 +62,8 @@ export interface Containers {
  * const system = containers({ cache: { image: 'redis:8', port: 6379 } });
  * ```
  */
-export function containers(services: Readonly<Record<string, ContainerService>>): Containers {
-  return { kind: 'containers', services };
+export function containers(services: Readonly<Record<string, ContainerService>>, settings: ContainerSettings = {}): Containers {
+  return { ...settings, kind: 'containers', services };
 }
 
 const port = () => integer(1, 65_535);
@@ -81,8 +90,9 @@ export type ContainerServiceDefinition = z.output<typeof service>;
 
 export interface ValidContainers {
   readonly kind: 'containers';
+  readonly network?: 'packets' | 'links' | undefined;
   /** At least one. */
   readonly services: readonly ValidService<ContainerServiceDefinition>[];
 }
 
-export const containersSchema = servicesSchema('containers', service);
+export const containersSchema = servicesSchema('containers', service, { network: oneOf('packets', 'links').optional() });

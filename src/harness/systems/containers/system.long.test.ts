@@ -4,14 +4,13 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { GenericContainer } from 'testcontainers';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { containers, containersSchema, type ContainerService } from './options.ts';
-import { launchContainerSystem } from './system.ts';
+import { type ContainerSystemOptions, launchContainerSystem } from './system.ts';
 import { dockerEngine } from '../docker/docker-engine.ts';
-import type { LocalSystemOptions } from '../members/launched-system.ts';
 import { attachExternal } from '../external/system.ts';
 import { external, externalSchema } from '../external/options.ts';
 import { baseImage } from '../testing/base-image.ts';
@@ -25,12 +24,22 @@ const node = ['node', '--input-type=module-typescript', '-e', source];
 
 const docker = (...words: string[]): string => execFileSync('docker', words, { encoding: 'utf8' }).trim();
 
-function launch(services: Readonly<Record<string, ContainerService>>, options: LocalSystemOptions) {
-  return launchContainerSystem({ ...options, system: containersSchema.parse(containers(services)), tracing: undefined });
+function launch(
+  services: Readonly<Record<string, ContainerService>>,
+  options: Omit<ContainerSystemOptions, 'system' | 'tracing'>,
+  settings = {},
+) {
+  return launchContainerSystem({
+    ...options,
+    system: containersSchema.parse(containers(services, settings)),
+    tracing: undefined,
+  });
 }
 
-describe.skipIf(problem !== undefined)('containers', () => {
-  systemContract('containers', {
+const packetFaults = { mechanisms: [], problems: [] };
+
+describe.skipIf(problem !== undefined).each(['links', 'packets'])('containers on %s', (network) => {
+  systemContract(network, {
     launch: (options) =>
       launch(
         {
@@ -50,15 +59,21 @@ describe.skipIf(problem !== undefined)('containers', () => {
           front: {
             container: () => new GenericContainer(image).withCommand(node),
             count: 2,
+            after: network === 'links' ? [] : ['store'],
             port: 8_080,
-            env: ({ address, port }) => ({ PORT: port, HOST: '0.0.0.0', PEER: address('store') }),
+            env: ({ address, port }) => ({
+              PORT: port,
+              HOST: '0.0.0.0',
+              PEER: network === 'links' ? address('store') : 'store:80',
+            }),
             role: async ({ index, endpoint }) => {
               await fetch(`http://${endpoint}/healthz`);
               return index === 0 ? 'leader' : 'follower';
             },
           },
         },
-        options,
+        { ...options, packetFaults },
+        { network },
       ),
     async remains(systemId) {
       const filters = { label: ['windtunnel.cluster'] };
@@ -70,6 +85,38 @@ describe.skipIf(problem !== undefined)('containers', () => {
       const names = [...left.flatMap(({ Names: all }) => all), ...networks.map(({ Name: name }) => name)];
       return names.filter((name) => name.includes(`windtunnel-${systemId}-`));
     },
+  });
+});
+
+describe.skipIf(problem !== undefined)('containers', () => {
+  test('faults act on links where they cannot act on packets, unless the scenario insists', async () => {
+    using cleanup = new DisposableStack();
+    const logFolder = cleanup.adopt(makeTemporaryFolder('test'), (path) => rmSync(path, { recursive: true }));
+    const empty = execFileSync('docker', ['import', '-', `empty-${process.pid}:1`], {
+      input: Buffer.alloc(1_024),
+      encoding: 'utf8',
+    });
+    cleanup.defer(() => void docker('rmi', empty.trim()));
+    vi.stubEnv('WINDTUNNEL_SWITCH_IMAGE', `empty-${process.pid}:1`);
+    const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    cleanup.defer(() => (said.mockRestore(), void vi.unstubAllEnvs()));
+    const services = { api: { image, command: node, port: 80, env: { PORT: 80, HOST: '0.0.0.0' } } };
+    const options = {
+      systemId: 'no-switch',
+      logFolder,
+      clock: systemClock,
+      random: new Random(freshSeed()),
+      links: { seed: 1 },
+      packetFaults,
+    };
+    await expect(launch(services, options, { network: 'packets' })).rejects.toThrow(
+      /packets of containers are not possible.*\/bin\/sh/s,
+    );
+    const system = await launch(services, options);
+    const counters = await system.network?.counters();
+    await system.stop();
+    expect(counters?.map(({ packets }) => packets)).toEqual([undefined, undefined]);
+    expect(said.mock.calls.join('')).toContain('so faults act on links');
   });
 
   test('members write to copies of folders and to new volumes', async () => {

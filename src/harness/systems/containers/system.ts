@@ -1,10 +1,14 @@
-// A system of containers on its own network. The links run as a process of this machine, which the
-// containers reach by the way back.
+// A system of containers on its own network. Faults of the network act on its packets. Where they
+// cannot, links run as a process of this machine, which the containers reach by the way back.
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { CLIENT } from '../../links/rule.ts';
 import type { DisconnectControl } from '../parts.ts';
+import type { PacketFaults } from '../system-kind.ts';
+import { ContainerSwitch } from '../docker/container-switch.ts';
 import type { ContainerServiceDefinition, ValidContainers } from './options.ts';
 import { definition, type Member } from '../services/options.ts';
 import { ContainerMember } from './member.ts';
@@ -15,13 +19,14 @@ import { engineFiles } from '../docker/engine-files.ts';
 import { bracketed, type EnginePlace, enginePlace, receiverBy, type WayBack, wayBack } from '../docker/engine-place.ts';
 import { launchOnFreePorts, type LocalSystemOptions, startedOrStopped } from '../members/launched-system.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
-import { MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
+import { linkKey, MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
 import { tracingEnvironment, type TraceReceiverAddresses } from '../members/tracing-environment.ts';
 
 export interface ContainerSystemOptions extends LocalSystemOptions {
   readonly system: ValidContainers;
   /** Undefined if members need not send spans. */
   readonly tracing: TraceReceiverAddresses | undefined;
+  readonly packetFaults?: PacketFaults | undefined;
 }
 
 type ContainerPlace = Place<Member, ContainerServiceDefinition>;
@@ -63,7 +68,9 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
   disconnecting: DisconnectControl | undefined;
   readonly #options: ContainerSystemOptions;
   readonly #means: Means;
+  readonly #places: readonly ContainerPlace[];
   readonly #copies: MountCopies;
+  #switch: ContainerSwitch | undefined;
   #network: ContainerNetwork | undefined;
   #wayBack: WayBack | undefined;
   #receiver: string | undefined;
@@ -72,6 +79,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     super(options, places);
     this.#options = options;
     this.#means = means;
+    this.#places = places;
     this.#copies = new MountCopies(engineFiles(means.engine, labelsOf(means.name)));
   }
 
@@ -84,12 +92,54 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     this.#wayBack = await wayBack(engine, name);
     this.#receiver = tracing && (await receiverBy(this.#wayBack, tracing));
     await super.start();
+    await this.#switch?.connect(this.report);
   }
 
   override async stop(): Promise<void> {
     await super.stop();
+    await this.#switch?.stop();
     await removeMadeFor(this.#means.engine, this.#means.name, this.#copies);
     this.#network = undefined;
+  }
+
+  protected override async openNetwork(): Promise<ReadonlyMap<string, string>> {
+    const carrier = (this.#switch = await this.#startSwitch());
+    if (carrier === undefined) return super.openNetwork();
+    this.network = carrier;
+    this.processes = carrier.following(this.processes);
+    return new Map(
+      this.#places.flatMap((place) =>
+        Object.entries(insidePorts(place)).map(([name, port]) => [
+          linkKey(CLIENT, place.name, name),
+          known(carrier.endpointOf(place.name, port), 'each port has an entrance'),
+        ]),
+      ),
+    );
+  }
+
+  /** Undefined if links must do. */
+  async #startSwitch(): Promise<ContainerSwitch | undefined> {
+    const { system, packetFaults: faults, links, logFolder, clock } = this.#options;
+    const { engine, name: owner } = this.#means;
+    if (faults === undefined || links === undefined || system.network === 'links') return undefined;
+    const members = this.#places.map((place) => ({
+      id: place.name,
+      container: this.#containerOf(place),
+      ports: [...new Set(Object.values(insidePorts(place)))],
+    }));
+    try {
+      return await ContainerSwitch.start({ engine, owner, members, faults, seed: links.seed, logFolder, clock });
+    } catch (error) {
+      if (system.network === 'packets') throw error;
+      process.stderr.write(
+        `windtunnel: ${errorMessage(error)}\nwindtunnel: so faults act on links, which carry only connections to address()\n`,
+      );
+      return undefined;
+    }
+  }
+
+  #containerOf({ name }: ContainerPlace): string {
+    return `${this.#means.name}-${name}`;
   }
 
   protected override get linksListen(): string {
@@ -122,7 +172,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
       copies: this.#copies,
       member,
       service: place.definition,
-      name: `${name}-${place.name}`,
+      name: this.#containerOf(place),
       labels: labelsOf(name),
       network: known(this.#network, 'it was made first').name,
       ports: Object.entries(place.ports).map(([port, outside]) => ({ inside: this.portOf(place, port), outside })),

@@ -56,7 +56,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   members: readonly RunningMember[] = [];
   network: NetworkControl | undefined;
   sockets: Sockets | undefined;
-  readonly processes: ProcessControl = {
+  processes: ProcessControl = {
     crash: (member) => this.server(member).kill(),
     shutDown: (member) => this.server(member).stop(),
     restart: (member) => this.server(member).start(),

@@ -76,6 +76,7 @@ export class PacketConnections {
 
 function listingOf(found: readonly (readonly [End, readonly Connection[]])[]): Listing {
   const byEnd = new Map(found.map(([end, connections]) => [end, Map.groupBy(connections, ({ peer }) => peer)]));
-  const seen = (at: End, other: End) => (byEnd.get(at)?.get(other.address) ?? []).map(({ key }) => key);
+  const seen = (at: End, other: End) =>
+    other.addresses.flatMap((address) => byEnd.get(at)?.get(address) ?? []).map(({ key }) => key);
   return ({ sender, receiver }) => new Set([...seen(sender, receiver), ...seen(receiver, sender)]);
 }

@@ -1,6 +1,5 @@
 // The part `network` of a system whose members are on a bridge. Rules act on packets, in the kernel.
 
-import { known } from '../../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direction } from '../../links/rule.ts';
 import { DEFAULT_RETRANSMIT_MS, type DirectionCounters, directionKey, type LinkRule } from '../../links/rule.ts';
@@ -9,6 +8,7 @@ import { LaunchError } from '../running-system.ts';
 import { PacketConnections } from './packet-connections.ts';
 import { type End, type Path, pathsBetween, type RunCommand, runHere } from './packet-ends.ts';
 import { closeFilter, LIST_COUNTERS, openFilter, pathRules, readCounters, refusalRules, transactions } from './packet-filter.ts';
+import { nft, readdressedFilter } from './packet-filter.ts';
 import { PacketProbes } from './packet-probes.ts';
 import { PacketQueues } from './packet-queues.ts';
 import { PacketRelay } from './packet-relay.ts';
@@ -142,9 +142,31 @@ export class PacketControl implements NetworkControl {
     });
   }
 
-  async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
+  /** @param address where the sender reaches the receiver. Default: the receiver's first */
+  async probe(direction: Direction, messages: number, timeoutMs: number, address?: string): Promise<readonly number[]> {
     this.#assertOpen();
-    return this.#probes.probe(this.#path(direction), messages, timeoutMs);
+    const path = this.#path(direction);
+    const to = address ?? path.receiver.addresses[0];
+    return to === undefined ? [] : this.#probes.probe(path, to, messages, timeoutMs);
+  }
+
+  /** Gives ends other addresses or namespaces. Their rules and counters go on. */
+  async move(places: ReadonlyMap<End, Pick<End, 'addresses' | 'namespace'>>): Promise<void> {
+    await this.#inTurn(async () => {
+      for (const [end, place] of places) {
+        if (place.namespace !== end.namespace) this.#probes.forget(end);
+        Object.assign(end, place);
+      }
+      const paths = [...this.#paths.values()];
+      await this.#relay?.delay(paths.map((path) => [path, this.#ruleOf(path)]));
+      await this.#run(nft([...readdressedFilter(paths), ...(this.#hasRefused ? this.#refusals().flat() : [])]));
+      await this.#queues.readdress();
+    });
+  }
+
+  /** The paths on which nothing may pass now. */
+  blocked(): Path[] {
+    return [...this.#paths.values()].filter((path) => this.#ruleOf(path).block !== undefined);
   }
 
   /** Removes the rules. Queues go with their devices. Never rejects. */
@@ -214,9 +236,7 @@ export class PacketControl implements NetworkControl {
     const changed = this.#ends.filter((end) => lossy.has(end) !== this.#splitting.has(end));
     await Promise.all(
       changed.map(async (end) => {
-        const { address, namespace } = end;
-        const shown = await this.#run({ words: ['ip', '-oneline', 'address', 'show', 'to', address], namespace });
-        const device = known(shown.split(/\s+/)[1], `a device has the address ${address}`);
+        const { ownDevice: device, namespace } = end;
         const segments = String(lossy.has(end) ? 1 : MOST_SEGMENTS);
         await this.#run({ words: ['ip', 'link', 'set', 'dev', device, 'gso_max_segs', segments], namespace });
         if (!this.#splitting.delete(end)) this.#splitting.add(end);

@@ -8,12 +8,14 @@ import { runTool } from '../namespaces/run-tool.ts';
 /** A member or the load, on a port of the bridge. */
 export interface End {
   readonly id: string;
-  /** IPv4 address. */
-  readonly address: string;
   /** The bridge's side of its veth pair. */
   readonly device: string;
+  /** Its own side. */
+  readonly ownDevice: string;
+  /** IPv4 addresses. A container has one in each of its networks, and may get others at a start. */
+  addresses: readonly string[];
   /** Path of its network namespace. Default: that of the bridge. */
-  readonly namespace?: string | undefined;
+  namespace?: string | undefined;
 }
 
 /** The packets from one end to another. */

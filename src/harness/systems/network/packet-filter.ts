@@ -15,6 +15,8 @@ export const DELAY_MARK = 0x77;
 
 /** Without root, a transaction must fit into a socket's buffer, which is often 208 KiB. */
 const MOST_LINES = 800;
+/** By number, because nft reads the name from a file that a container may lack. */
+export const IGMP = 2;
 const CHANCES = 1_000_000_000;
 const PROBE = `udp sport ${PROBE_PORT} udp dport ${PROBE_PORT}`;
 
@@ -48,17 +50,21 @@ export function openFilter(paths: readonly Path[]): Command[] {
       `add chain ${TABLE} forward { type filter hook forward priority 0; }`,
       `add rule ${TABLE} forward ip saddr . ip daddr vmap @unicast`,
       // The bridge copies a broadcast or multicast to each port. IGMP is the kernel's own talk.
-      `add rule ${TABLE} forward meta pkttype { broadcast, multicast } ip protocol != igmp ip saddr . oifname vmap @copies`,
+      `add rule ${TABLE} forward meta pkttype { broadcast, multicast } ip protocol != ${IGMP} ip saddr . oifname vmap @copies`,
     ],
-    ...paths.map((path) => {
-      const { sender, receiver, number } = path;
-      return [
-        `add chain ${TABLE} path${number}`,
-        ...pathRules(path, {}),
-        `add element ${TABLE} unicast { ${sender.address} . ${receiver.address} : goto path${number} }`,
-        `add element ${TABLE} copies { ${sender.address} . "${receiver.device}" : goto path${number} }`,
-      ];
-    }),
+    ...paths.map((path) => [`add chain ${TABLE} path${path.number}`, ...pathRules(path, {}), ...pathElements(path)]),
+  ]);
+}
+
+/** Leads the packets of the ends' present addresses to their paths, and no others. */
+export function readdressedFilter(paths: readonly Path[]): string[] {
+  return [`flush map ${TABLE} unicast`, `flush map ${TABLE} copies`, ...paths.flatMap(pathElements)];
+}
+
+function pathElements({ sender, receiver, number }: Path): string[] {
+  return sender.addresses.flatMap((from) => [
+    ...receiver.addresses.map((to) => `add element ${TABLE} unicast { ${from} . ${to} : goto path${number} }`),
+    `add element ${TABLE} copies { ${from} . "${receiver.device}" : goto path${number} }`,
   ]);
 }
 
@@ -105,8 +111,13 @@ export function refusalRules(end: End, cut: readonly Path[]): string[] {
     `flush chain ${chain}`,
     ...[...own, ...back].flatMap(({ other, number }) => [
       `add counter ${PORT_TABLE} refused${number}`,
-      `add rule ${chain} ip saddr ${end.address} ip daddr ${other.address} tcp flags & rst == 0 ` +
-        `counter name refused${number} reject with tcp reset`,
+      ...end.addresses.flatMap((from) =>
+        other.addresses.map(
+          (to) =>
+            `add rule ${chain} ip saddr ${from} ip daddr ${to} tcp flags & rst == 0 ` +
+            `counter name refused${number} reject with tcp reset`,
+        ),
+      ),
     ]),
   ];
 }

@@ -7,8 +7,8 @@ import { nft, openFilter, pathRules, refusalRules } from './packet-filter.ts';
 import { queueCommands, rootCommand } from './packet-queues.ts';
 import { relayDevices, relayRules } from './packet-relay.ts';
 
-const MEMBER: End = { id: 'member', address: '10.0.0.2', device: 'one' };
-const ENDS = [MEMBER, { id: CLIENT, address: '10.0.0.1', device: 'other' }];
+const MEMBER: End = { id: 'member', addresses: ['10.0.0.2'], device: 'one', ownDevice: 'other' };
+const ENDS = [MEMBER, { id: CLIENT, addresses: ['10.0.0.1'], device: 'other', ownDevice: 'one' }];
 const PATHS = [...pathsBetween(ENDS).values()];
 
 /** @param steps each a command, and its input */

@@ -13,12 +13,14 @@ const RESEND_MS = 200;
 
 const HAND_OVER = `
   const socket = require('node:dgram').createSocket('udp4');
-  socket.bind(${PROBE_PORT}, process.argv[1], () => process.send('bound', socket));
+  socket.bind(${PROBE_PORT}, () => process.send('bound', socket));
   process.on('disconnect', () => process.exit());`;
 
 export class PacketProbes {
   readonly #clock: Clock;
   readonly #sockets = new Map<End, Promise<Socket>>();
+  /** Those in namespaces that their ends have left. A probe may still use one. */
+  readonly #former: Promise<Socket>[] = [];
   /** By the text of their messages. */
   readonly #awaited = new Map<string, () => void>();
   readonly #giveUps = new Set<() => void>();
@@ -28,27 +30,34 @@ export class PacketProbes {
     this.#clock = clock;
   }
 
-  /** See `NetworkControl.probe`. */
-  async probe({ sender, receiver }: Path, messages: number, timeoutMs: number): Promise<number[]> {
+  /** See `NetworkControl.probe`. @param address of the receiver, one that the sender can reach */
+  async probe({ sender, receiver }: Path, address: string, messages: number, timeoutMs: number): Promise<number[]> {
     const [socket] = await Promise.all([this.#socketAt(sender), this.#socketAt(receiver)]);
     const untilMs = this.#clock.now() + timeoutMs;
     const samplesMs: number[] = [];
     while (samplesMs.length < messages) {
-      const tookMs = await this.#sendOne(socket, receiver, Math.max(0, untilMs - this.#clock.now()));
+      const tookMs = await this.#sendOne(socket, address, Math.max(0, untilMs - this.#clock.now()));
       if (tookMs === undefined) break;
       samplesMs.push(tookMs);
     }
     return samplesMs;
   }
 
+  /** Call it when an end has another namespace. */
+  forget(end: End): void {
+    const socket = this.#sockets.get(end);
+    if (socket !== undefined) this.#former.push(socket);
+    this.#sockets.delete(end);
+  }
+
   async close(): Promise<void> {
-    const opened = await Promise.allSettled(this.#sockets.values());
+    const opened = await Promise.allSettled([...this.#sockets.values(), ...this.#former.splice(0)]);
     this.#sockets.clear();
     for (const giveUp of this.#giveUps) giveUp();
     for (const socket of opened) if (socket.status === 'fulfilled') socket.value.close();
   }
 
-  #sendOne(socket: Socket, { address }: End, timeoutMs: number): Promise<number | undefined> {
+  #sendOne(socket: Socket, address: string, timeoutMs: number): Promise<number | undefined> {
     return new Promise((resolve) => {
       const texts: string[] = [];
       const finish = (tookMs?: number) => {
@@ -81,13 +90,13 @@ export class PacketProbes {
   }
 }
 
-async function socketIn({ id, address, namespace }: End): Promise<Socket> {
+async function socketIn({ id, addresses: [address], namespace }: End): Promise<Socket> {
   if (namespace === undefined) {
     const socket = createSocket('udp4').bind(PROBE_PORT, address);
     await once(socket, 'listening');
     return socket;
   }
-  const helper = new Helper(`the probe of ${id}`, wordsOf({ words: [process.execPath, '-e', HAND_OVER, address], namespace }));
+  const helper = new Helper(`the probe of ${id}`, wordsOf({ words: [process.execPath, '-e', HAND_OVER], namespace }));
   try {
     return (await helper.answer()) as Socket;
   } finally {

@@ -64,6 +64,16 @@ export class PacketQueues {
     for (const [path] of needed) this.#paths.add(path);
   }
 
+  /** Sorts packets by the ends' present addresses. */
+  async readdress(): Promise<void> {
+    if (this.#ports.size === 0) return;
+    const lines = [
+      ...[...this.#ports].map(({ device }) => `filter delete dev ${device} parent ${ROOT}:`),
+      ...[...this.#paths].flatMap((path) => filterCommands(path, path.receiver === this.#load)),
+    ];
+    await this.#run({ words: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
+  }
+
   /** Bytes that may pass at once after a pause. 0 without a limit. */
   burstOf(path: Path): number {
     return this.#bursts.get(path) ?? 0;
@@ -88,14 +98,24 @@ export function rootCommand({ device }: End): string {
 
 /** @param isToLoad the load shares its port with the harness, whose traffic is never limited */
 export function queueCommands(path: Path, bytesPerSecond: number, isToLoad: boolean): string[] {
-  const { sender, receiver, number } = path;
-  const [port, flow] = [`dev ${receiver.device} parent ${ROOT}:`, `${ROOT}:${number.toString(16)}`];
-  const match = `match ip src ${sender.address}${isToLoad ? ` match ip dst ${receiver.address}` : ''}`;
+  const [port, flow] = classOf(path);
   return [
     `class replace ${port} classid ${flow} htb rate ${UNLIMITED}bps burst 16m cburst 16m quantum 65536`,
     bucketCommand(path, bytesPerSecond),
-    `filter add ${port} protocol ip prio 1 u32 ${match} flowid ${flow}`,
+    ...filterCommands(path, isToLoad),
   ];
+}
+
+function classOf({ receiver, number }: Path): [port: string, flow: string] {
+  return [`dev ${receiver.device} parent ${ROOT}:`, `${ROOT}:${number.toString(16)}`];
+}
+
+function filterCommands(path: Path, isToLoad: boolean): string[] {
+  const [port, flow] = classOf(path);
+  const only = isToLoad ? ` match ip dst ${path.receiver.addresses[0]}` : '';
+  return path.sender.addresses.map(
+    (from) => `filter add ${port} protocol ip prio 1 u32 match ip src ${from}${only} flowid ${flow}`,
+  );
 }
 
 function bucketCommand({ receiver, number }: Path, bytesPerSecond: number, burst = burstBytes(bytesPerSecond)): string {

@@ -44,11 +44,9 @@ export class PacketRelay {
 
   /** Packets that already wait keep their time. */
   async delay(rules: readonly (readonly [Path, LinkRule])[]): Promise<void> {
-    const message = rules.map(([{ sender, receiver }, rule]): RelayRule => ({
-      port: this.#ends.indexOf(receiver) + 1,
-      sender: sender.address,
-      rule,
-    }));
+    const message = rules.flatMap(([{ sender, receiver }, rule]) =>
+      sender.addresses.map((address): RelayRule => ({ port: this.#ends.indexOf(receiver) + 1, sender: address, rule })),
+    );
     this.#helper.process.send(message, () => {});
     await this.#helper.answer();
   }

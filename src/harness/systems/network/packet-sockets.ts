@@ -11,9 +11,13 @@ export interface Connection {
 
 const OPEN = ['established', 'close-wait', 'fin-wait-1', 'fin-wait-2'].flatMap((state) => ['state', state]);
 
-/** The connections that an end has at its address. */
-export function connectionsOf(run: RunCommand, end: End): Promise<Connection[]> {
-  return sockets(run, end, [...OPEN, 'src', end.address]);
+/** The connections that an end has at its addresses. */
+export async function connectionsOf(run: RunCommand, end: End): Promise<Connection[]> {
+  return end.addresses.length === 0 ? [] : sockets(run, end, [...OPEN, anyOf('src', end.addresses)]);
+}
+
+function anyOf(side: 'src' | 'dst', addresses: readonly string[]): string {
+  return `( ${addresses.map((address) => `${side} ${address}`).join(' or ')} )`;
 }
 
 /**
@@ -26,13 +30,10 @@ export async function destroyConnections(
   others: readonly End[],
   which: 'all' | 'dialled',
 ): Promise<Connection[]> {
-  if (others.length === 0) return [];
+  const peers = others.flatMap(({ addresses }) => addresses);
+  if (peers.length === 0 || end.addresses.length === 0) return [];
   const spared = which === 'all' ? [] : await listeningPorts(run, end);
-  const filter = [
-    `src ${end.address}`,
-    `( ${others.map(({ address }) => `dst ${address}`).join(' or ')} )`,
-    ...spared.map((port) => `sport != :${port}`),
-  ];
+  const filter = [anyOf('src', end.addresses), anyOf('dst', peers), ...spared.map((port) => `sport != :${port}`)];
   return sockets(run, end, ['--kill', ...OPEN, filter.join(' and ')]);
 }
 

@@ -12,6 +12,7 @@ import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';
 import { isInside, tool } from '../namespaces/namespaces.ts';
 import { runTool } from '../namespaces/run-tool.ts';
 import { LaunchError } from '../running-system.ts';
+import type { End } from './packet-ends.ts';
 import { addressAt, DIRECT_RULES, directAddressAt, HARNESS_ADDRESS, LOAD_ADDRESS, macOf } from './addresses.ts';
 
 const BRIDGE = 'wt0';
@@ -38,14 +39,11 @@ export const REWRITING: Mechanism = {
   remedy: 'install nftables, and load the kernel modules nf_tables, nft_ct and nft_nat',
 };
 
-export interface NetworkMember {
-  /** Also its host name. */
-  readonly id: string;
+/** Its id is also its host name. */
+export interface NetworkMember extends End {
   readonly address: string;
   /** Where the harness reaches it, whatever a fault does to the load. */
   readonly directAddress: string;
-  /** The bridge's end of its veth pair. Its own end is eth0. */
-  readonly device: string;
   /** Path of its network namespace, for nsenter. */
   readonly namespace: string;
 }
@@ -58,7 +56,7 @@ interface Machine extends NetworkMember {
 export class PrivateNetwork {
   readonly bridge = BRIDGE;
   /** The load has a port of the bridge, as a member has. */
-  readonly load = { address: LOAD_ADDRESS, device: `${BRIDGE}-load` };
+  readonly load = { addresses: [LOAD_ADDRESS], device: `${BRIDGE}-load`, ownDevice: OWN_DEVICE };
   readonly #cleanup = new AsyncDisposableStack();
   #machines: readonly Machine[] = [];
 
@@ -168,7 +166,8 @@ export class PrivateNetwork {
         this.#cleanup.defer(() => closeSync(file));
         return `/proc/${process.pid}/fd/${file}`;
       };
-      return { id, address, directAddress: directAddressAt(at), device, namespace: hold('net'), names: hold('uts') };
+      const end = { id, addresses: [address], device, ownDevice: 'eth0', namespace: hold('net') };
+      return { ...end, address, directAddress: directAddressAt(at), names: hold('uts') };
     } finally {
       holder.stdin.destroy();
     }
@@ -193,7 +192,7 @@ echo ready
 read -r _`;
 
 /** Without an IPv6 address, on which members could go around a fault. */
-function bringUp(device: string): string[] {
+export function bringUp(device: string): string[] {
   const hasIpv6 = existsSync('/proc/net/if_inet6');
   return [...(hasIpv6 ? [`link set ${device} addrgenmode none`] : []), `link set ${device} up`];
 }

@@ -48,7 +48,7 @@ export abstract class ServiceSystem<
   /** Members that do not belong to the system now, and do not start with it. */
   protected readonly absent = new Set<string>();
   /** host:port, by `linkKey`. */
-  #links = new Map<string, string>();
+  #links: ReadonlyMap<string, string> = new Map();
   /** For each service, the services that must be ready first. */
   #order = new Map<string, string[]>();
   #roles: RoleWatch | undefined;
@@ -85,8 +85,16 @@ export abstract class ServiceSystem<
     return listens;
   }
 
+  /**
+   * Opens what carries the traffic, if anything does.
+   * @returns the addresses to dial instead of the members' own, by `linkKey`
+   */
+  protected openNetwork(): Promise<ReadonlyMap<string, string>> {
+    return this.#openLinks();
+  }
+
   async start(): Promise<void> {
-    await this.#openLinks();
+    this.#links = await this.openNetwork();
     this.members = this.#places.map((place) => ({
       ...(place.ports[MAIN_PORT] === undefined
         ? memberAt(place.name, '')
@@ -115,9 +123,9 @@ export abstract class ServiceSystem<
     await this.guard.close();
   }
 
-  async #openLinks(): Promise<void> {
+  async #openLinks(): Promise<ReadonlyMap<string, string>> {
     const { links } = this.#options;
-    if (!links) return;
+    if (!links) return new Map();
     const plans = this.#places.flatMap((to) =>
       [CLIENT, ...this.#places.map(({ name }) => name)]
         .filter((from) => from !== to.name)
@@ -134,7 +142,7 @@ export abstract class ServiceSystem<
       links.seed,
       this.#options,
     );
-    this.#links = new Map(plans.map(({ key }, at) => [key, addresses[at] as string]));
+    return new Map(plans.map(({ key }, at) => [key, addresses[at] as string]));
   }
 
   #address(from: string, to: P, port: string): string {
@@ -232,7 +240,7 @@ export abstract class ServiceSystem<
   }
 }
 
-function linkKey(from: string, to: string, port: string): string {
+export function linkKey(from: string, to: string, port: string): string {
   return `${from}->${to}:${port}`;
 }
 

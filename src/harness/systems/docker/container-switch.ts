@@ -1,0 +1,221 @@
+// The part `network` of a system of containers: faults on their packets, by a switch that runs in a
+// container beside them. It follows the members when they end and start again.
+
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { known } from '../../../runtime/assert.ts';
+import { jsonObjectIn } from '../../../runtime/attempt.ts';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { RemoteNetwork } from '../../links/remote-links.ts';
+import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../links/rule.ts';
+import { LogFile } from '../members/log-file.ts';
+import { readLines } from '../members/output-lines.ts';
+import { endingOf } from '../members/server-body.ts';
+import { addressFor, type Entrance, type SwitchCommands } from '../network/switch-protocol.ts';
+import type { NetworkControl, ProcessControl } from '../parts.ts';
+import { LaunchError, type SystemEvent } from '../running-system.ts';
+import type { PacketFaults } from '../system-kind.ts';
+import type { ContainerBody } from './docker-body.ts';
+import { labelsOf } from './docker-engine.ts';
+import { enginePlace } from './engine-place.ts';
+import { startSwitchContainer } from './switch-container.ts';
+import { findWiring, type FoundWiring } from './switch-wiring.ts';
+
+export interface SwitchedMember {
+  readonly id: string;
+  /** Name of its container, which need not exist yet. */
+  readonly container: string;
+  /** Inside the container, those that the load may dial. */
+  readonly ports: readonly number[];
+}
+
+export interface ContainerSwitchOptions {
+  readonly engine: ContainerRuntimeClient;
+  /** What `labelsOf` received for the system. `removeMadeFor` removes the switch with the rest. */
+  readonly owner: string;
+  readonly members: readonly SwitchedMember[];
+  readonly faults: PacketFaults;
+  readonly seed: number;
+  readonly logFolder: string;
+  readonly clock: Clock;
+}
+
+const FIRST_ENTRANCE = 20_000;
+/** Includes the installation of the tools. */
+const START_TIMEOUT_MS = 180_000;
+/** A container may end while it is wired. The engine then knows that a moment later. */
+const MOST_TRIES = 5;
+const TRY_AGAIN_MS = 200;
+const LAST_LINES = 5;
+
+export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements NetworkControl {
+  readonly #options: ContainerSwitchOptions;
+  readonly #body: ContainerBody;
+  readonly #entrances: readonly Entrance[];
+  /** Resolves with how the container ended, and its last words. */
+  readonly #ended: Promise<string>;
+  /** host:port, in the order of the entrances. */
+  #published: readonly string[] = [];
+  #wiring: FoundWiring | undefined;
+  #events: Readable | undefined;
+  #lastWiring: Promise<void> = Promise.resolve();
+  #isWiringDue = false;
+  #isStopping = false;
+
+  /** The members need not run yet. @throws LaunchError with what the engine lacks */
+  static async start(options: ContainerSwitchOptions): Promise<ContainerSwitch> {
+    const { engine, owner, members, faults } = options;
+    const entrances = members
+      .flatMap(({ id, ports }) => ports.map((port) => ({ member: id, port })))
+      .map((entrance, at) => ({ ...entrance, listens: FIRST_ENTRANCE + at }));
+    let made: ContainerSwitch | undefined;
+    try {
+      if (faults.problems.length > 0) throw new LaunchError(faults.problems.join('\n'));
+      const plan = { name: `${owner}.switch`, labels: labelsOf(owner), ports: entrances.map(({ listens }) => listens) };
+      made = new ContainerSwitch(options, await startSwitchContainer(engine, plan), entrances);
+      await made.#open();
+      return made;
+    } catch (error) {
+      await made?.stop();
+      throw new LaunchError(`faults on the packets of containers are not possible: ${errorMessage(error)}`, { cause: error });
+    }
+  }
+
+  private constructor(options: ContainerSwitchOptions, body: ContainerBody, entrances: readonly Entrance[]) {
+    super(body.stdout, body.stdin, 'the switch of the containers');
+    this.#options = options;
+    this.#body = body;
+    this.#entrances = entrances;
+    const log = new LogFile(join(options.logFolder, 'links.log'));
+    const lines: string[] = [];
+    const logged = readLines(body.stderr, (line) => {
+      log.write(line);
+      if (lines.push(line) > LAST_LINES) lines.shift();
+    });
+    this.#ended = Promise.all([body.ended, logged.then(() => log.close())]).then(([end]) =>
+      [endingOf(end), ...lines].join('\n  '),
+    );
+  }
+
+  /** host:port at which the load reaches a member through the switch. Undefined if it does not. */
+  endpointOf(member: string, port: number): string | undefined {
+    if (this.#wiring?.beyond.has(member)) return undefined;
+    return this.#published[this.#entrances.findIndex((each) => each.member === member && each.port === port)];
+  }
+
+  /**
+   * Leads the members' traffic through the switch, from now on. Call it when they are ready.
+   * @param report receives the end of the switch, which stops that traffic
+   * @throws LaunchError
+   */
+  async connect(report: (event: SystemEvent) => void): Promise<void> {
+    const { engine, clock } = this.#options;
+    const fail = (how: string): void => {
+      if (this.#isStopping) return;
+      this.#isStopping = true;
+      report({ type: 'exited', member: 'links', wallMs: clock.wallTime(), expected: false, how, isOurs: true });
+    };
+    const filters = { type: ['container' as const, 'network' as const], event: ['start', 'die', 'connect', 'disconnect'] };
+    this.#events = (await engine.container.dockerode.getEvents({ filters })) as Readable;
+    void readLines(this.#events, (line) => {
+      if (this.#concerns(jsonObjectIn(line) ?? {})) this.#wireSoon().catch((error: unknown) => fail(errorMessage(error)));
+    })
+      .catch(() => {})
+      .then(() => fail('the engine sends no more events, so members that start again would not be connected'));
+    void this.#ended.then(fail);
+    await this.#wireSoon();
+  }
+
+  /** Returns a part whose restart resolves only when the member has its cable again. */
+  following(processes: ProcessControl): ProcessControl {
+    return {
+      ...processes,
+      restart: async (member) => {
+        await processes.restart(member);
+        await this.#wireSoon();
+      },
+    };
+  }
+
+  override async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
+    await this.#assertWithin(rules);
+    return super.apply(rules);
+  }
+
+  override async reset(directions: readonly Direction[]): Promise<number> {
+    await this.#assertWithin(directions);
+    return super.reset(directions);
+  }
+
+  joins({ from, to }: Direction): boolean {
+    const [sender, receiver] = [from, to].map((end) => this.#wiring?.running.find(({ member }) => member === end));
+    if (from === CLIENT || to === CLIENT) return ((sender ?? receiver)?.addresses.length ?? 0) > 0;
+    return sender !== undefined && receiver !== undefined && addressFor(sender, receiver) !== undefined;
+  }
+
+  /** Members cannot reach one another afterwards. Never rejects. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    this.#events?.destroy();
+    this.#body.kill('SIGKILL');
+    await this.#ended;
+  }
+
+  async #open(): Promise<void> {
+    const { engine, members, faults, seed, clock } = this.#options;
+    const cancel = clock.schedule(START_TIMEOUT_MS, () => this.#body.kill('SIGKILL'));
+    const plan = { members: members.map(({ id }) => id), entrances: this.#entrances, mechanisms: faults.mechanisms, seed };
+    try {
+      await this.ask('start', plan);
+    } catch (error) {
+      if (!this.hasEnded) throw error;
+      throw new LaunchError(`the container of the switch ended with ${await this.#ended}`, { cause: error });
+    } finally {
+      cancel();
+    }
+    const [{ host }, facts] = await Promise.all([enginePlace(engine), engine.container.getById(this.#body.id).inspect()]);
+    this.#published = this.#entrances.map(
+      ({ listens }) => `${host}:${known(facts.NetworkSettings.Ports[`${listens}/tcp`]?.[0], 'it is published').HostPort}`,
+    );
+  }
+
+  #concerns(event: { readonly Actor?: { readonly Attributes?: { readonly name?: string } } }): boolean {
+    const name = event.Actor?.Attributes?.name ?? '';
+    return this.#options.members.some(({ container }) => container === name) || this.#wiring?.networks.includes(name) !== false;
+  }
+
+  /** Events that come during one wiring share the next. */
+  #wireSoon(): Promise<void> {
+    if (this.#isWiringDue) return this.#lastWiring;
+    this.#isWiringDue = true;
+    this.#lastWiring = this.#lastWiring.catch(() => {}).then(() => this.#wire());
+    return this.#lastWiring;
+  }
+
+  async #wire(): Promise<void> {
+    const { engine, members, clock } = this.#options;
+    this.#isWiringDue = false;
+    for (let attempt = 1; !this.#isStopping; attempt++) {
+      try {
+        const wiring = await findWiring(engine, new Map(members.map(({ id, container }) => [id, container])));
+        await this.ask('wire', { running: wiring.running, others: wiring.others });
+        this.#wiring = wiring;
+        return;
+      } catch (error) {
+        if (attempt === MOST_TRIES)
+          throw new LaunchError(`the containers could not be connected to the switch: ${errorMessage(error)}`, { cause: error });
+        await sleep(clock, TRY_AGAIN_MS);
+      }
+    }
+  }
+
+  /** @throws LaunchError if no fault can act on the packets of an end */
+  async #assertWithin(directions: readonly Direction[]): Promise<void> {
+    await this.#lastWiring;
+    for (const [member, reason] of this.#wiring?.beyond ?? [])
+      if (directions.some(({ from, to }) => from === member || to === member))
+        throw new LaunchError(`the fault cannot act on the packets of ${member}: ${reason}. Name other sides with \`between\``);
+  }
+}

@@ -1,0 +1,97 @@
+// The container in which the switch runs. It alone has tools and capabilities.
+
+import { randomBytes } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import { ContainerBody, READY_BY_ITS_OUTPUT } from './docker-body.ts';
+import { BUILT_LABEL, controlGroupOf } from './docker-engine.ts';
+import { enginePlace } from './engine-place.ts';
+import { type CopiedFile, programFiles, SWITCH_FOLDER, SWITCH_PROGRAM, toolFiles } from './switch-files.ts';
+
+export interface SwitchContainerPlan {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** To publish, at ports that the engine chooses. */
+  readonly ports: readonly number[];
+}
+
+/** For machines whose own tools cannot serve. */
+const DEFAULT_IMAGE = 'node:26-bookworm-slim';
+
+const INSTALL_AND_RUN = `{ command -v nft && command -v tc; } >/dev/null ||
+  { apt-get update && apt-get install -y --no-install-recommends nftables iproute2; } </dev/null >&2 ||
+  { echo 'the image lacks nftables or iproute2, and apt-get could not install them' >&2; exit 1; }
+exec node "$0"`;
+
+/** A tar archive without files. */
+const EMPTY_ARCHIVE = Buffer.alloc(1_024);
+
+/** Resolves when the container runs. Whoever removes what has `labels` removes its image too. */
+export async function startSwitchContainer(engine: ContainerRuntimeClient, plan: SwitchContainerPlan): Promise<ContainerBody> {
+  const { dockerode } = engine.container;
+  const given = process.env['WINDTUNNEL_SWITCH_IMAGE'] || undefined;
+  const tools = given === undefined ? await toolFiles((await dockerode.version()).Arch) : undefined;
+  const image = tools === undefined ? (given ?? DEFAULT_IMAGE) : await makeEmptyImage(engine);
+  const [{ bindAddress }, controlGroup] = await Promise.all([enginePlace(engine), controlGroupOf(engine)]);
+  const container = new SwitchContainer(image, tools, { ...plan, bindAddress, controlGroup });
+  try {
+    return await ContainerBody.start(engine, container, { name: plan.name, afterwards: 'stays' });
+  } catch (error) {
+    // There may be no container that names the image. If there is one, the engine refuses.
+    if (tools !== undefined)
+      await dockerode
+        .getImage(image)
+        .remove()
+        .catch(() => {});
+    throw error;
+  }
+}
+
+async function makeEmptyImage({ container: { dockerode } }: ContainerRuntimeClient): Promise<string> {
+  const [repo, tag] = ['windtunnel-switch', randomBytes(6).toString('hex')];
+  const progress = (await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo, tag })) as Readable;
+  await finished(progress.resume());
+  return `${repo}:${tag}`;
+}
+
+interface Setting extends SwitchContainerPlan {
+  readonly bindAddress: string;
+  readonly controlGroup: string | undefined;
+}
+
+class SwitchContainer extends GenericContainer {
+  constructor(
+    image: string,
+    tools: readonly CopiedFile[] | undefined,
+    { name, labels, ports, bindAddress, controlGroup }: Setting,
+  ) {
+    super(image);
+    this.withName(name)
+      .withLabels({ ...labels, ...(tools !== undefined && { [BUILT_LABEL]: image }) })
+      .withUser('0')
+      .withEntrypoint(['/bin/sh', '-c', INSTALL_AND_RUN, SWITCH_PROGRAM])
+      .withEnvironment(tools === undefined ? {} : { PATH: '/bin', LD_LIBRARY_PATH: '/lib' })
+      .withCopyFilesToContainer([...programFiles(), ...(tools ?? [])])
+      .withCopyContentToContainer([{ content: '{ "type": "module" }', target: `${SWITCH_FOLDER}/package.json` }])
+      // To enter the network namespaces of other users' processes, and to change them.
+      .withAddedCapabilities('NET_ADMIN', 'SYS_ADMIN', 'SYS_PTRACE')
+      .withWaitStrategy(READY_BY_ITS_OUTPUT);
+    Object.assign(this.createOpts, {
+      // The engine closes the input when its client is gone for any reason. Then the switch ends.
+      OpenStdin: true,
+      StdinOnce: true,
+      Healthcheck: { Test: ['NONE'] },
+      ExposedPorts: Object.fromEntries(ports.map((port) => [`${port}/tcp`, {}])),
+    });
+    Object.assign(this.hostConfig, {
+      PidMode: 'host',
+      UsernsMode: 'host',
+      SecurityOpt: ['apparmor=unconfined', 'label=disable'],
+      // Its output is the answers to commands, which no log needs.
+      LogConfig: { Type: 'none' },
+      ...(controlGroup !== undefined && { CgroupParent: controlGroup }),
+      PortBindings: Object.fromEntries(ports.map((port) => [`${port}/tcp`, [{ HostIp: bindAddress, HostPort: '' }]])),
+    });
+  }
+}

@@ -1,0 +1,58 @@
+// What is copied into the container of the switch: its program, and this machine's tools.
+
+import { readFileSync, realpathSync } from 'node:fs';
+import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { entryPoint } from '../../../runtime/entry-point.ts';
+import { tool } from '../namespaces/namespaces.ts';
+import { runTool } from '../namespaces/run-tool.ts';
+
+export interface CopiedFile {
+  readonly source: string;
+  readonly target: string;
+  readonly mode: number;
+}
+
+export const SWITCH_FOLDER = '/windtunnel';
+
+const SOURCES = fileURLToPath(new URL('../../..', import.meta.url));
+const PROGRAM = fileURLToPath(entryPoint(new URL('../network/switch-program.ts', import.meta.url), import.meta.url));
+const RELAY = fileURLToPath(entryPoint(new URL('../network/packet-relay-program.ts', import.meta.url), import.meta.url));
+
+const TOOLS = ['ip', 'tc', 'ss', 'nft', 'nsenter', 'unshare', 'mount', 'sh', 'cat', 'readlink'];
+
+/** Path of the program in the container. */
+export const SWITCH_PROGRAM = placeOf(PROGRAM);
+
+/** The program and all that it imports, which is no package. */
+export function programFiles(): CopiedFile[] {
+  const files = new Set([PROGRAM, RELAY]);
+  for (const file of files)
+    for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(/^(?:import|export) (?!type )(?:[^;']*from )?'(\.[^']+)';/gm))
+      files.add(join(dirname(file), path));
+  return [...files].map((source) => ({ source, target: placeOf(source), mode: 0o644 }));
+}
+
+/**
+ * Node and the tools of this machine with their libraries, for an empty image.
+ * @param architecture of the engine, in the words of Go
+ * @returns undefined if one is missing, or if they would not run there
+ */
+export async function toolFiles(architecture: string): Promise<CopiedFile[] | undefined> {
+  if (process.platform !== 'linux' || architecture !== (process.arch === 'x64' ? 'amd64' : process.arch)) return undefined;
+  const programs = [['node', process.execPath], ...TOOLS.map((name) => [name, tool(name)] as const)] as const;
+  if (programs.some(([, path]) => !isAbsolute(path))) return undefined;
+  // ldd fails for a program that needs no library.
+  const listed = await Promise.all(programs.map(([, path]) => runTool(['ldd', path]).catch(() => '')));
+  const libraries = new Set(listed.join('').match(/\/\S+(?= \(0x)/g));
+  if (libraries.size === 0) return undefined;
+  return [
+    ...programs.map(([name, path]) => [path, `/bin/${name}`] as const),
+    // The loader has a fixed path. It finds the others in /lib, wherever this machine has them.
+    ...[...libraries].map((path) => [path, /\/ld[-.\d][^/]*$/.test(path) ? path : `/lib/${posix.basename(path)}`] as const),
+  ].map(([source, target]) => ({ source: realpathSync(source), target, mode: 0o755 }));
+}
+
+function placeOf(source: string): string {
+  return posix.join(SWITCH_FOLDER, ...relative(SOURCES, source).split(sep));
+}

@@ -1,0 +1,97 @@
+// Asks the engine where the members' containers are in their networks.
+
+import type { ContainerRuntimeClient } from 'testcontainers';
+import type { RunningContainer, Wiring } from '../network/switch-protocol.ts';
+
+/** The fields that we read. */
+export interface ContainerFacts {
+  readonly State: { readonly Running: boolean; readonly Pid: number };
+  readonly HostConfig: { readonly NetworkMode?: string | undefined };
+  readonly NetworkSettings: { readonly Networks?: Readonly<Record<string, Attachment>> | undefined };
+}
+
+interface Attachment {
+  readonly IPAddress: string;
+  readonly IPPrefixLen: number;
+  readonly Gateway: string;
+  readonly GlobalIPv6Address?: string;
+}
+
+interface NetworkFacts {
+  readonly IPAM?: { readonly Config?: readonly { readonly Gateway?: string }[] | null };
+  readonly Containers?: Readonly<Record<string, { readonly IPv4Address: string }>> | null;
+}
+
+export interface FoundWiring extends Wiring {
+  /** Why no fault can act on a member's packets, by member. */
+  readonly beyond: ReadonlyMap<string, string>;
+  /** Names of the members' networks. */
+  readonly networks: readonly string[];
+}
+
+/** @param containers name or id of each member's container. It need not exist now */
+export async function findWiring(
+  { container: { dockerode } }: ContainerRuntimeClient,
+  containers: ReadonlyMap<string, string>,
+): Promise<FoundWiring> {
+  const inspected = await Promise.all(
+    [...containers].map(async ([member, container]) => {
+      const facts = await dockerode.getContainer(container).inspect().catch(undefinedIfMissing);
+      return facts === undefined ? [] : [[member, facts] as const];
+    }),
+  );
+  const all = inspected.flat();
+  const networks = [...new Set(all.flatMap(([, { NetworkSettings: settings }]) => Object.keys(settings.Networks ?? {})))];
+  const facts = await Promise.all(
+    networks.map((name) => (dockerode.getNetwork(name).inspect() as Promise<NetworkFacts>).catch(undefinedIfMissing)),
+  );
+  const inUse = facts.flatMap((network) => [
+    ...(network?.IPAM?.Config ?? []).map(({ Gateway: gateway = '' }) => gateway),
+    ...Object.values(network?.Containers ?? {}).map(({ IPv4Address: address }) => address.replace(/\/.*/, '')),
+  ]);
+  return { ...wiringOf(all, inUse), networks };
+}
+
+/** @param inUse all addresses that the members' networks have given out */
+export function wiringOf(
+  members: readonly (readonly [member: string, facts: ContainerFacts])[],
+  inUse: readonly string[],
+): Omit<FoundWiring, 'networks'> {
+  const beyond = new Map<string, string>();
+  const running: RunningContainer[] = [];
+  const gateways: string[] = [];
+  for (const [member, facts] of members) {
+    const reason = whyBeyond(facts);
+    if (reason !== undefined) beyond.set(member, reason);
+    else if (facts.State.Running) {
+      const attached = Object.values(facts.NetworkSettings.Networks ?? {}).filter(({ IPAddress: address }) => address !== '');
+      const addresses = attached.map(({ IPAddress: address, IPPrefixLen: bits }) => ({
+        address,
+        subnet: subnetOf(address, bits),
+      }));
+      running.push({ member, pid: facts.State.Pid, addresses });
+      gateways.push(...attached.map(({ Gateway: gateway }) => gateway));
+    }
+  }
+  const own = new Set(running.flatMap(({ addresses }) => addresses.map(({ address }) => address)));
+  const others = [...new Set([...gateways, ...inUse])].filter((address) => /^[\d.]+$/.test(address) && !own.has(address));
+  return { running, others, beyond };
+}
+
+function whyBeyond({ HostConfig: { NetworkMode: mode = '' }, NetworkSettings: settings }: ContainerFacts): string | undefined {
+  if (mode === 'host') return "it uses the network of the engine's machine";
+  if (mode === 'none') return 'it has no network';
+  if (mode.startsWith('container:')) return 'it uses the network of another container, and meets the faults of that one';
+  const hasIpv6 = Object.values(settings.Networks ?? {}).some(({ GlobalIPv6Address: address = '' }) => address !== '');
+  return hasIpv6 ? 'it has an IPv6 address, on which its packets would go around the fault' : undefined;
+}
+
+function subnetOf(address: string, bits: number): string {
+  const kept = address.split('.').map((byte, at) => Number(byte) & (0xff_00 >> Math.min(8, Math.max(0, bits - 8 * at))));
+  return `${kept.join('.')}/${bits}`;
+}
+
+function undefinedIfMissing(error: unknown): undefined {
+  if ((error as { statusCode?: number }).statusCode !== 404) throw error;
+  return undefined;
+}

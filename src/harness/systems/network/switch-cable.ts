@@ -1,0 +1,125 @@
+// One container's cable to the switch: a second device in the container's network namespace, and
+// routes that send its packets for other members there. Its own devices and addresses stay.
+
+import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
+import { assert } from '../../../runtime/assert.ts';
+import { attempt } from '../../../runtime/attempt.ts';
+import { type End, runHere } from './packet-ends.ts';
+import { IGMP, nft } from './packet-filter.ts';
+import { bringUp } from './private-network.ts';
+import { ENTRANCE_ADDRESS, type NetworkAddress } from './switch-protocol.ts';
+
+/** The cable's name in the container. */
+const DEVICE = 'windtunnel0';
+/** A routing table of ours, so that `ip route` in the container shows what it showed. */
+const ROUTES = 'table 77';
+const TABLE = 'ip windtunnel';
+const ELSEWHERE = `iifname != "lo" iifname != "${DEVICE}"`;
+
+export function ip(lines: readonly string[], namespace?: string): Promise<string> {
+  return runHere({ words: ['ip', '-batch', '-'], input: `${lines.join('\n')}\n`, namespace });
+}
+
+/** A network namespace, held open. Otherwise the cable would vanish with its container's process. */
+export class HeldNamespace {
+  readonly path: string;
+  readonly #file: number;
+
+  /** Undefined if the process has ended. */
+  static of(pid: number): HeldNamespace | undefined {
+    const file = attempt(() => openSync(`/proc/${pid}/ns/net`, 'r'));
+    return file === undefined ? undefined : new HeldNamespace(file);
+  }
+
+  private constructor(file: number) {
+    this.#file = file;
+    this.path = `/proc/${process.pid}/fd/${file}`;
+  }
+
+  is(path: string | undefined): boolean {
+    return path !== undefined && fstatSync(this.#file).ino === attempt(() => statSync(path).ino);
+  }
+
+  close(): void {
+    closeSync(this.#file);
+  }
+}
+
+export class Cable {
+  readonly end: End;
+  /** Name of the container's side while it is still in the switch. */
+  readonly #loose: string;
+  #namespace: HeldNamespace | undefined;
+  #others: readonly string[] = [];
+  /** The last script for the container's nftables. */
+  #filter = '';
+
+  constructor(id: string, number: number) {
+    this.end = { id, device: `port${number}`, ownDevice: DEVICE, addresses: [] };
+    this.#loose = `loose${number}`;
+  }
+
+  /** Commands for ip in the switch. */
+  making(bridge: string): string[] {
+    const { device } = this.end;
+    return [`link add ${device} master ${bridge} type veth peer name ${this.#loose}`, ...bringUp(device)];
+  }
+
+  /**
+   * Moves the cable to a container that has started. Its port in the switch stays, with its rules
+   * and queues. Nothing passes before `route`.
+   * @param namespace the cable keeps or closes it
+   * @returns the path of the namespace that has the cable
+   */
+  async plugInto(namespace: HeldNamespace): Promise<string> {
+    const before = this.#namespace;
+    if (before !== undefined && namespace.is(before.path)) {
+      namespace.close();
+      return before.path;
+    }
+    assert(!namespace.is('/proc/1/ns/net'), "the machine's own network is never changed");
+    await ip([`link set ${before === undefined ? this.#loose : DEVICE} netns ${namespace.path} name ${DEVICE}`], before?.path);
+    [this.#namespace, this.#others, this.#filter] = [namespace, [], ''];
+    await ip([...bringUp(DEVICE), `rule add priority 77 ${ROUTES}`], namespace.path);
+    return namespace.path;
+  }
+
+  /** @param others addresses that are reached as before */
+  async route(addresses: readonly NetworkAddress[], others: readonly string[]): Promise<void> {
+    const gone = this.#others.filter((address) => !others.includes(address));
+    this.#others = others;
+    const own = (to: string, from: string): string => `route replace ${to} dev ${DEVICE} src ${from} ${ROUTES}`;
+    await ip(
+      [
+        ...others.map((address) => `route replace throw ${address} ${ROUTES}`),
+        ...gone.map((address) => `route delete throw ${address} ${ROUTES}`),
+        ...addresses.map(({ address, subnet }) => own(subnet, address)),
+        ...addresses.slice(0, 1).map(({ address }) => own(ENTRANCE_ADDRESS, address)),
+        // Two members may have exchanged their addresses.
+        `neighbour flush dev ${DEVICE}`,
+      ],
+      this.#namespace?.path,
+    );
+  }
+
+  /**
+   * Drops what other members send past the switch. A member does that from its start until it has
+   * its cable. Broadcasts and multicasts always do, so they are dropped only where they are blocked.
+   * @param members addresses of all members
+   * @param blocked those that must not reach this one
+   */
+  async closeOtherWays(members: readonly string[], blocked: readonly string[]): Promise<void> {
+    const from = (addresses: readonly string[], what: string): string[] =>
+      addresses.length === 0 ? [] : [`add rule ${TABLE} ways ${ELSEWHERE} ip saddr { ${addresses.join(', ')} } ${what} drop`];
+    const command = nft([
+      `add table ${TABLE}`,
+      `add chain ${TABLE} ways { type filter hook input priority -10; }`,
+      `flush chain ${TABLE} ways`,
+      ...from(members, 'meta pkttype host'),
+      ...from(blocked, `ip protocol != ${IGMP}`),
+    ]);
+    if (this.#namespace === undefined || command.input === this.#filter) return;
+    await runHere({ ...command, namespace: this.#namespace.path });
+    this.#filter = command.input ?? '';
+  }
+}

@@ -1,0 +1,25 @@
+// Passes the load's connections on to a member, so that their packets cross the switch too.
+
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+import type { Entrance } from './switch-protocol.ts';
+
+const OPTIONS = { allowHalfOpen: true, noDelay: true };
+
+/** @param addressOf the member's address. Undefined while it does not run */
+export async function openEntrance({ listens, port }: Entrance, addressOf: () => string | undefined): Promise<void> {
+  const server = createServer(OPTIONS, (load) => {
+    const host = addressOf();
+    if (host === undefined) return void load.on('error', () => {}).resetAndDestroy();
+    const member = connect({ ...OPTIONS, host, port });
+    pass(load, member);
+    pass(member, load);
+  });
+  await once(server.listen({ port: listens, host: '0.0.0.0', backlog: 4_096 }), 'listening');
+}
+
+function pass(from: Socket, to: Socket): void {
+  from.pipe(to);
+  // A socket that is being shut down cannot be reset.
+  from.on('error', () => (to.connecting || to.destroyed || to.writableEnded ? to.destroy() : to.resetAndDestroy()));
+}

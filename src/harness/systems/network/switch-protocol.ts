@@ -1,0 +1,55 @@
+// What the run says to the switch that carries the packets of containers.
+
+import type { NetworkCommands } from '../../links/protocol.ts';
+
+export interface SwitchCommands extends NetworkCommands {
+  /** The first command. It fails if the kernel lacks one of the mechanisms. */
+  readonly start: { readonly ask: SwitchPlan; readonly answer: null };
+  /** Brings the cables in line with what runs now. It may be repeated. */
+  readonly wire: { readonly ask: Wiring; readonly answer: null };
+}
+
+export interface SwitchPlan {
+  readonly members: readonly string[];
+  readonly entrances: readonly Entrance[];
+  /** Names of those that the faults need. */
+  readonly mechanisms: readonly string[];
+  /** For jitter. */
+  readonly seed: number;
+}
+
+/** A port of the switch at which the load reaches a port of a member. */
+export interface Entrance {
+  readonly listens: number;
+  readonly member: string;
+  readonly port: number;
+}
+
+export interface Wiring {
+  /** The members that run. */
+  readonly running: readonly RunningContainer[];
+  /** Addresses in their subnets that belong to no member, such as gateways. */
+  readonly others: readonly string[];
+}
+
+export interface RunningContainer {
+  readonly member: string;
+  /** On the engine's machine. */
+  readonly pid: number;
+  /** One for each of its networks. */
+  readonly addresses: readonly NetworkAddress[];
+}
+
+export interface NetworkAddress {
+  readonly address: string;
+  /** Such as '172.18.0.0/16'. */
+  readonly subnet: string;
+}
+
+/** The load's address, as members see it. It is private, and in none of Docker's default pools. */
+export const ENTRANCE_ADDRESS = '172.16.255.254';
+
+/** The address at which one container reaches another. Undefined if they share no network. */
+export function addressFor(sender: RunningContainer, receiver: RunningContainer): string | undefined {
+  return receiver.addresses.find(({ subnet }) => sender.addresses.some((own) => own.subnet === subnet))?.address;
+}

@@ -1,0 +1,118 @@
+// A bridge with a cable to each container of a system, and the faults on its packets. It lives in a
+// container of its own, on the engine's kernel.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../links/rule.ts';
+import { LaunchError } from '../running-system.ts';
+import { type PacketControl, packetControl } from './packet-control.ts';
+import type { End } from './packet-ends.ts';
+import { PACKET_MECHANISMS } from './packet-mechanisms.ts';
+import { bringUp } from './private-network.ts';
+import { Cable, HeldNamespace, ip } from './switch-cable.ts';
+import { openEntrance } from './switch-entrance.ts';
+import { addressFor, ENTRANCE_ADDRESS, type RunningContainer, type SwitchPlan, type Wiring } from './switch-protocol.ts';
+
+const BRIDGE = 'switch';
+const LOAD = { device: 'port0', ownDevice: 'load', addresses: [ENTRANCE_ADDRESS] };
+
+export class Switch {
+  readonly control: PacketControl;
+  readonly #cables: ReadonlyMap<string, Cable>;
+  readonly #applied = new Map<string, AppliedRules>();
+  #running: ReadonlyMap<string, RunningContainer> = new Map();
+  #lastChange: Promise<unknown> = Promise.resolve();
+
+  /** @throws LaunchError */
+  static async start({ members, entrances, mechanisms, seed }: SwitchPlan, clock: Clock): Promise<Switch> {
+    await tryKernel(mechanisms);
+    const cables = members.map((id, at) => new Cable(id, at + 1));
+    await ip([
+      `link add ${BRIDGE} arp off type bridge mcast_snooping 0`,
+      `link add ${LOAD.device} master ${BRIDGE} type veth peer name ${LOAD.ownDevice}`,
+      `address add ${ENTRANCE_ADDRESS}/32 dev ${LOAD.ownDevice}`,
+      ...[BRIDGE, LOAD.device, LOAD.ownDevice].flatMap(bringUp),
+      ...cables.flatMap((cable) => cable.making(BRIDGE)),
+    ]);
+    const made = new Switch(cables, await packetControl({ members: cables.map(({ end }) => end), load: LOAD, clock, seed }));
+    await Promise.all(entrances.map((each) => openEntrance(each, () => made.#running.get(each.member)?.addresses[0]?.address)));
+    return made;
+  }
+
+  private constructor(cables: readonly Cable[], control: PacketControl) {
+    this.#cables = new Map(cables.map((cable) => [cable.end.id, cable]));
+    this.control = control;
+  }
+
+  wire({ running, others }: Wiring): Promise<void> {
+    return this.#inTurn(async () => {
+      const taken = new Set([...others, ...running.flatMap(({ addresses }) => addresses.map(({ address }) => address))]);
+      const places = new Map<End, Pick<End, 'addresses' | 'namespace'>>();
+      // A member that is down keeps its addresses until others get them, so its faults go on.
+      for (const { end } of this.#cables.values())
+        places.set(end, { addresses: end.addresses.filter((address) => !taken.has(address)), namespace: end.namespace });
+      const plugged: (readonly [Cable, RunningContainer])[] = [];
+      for (const container of running) {
+        const [cable, namespace] = [this.#cables.get(container.member), HeldNamespace.of(container.pid)];
+        if (cable === undefined || namespace === undefined) continue;
+        const addresses = container.addresses.map(({ address }) => address);
+        places.set(cable.end, { addresses, namespace: await cable.plugInto(namespace) });
+        plugged.push([cable, container]);
+      }
+      // The rules must know an address before its packets come.
+      await this.control.move(places);
+      const addresses = plugged.flatMap(([{ end }]) => end.addresses);
+      await ip([
+        ...addresses.map((address) => `route replace ${address} dev ${LOAD.ownDevice} src ${ENTRANCE_ADDRESS}`),
+        `neighbour flush dev ${LOAD.ownDevice}`,
+      ]);
+      await Promise.all(plugged.map(([cable, container]) => cable.route(container.addresses, others)));
+      this.#running = new Map(plugged.map(([, container]) => [container.member, container]));
+      await this.#closeOtherWays();
+    });
+  }
+
+  apply(name: string, rules: readonly DirectedRule[]): Promise<void> {
+    return this.#inTurn(async () => {
+      this.#applied.set(name, await this.control.apply(rules));
+      await this.#closeOtherWays();
+    });
+  }
+
+  lift(name: string): Promise<void> {
+    return this.#inTurn(async () => {
+      await this.#applied.get(name)?.lift();
+      this.#applied.delete(name);
+      await this.#closeOtherWays();
+    });
+  }
+
+  probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
+    const [sender, receiver] = [this.#running.get(direction.from), this.#running.get(direction.to)];
+    const isOfLoad = direction.from === CLIENT || direction.to === CLIENT;
+    const address = sender && receiver && addressFor(sender, receiver);
+    return isOfLoad || address !== undefined ? this.control.probe(direction, messages, timeoutMs, address) : Promise.resolve([]);
+  }
+
+  async #closeOtherWays(): Promise<void> {
+    const cables = [...this.#cables.values()];
+    const [members, blocked] = [cables.flatMap(({ end }) => end.addresses), this.control.blocked()];
+    const towards = (end: End): string[] => blocked.flatMap(({ sender, receiver }) => (receiver === end ? sender.addresses : []));
+    await Promise.all(cables.map((cable) => cable.closeOtherWays(members, towards(cable.end))));
+  }
+
+  #inTurn(change: () => Promise<void>): Promise<void> {
+    const done = this.#lastChange.then(change);
+    this.#lastChange = done.catch(() => {});
+    return done;
+  }
+}
+
+/** @throws LaunchError with each remedy */
+async function tryKernel(names: readonly string[]): Promise<void> {
+  const needed = PACKET_MECHANISMS.filter(({ name }) => names.includes(name));
+  const problems = await Promise.all(needed.map((mechanism) => mechanism.probe()));
+  const lines = needed.flatMap(({ name, remedy }, at) =>
+    problems[at] === undefined ? [] : [`  ${name}: ${problems[at]}\n    remedy: ${remedy}`],
+  );
+  if (lines.length > 0) throw new LaunchError(["the engine's machine does not offer:", ...lines].join('\n'));
+}
