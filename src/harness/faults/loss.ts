@@ -16,8 +16,8 @@ export const loss = defineFault({
     /** Share of the packets that are lost. */
     probability: fraction(),
     /**
-     * Time until a lost packet is sent again, doubled for each further loss. Only for links: on a
-     * private network, TCP decides. Default '200ms'.
+     * Time until a lost packet is sent again, doubled for each further loss. Only for links: on
+     * packets, TCP decides. Default '200ms'.
      */
     retransmit: duration({ zero: 'refused' }).default(200),
   },

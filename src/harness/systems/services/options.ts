@@ -20,7 +20,7 @@ export interface Member {
   readonly endpoints: Readonly<Record<string, string>>;
   /**
    * host:port at which this member reaches another one: a link that faults can cut, or the other's
-   * own address on a private network.
+   * own address where they act on packets.
    * @param to a member ('redis-2'), or a service that has one member ('postgres')
    * @param port name of a further port
    */
