@@ -16,7 +16,7 @@ const pairsOf = (plans: Plan[]) =>
       faults.slice(at + 1, at + 2).map((second) => ({ first, second, gapMs: second.atMs - endOf(first) })),
     ),
   );
-const role = () => 'leader' as const;
+const role = async () => 'leader' as const;
 
 test.for([
   ['one member', processes({ db: { command: ['db'] } })],

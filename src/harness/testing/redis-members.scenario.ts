@@ -49,7 +49,7 @@ export default defineScenario({
       rate: 5,
       duration: '20s',
       preAllocatedVUs: 5,
-      workload: { kind: 'function', run: () => {} },
+      workload: { kind: 'function', run: async () => {} },
     },
   },
   faults: [

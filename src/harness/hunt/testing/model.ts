@@ -18,7 +18,7 @@ export function quarryOf(changes: object = {}): Quarry {
   const written: Scenario = {
     name: 'model',
     description: 'a model',
-    system: processes({ db: { count: 3, command: ['db'], role: () => 'leader' } }),
+    system: processes({ db: { count: 3, command: ['db'], role: async () => 'leader' as const } }),
     loads: { votes: { executor: 'constant-vus', vus: 16, duration: '40s', workload: VOTES } },
     ...changes,
   };
