@@ -96,10 +96,10 @@ describe.each(dashboards.map((dashboard) => [dashboard.title ?? '', dashboard] a
       for (const { place, metric, label } of variableQueries(dashboard)) expect([place, metric, label]).not.toContain('');
   });
 
-  test.skipIf(isOfTwoRuns)('shades faults, and marks the elections of the reference cluster', () => {
+  test('shades the faults of one run, and marks the elections of the reference cluster', () => {
     expect(annotationQueries(dashboard).map(({ expr }) => selectedMetrics(expr))).toEqual([
-      ['distributed_fault_active', 'up'],
-      ...(isOfAnySystem ? [] : [['distributed_raft_term']]),
+      ...(isOfTwoRuns ? [] : [['distributed_fault_active', 'up']]),
+      ...(isOfAnySystem || isOfTwoRuns ? [] : [['distributed_raft_term']]),
     ]);
   });
 

@@ -16,7 +16,7 @@ import { readRun } from '../harness/result/files.ts';
 import { freePortRow } from './testing/free-port-row.ts';
 import { windtunnel } from './testing/windtunnel.ts';
 import { light } from './testing/scenario-folder.ts';
-import { isNightly } from '../runtime/testing/nightly.ts';
+import { atNight } from '../runtime/testing/loud-skips.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PROJECT = `windtunnel-test-${process.pid}`;
@@ -176,7 +176,7 @@ describe.skipIf(noCluster !== undefined)('three nodes of compose', () => {
     RUN_TIMEOUT_MS,
   );
 
-  test.runIf(isNightly)(
+  test.runIf(atNight('a second run on the nodes of compose'))(
     'keep their data, which the next run does not meet',
     async () => {
       const endpoint = ['--endpoints', `localhost:${ports['WINDTUNNEL_N2_PORT']}`];

@@ -16,7 +16,7 @@ import { freePortRow } from './testing/free-port-row.ts';
 import { processesNaming } from '../harness/systems/testing/processes.ts';
 import { type Running, start } from './testing/windtunnel.ts';
 import { light } from './testing/scenario-folder.ts';
-import { isNightly } from '../runtime/testing/nightly.ts';
+import { atNight } from '../runtime/testing/loud-skips.ts';
 
 const TIMEOUT_MS = 240_000;
 const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -160,7 +160,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
     TIMEOUT_MS,
   );
 
-  test.runIf(isNightly)(
+  test.runIf(atNight('Ctrl-C with a paused etcd'))(
     'Ctrl-C, while one is paused, keeps what was measured and leaves nothing',
     async () => {
       const run = launch(scenarioFile(600, [{ kind: 'pause', target: 'leader', at: '2s', duration: '5m' }]), '--target', 'etcd');

@@ -5,11 +5,11 @@ import { expect, test } from 'vitest';
 import { scenarioFolder } from './testing/scenario-folder.ts';
 import { processesNaming } from '../harness/systems/testing/processes.ts';
 import { windtunnel } from './testing/windtunnel.ts';
-import { isNightly } from '../runtime/testing/nightly.ts';
+import { atNight } from '../runtime/testing/loud-skips.ts';
 
 const folder = scenarioFolder('measured');
 
-test.runIf(isNightly)(
+test.runIf(atNight('a crash of every node'))(
   'every node is killed once, under load, and nothing acknowledged is lost',
   async () => {
     const results = join(folder.path, 'results');

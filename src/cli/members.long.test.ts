@@ -8,6 +8,7 @@ import { expect, onTestFinished, test, type TestContext } from 'vitest';
 import type { ScenarioResult } from '../harness/result/schema.ts';
 import { findProgram } from '../harness/systems/members/find-program.ts';
 import { known } from '../runtime/assert.ts';
+import { needing } from '../runtime/testing/loud-skips.ts';
 import { isNightly } from '../runtime/testing/nightly.ts';
 import { scenarioFolder } from './testing/scenario-folder.ts';
 
@@ -145,7 +146,8 @@ test("etcd uses what its metrics say, and its profile is what Go's own tool read
   const profile = known(result.profiles?.[0], JSON.stringify(result.notes));
   expect(profile.functions.map(({ name }) => name)).toContain('net/http.(*conn).serve');
   // Newer versions of Go compile the tool at its first use, which takes a minute.
-  if (!isNightly || findProgram('go', process.env['PATH'] ?? '', '.') === undefined) return;
+  const hasGo = findProgram('go', process.env['PATH'] ?? '', '.') !== undefined;
+  if (!needing('NIGHTLY=1 and Go', isNightly && hasGo, 'reading a profile with go tool pprof')) return;
   const top = execFileSync('go', ['tool', 'pprof', '-top', '-unit=ms', ...profile.files], {
     cwd: base,
     encoding: 'utf8',

@@ -10,7 +10,7 @@ import { GatedRepository, type GatedSuite } from '../../harness/gate/testing/gat
 import { processesNaming } from '../../harness/systems/testing/processes.ts';
 import { type Gate, gateSchema } from '../../harness/result/gate.ts';
 import { start } from '../testing/windtunnel.ts';
-import { isNightly } from '../../runtime/testing/nightly.ts';
+import { atNight } from '../../runtime/testing/loud-skips.ts';
 
 // Other tests remove what killed runs left in the machine's temporary folder.
 const temporary = mkdtempSync(join(tmpdir(), 'gates-'));
@@ -174,7 +174,7 @@ describe('scenarios', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test.runIf(isNightly)(
+  test.runIf(atNight('the gate of two clusters'))(
     'clusters of both take turns at the same load; what the budget cuts short is undecided, and nothing is left',
     async () => {
       const there = leftovers();

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readRun } from '../../harness/result/files.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { start } from '../testing/windtunnel.ts';
-import { isNightly } from '../../runtime/testing/nightly.ts';
+import { atNight } from '../../runtime/testing/loud-skips.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 
@@ -32,7 +32,7 @@ async function windtunnelIn(cwd: string, ...words: string[]) {
 }
 
 // The package's test runs the same file for a shorter time.
-test.runIf(isNightly)(
+test.runIf(atNight("a run of init's scenario"))(
   'writes one file that type-checks, is a valid scenario with a fault, and runs',
   async () => {
     const written = await windtunnelIn(folder, 'init', '--reference', 'My first.scenario.ts');

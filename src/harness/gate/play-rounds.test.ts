@@ -4,6 +4,7 @@ import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { type Contest, ContestError, DisturbedError, type Metric, type Pair, type RoundKind, ViolationError } from './contest.ts';
 import { judgeMetrics, playRounds, type PlayOptions } from './play-rounds.ts';
+import { needing } from '../../runtime/testing/loud-skips.ts';
 
 const clock = () => new VirtualClock();
 
@@ -184,7 +185,7 @@ test('a contest whose time agrees early stays while its memory is suspect', asyn
   expect(series.map(({ first }) => first.length)).toEqual([10, 10, 7, 7]);
 });
 
-test.skipIf(availableParallelism() < 2)(
+test.runIf(needing('two cores', availableParallelism() >= 2, 'sharing the machine among rounds'))(
   'first rounds share the machine, never a core; reruns and scenarios are alone',
   async () => {
     const running = new Set<number | undefined>();

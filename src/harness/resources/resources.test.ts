@@ -14,8 +14,10 @@ import { ProcessOwners } from './process-owners.ts';
 import { reportedUsage } from './reported-usage.ts';
 import { resourceFiguresOf } from './resource-figures.ts';
 import { UsageSeries } from './usage-series.ts';
+import { onLinux } from '../../runtime/testing/loud-skips.ts';
 
-test.runIf(process.platform === 'linux')('a family has its orphans, and the time of children that came and went', async () => {
+const isLinux = onLinux('the accounting of child processes');
+test.runIf(isLinux)('a family has its orphans, and the time of children that came and went', async () => {
   // `times` is the witness: it prints the time of the shell, then that of its children.
   const script = `(setsid sleep 60 &); echo ready; read a
     sh -c 'i=0; while [ $i -lt 40000 ]; do i=$((i+1)); done; echo half; read b; while [ $i -lt 80000 ]; do i=$((i+1)); done'

@@ -7,6 +7,7 @@ import { askedFor } from './asked-for.ts';
 import { external, type ExternalOptions, type ValidExternal } from '../systems/external/options.ts';
 import { metricsOf } from '../systems/external/external.ts';
 import { isOwnNodeHere } from '../systems/external/own-node-here.ts';
+import { onLinux } from '../../runtime/testing/loud-skips.ts';
 
 const services = { db: ['db:1'], api: ['api:1'] };
 const ours = { endpoints: ['n1:1'], httpEndpoints: ['n1:2'] };
@@ -36,7 +37,7 @@ test.each<[string, ExternalOptions, object, object, boolean, string[]]>([
   ]);
 });
 
-test.runIf(process.platform === 'linux')('a node of this machine is known by its command line', async () => {
+test.runIf(onLinux('knowing a node by its command line'))('a node of this machine is known by its command line', async () => {
   const program =
     "const server = require('node:net').createServer().listen(0, '127.0.0.1', () => console.log(`${server.address().port}`))";
   const listen = async (...words: string[]): Promise<string> => {

@@ -9,6 +9,7 @@ import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { makeCertificates, type MadeCertificates } from './certificates.ts';
 import { createClient } from './client.ts';
 import { type FakeNode, startFakeNode } from './testing/fake-node.ts';
+import { needing } from '../../runtime/testing/loud-skips.ts';
 
 const TOKEN = 'a token for clients';
 
@@ -66,7 +67,8 @@ test('certificates hold from an hour ago for the days that were asked for, and n
   expect([Date.parse(node.validFrom), Date.parse(node.validTo)]).toEqual([nowMs - 3_600_000, nowMs + 864_000_000]);
 });
 
-test.skipIf(spawnSync('openssl', ['version']).status !== 0)('openssl verifies the certificates strictly', () => {
+const hasOpenssl = needing('openssl', spawnSync('openssl', ['version']).status === 0, 'a strict check of certificates');
+test.runIf(hasOpenssl)('openssl verifies the certificates strictly', () => {
   const cwd = mkdtempSync(join(tmpdir(), 'windtunnel-certificates-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'ca.pem'), made.ca);

@@ -13,7 +13,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { runScenario } from '../../run/run.ts';
 import { external } from '../../scenario/scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';
-import { isNightly } from '../../../runtime/testing/nightly.ts';
+import { atNight } from '../../../runtime/testing/loud-skips.ts';
 
 const PROGRAM = join(import.meta.dirname, 'testing/agent-program.ts');
 const TOKEN = 'a token of this test';
@@ -78,7 +78,7 @@ function run(agents: readonly AgentProcess[], duration: string, onLoad = () => {
 
 const four = () => Promise.all([startAgent(), startAgent(), startAgent(), startAgent()]);
 
-test.runIf(isNightly)('one is killed: the load ends, and the run fails with its name', async () => {
+test.runIf(atNight('a killed agent'))('one is killed: the load ends, and the run fails with its name', async () => {
   const agents = await four();
   const killed = agents[1];
   const result = await run(agents, '60s', () => killed.child.kill('SIGKILL'));

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { rememberSecrets } from '../../../runtime/secrets.ts';
 import { LogFile } from './log-file.ts';
+import { onLinux } from '../../../runtime/testing/loud-skips.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'windtunnel-log-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -44,7 +45,7 @@ test('a log that cannot be made says so once, and does not throw', async () => {
   expect(await notesOf(join(folder, 'file/a.log'), ['a', 'b'])).toEqual([expect.stringContaining('cannot be written (E')]);
 });
 
-test.runIf(process.platform === 'linux')('a log that runs out of room gives room back, and keeps what was there', () => {
+test.runIf(onLinux('a log without room'))('a log that runs out of room gives room back, and keeps what was there', () => {
   const path = join(folder, 'full.log');
   const earlier = 'e'.repeat(500_000);
   writeFileSync(path, earlier);

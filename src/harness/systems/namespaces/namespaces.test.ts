@@ -3,6 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { PrivateNetwork } from '../network/private-network.ts';
 import { withHosts } from './hosts.ts';
 import { INSIDE, inNamespaces, isInside } from './namespaces.ts';
+import { onLinux } from '../../../runtime/testing/loud-skips.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -11,7 +12,7 @@ test('a variable that names other namespaces does not make a process believe tha
   expect([isInside('mounts'), isInside('network')]).toEqual([false, false]);
 });
 
-test.runIf(process.platform === 'linux')('mounts of its own give a process no right to change the network', () => {
+test.runIf(onLinux('a namespace of mounts'))('mounts of its own give a process no right to change the network', () => {
   vi.stubEnv(INSIDE, readlinkSync('/proc/self/ns/mnt'));
   expect([isInside('mounts'), isInside('network')]).toEqual([true, false]);
 });

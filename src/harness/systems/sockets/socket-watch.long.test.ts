@@ -10,6 +10,7 @@ import { systemClock, sleep } from '../../../runtime/clock.ts';
 import type { ProcessMember } from '../processes/options.ts';
 import type { RunningSystem } from '../running-system.ts';
 import { launchPrograms } from '../testing/launch-programs.ts';
+import { needing } from '../../../runtime/testing/loud-skips.ts';
 
 const PATIENCE = { timeout: 60_000 };
 const node = (script: string) => [process.execPath, '-e', script];
@@ -50,7 +51,7 @@ test.for([
     /^a has a UDP socket that can reach b/,
   ],
 ] as const)('a way by %s is found', async ([way, script, text], { skip }) => {
-  skip(way === 'IPv6' && !existsSync('/proc/net/if_inet6'), 'this machine has no IPv6');
+  skip(way === 'IPv6' && !needing('IPv6', existsSync('/proc/net/if_inet6'), 'watching sockets of IPv6'));
   const system = await launchWith(script);
   await vi.waitFor(async () => expect((await look(system)).bypasses).toEqual([expect.stringMatching(text)]), PATIENCE);
 });
