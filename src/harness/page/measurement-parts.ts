@@ -2,7 +2,8 @@
 
 import { formatDuration } from '../../runtime/duration.ts';
 import { failureRows, phasesOfFailures } from '../report/failures.ts';
-import { COLUMNS, countOf, groupsOf, noteOf, numbers } from '../report/latency-table.ts';
+import { countOf, groupsOf, noteOf, numbers } from '../report/latency-table.ts';
+import { SHOWN_PERCENTILES } from '../result/latency.ts';
 import { formatCount, formatLatency, formatRate } from '../report/numbers.ts';
 import { kneeWords } from '../report/saturation-table.ts';
 import { CERTAINTY } from '../report/scenario-sections.ts';
@@ -14,7 +15,7 @@ import { dataTable, numberColumns } from './tables.ts';
 export function latencyPart(scenario: ScenarioResult): Part {
   const groups = groupsOf(scenario);
   if (groups.length === 0) return undefined;
-  const heads = [...COLUMNS.map(([name]) => name), 'max'];
+  const heads = [...SHOWN_PERCENTILES.map(([name]) => name), 'max'];
   const columns = [
     { head: '' },
     { head: 'count', isNumber: true },

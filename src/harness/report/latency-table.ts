@@ -1,16 +1,10 @@
 // Latencies of successful operations, by phase, load and operation, with the numbers of failures.
 
 import { LatencyHistogram } from '../result/histogram.ts';
+import { SHOWN_PERCENTILES } from '../result/latency.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../result/schema.ts';
 import { formatCount, formatLatency } from './numbers.ts';
 import { type Cell, shownLength, type Style, table, wrap } from './text.ts';
-
-export const COLUMNS = [
-  ['p50', 50],
-  ['p90', 90],
-  ['p99', 99],
-  ['p99.9', 99.9],
-] as const;
 
 /** Columns that the table needs besides its labels, with both times side by side and with one. */
 const BESIDE_LABELS = { both: 110, one: 62 } as const;
@@ -146,13 +140,13 @@ function titled(title: string, [head = '', ...lines]: readonly string[], style: 
 }
 
 function heads(style: Style): Cell[] {
-  return [...COLUMNS.map(([name]) => name), 'max'].map((text) => ({ text, paint: style.faint }));
+  return [...SHOWN_PERCENTILES.map(([name]) => name), 'max'].map((text) => ({ text, paint: style.faint }));
 }
 
 export function numbers({ statistics, isLowerBound }: Group, time: Time): string[] {
   const merged = new LatencyHistogram();
   for (const statistic of statistics) merged.merge(LatencyHistogram.decode(statistic[time].histogram));
-  const percentiles = COLUMNS.map(([, p]) => {
+  const percentiles = SHOWN_PERCENTILES.map(([, p]) => {
     const us = merged.percentile(p);
     return us === undefined ? undefined : us / 1_000;
   });

@@ -3,6 +3,14 @@
 import type { LatencyHistogram } from './histogram.ts';
 import type { Latency } from './schema.ts';
 
+/** The percentiles that tables show, and that traces are kept for. */
+export const SHOWN_PERCENTILES = [
+  ['p50', 50],
+  ['p90', 90],
+  ['p99', 99],
+  ['p99.9', 99.9],
+] as const;
+
 /** In milliseconds. An empty histogram has no percentiles, and 0 for the other figures. */
 export function latencyOf(histogram: LatencyHistogram): Latency {
   return {

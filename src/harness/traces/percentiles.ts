@@ -1,6 +1,7 @@
 // Percentiles for each load and phase, by which traces are chosen.
 
 import { LatencyHistogram } from '../result/histogram.ts';
+import { SHOWN_PERCENTILES } from '../result/latency.ts';
 import { PHASES, type PathBucket, type Phase, type Statistic } from '../result/schema.ts';
 
 export interface PhasePercentiles {
@@ -9,13 +10,6 @@ export interface PhasePercentiles {
   /** Successful operations only. Omits percentiles with fewer than 10 samples above them. */
   readonly at: readonly { readonly bucket: Exclude<PathBucket, 'slowest'>; readonly ms: number }[];
 }
-
-const BUCKETS = [
-  ['p50', 50],
-  ['p90', 90],
-  ['p99', 99],
-  ['p99.9', 99.9],
-] as const;
 
 /** Sorted by load and phase. */
 export function percentilesOf(statistics: readonly Statistic[]): PhasePercentiles[] {
@@ -27,7 +21,7 @@ export function percentilesOf(statistics: readonly Statistic[]): PhasePercentile
       if (own.length === 0) return [];
       const merged = new LatencyHistogram();
       for (const { responseTime } of own) merged.merge(LatencyHistogram.decode(responseTime.histogram));
-      const at = BUCKETS.flatMap(([bucket, percentile]) => {
+      const at = SHOWN_PERCENTILES.flatMap(([bucket, percentile]) => {
         const us = merged.percentile(percentile);
         return us === undefined ? [] : [{ bucket, ms: us / 1_000 }];
       });

@@ -11,7 +11,7 @@ import type { CheckerVerdict } from '../verdict.ts';
 import type { TransactionOptions } from './check-transactions.ts';
 import { checkTransactions } from './check-transactions.ts';
 import type { ConsistencyModel } from '../../history/promises.ts';
-import { CONSISTENCY_MODELS } from '../../history/promises.ts';
+import { CONSISTENCY_MODELS, SESSION_GUARANTEES } from '../../history/promises.ts';
 import { RegisterTransactions, type RegisterTransactionsOptions } from './registers.ts';
 import { stepsOf } from './steps.ts';
 
@@ -64,14 +64,7 @@ export async function checkRegisterTransactions(
 }
 
 /** Models that keep the order of a client's own operations, and so of the values it writes. */
-const IN_SESSIONS: readonly ConsistencyModel[] = [
-  'strong-session-serializable',
-  'causal',
-  'read-your-writes',
-  'monotonic-reads',
-  'monotonic-writes',
-  'writes-follow-reads',
-];
+const IN_SESSIONS: readonly ConsistencyModel[] = ['strong-session-serializable', ...SESSION_GUARANTEES];
 
 function checkSessions(
   operations: readonly Operation[],
