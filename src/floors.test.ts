@@ -28,6 +28,7 @@ const FLOORS: Record<string, number> = {
   'src/harness/foreign': 2,
   'src/reference/rpc': 3,
   'src/harness/kubernetes': 3,
+  'src/harness/packaging': 3,
   'src/reference/node': 4,
   'src/harness/systems': 4,
   'src/harness/faults': 5,

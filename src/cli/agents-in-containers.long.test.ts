@@ -13,7 +13,7 @@ import { freshSeed, Random } from '../runtime/random.ts';
 import { containers, containersSchema } from '../harness/systems/containers/options.ts';
 import { type ContainerSystem, launchContainerSystem } from '../harness/systems/containers/system.ts';
 import { dockerEngine } from '../harness/systems/docker/docker-engine.ts';
-import { nameOfCheckout } from '../harness/systems/reference/image.ts';
+import { plainImageName } from '../harness/packaging/build-image.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
 import { type Running, start } from './testing/windtunnel.ts';
 import { isNightly } from '../runtime/testing/nightly.ts';
@@ -23,7 +23,7 @@ const UNDER_LOAD = /\d+\/s .*failed \d+/;
 const SERVER = "require('node:http').createServer((_, response) => response.end('ok')).listen(8080)";
 
 const base = await baseImage();
-const image = nameOfCheckout() ?? '';
+const image = plainImageName();
 const isBuilt = base.problem === undefined && (await (await dockerEngine()).image.exists(ImageName.fromString(image)));
 const problem = base.problem ?? (isBuilt ? undefined : `there is no image ${image}; windtunnel image makes it`);
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: agents in containers were NOT tested: ${problem}\n\n`);

@@ -3,10 +3,18 @@
 // ./sort.js. Imports stay imports, because compiled to CommonJS they would slow down benchmarks.
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { createRequire, findPackageJSON, type LoadFnOutput, registerHooks } from 'node:module';
+import {
+  createRequire,
+  findPackageJSON,
+  type LoadFnOutput,
+  type LoadHookSync,
+  registerHooks,
+  type ResolveHookSync,
+} from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Tsconfig from 'get-tsconfig';
+import { attempt } from './attempt.ts';
 import { decodeSavedText, encodingOf, readSavedTextSync } from './saved-text.ts';
 import { compileTypeScript, isCommonJs } from './typescript.ts';
 
@@ -21,13 +29,38 @@ const ENDINGS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '/index.t
 
 const NOT_FOUND = new Set(['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND', 'ERR_UNSUPPORTED_DIR_IMPORT']);
 
+/** Begins a specifier with which `resolveImport` asks on behalf of another module. */
+const ON_BEHALF = 'windtunnel-resolve:';
+
+type ImportKind = 'static' | 'dynamic' | 'require';
+
 let isHooked = false;
 const loaded = new Set<string>();
+const imported = new Map<string, Map<string, ImportKind>>();
 const aliases = new Map<string, Readonly<Record<string, string>>>();
 
 /** Paths of all users' modules that this process has loaded, without those in node_modules. */
 export function loadedUserModules(): readonly string[] {
   return [...loaded];
+}
+
+/** What a user's module has imported or required so far. */
+export function specifiersImportedBy(path: string): ReadonlyMap<string, ImportKind> {
+  return imported.get(pathToFileURL(path).href) ?? new Map();
+}
+
+/** The file that a user's module would get for a specifier, or undefined. Loads nothing. */
+export function resolveImport(specifier: string, importer: string, kind: ImportKind): string | undefined {
+  hook();
+  const question = ON_BEHALF + encodeURIComponent(JSON.stringify([specifier, pathToFileURL(importer).href]));
+  const required = kind === 'require' ? attempt(() => createRequire(importer).resolve(specifier)) : undefined;
+  const path = required ?? attempt(() => fileURLToPath(import.meta.resolve(question)));
+  return path !== undefined && isFile(path) ? path : undefined;
+}
+
+/** Whether a file is neither Windtunnel's nor in node_modules. */
+export function isUserFile(path: string): boolean {
+  return isOfUser(pathToFileURL(path).href);
 }
 
 /** Files that were found through a tsconfig.json, by the importer's folder and the specifier. */
@@ -37,16 +70,30 @@ export function usedAliases(): ReadonlyMap<string, Readonly<Record<string, strin
 
 /** Imports a module in any format, without JSX and decorators. Rejects with what it throws. */
 export function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
-  if (!isHooked) {
-    isHooked = true;
-    registerHooks({ resolve, load });
-  }
+  hook();
   return import(pathToFileURL(path).href) as Promise<{ readonly default?: unknown }>;
 }
 
-type Hooks = Required<Parameters<typeof registerHooks>[0]>;
+function hook(): void {
+  if (!isHooked) registerHooks({ resolve, load });
+  isHooked = true;
+}
 
-const resolve: Hooks['resolve'] = (specifier, context, next) => {
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  if (specifier.startsWith(ON_BEHALF)) {
+    const [theirs, parentURL] = JSON.parse(decodeURIComponent(specifier.slice(ON_BEHALF.length))) as [string, string];
+    return find(theirs, { ...context, parentURL }, next);
+  }
+  const { parentURL: parent, conditions } = context;
+  const found = find(specifier, context, next);
+  if (parent !== undefined && isOfUser(parent)) {
+    const specifiers = imported.get(parent) ?? new Map<string, ImportKind>();
+    imported.set(parent, specifiers.set(specifier, [...conditions].includes('require') ? 'require' : 'dynamic'));
+  }
+  return found;
+};
+
+const find: ResolveHookSync = (specifier, context, next) => {
   const parent = context.parentURL;
   if (parent === undefined || !isOfUser(parent)) return next(specifier, context);
   const source = isPath(specifier) && TYPESCRIPT.test(parent) ? sourceOf(pathFrom(specifier, parent)) : undefined;
@@ -69,7 +116,7 @@ const resolve: Hooks['resolve'] = (specifier, context, next) => {
   }
 };
 
-const load: Hooks['load'] = (url, context, next) => {
+const load: LoadHookSync = (url, context, next) => {
   const path = url.startsWith('file:') ? fileURLToPath(url) : '';
   if (!isOfUser(url)) return next(url, context);
   loaded.add(path);

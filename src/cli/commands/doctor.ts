@@ -54,12 +54,12 @@ async function findInEngine() {
     'containers need',
     () => import('../../harness/systems/docker/docker-engine.ts'),
   );
-  const { nameOfCheckout } = await import('../../harness/systems/reference/image.ts');
+  const { plainImageName } = await import('../../harness/packaging/build-image.ts');
   const engine = await dockerEngine();
   return {
     version: engine.info.containerRuntime.serverVersion,
     leftovers: await leftovers(engine),
-    images: await oldImages(engine, nameOfCheckout()),
+    images: await oldImages(engine, plainImageName()),
   };
 }
 

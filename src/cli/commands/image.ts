@@ -1,25 +1,102 @@
-// `windtunnel image`: builds the container image of this checkout.
+// `windtunnel image`: builds the container image of this Windtunnel, with the packages of scenarios.
 
-import { withPackage } from '../../runtime/optional-package.ts';
+import { existsSync } from 'node:fs';
+import { buildImage } from '../../harness/packaging/build-image.ts';
+import { commandBuilder, engineBuilder, type ImageBuilder } from '../../harness/packaging/image-builder.ts';
+import type { WantedPackage } from '../../harness/packaging/image-content.ts';
+import { findPackage, PackagingError, packageNameOf } from '../../harness/packaging/installed-packages.ts';
+import { userImports } from '../../harness/packaging/user-imports.ts';
+import { loadScenarios } from '../../harness/scenario/discover.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { type CommandDefinition, UsageError } from '../command.ts';
+import { withPackage } from '../../runtime/optional-package.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
+import { type CommandDefinition, type Invocation, text, UsageError } from '../command.ts';
+import { packageFolder, shortPath } from '../folders.ts';
+import { catchInterrupts } from '../interrupt.ts';
+
+/** [HOST[:PORT]/]PATH[:TAG] */
+const IMAGE_NAME = /^([\w.-]+(:\d+)?\/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]{0,127})?$/;
 
 export const image: CommandDefinition = {
-  options: {},
-  notes: `WINDTUNNEL_BASE_IMAGE overrides the base image of the Dockerfile. --target docker builds the image automatically.
+  options: {
+    tag: { short: 't', placeholder: 'NAME', description: 'name of the image', defaultText: 'one made from its content' },
+    'base-image': {
+      placeholder: 'IMAGE',
+      description: 'image with Node to build on',
+      defaultText: 'WINDTUNNEL_BASE_IMAGE, or node:26-bookworm-slim',
+    },
+    platform: { placeholder: 'OS/CPU', description: "platform of the image: 'linux/amd64'", defaultText: "the engine's" },
+    package: {
+      multiple: true,
+      placeholder: 'NAME',
+      description: 'installed package to add, for an import whose name is computed; may be repeated',
+    },
+  },
+  notes: `The image has this Windtunnel, and the npm packages that the scenarios import, as they are installed here. It has no other file of the project: a run sends the scenario to its agents. --target docker builds its image automatically.
 
-Example:
+Examples:
+  windtunnel image ./orders.scenario.ts --tag registry.example/agent:1
   docker run --rm "$(windtunnel image)" run --list`,
-  async run({ positionals }) {
-    if (positionals.length > 0) throw new UsageError(`image takes no arguments, not '${positionals.join(' ')}'`);
-    const { dockerEngine } = await withPackage(
-      'testcontainers',
-      'containers need',
-      () => import('../../harness/systems/docker/docker-engine.ts'),
-    );
-    const { imageOfCheckout } = await import('../../harness/systems/reference/image.ts');
-    const name = await imageOfCheckout(await dockerEngine(), (wanted) => process.stderr.write(`building ${wanted}\n`));
-    process.stdout.write(`${name}\n`);
-    return EXIT.passed;
+  async run(invocation) {
+    const tag = checked(invocation, 'tag', IMAGE_NAME, 'registry.example/agent:1');
+    const base = checked(invocation, 'base-image', /^\w[\w.:/@-]*$/, 'node:26-bookworm-slim');
+    const platform = checked(invocation, 'platform', /^\w+\/\w+(\/\w+)?$/, 'linux/amd64');
+    const named = ((invocation.options['package'] ?? []) as readonly string[]).map(namedPackage);
+    const packages = [...(await importedBy(invocation.positionals)), ...named];
+    const builder = await builderHere();
+    const names = [...new Set(packages.map(({ name, version }) => `${name} ${version}`))].join(', ');
+    const onBuild = (name: string) => process.stderr.write(`building ${name}${names && ` with ${names}`}\n`);
+    using interruption = catchInterrupts(() => {});
+    const { signal } = interruption;
+    try {
+      process.stdout.write(`${await buildImage(builder, { packages, tag, base, platform, onBuild, signal })}\n`);
+      return EXIT.passed;
+    } catch (error) {
+      if (signal.aborted) return EXIT.interrupted;
+      throw error;
+    }
   },
 };
+
+function checked(invocation: Invocation, name: string, form: RegExp, example: string): string | undefined {
+  const value = text(invocation, name);
+  if (value !== undefined && !form.test(value)) throw new UsageError(`--${name} takes a name such as ${example}, not '${value}'`);
+  return value;
+}
+
+function namedPackage(name: string): WantedPackage {
+  const found = packageNameOf(name) === name ? findPackage(name, process.cwd()) : undefined;
+  if (found === undefined) throw new UsageError(`--package takes the name of a package that is installed here, not '${name}'`);
+  if (found.isLinked)
+    throw new UsageError(`${name} is a link to ${found.folder}, whose modules a run sends itself: import it by its name`);
+  return { ...found, specifiers: [] };
+}
+
+/** Linked packages, such as workspaces, are left out: they travel with each run, like the scenario. */
+async function importedBy(scenarios: readonly string[]): Promise<WantedPackage[]> {
+  const files = scenarios.filter((path) => /\.[cm]?[jt]s$/.test(path) && existsSync(path));
+  const warnings: string[] = [];
+  for (const scenario of scenarios) {
+    // Loading finds variants and computed imports. It may need variables that only a run has.
+    await loadScenarios([scenario], packageFolder('scenarios')).catch((error: unknown) => {
+      if (!files.includes(scenario)) throw error;
+      warnings.push(`${errorMessage(error)}\n  So its imports are read from its text alone.`);
+    });
+  }
+  const { packages, looseEnds } = userImports(files);
+  const problems = looseEnds.filter(({ isFatal }) => isFatal).map(({ importer, problem }) => `${shortPath(importer)} ${problem}`);
+  if (problems.length > 0) throw new PackagingError(problems.join('; '));
+  for (const { importer, problem } of looseEnds)
+    warnings.push(`${shortPath(importer)} ${problem}. If agents need a package for it, add that with --package NAME.`);
+  for (const warning of warnings) process.stderr.write(`windtunnel: ${hideSecrets(warning)}\n`);
+  return packages.filter(({ isLinked }) => !isLinked);
+}
+
+async function builderHere(): Promise<ImageBuilder> {
+  const builder = await commandBuilder();
+  if (builder !== undefined) return builder;
+  const load = () => import('../../harness/systems/docker/docker-engine.ts');
+  const { dockerEngine } = await withPackage('testcontainers', 'an image needs the command docker, or', load);
+  return engineBuilder(await dockerEngine());
+}

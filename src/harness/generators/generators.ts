@@ -23,7 +23,8 @@ import { receivedSpans } from '../traces/received-span.ts';
 import type { SpanSource } from '../traces/span-sources.ts';
 import { EventBatchReader } from './event-batch.ts';
 import type { Agent } from './agents/agent.ts';
-import { shipmentOf } from './agents/agent-files.ts';
+import { withPackageAdvice } from './agents/agent-packages.ts';
+import { supplyAgents } from './agents/agents.ts';
 import { Generator } from './generator.ts';
 import { generatorThread } from './generator-thread.ts';
 import { GeneratorWatch } from './generator-watch.ts';
@@ -113,9 +114,7 @@ export class Generators {
       startLimitMs = 90_000,
       silenceLimitMs = 30_000,
     } = options;
-    const { files, scenario } =
-      agents.length === 0 ? { files: [], scenario: options.scenario } : await shipmentOf(options.scenario);
-    for (const agent of agents) agent.send(files);
+    const { scenario, notes } = agents.length === 0 ? { ...options, notes: [] } : await supplyAgents(agents, options.scenario);
     const of = scenario.generators * Math.max(1, agents.length);
     const threads = Array.from({ length: of }, (_, index) => {
       const agent = agents[index % agents.length];
@@ -133,12 +132,13 @@ export class Generators {
       });
     });
     const generators = new Generators(options, threads);
+    generators.notes.push(...notes);
     try {
       await Promise.all(threads.map((thread) => thread.ready));
       return generators;
     } catch (error) {
       await generators.terminate();
-      throw error;
+      throw agents.length === 0 ? error : withPackageAdvice(error, options.scenario.module);
     }
   }
 

@@ -246,10 +246,12 @@ const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 
 export class Kinds<T extends Descriptor> {
   readonly #describes: string;
+  readonly #builtIn: readonly T[];
   readonly #kinds: Map<string, T>;
 
   constructor(describes: string, builtIn: readonly T[]) {
     this.#describes = describes;
+    this.#builtIn = builtIn;
     this.#kinds = new Map(builtIn.map((each) => [each.kind, each]));
   }
 
@@ -265,6 +267,10 @@ export class Kinds<T extends Descriptor> {
 
   has(kind: string): boolean {
     return this.#kinds.has(kind);
+  }
+
+  isBuiltIn(kind: string): boolean {
+    return this.#builtIn.some((each) => each.kind === kind);
   }
 
   /** Adds a module's descriptors. Throws ScenarioError if a name is invalid or in use. */

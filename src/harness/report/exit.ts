@@ -35,7 +35,9 @@ export function exitFor(reasons: readonly Reason[], seriousness: readonly number
  */
 export function exitOf(run: Pick<Run, 'status' | 'microbenchmarks' | 'scenarios' | 'observerCost'>): Run['exit'] {
   const reasons: Reason[] = run.scenarios.flatMap((scenario) => {
-    const found = hasFailed(scenario) ? failuresFirst(ofScenario(scenario)) : ofScenario(scenario);
+    // What a lost generator has left proves no failure of the system.
+    const found =
+      scenario.status !== 'failed' && hasFailed(scenario) ? failuresFirst(ofScenario(scenario)) : ofScenario(scenario);
     return found.map(({ code, text }) => ({ code, text: `${scenario.name}: ${text}` }));
   });
   for (const { id, status, error } of run.microbenchmarks) {

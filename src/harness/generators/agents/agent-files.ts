@@ -1,28 +1,37 @@
 // Collects the scenario files that remote generators need: its module with all imports, and
-// the files that its loads name.
+// the files that its loads name. Of installed packages it gives only the names and versions.
 
 import { readFileSync } from 'node:fs';
 import { findPackageJSON } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { loadedUserModules, OUR_FOLDER, usedAliases } from '../../../runtime/user-modules.ts';
-import { type ValidWorkload, workloadKind } from '../../workloads/registry.ts';
-import { folderOf, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import { OUR_FOLDER, usedAliases } from '../../../runtime/user-modules.ts';
+import { executors } from '../../executors/registry.ts';
+import { publishedFiles } from '../../packaging/installed-packages.ts';
+import { type ImportedPackage, userImports } from '../../packaging/user-imports.ts';
+import { type ValidWorkload, workloadKind, workloadKinds } from '../../workloads/registry.ts';
+import { folderOf, hasFunctions, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { clientFiles } from '../../workloads/clients/options.ts';
 import { loadFilesAt, pathsOfLoad } from '../../workloads/users/options.ts';
-import type { ShippedFile } from './agent-protocol.ts';
+import type { ShippedFile, ShippedPackage } from './agent-protocol.ts';
 
 /** Prefix of paths below the folder of the run, which only the agent knows. */
 const RUN_FOLDER = 'run-folder:';
 
 export interface Shipment {
   readonly files: readonly ShippedFile[];
+  readonly packages: readonly ShippedPackage[];
   /** The scenario, with its paths rewritten for the agent. */
   readonly scenario: ValidScenario;
 }
 
 export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
-  const modules = scenario.module === undefined ? [] : loadedUserModules();
+  const entries = [scenario.module, scenario.basedOn].filter((path) => path !== undefined);
+  const { modules, packages } =
+    isModuleNeeded(scenario) && entries.length > 0 ? userImports(entries) : { modules: [], packages: [] };
+  const ofLinked = packages
+    .filter(({ isLinked }) => isLinked)
+    .flatMap((found) => ['package.json', ...publishedFiles(found)].map((path) => join(found.folder, path)));
   // They tell ES modules from CommonJS, and define imports that begin with '#'.
   const manifests = modules.flatMap((path) => findPackageJSON(pathToFileURL(path)) ?? []);
   const ofLoads = await Promise.all(
@@ -31,8 +40,10 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   const beside = (path: string) => resolve(folderOf(scenario.basedOn ?? scenario.module), path);
   const ofData = Object.values(scenario.loads).flatMap(({ inputs }) => pathsOfLoad(inputs).map(beside));
   const ofClients = await clientFiles.paths(scenario.clients ?? {});
-  const paths = [...new Set([...modules, ...manifests, ...ofLoads.flat(), ...ofData, ...ofClients].map((path) => resolve(path)))];
-  const root = commonFolder(paths);
+  const paths = [
+    ...new Set([...modules, ...manifests, ...ofLinked, ...ofLoads.flat(), ...ofData, ...ofClients].map((path) => resolve(path))),
+  ];
+  const root = commonFolder([...entries, ...paths]);
   const below = (path: string) => relative(root, resolve(path)).split(sep).join('/');
   const there = (path: string) => RUN_FOLDER + below(path);
   const moved = (workload: ValidWorkload): unknown => workloadKind(workload.kind).files?.moved(workload, there) ?? workload;
@@ -50,6 +61,7 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   ];
   return {
     files: files.map(({ path, content }) => ({ path: below(path), content })),
+    packages: packages.map((found) => shipped(found, below)),
     scenario: {
       ...scenario,
       ...(scenario.module !== undefined && { module: there(scenario.module) }),
@@ -57,6 +69,19 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
       loads: Object.fromEntries(loads) as ValidScenario['loads'],
     },
   };
+}
+
+/** Generators load the module only for its code. All else of a scenario is data. */
+function isModuleNeeded({ loads, hooks }: ValidScenario): boolean {
+  const hasCode = ({ executor, workload }: ValidScenario['loads'][string]) =>
+    hasFunctions(workload) || !executors.isBuiltIn(executor) || !workloadKinds.isBuiltIn(workload.kind);
+  return hooks?.setup === true || hooks?.teardown === true || Object.values(loads).some(hasCode);
+}
+
+function shipped(found: ImportedPackage, below: (path: string) => string): ShippedPackage {
+  const { name, version, isEager, foundAt, folder, isLinked } = found;
+  const path = below(foundAt).startsWith('../') ? `node_modules/${name}` : below(foundAt);
+  return { name, version, path, isEager, shippedTo: isLinked ? below(folder) : undefined };
 }
 
 /** A tsconfig.json for each folder that uses aliases. The user's own may extend any other file. */

@@ -13,8 +13,27 @@ export interface ShippedFile {
   readonly content: Uint8Array | 'windtunnel';
 }
 
+/** A package that the scenario imports. Its paths are relative to the folder of the run. */
+export interface ShippedPackage {
+  readonly name: string;
+  readonly version: string;
+  /** Where its importers look for it. */
+  readonly path: string;
+  /** Whether static imports lead to it. If not, it may never be needed. */
+  readonly isEager: boolean;
+  /** Its folder, if it is the user's own and among the files. Otherwise the agent must have it. */
+  readonly shippedTo?: string | undefined;
+}
+
+export interface PackageReport {
+  /** Whether the agent runs in an image of `windtunnel image`. */
+  readonly isImage: boolean;
+  /** The packages of which the agent has another version, or none. */
+  readonly differences: readonly { readonly wanted: ShippedPackage; readonly version: string | undefined }[];
+}
+
 export type ToAgent =
-  | { readonly type: 'files'; readonly files: readonly ShippedFile[] }
+  | { readonly type: 'files'; readonly files: readonly ShippedFile[]; readonly packages: readonly ShippedPackage[] }
   | { readonly type: 'time?' }
   /** Starts a generator. Paths in `data` are relative to the folder of the run. */
   | { readonly type: 'start'; readonly generator: number; readonly data: GeneratorData }
@@ -26,6 +45,8 @@ export type ToAgent =
 
 export type FromAgent =
   | ({ readonly type: 'hello' } & AgentFacts)
+  /** Answers 'files'. */
+  | ({ readonly type: 'packages' } & PackageReport)
   /** Reading of the agent's monotonic clock, in milliseconds. */
   | { readonly type: 'time'; readonly machineMs: number }
   | { readonly type: 'heard'; readonly generator: number; readonly message: FromGenerator }

@@ -12,6 +12,7 @@ import { OUR_FOLDER } from '../../../runtime/user-modules.ts';
 import { mayCall, serverCredentials, type ServerTls } from '../../../runtime/grpc-access.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
 import { located } from './agent-files.ts';
+import { linkPackages } from './agent-packages.ts';
 import type { GeneratorWire } from '../generator.ts';
 import { generatorThread } from '../generator-thread.ts';
 
@@ -30,6 +31,9 @@ export interface AgentOptions {
 
 /** After a broken run, the controlling process is probably gone. If not, it soon reconnects. */
 const LOST_LIMIT_MS = 30_000;
+
+/** Holds the scenario's files, in the folder of the run. */
+const FILES = 'files';
 
 type Stream = ServerDuplexStream<ToAgent, FromAgent>;
 
@@ -130,14 +134,7 @@ class AgentRun {
   async #handle(message: Exclude<ToAgent, { type: 'time?' | 'release' }>): Promise<void> {
     switch (message.type) {
       case 'files':
-        await linkPackages(this.#folder);
-        for (const { path, content } of message.files) {
-          const file = this.#inFolder(path);
-          await mkdir(dirname(file), { recursive: true });
-          if (content === 'windtunnel') await symlink(OUR_FOLDER, file, 'junction');
-          else await writeFile(file, content, { mode: 0o600 });
-        }
-        return;
+        return this.#take(message);
       case 'start':
         return this.#start(message.generator, message.data);
       case 'tell':
@@ -152,8 +149,23 @@ class AgentRun {
     }
   }
 
+  async #take({ files, packages }: Extract<ToAgent, { type: 'files' }>): Promise<void> {
+    const inFiles = (path: string) => this.#inFolder(join(FILES, path));
+    await linkOwnPackages(this.#folder);
+    const report = await linkPackages(packages, inFiles);
+    // Nothing may be written through a link. The agent's package has these files.
+    const isLinked = (path: string) => packages.some((each) => path.startsWith(`${each.path}/`));
+    for (const { path, content } of files.filter((each) => !isLinked(each.path))) {
+      const file = inFiles(path);
+      await mkdir(dirname(file), { recursive: true });
+      if (content === 'windtunnel') await symlink(OUR_FOLDER, file, 'junction');
+      else await writeFile(file, content, { mode: 0o600 });
+    }
+    this.#say({ type: 'packages', ...report });
+  }
+
   #start(generator: number, data: Extract<ToAgent, { type: 'start' }>['data']): void {
-    const wire = generatorThread({ ...located(data, this.#folder), folder: this.#folder });
+    const wire = generatorThread({ ...located(data, join(this.#folder, FILES)), folder: this.#folder });
     this.#generators.set(generator, wire);
     wire.listen({
       message: (message) => {
@@ -178,8 +190,8 @@ class AgentRun {
   }
 }
 
-/** Makes the packages of the agent's own folder available to scenarios. */
-async function linkPackages(folder: string): Promise<void> {
+/** Makes all packages of the agent's own folder available, also to imports that are computed. */
+async function linkOwnPackages(folder: string): Promise<void> {
   const packages = resolve('node_modules');
   await symlink(packages, join(folder, 'node_modules'), 'junction').catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'EEXIST') throw error;

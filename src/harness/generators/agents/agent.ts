@@ -10,7 +10,7 @@ import type { AgentResult } from '../../result/schema.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
 import { better, type ClockOffset, driftBetween, offsetOf } from './clock-offset.ts';
 import { GeneratorError, type GeneratorListener, type GeneratorWire } from '../generator.ts';
-import type { ShippedFile } from './agent-protocol.ts';
+import type { PackageReport, ShippedFile, ShippedPackage } from './agent-protocol.ts';
 import type { FromGenerator, GeneratorData } from '../protocol.ts';
 
 export interface AgentAddress {
@@ -25,6 +25,7 @@ export interface AgentAddress {
 const READINGS = 30;
 const READ_EVERY_MS = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
+const FILES_TIMEOUT_MS = 90_000;
 /** Flow-control window for an agent. HTTP/2's 64 KiB allow only 350 operations per round trip. */
 const WINDOW_BYTES = 1 << 20;
 
@@ -38,9 +39,11 @@ export class Agent {
   readonly address: AgentAddress;
   readonly #client: InstanceType<typeof AgentClient>;
   readonly #stream: Stream;
+  readonly #clock: Clock;
   readonly #listeners = new Map<number, GeneratorListener>();
   readonly #terminated = new Map<number, PromiseWithResolvers<void>>();
   readonly #hello = Promise.withResolvers<AgentFacts>();
+  #report: PromiseWithResolvers<PackageReport> | undefined;
   /** Files that are being received, by their path at the agent. */
   readonly #files = new Map<string, { readonly part: (content: Uint8Array) => void; readonly fail: (error: Error) => void }>();
   #facts: AgentFacts | undefined;
@@ -53,10 +56,11 @@ export class Agent {
   #cancelReadings: Cancel = () => {};
   #failure: Error | undefined;
 
-  private constructor(address: AgentAddress) {
+  private constructor(address: AgentAddress, clock: Clock) {
     const { endpoint, access, pod } = address;
     this.name = pod ?? endpoint;
     this.address = address;
+    this.#clock = clock;
     const { credentials, options } = secureChannel(endpoint, access.tls);
     this.#client = new AgentClient(endpoint, credentials, {
       ...options,
@@ -76,7 +80,7 @@ export class Agent {
    * @throws GeneratorError that names the agent
    */
   static async connect(address: AgentAddress, version: string, clock: Clock): Promise<Agent> {
-    const agent = new Agent(address);
+    const agent = new Agent(address, clock);
     const cancel = clock.schedule(CONNECT_TIMEOUT_MS, () => agent.#fail('did not answer'));
     try {
       const facts = await agent.#hello.promise;
@@ -105,8 +109,14 @@ export class Agent {
     return (this.#first?.errorMs ?? 0) + this.#driftMs;
   }
 
-  send(files: readonly ShippedFile[]): void {
-    this.#tell({ type: 'files', files });
+  /** Resolves when the agent has them. @throws GeneratorError */
+  async send(files: readonly ShippedFile[], packages: readonly ShippedPackage[]): Promise<PackageReport> {
+    if (this.#failure !== undefined) throw this.#failure;
+    this.#tell({ type: 'files', files, packages });
+    if (packages.length === 0) return { isImage: false, differences: [] };
+    this.#report = Promise.withResolvers();
+    const cancel = this.#clock.schedule(FILES_TIMEOUT_MS, () => this.#fail("did not take the scenario's files"));
+    return this.#report.promise.finally(cancel);
   }
 
   /** @param folder receives the generator's histories */
@@ -158,6 +168,8 @@ export class Agent {
     switch (message.type) {
       case 'hello':
         return this.#hello.resolve(message);
+      case 'packages':
+        return this.#report?.resolve(message);
       case 'time':
         return this.#hearTime(message.machineMs);
       case 'heard':
@@ -178,6 +190,7 @@ export class Agent {
     this.#failure = new GeneratorError(`the agent ${this.name} ${reason}`, { cause });
     this.#cancelReadings();
     this.#hello.reject(this.#failure);
+    this.#report?.reject(this.#failure);
     this.#heardTime();
     for (const { fail } of this.#files.values()) fail(this.#failure);
     for (const { resolve } of this.#terminated.values()) resolve();

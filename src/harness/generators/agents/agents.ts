@@ -2,8 +2,11 @@ import { isIPv6 } from 'node:net';
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { SystemAddresses } from '../../systems/system-kind.ts';
 import { Agent, type AgentAddress } from './agent.ts';
+import { shipmentOf } from './agent-files.ts';
+import { judgePackages } from './agent-packages.ts';
 import { GeneratorError } from '../generator.ts';
 
 export interface AgentsOptions {
@@ -41,6 +44,19 @@ export function checkReach(agents: readonly Agent[], { endpoints, httpEndpoints 
   throw new GeneratorError(
     `the agent ${far.name} cannot reach the system at ${here}, which is an address of this machine only: use external({...}) with addresses that all agents can reach`,
   );
+}
+
+/**
+ * Sends the agents the scenario's files. Returns the scenario as they have it, and notes on their packages.
+ * @throws GeneratorError if one lacks a package, or is gone
+ */
+export async function supplyAgents(
+  agents: readonly Agent[],
+  original: ValidScenario,
+): Promise<{ readonly scenario: ValidScenario; readonly notes: readonly string[] }> {
+  const { files, packages, scenario } = await shipmentOf(original);
+  const reports = await Promise.all(agents.map(async (agent) => ({ ...(await agent.send(files, packages)), agent: agent.name })));
+  return { scenario, notes: judgePackages(reports, original.module) };
 }
 
 /** Reasons why the run's numbers must not be used. */
