@@ -1,14 +1,16 @@
 // Flags that start agents in a Kubernetes cluster for a run.
 
 import { randomBytes } from 'node:crypto';
+import type { V1Toleration } from '@kubernetes/client-node';
 import type { AgentsSource } from '../../harness/generators/agents/agents.ts';
 import type { AgentJob } from '../../harness/kubernetes/manifests.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { parseDuration } from '../../runtime/duration.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { type Invocation, type OptionSpec, text, UsageError, wholeNumber } from '../command.ts';
 import { version } from '../../runtime/version.ts';
 
-const [CPU, MEMORY] = ['1', '512Mi'];
+const [CPU, MEMORY, START_LIMIT] = ['1', '512Mi', '5m'];
 
 export const KUBERNETES_OPTIONS = {
   on: {
@@ -31,12 +33,42 @@ export const KUBERNETES_OPTIONS = {
     placeholder: 'LABEL=VALUE',
     description: 'with --on: label that the nodes must have; may be repeated',
   },
+  'agent-toleration': {
+    multiple: true,
+    placeholder: 'TAINT',
+    description: 'with --on: taint that the nodes may have, as KEY[=VALUE][:EFFECT]; may be repeated',
+  },
+  'agent-pull-secret': {
+    multiple: true,
+    placeholder: 'NAME',
+    description: "with --on: secret with a login for the image's registry; may be repeated",
+  },
+  'agent-service-account': {
+    placeholder: 'NAME',
+    description: 'with --on: service account of the agents',
+    defaultText: "the namespace's, without its token",
+  },
+  'agent-annotation': {
+    multiple: true,
+    placeholder: 'KEY=VALUE',
+    description: "with --on: annotation of the agents' pods; may be repeated",
+  },
+  'agent-start-limit': {
+    placeholder: 'D',
+    description: 'with --on: time for all agents to become ready',
+    defaultText: START_LIMIT,
+  },
   'dry-run': { description: 'with --on: print the manifests as YAML, and run nothing' },
 } satisfies Record<string, OptionSpec>;
 
 const MOST_AGENTS = 1_000;
-/** Time for a run's warm-ups and checks, and for waiting for the cluster. */
-const SPARE_SECONDS = 3_600;
+/** Time for a run's warm-ups and checks. */
+const SPARE_SECONDS = 3_300;
+const LONGEST_START_MS = 24 * 3_600_000;
+
+const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
+/** Key of a label, taint or annotation: a name, perhaps after a domain. */
+const KEY = /^([a-z\d.-]+\/)?[a-z\d]([\w.-]*[a-z\d])?$/i;
 
 /** @param loadMs total duration of all scenarios' loads. @throws UsageError */
 export async function podsOf(invocation: Invocation, loadMs: number): Promise<AgentsSource> {
@@ -75,6 +107,10 @@ function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespac
   const image = text(invocation, 'agent-image');
   if (image === undefined)
     throw new UsageError('--on needs --agent-image: `windtunnel image` builds one, and the cluster must be able to pull it');
+  const startLimit = text(invocation, 'agent-start-limit') ?? START_LIMIT;
+  const startLimitMs = parseDuration(startLimit);
+  if (startLimitMs <= 0 || startLimitMs > LONGEST_START_MS)
+    throw new UsageError(`--agent-start-limit takes a duration above 0, up to 24h, not '${startLimit}'`);
   return {
     name: `windtunnel-${randomBytes(4).toString('hex')}`,
     image,
@@ -82,8 +118,13 @@ function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespac
     token: randomBytes(32).toString('hex'),
     cpu: quantity(invocation, 'agent-cpu', /^(\d+(\.\d+)?|\d+m)$/, CPU),
     memory: quantity(invocation, 'agent-memory', /^\d+(\.\d+)?([KMGT]i|[kMGT])?$/, MEMORY),
-    nodeSelector: Object.fromEntries(((invocation.options['node-selector'] ?? []) as readonly string[]).map(labelOf)),
-    activeDeadlineSeconds: Math.ceil((2 * loadMs) / 1_000) + SPARE_SECONDS,
+    nodeSelector: pairs(invocation, 'node-selector', 'LABEL=VALUE'),
+    tolerations: all(invocation, 'agent-toleration').map(tolerationOf),
+    pullSecrets: objectNames(invocation, 'agent-pull-secret'),
+    serviceAccount: objectNames(invocation, 'agent-service-account')[0],
+    annotations: pairs(invocation, 'agent-annotation', 'KEY=VALUE'),
+    startLimitMs,
+    activeDeadlineSeconds: Math.ceil((2 * loadMs + startLimitMs) / 1_000) + SPARE_SECONDS,
   };
 }
 
@@ -93,8 +134,30 @@ function quantity(invocation: Invocation, name: string, form: RegExp, otherwise:
   return value;
 }
 
-function labelOf(label: string): readonly [string, string] {
-  const [, name, value] = /^([^=]+)=(.*)$/.exec(label) ?? [];
-  if (name === undefined || value === undefined) throw new UsageError(`--node-selector takes LABEL=VALUE, not '${label}'`);
-  return [name, value];
+function all({ options }: Invocation, name: string): readonly string[] {
+  return [options[name] ?? []].flat() as readonly string[];
+}
+
+function pairs(invocation: Invocation, name: string, form: string): Record<string, string> {
+  const entries = all(invocation, name).map((pair) => {
+    const [, key = '', value = ''] = /^([^=]+)=(.*)$/s.exec(pair) ?? [];
+    if (!KEY.test(key)) throw new UsageError(`--${name} takes ${form}, not '${pair}'`);
+    return [key, value] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+function objectNames(invocation: Invocation, name: string): readonly string[] {
+  const wrong = all(invocation, name).find((each) => !/^[a-z\d]([a-z\d.-]*[a-z\d])?$/.test(each));
+  if (wrong !== undefined)
+    throw new UsageError(`--${name} takes a name of lower-case letters, digits, '-' and '.', not '${wrong}'`);
+  return all(invocation, name);
+}
+
+/** Written as for `kubectl taint`. What is left out matches any value or effect. */
+function tolerationOf(taint: string): V1Toleration {
+  const [, key = '', value, effect] = /^([^=:]+)(?:=([\w.-]*))?(?::(.*))?$/.exec(taint) ?? [];
+  if (!KEY.test(key) || (effect !== undefined && !EFFECTS.includes(effect)))
+    throw new UsageError(`--agent-toleration takes KEY[=VALUE][:EFFECT] with one of ${EFFECTS.join(', ')}, not '${taint}'`);
+  return { key, ...(value === undefined ? { operator: 'Exists' } : { operator: 'Equal', value }), ...(effect && { effect }) };
 }

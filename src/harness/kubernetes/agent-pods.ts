@@ -5,11 +5,12 @@
 
 import { BatchV1Api, CoreV1Api, dumpYaml, type V1Pod } from '@kubernetes/client-node';
 import { type Clock, sleep } from '../../runtime/clock.ts';
-import { formatDuration } from '../../runtime/duration.ts';
-import { answered, apiAccess, isNotFound, KubernetesError, type Place } from './api-access.ts';
-import { AGENT_PORT, type AgentJob, jobOf, READY_LIMIT_MS, secretOf } from './manifests.ts';
-import { isReady, type Obstacle, obstacleTo } from './pod-state.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { answered, type ApiAccess, apiAccess, isNotFound, type Place } from './api-access.ts';
+import { AGENT_PORT, type AgentJob, jobOf, secretOf } from './manifests.ts';
+import { obstacleTo } from './pod-state.ts';
 import { openTunnel } from './pod-tunnel.ts';
+import { type JobView, readyAgents } from './ready-agents.ts';
 
 export interface AgentPodsOptions {
   readonly place: Place;
@@ -28,7 +29,8 @@ export interface AgentPods extends AsyncDisposable {
   }[];
 }
 
-const LOOK_EVERY_MS = 1_000;
+const REMOVAL_LIMIT_MS = 20_000;
+const REMOVAL_LOOK_MS = 250;
 
 /** The manifests as YAML, for `kubectl apply`. */
 export function agentManifests(job: AgentJob): string {
@@ -40,90 +42,74 @@ export function agentManifests(job: AgentJob): string {
  * @throws KubernetesError, or the reason of the signal; then nothing is left in the cluster
  */
 export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPods> {
-  const { onStep } = options;
+  const { onStep, signal } = options;
   const access = apiAccess(options.place);
   const { namespace } = access;
   const job = { ...options.job, namespace };
-  await using cleanup = new AsyncDisposableStack();
+  signal.throwIfAborted();
   onStep(`starting ${job.agents} agents as the job ${job.name} in the namespace ${namespace} of ${access.context}`);
-  const batch = access.config.makeApiClient(BatchV1Api);
+  const view = viewOf(access, job.name);
+  await using cleanup = new AsyncDisposableStack();
+  const creation = access.config.makeApiClient(BatchV1Api).createNamespacedJob({ namespace, body: jobOf(job) });
+  // First, because a request without an answer may have made the job.
+  cleanup.defer(() => removeJob(access, view, options));
+  const created = await answered(access, 'create the job of the agents', creation);
+  const body = secretOf(job, created.metadata?.uid);
   const core = access.config.makeApiClient(CoreV1Api);
-  const created = await answered(
-    access,
-    'create the job of the agents',
-    batch.createNamespacedJob({ namespace, body: jobOf(job) }),
-  );
-  cleanup.defer(async () => {
-    // The cluster deletes pods and secret in the background.
-    const deleted = batch.deleteNamespacedJob({ name: job.name, namespace, propagationPolicy: 'Background' });
-    await answered(access, `delete the job ${job.name} in ${namespace}, so the cluster will do it later`, deleted).catch(
-      (error: Error) => {
-        if (!isNotFound(error.cause)) onStep(error.message);
-      },
-    );
-  });
-  const secret = secretOf(job, created.metadata?.uid);
-  await answered(access, 'create the secret with the token', core.createNamespacedSecret({ namespace, body: secret }));
-  const list = async () => {
-    const labelSelector = `app.kubernetes.io/instance=${job.name}`;
-    return (await answered(access, 'list the pods of the agents', core.listNamespacedPod({ namespace, labelSelector }))).items;
-  };
-  const pods = await readyPods(options, list, () => refusalOf(core, job));
+  await answered(access, 'create the secret with the token', core.createNamespacedSecret({ namespace, body }));
+  const names = (await readyAgents(options, view)).map(({ metadata }) => metadata?.name ?? '');
   const agents = await Promise.all(
-    pods.map(async ({ metadata }) => {
-      const pod = metadata?.name ?? '';
-      return { pod, endpoint: cleanup.use(await openTunnel(access, pod, AGENT_PORT)).endpoint };
-    }),
+    names.map(async (pod) => ({ pod, endpoint: cleanup.use(await openTunnel(access, pod, AGENT_PORT)).endpoint })),
   );
   const rest = cleanup.move();
   return {
     agents,
     async [Symbol.asyncDispose]() {
       // The run knows only that an agent is gone. The cluster knows why.
-      const left = await list().catch(() => []);
-      for (const { reason, isFinal } of left.flatMap((pod) => obstacleTo(pod) ?? [])) if (isFinal) onStep(reason);
+      const pods = await view.pods().catch(() => undefined);
+      for (const loss of names.flatMap((name) => (pods && lossOf(name, pods)) ?? [])) onStep(loss);
       await rest.disposeAsync();
     },
   };
 }
 
-/** Waits for the pods of all agents. Sorted by number. */
-async function readyPods(
-  { job: { agents }, clock, signal, onStep }: AgentPodsOptions,
-  list: () => Promise<readonly V1Pod[]>,
-  refusal: () => Promise<Obstacle | undefined>,
-): Promise<readonly V1Pod[]> {
-  const deadlineMs = clock.now() + READY_LIMIT_MS;
-  let last = '';
-  for (;;) {
-    signal.throwIfAborted();
-    const pods = await list();
-    const ready = pods.filter(isReady);
-    if (ready.length === agents) return ready.toSorted((a, b) => numberOf(a) - numberOf(b));
-    const obstacles = pods.flatMap((pod) => obstacleTo(pod) ?? []);
-    const obstacle =
-      obstacles.find(({ isFinal }) => isFinal) ?? obstacles[0] ?? (pods.length < agents ? await refusal() : undefined);
-    const state = `${ready.length} of ${agents} agents are ready${obstacle === undefined ? '' : `: ${obstacle.reason}`}`;
-    if (obstacle?.isFinal) throw new KubernetesError(state);
-    if (clock.now() > deadlineMs) throw new KubernetesError(`after ${formatDuration(READY_LIMIT_MS)} only ${state}`);
-    if (state !== last) onStep(state);
-    last = state;
-    await sleep(clock, LOOK_EVERY_MS, signal);
+function viewOf(access: ApiAccess, job: string): JobView {
+  const { config, namespace } = access;
+  const core = config.makeApiClient(CoreV1Api);
+  const labelSelector = `app.kubernetes.io/instance=${job}`;
+  return {
+    pods: async () =>
+      (await answered(access, 'list the pods of the agents', core.listNamespacedPod({ namespace, labelSelector }))).items,
+    // Without permission to read events, we do without them.
+    warnings: (name) =>
+      core.listNamespacedEvent({ namespace, fieldSelector: `involvedObject.name=${name},type=Warning` }).then(
+        ({ items }) => items,
+        () => [],
+      ),
+  };
+}
+
+/** What has ended an agent's pod. Undefined if it runs. */
+function lossOf(name: string, pods: readonly V1Pod[]): string | undefined {
+  const pod = pods.find(({ metadata }) => metadata?.name === name);
+  const disruption = pod?.status?.conditions?.find(({ type, status }) => type === 'DisruptionTarget' && status === 'True');
+  if (disruption !== undefined) return `the cluster has ended ${name}: ${disruption.message ?? disruption.reason}`;
+  return pod === undefined || pod.metadata?.deletionTimestamp !== undefined ? `${name} was deleted` : obstacleTo(pod)?.reason;
+}
+
+/** Waits for the pods to go, so that the next run finds their room free. Never rejects. */
+async function removeJob(access: ApiAccess, view: JobView, { job: { name }, clock, onStep }: AgentPodsOptions): Promise<void> {
+  const { config, namespace } = access;
+  try {
+    // The cluster deletes pods and secret in the background.
+    const deleted = config.makeApiClient(BatchV1Api).deleteNamespacedJob({ name, namespace, propagationPolicy: 'Background' });
+    await answered(access, `delete the job ${name} in ${namespace}, so the cluster will do it later`, deleted);
+    const deadlineMs = clock.now() + REMOVAL_LIMIT_MS;
+    while ((await view.pods()).length > 0) {
+      if (clock.now() > deadlineMs) return onStep(`the cluster is still removing the pods of the job ${name} in ${namespace}`);
+      await sleep(clock, REMOVAL_LOOK_MS);
+    }
+  } catch (error) {
+    if (!isNotFound((error as Error).cause)) onStep(errorMessage(error));
   }
-}
-
-/** Why the cluster makes no pods for the job, such as a quota or a security policy. */
-async function refusalOf(
-  core: CoreV1Api,
-  { name, namespace }: AgentJob & { readonly namespace: string },
-): Promise<Obstacle | undefined> {
-  const fieldSelector = `involvedObject.name=${name},type=Warning`;
-  // Without permission to read events, we do without the reason.
-  const events = await core.listNamespacedEvent({ namespace, fieldSelector }).catch(() => undefined);
-  const message = events?.items.at(-1)?.message;
-  return message === undefined ? undefined : { reason: message, isFinal: false };
-}
-
-function numberOf({ metadata }: V1Pod): number {
-  return Number(metadata?.annotations?.['batch.kubernetes.io/job-completion-index']);
 }

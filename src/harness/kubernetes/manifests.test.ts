@@ -2,23 +2,22 @@ import { expect, test } from 'vitest';
 import { agentManifests } from './agent-pods.ts';
 import { networkChaosOf } from './chaos-mesh.ts';
 import { type AgentJob, jobOf, secretOf } from './manifests.ts';
+import { AGENT_JOB } from './testing/agent-job.ts';
 import { schemaProblems, updateSchemas, VERSIONS } from './testing/schemas.ts';
 import { parseAllDocuments } from 'yaml';
 
 const JOB: AgentJob = {
-  name: 'windtunnel-1a2b3c4d',
-  namespace: 'load',
-  image: 'registry.example/windtunnel:1',
-  agents: 20,
-  token: 'a token of this test',
-  cpu: '500m',
-  memory: '1Gi',
+  ...AGENT_JOB,
   nodeSelector: { 'kubernetes.io/arch': 'arm64' },
-  activeDeadlineSeconds: 3_660,
+  tolerations: [{ key: 'pool', operator: 'Equal', value: 'load', effect: 'NoSchedule' }],
+  pullSecrets: ['login'],
+  serviceAccount: 'tester',
+  annotations: { 'sidecar.istio.io/inject': 'false' },
 };
 const job = JSON.parse(JSON.stringify(jobOf(JOB))) as { readonly spec: object };
 const MANIFESTS = [
   job,
+  jobOf(AGENT_JOB),
   secretOf(JOB, 'b5a9c1f0-0000-4000-8000-000000000000'),
   networkChaosOf('windtunnel-1a2b3c4d', 'shop', 'api-0', { kind: 'partition' }),
   networkChaosOf('windtunnel-1a2b3c4d', 'shop', 'api-0', { kind: 'delay', delayMs: 50, jitterMs: 12.5 }),

@@ -1,6 +1,6 @@
 // The manifests of a run's agents: a job with one pod for each, and a secret with their token.
 
-import type { V1Container, V1Job, V1Secret } from '@kubernetes/client-node';
+import type { V1Container, V1Job, V1Secret, V1Toleration } from '@kubernetes/client-node';
 
 export interface AgentJob {
   /** Name of the job and of everything that belongs to it. */
@@ -19,6 +19,16 @@ export interface AgentJob {
   readonly memory: string;
   /** Labels that the nodes must have. */
   readonly nodeSelector: Readonly<Record<string, string>>;
+  /** Taints of nodes that the agents may run on all the same. */
+  readonly tolerations: readonly V1Toleration[];
+  /** Names of secrets in the namespace, with logins for the image's registry. */
+  readonly pullSecrets: readonly string[];
+  /** Undefined: the namespace's default account, without its token. */
+  readonly serviceAccount: string | undefined;
+  /** Annotations of the pods. */
+  readonly annotations: Readonly<Record<string, string>>;
+  /** Time for all pods to become ready. */
+  readonly startLimitMs: number;
   /** Time after which the cluster ends the agents in any case. */
   readonly activeDeadlineSeconds: number;
 }
@@ -26,10 +36,8 @@ export interface AgentJob {
 /** Agents listen here on their pod's loopback, which only the API server can reach. */
 export const AGENT_PORT = 7_480;
 
-/** Time for all pods to become ready. */
-export const READY_LIMIT_MS = 300_000;
-/** Time without a run after which agents end. The first ones must wait for the last. */
-const IDLE_LIMIT_MS = READY_LIMIT_MS + 60_000;
+/** Agents end if no run has come this long after the start limit. The first wait for the last. */
+const SPARE_IDLE_MS = 60_000;
 /** Time after which the cluster deletes an ended job with its pods and its secret. */
 const TTL_SECONDS = 60;
 
@@ -42,7 +50,8 @@ function labelsOf(name: string) {
 }
 
 export function jobOf(job: AgentJob): V1Job {
-  const { name, namespace, agents, nodeSelector, activeDeadlineSeconds } = job;
+  const { name, namespace, agents, nodeSelector, tolerations, pullSecrets, serviceAccount, annotations, activeDeadlineSeconds } =
+    job;
   const labels = labelsOf(name);
   return {
     apiVersion: 'batch/v1',
@@ -57,11 +66,14 @@ export function jobOf(job: AgentJob): V1Job {
       activeDeadlineSeconds,
       ttlSecondsAfterFinished: TTL_SECONDS,
       template: {
-        metadata: { labels },
+        metadata: { labels, ...(Object.keys(annotations).length > 0 && { annotations: { ...annotations } }) },
         spec: {
           restartPolicy: 'Never',
           terminationGracePeriodSeconds: 5,
-          automountServiceAccountToken: false,
+          // An account that the user has chosen says itself whether pods get its token.
+          ...(serviceAccount === undefined ? { automountServiceAccountToken: false } : { serviceAccountName: serviceAccount }),
+          ...(pullSecrets.length > 0 && { imagePullSecrets: pullSecrets.map((secret) => ({ name: secret })) }),
+          ...(tolerations.length > 0 && { tolerations: [...tolerations] }),
           securityContext: {
             runAsNonRoot: true,
             runAsUser: 1_000,
@@ -87,7 +99,7 @@ export function jobOf(job: AgentJob): V1Job {
   };
 }
 
-function containerOf({ image, cpu, memory }: AgentJob): V1Container {
+function containerOf({ image, cpu, memory, startLimitMs }: AgentJob): V1Container {
   const resources = { cpu, memory };
   return {
     name: 'agent',
@@ -99,7 +111,7 @@ function containerOf({ image, cpu, memory }: AgentJob): V1Container {
       '--token-file',
       `${TOKEN_FOLDER}/token`,
       '--idle-limit',
-      `${IDLE_LIMIT_MS / 1_000}s`,
+      `${Math.ceil((startLimitMs + SPARE_IDLE_MS) / 1_000)}s`,
     ],
     // Equal, so that no agent is faster because its neighbours are idle.
     resources: { requests: resources, limits: resources },

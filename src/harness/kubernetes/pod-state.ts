@@ -9,8 +9,10 @@ export interface Obstacle {
   readonly isFinal: boolean;
 }
 
-/** Reasons for a waiting container that do not resolve on their own. */
-const IMAGE_PROBLEMS = ['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull'];
+/** Reasons for a waiting container that may pass: a registry is busy, or a push is under way. */
+const PULL_PROBLEMS = ['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable', 'ImageInspectError'];
+/** Reasons that do not resolve on their own. */
+const IMAGE_PROBLEMS = ['InvalidImageName', 'ErrImageNeverPull', 'SignatureValidationFailed'];
 const CONFIGURATION_PROBLEMS = ['CreateContainerConfigError', 'CreateContainerError', 'RunContainerError'];
 
 export function isReady({ metadata, status }: V1Pod): boolean {
@@ -26,9 +28,10 @@ export function obstacleTo({ metadata, spec, status }: V1Pod): Obstacle | undefi
     return { reason: `no node takes ${name}: ${unscheduled.message ?? 'Kubernetes does not say why'}`, isFinal: false };
   for (const { state, name: container } of status?.containerStatuses ?? []) {
     const { reason = '', message = '' } = state?.waiting ?? {};
-    if (IMAGE_PROBLEMS.includes(reason)) {
+    const isFinal = IMAGE_PROBLEMS.includes(reason);
+    if (isFinal || PULL_PROBLEMS.includes(reason)) {
       const image = spec?.containers.find((each) => each.name === container)?.image;
-      return { reason: `the image ${image} cannot be pulled (${reason}${message && `: ${message}`})`, isFinal: true };
+      return { reason: `the image ${image} cannot be pulled (${reason}${message && `: ${message}`})`, isFinal };
     }
     if (CONFIGURATION_PROBLEMS.includes(reason)) return { reason: `${name} cannot start (${reason}: ${message})`, isFinal: true };
     const end = state?.terminated;

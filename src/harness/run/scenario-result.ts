@@ -200,8 +200,9 @@ function judgeThresholds(scenario: ValidScenario, parts: ResultParts, phases: Sc
     ...(hasChecks ? defaultCheckThresholds(scenario) : []),
   ];
   const all = [...own, ...defaultResults(defaults, own, recorder, times.during(phases), isWhole)];
-  // An interrupted run never reached some thresholds. They have not failed.
-  const thresholds = parts.interrupted ? all.filter(({ observed }) => observed !== undefined) : all;
+  // A run that was interrupted, or lost a generator, never reached some thresholds. They have not failed.
+  const isCutShort = parts.interrupted || (failure !== undefined && parts.invalid.length > 0);
+  const thresholds = isCutShort ? all.filter(({ observed }) => observed !== undefined) : all;
   return { own, thresholds };
 }
 

@@ -3,6 +3,7 @@
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { type ClientDuplexStream, makeClientConstructor, type ServiceError, status } from '@grpc/grpc-js';
+import { onAbort } from '../../../runtime/abort.ts';
 import { known } from '../../../runtime/assert.ts';
 import { type Cancel, type Clock, every, machineTimeMs } from '../../../runtime/clock.ts';
 import { type ClientAccess, metadataOf, secureChannel } from '../../../runtime/grpc-access.ts';
@@ -79,9 +80,10 @@ export class Agent {
    * @param version our version, which the agent must match
    * @throws GeneratorError that names the agent
    */
-  static async connect(address: AgentAddress, version: string, clock: Clock): Promise<Agent> {
+  static async connect(address: AgentAddress, version: string, clock: Clock, signal?: AbortSignal): Promise<Agent> {
     const agent = new Agent(address, clock);
     const cancel = clock.schedule(CONNECT_TIMEOUT_MS, () => agent.#fail('did not answer'));
+    const stopListening = signal && onAbort(signal, () => agent.#fail('had not answered when the run was interrupted'));
     try {
       const facts = await agent.#hello.promise;
       if (facts.version !== version)
@@ -95,6 +97,7 @@ export class Agent {
       throw error;
     } finally {
       cancel();
+      stopListening?.();
     }
   }
 

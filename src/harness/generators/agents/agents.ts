@@ -27,8 +27,12 @@ export type AgentsSource = (context: AgentsContext) => Promise<AgentsOptions & A
 const MOST_DRIFT_MS = 5;
 
 /** Connects with all agents, or with none. @throws GeneratorError */
-export async function connectAgents({ addresses, version }: AgentsOptions, clock: Clock): Promise<readonly Agent[]> {
-  const answers = await Promise.allSettled(addresses.map((address) => Agent.connect(address, version, clock)));
+export async function connectAgents(
+  { addresses, version }: AgentsOptions,
+  clock: Clock,
+  signal?: AbortSignal,
+): Promise<readonly Agent[]> {
+  const answers = await Promise.allSettled(addresses.map((address) => Agent.connect(address, version, clock, signal)));
   const agents = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
   const problems = answers.flatMap((answer) => (answer.status === 'rejected' ? [errorMessage(answer.reason)] : []));
   if (problems.length === 0) return agents;
