@@ -1,6 +1,5 @@
-# Agents and a system under test in a real cluster, made by kind on the machine of the job. Everywhere else
-# src/cli/kubernetes.long.test.ts and src/harness/systems/kubernetes/system.test.ts do the same with a
-# stand-in for the API server.
+# Agents and a system under test in a cluster made by kind. It has what the cluster of the tests
+# (*.cluster.long.test.ts) lacks: DNS, Chaos Mesh, and the official base image.
 name: kubernetes
 
 on:
@@ -11,9 +10,11 @@ on:
       [
         Dockerfile,
         'src/cli/**/*agent*',
+        'src/cli/**/image*',
         'src/cli/**/kubernetes*',
         'src/harness/generators/**',
         'src/harness/kubernetes/**',
+        'src/harness/packaging/**',
         'src/harness/systems/kubernetes/**',
         .github/workflows/kubernetes.yml,
       ]
@@ -40,9 +41,9 @@ jobs:
           node-version: 20
       - run: npm ci
       - run: kind create cluster --wait 180s
-      - name: the image of this checkout, in the cluster
+      - name: the image, in the cluster
         run: |
-          image=$(npm run --silent windtunnel -- image)
+          image=$(npm run --silent windtunnel -- image src/harness/kubernetes/testing/pods.scenario.ts)
           kind load docker-image "$image"
           echo "IMAGE=$image" >> "$GITHUB_ENV"
       - name: a system to test

@@ -16,7 +16,7 @@ import { dockerEngine } from '../harness/systems/docker/docker-engine.ts';
 import { plainImageName } from '../harness/packaging/build-image.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
 import { type Running, start } from './testing/windtunnel.ts';
-import { isNightly } from '../runtime/testing/nightly.ts';
+import { atNight } from '../runtime/testing/loud-skips.ts';
 
 const TOKEN = 'a token of this test, which is long enough';
 const UNDER_LOAD = /\d+\/s .*failed \d+/;
@@ -91,7 +91,7 @@ describe.skipIf(problem !== undefined)('of four agents in containers', () => {
     expect(run.out()).toMatch(new RegExp(`FAILED[^]*generator ${numberOf(lost)} \\(${lost}\\) is gone`));
   });
 
-  test.runIf(isNightly)('one is killed: the same, at once', async () => {
+  test.runIf(atNight('load from agents in containers'))('one is killed: the same, at once', async () => {
     const run = load('120s');
     await run.printed(UNDER_LOAD);
     const [, , lost = ''] = agents();

@@ -14,7 +14,7 @@ import { writeTree } from '../harness/packaging/testing/project.ts';
 import { readRun } from '../harness/result/files.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
 import { makeTemporaryFolder } from '../runtime/temporary-folder.ts';
-import { isNightly } from '../runtime/testing/nightly.ts';
+import { atNight } from '../runtime/testing/loud-skips.ts';
 import { type Running, start } from './testing/windtunnel.ts';
 
 const { problem } = await baseImage();
@@ -175,7 +175,7 @@ describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed
   });
 
   // It waits a minute and a half.
-  test.runIf(isNightly)('when the run is killed, the cluster removes everything', async () => {
+  test.runIf(atNight('the cleanup after a killed run'))('when the run is killed, the cluster removes everything', async () => {
     const run = windtunnel(http(...on(1)));
     await run.printed(UNDER_LOAD);
     run.child.kill('SIGKILL');
