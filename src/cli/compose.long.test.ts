@@ -27,7 +27,7 @@ const RUN_TIMEOUT_MS = 240_000;
 /** Time to build the whole image. */
 const BUILD_TIMEOUT_MS = 600_000;
 
-const program = await composeProgram();
+const program = composeProgram();
 const engine = await dockerEngine().catch(() => undefined);
 const noConfig = program === undefined ? 'there is neither docker compose nor docker-compose' : undefined;
 const noCluster = noConfig ?? (engine === undefined ? 'no Docker engine answers' : undefined);

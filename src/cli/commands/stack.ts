@@ -83,7 +83,7 @@ Examples:
 
 /** Shows Compose's output, because pulling the images takes a while. @throws StackError */
 async function compose({ folder }: Stack, ...words: string[]): Promise<void> {
-  const program = await composeProgram();
+  const program = composeProgram();
   const file = join(folder, COMPOSE_FILE);
   if (program === undefined) throw new StackError(`Docker Compose is not installed, so ${file} cannot be run here`);
   const [name, ...first] = program;

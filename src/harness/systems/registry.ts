@@ -42,10 +42,10 @@ export const systemSchema = systemKinds
   .schema('kind', ({ schema }) => schema, 'a system such as reference({ nodes: 3 })')
   .transform((system) => system as unknown as SystemData);
 
-/** Follows kinds that build on others to the system that they stand for. @throws ScenarioError */
+/** Follows kinds that build on others, and reads the system's files. @throws ScenarioError */
 export function resolved(system: SystemData, origin: string, context: MadeContext): SystemData {
   const kind = systemKinds.named(system.kind);
-  if (!('made' in kind)) return system;
+  if (!('made' in kind)) return kind.read?.(system, context, origin) ?? system;
   const parsed = systemSchema.safeParse(kind.made(system, context), { reportInput: true });
   if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, `${origin}: system (${kind.kind})`));
   return resolved(parsed.data, origin, context);

@@ -152,6 +152,13 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   readonly describes: 'system';
   /** Validates the scenario's options, and fills in defaults. */
   readonly schema: z.ZodType<Valid> & z.core.$ZodTypeDiscriminable;
+  /**
+   * Adds what `facts` needs from the files that the options name. Validation calls it before it
+   * checks faults. The result is stored, and sent to generators.
+   * @param origin begins each problem
+   * @throws ScenarioError
+   */
+  read?(system: Valid, context: { readonly folder: string }, origin: string): Valid;
   facts(system: Valid): SystemFacts;
   /** Carries out `--links off`, for kinds that have links but no option `links`. */
   withoutLinks?(system: Valid): Valid;

@@ -2,6 +2,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
+import { ConfigurationError } from '../../runtime/exit-code.ts';
 import type { SharedContext } from './driver.ts';
 
 /** Returns a workload's servers. @param usual for workloads that name no service */
@@ -10,7 +11,11 @@ export function serversOf(
   usual: readonly string[],
   services: SharedContext['services'],
 ): readonly string[] {
-  return service === undefined ? usual : known(services?.[service], `the system has the service ${service}`);
+  const servers = service === undefined ? usual : known(services?.[service], `the system has the service ${service}`);
+  // Only the launch shows whether an image has a port.
+  if (servers.length === 0 && services !== undefined)
+    throw new ConfigurationError(`requests go to ${service ?? 'a service'}, but no port is known for it: give it a \`port\``);
+  return servers;
 }
 
 /** Returns the members by service, for users' functions. A system without services has one. */

@@ -1,41 +1,102 @@
+import { resolve } from 'node:path';
 import { withPackage } from '../../../runtime/optional-package.ts';
-import { composeFileSchema, type ValidComposeFile } from './options.ts';
-import type { SystemKind } from '../system-kind.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { metricsAt } from '../found/metrics-paths.ts';
-
-const cannot = (reason: string) => `is not available with compose-file: ${reason}`;
+import { LaunchError } from '../running-system.ts';
+import { launchedServices } from '../services/facts.ts';
+import { definition } from '../services/options.ts';
+import type { AskedFor, Launched, SystemKind } from '../system-kind.ts';
+import { MissingError } from './compose-program.ts';
+import type { LaunchedCompose } from './launch.ts';
+import type { ComposeModel } from './model.ts';
+import { composeFileSchema, type ValidComposeFile } from './options.ts';
+import { knownMembers, longRunning, outlineOf, outlineProblems } from './outline.ts';
+import { readProject } from './read-model.ts';
 
 export const composeFileKind: SystemKind<ValidComposeFile> = {
   describes: 'system',
   kind: 'compose-file',
   summary: 'the services of a compose file, made with compose(FILE, ...) and started for the run',
   schema: composeFileSchema,
-  facts: ({ services }) => ({
-    name: 'compose-file',
-    isLaunched: true,
-    members: Object.keys(services).map((id) => ({ id, service: id, hasRoles: false })),
-    services: Object.keys(services),
-    offers: {
-      processes: true,
-      pausing: true,
-      data: cannot('compose manages its volumes; containers({...}) recreates containers'),
-      network: cannot('its services reach one another directly; containers({...}) puts links in between'),
-      roles: cannot('the leader is unknown; containers({...}) has the function `role`'),
-      disconnecting: cannot('compose manages its networks; containers({...}) has one of its own'),
-    },
-    comesFrom: 'folder',
-    needs: ['Docker Compose'],
-  }),
+  read(system, { folder }, origin) {
+    let model: ComposeModel;
+    try {
+      model = modelOf(system, folder);
+    } catch (error) {
+      if (!(error instanceof LaunchError)) throw error;
+      // A scenario that names its services can be listed and checked without Compose or the file.
+      if (Object.keys(system.services).length > 0 && error instanceof MissingError) return system;
+      throw new ScenarioError([`${origin}: system: ${error.message}`], { cause: error });
+    }
+    const outline = outlineOf(model, system[definition]);
+    const problems = outlineProblems(outline, system);
+    if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
+    return { ...system, found: { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) } };
+  },
+  facts(system) {
+    const named = Object.keys(system.services);
+    const { members, services } = system.found ?? {
+      members: named.map((id) => ({ id, service: id, hasRoles: system[definition][id]?.role !== undefined })),
+      services: named,
+    };
+    return {
+      name: 'compose-file',
+      isLaunched: true,
+      members,
+      services,
+      offers: {
+        processes: true,
+        pausing: true,
+        data: true,
+        disconnecting: true,
+        network:
+          'is not available with compose-file: its services reach one another directly; containers({...}) puts links in between',
+        roles: members.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
+      },
+      comesFrom: 'folder',
+      needs: ['Docker Compose'],
+    };
+  },
   async launch(system, context) {
     const load = () => import('./launch.ts');
     const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);
-    const { running, members } = await launchComposeFile({ ...context, system });
-    const services = Object.fromEntries(members.map(({ name, address }) => [name, [address]]));
-    const endpoints = members.slice(-1).map(({ address }) => address);
-    return {
-      system: running,
-      metrics: metricsAt({ members, httpEndpoints: endpoints, metrics: system.metrics }, context.askedFor),
-      addresses: { endpoints, httpEndpoints: endpoints, names: endpoints, services },
-    };
+    return addressed(await launchComposeFile({ ...context, system }), system, context.askedFor);
   },
 };
+
+/** A hunt validates its scenario for every plan. The launch reads the files again. */
+const models = new Map<string, ComposeModel>();
+
+function modelOf(system: ValidComposeFile, folder: string): ComposeModel {
+  const key = JSON.stringify([resolve(folder), system.file, system.profiles, system.env, system.envFile]);
+  const model = models.get(key) ?? readProject(system, folder).model;
+  models.set(key, model);
+  return model;
+}
+
+function addressed(
+  { running, outline, front }: LaunchedCompose,
+  system: ValidComposeFile,
+  askedFor: AskedFor | undefined,
+): Launched {
+  const addressOf = (member: string): string => running.members.find(({ id }) => id === member)?.directEndpoint ?? '';
+  // Requests by path go to the last service.
+  const services = longRunning(outline)
+    .toSorted((a, b) => Number(a.name === front) - Number(b.name === front))
+    .map(({ name, members, settings: { role, metrics } }) => ({
+      name,
+      members: members.filter((member) => addressOf(member) !== ''),
+      hasRoles: role !== undefined,
+      metrics,
+    }));
+  const launched = launchedServices(running, { kind: system.kind, services });
+  if (system.metrics === undefined && launched.metrics.length > 0) return launched;
+  const places = services.flatMap(({ name: service, members }) =>
+    members.map((name) => ({ name, service, address: addressOf(name) })),
+  );
+  const httpEndpoints = services.at(-1)?.members.map(addressOf) ?? [];
+  const more = metricsAt({ members: places, httpEndpoints, metrics: system.metrics }, askedFor);
+  const isNew = ({ instance }: { readonly instance: string }): boolean =>
+    !launched.metrics.some((each) => each.instance === instance);
+  return { ...launched, metrics: [...launched.metrics, ...more.filter(isNew)] };
+}

@@ -34,7 +34,7 @@ networks: { proxy: { name: traefik, external: true } }`,
     notes,
   );
   expect(services?.['db']).toEqual({
-    build: { context: '/shop' },
+    build: { context: '/shop', labels: { 'windtunnel.built-for': 'run' } },
     image: 'run:0',
     labels: { ...labels, 'windtunnel.built': 'run:0' },
     networks: { default: { aliases: ['shop-db'] } },

@@ -3,9 +3,12 @@
 
 import { LaunchError } from '../running-system.ts';
 import { escaped, partsOf, unescaped, withSource } from '../docker/mount-parts.ts';
-import type { ComposeModel, ComposeResource, ComposeService } from './model.ts';
+import type { ComposeModel, ComposeResource, ModelService } from './model.ts';
+import { addAlias } from './replicas.ts';
 import { BUILT_LABEL } from '../docker/docker-engine.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';
+
+const BUILD_LABEL = 'windtunnel.built-for';
 
 export interface Isolation {
   /** Unique among all runs. */
@@ -34,10 +37,15 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
     throw new LaunchError(`the compose file could change what the run did not make:\n  ${problems.join('\n  ')}`);
 
   const { copies, labels } = isolation;
+  const files = [model.secrets, model.configs]
+    .flatMap((some) => Object.values(some ?? {}))
+    .filter((each) => each?.file !== undefined) as { file: string }[];
   await copies.add([
+    ...files.map(({ file }) => ({ source: unescaped(file), isReadOnly: true })),
     ...mounts.filter(({ kind }) => kind === 'path'),
     ...volumes.flatMap(({ volume, isReadOnly }) => boundFolderOf(volume).map((source) => ({ source, isReadOnly }))),
   ]);
+  for (const each of files) each.file = escaped(copies.placeOf(unescaped(each.file)));
   model.volumes = Object.fromEntries(volumes.map(({ key, volume }) => [key, ownVolume(volume, isolation)]));
   const networks = Object.entries({ default: null, ...model.networks });
   model.networks = Object.fromEntries(networks.map(([key, network]) => [key, ownNetwork(key, network ?? {}, isolation)]));
@@ -52,7 +60,7 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
   }
 }
 
-function serviceProblems(name: string, service: ComposeService): string[] {
+function serviceProblems(name: string, service: ModelService): string[] {
   const inherited = (service.volumes_from ?? []).filter((from) => from.startsWith('container:') && !from.endsWith(':ro'));
   const shared = (['network_mode', 'pid', 'ipc'] as const).filter((option) => service[option]?.startsWith('container:'));
   return [
@@ -103,7 +111,7 @@ function ownNetwork(key: string, network: ComposeResource, { labels, onNote }: I
 }
 
 /** A build would move the tag in `image` to the new image. */
-function renameBuiltImages(services: readonly (readonly [string, ComposeService])[], project: string): void {
+function renameBuiltImages(services: readonly (readonly [string, ModelService])[], project: string): void {
   const withTag = (image: string): string => (/:[^/]+$/.test(image) ? image : `${image}:latest`);
   const renamed = new Map<string, string>();
   for (const [at, [, service]] of services.entries()) {
@@ -112,6 +120,8 @@ function renameBuiltImages(services: readonly (readonly [string, ComposeService]
     if (service.image !== undefined) renamed.set(withTag(service.image), image);
     service.image = image;
     service.labels = { ...service.labels, [BUILT_LABEL]: image };
+    // A build from the cache alone would give the id of an image that may be the user's.
+    service.build.labels = { ...service.build.labels, [BUILD_LABEL]: project };
     delete service.build.tags;
     delete service.build.cache_to;
     delete service.pull_policy;
@@ -125,12 +135,8 @@ function renameBuiltImages(services: readonly (readonly [string, ComposeService]
 }
 
 /** Other services still reach it by that name. */
-function dropContainerName(service: ComposeService): void {
+function dropContainerName(service: ModelService): void {
   const name = service.container_name;
   delete service.container_name;
-  if (name === undefined || service.network_mode !== undefined) return;
-  const networks = Object.entries(service.networks ?? { default: null });
-  service.networks = Object.fromEntries(
-    networks.map(([key, own]) => [key, { ...own, aliases: [...(own?.aliases ?? []), name] }]),
-  );
+  if (name !== undefined) addAlias(service, name);
 }

@@ -1,24 +1,27 @@
 // Needs a Docker engine, Docker Compose, and a base image: see testing/base-image.ts.
 
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
-import { compose, composeFileSchema } from './options.ts';
-import { launchComposeFile } from './launch.ts';
-import { composeProgram, runCompose } from './compose-program.ts';
-import { dockerEngine } from '../docker/docker-engine.ts';
+import { SystemWatch } from '../watch.ts';
 import { baseImage } from '../testing/base-image.ts';
+import { askCompose, installedCompose } from './compose-program.ts';
+import { launchComposeFile } from './launch.ts';
+import { compose, type ComposeFile, composeFileSchema } from './options.ts';
+import { whyNoShop, writeShop } from './testing/shop.ts';
+import { composeVersions, docker, leftOf } from './testing/versions.ts';
 
 const image = await baseImage();
-const problem = image.problem ?? ((await composeProgram()) === undefined ? 'there is no Docker Compose' : undefined);
+const problem = image.problem ?? whyNoShop();
 if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: compose files were NOT tested: ${problem}\n\n`);
+const versions = composeVersions();
 
-const TIMEOUT_MS = 180_000;
-
-const docker = (...words: string[]): string => execFileSync('docker', words, { encoding: 'utf8' }).trim();
+const TIMEOUT_MS = 240_000;
+const PATIENT = { timeout: 60_000 };
 
 /** Writes into every mount, and answers with what it found there. It reaches itself by HOST. */
 const WRITER = `const fs = require('node:fs');
@@ -30,54 +33,113 @@ const found = ['/named', '/bound', '/device', '/missing'].map((folder) => {
 require('node:dns').lookup(process.env.HOST, (error) => error ||
   require('node:http').createServer((_, response) => response.end(JSON.stringify([found, process.env.ODD]))).listen(80));`;
 
-describe.skipIf(problem !== undefined)('a compose file', () => {
-  let folder: string;
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'windtunnel-compose-'));
-    copyFileSync(join(import.meta.dirname, '../testing/member-program.ts'), join(folder, 'member.ts'));
-    writeFileSync(
-      join(folder, 'compose.yml'),
-      `version: '3'
-services:
-  store:
-    image: ${image.name}
-    command: ['node', '/app/member.ts']
-    environment: { PORT: 80, HOST: 0.0.0.0 }
-    volumes: ['./member.ts:/app/member.ts', 'data:/data']
-volumes: { data: {} }
-`,
-    );
-  });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+let folder: string;
+let systemId: string;
+let tests = 0;
 
-  const launch = (services: Readonly<Record<string, number>>, systemId: string) => {
-    const system = composeFileSchema.parse(compose('compose.yml', services));
-    return launchComposeFile({ system, systemId, folder, logFolder: folder, clock: systemClock });
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'windtunnel-compose-'));
+  systemId = `file${process.pid}x${++tests}`;
+  // After everything that a test defers.
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true, force: true });
+    expect(leftOf(systemId)).toEqual([]);
+  });
+});
+afterEach(() => vi.unstubAllEnvs());
+
+async function launch(written: ComposeFile) {
+  const notes: string[] = [];
+  const context = { systemId, folder, logFolder: folder, clock: systemClock, onNote: (note: string) => notes.push(note) };
+  const { running: system, front } = await launchComposeFile({ ...context, system: composeFileSchema.parse(written) });
+  onTestFinished(() => system.stop());
+  const ask = async (member: string, path = '/'): Promise<string> => {
+    const { endpoint } = system.members.find(({ id }) => id === member) ?? {};
+    const response = await fetch(`http://${endpoint}${path}`, { headers: { connection: 'close' } });
+    return response.ok ? response.text() : `status ${response.status}`;
   };
-  const left = async (systemId: string) => {
-    const { dockerode } = (await dockerEngine()).container;
-    const [containers, { Volumes: volumes }] = await Promise.all([
-      dockerode.listContainers({ all: true }),
-      dockerode.listVolumes(),
-    ]);
-    const projects = [...containers, ...volumes].map(({ Labels: labels }) => labels?.['com.docker.compose.project']);
-    return projects.filter((project) => project?.startsWith(`windtunnel-${systemId}-`)).length;
-  };
+  const eventsOf = (name: string) => system.events.filter(({ member }) => member === name).map(({ type }) => type);
+  return { system, front, notes, ask, eventsOf };
+}
+
+const logOf = (member: string): string[] =>
+  readFileSync(join(folder, `${member}.log`), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => line.slice(25));
+
+/** Writes compose.yaml. A service's `run` is a line for the shell. */
+function writeServices(services: Readonly<Record<string, { run: string; [option: string]: unknown }>>): void {
+  const all = Object.entries(services).map(([name, { run, ...rest }]) => [
+    name,
+    { image: image.name, command: ['sh', '-c', run], ...rest },
+  ]);
+  writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services: Object.fromEntries(all) }));
+}
+
+const serving = (port: number): string =>
+  `exec node -e "require('http').createServer((_, r) => r.end('at ${port}')).listen(${port})"`;
+
+async function takenPort(): Promise<{ port: number; free: () => Promise<unknown> }> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return { port: (server.address() as AddressInfo).port, free: () => once(server.close(), 'close') };
+}
+
+describe.skipIf(problem !== undefined).each(versions)('with $name', ({ env }) => {
+  beforeEach(() => Object.entries(env).forEach(([name, value]) => vi.stubEnv(name, value)));
 
   test(
-    'is started, its services crash and come back, and nothing is left',
+    'an ordinary project is started, each fault acts on it, and nothing is left',
     async () => {
-      const systemId = `file-${process.pid}`;
-      const { running: cluster, members } = await launch({ store: 80 }, systemId);
-      const ask = async () => (await fetch(`http://${members.at(-1)?.address}/healthz`)).text();
-      expect(await ask()).toBe('ok');
-      expect(await cluster.processes.crash('store')).toBe('SIGKILL');
-      await expect(ask()).rejects.toThrow('fetch failed');
-      await cluster.processes.restart('store');
-      expect(await ask()).toBe('ok');
-      expect(await left(systemId)).toBe(2);
-      await cluster.stop();
-      expect(await left(systemId)).toBe(0);
+      writeShop(folder, image.name, systemId);
+      const [one, two] = ['Shop_api.v1-1', 'Shop_api.v1-2'] as const;
+      const { system, front, notes, ask, eventsOf } = await launch(compose('.', {}, { profiles: ['edge'] }));
+      const inCache = (...words: string[]) => docker('exec', system.containerName('cache'), 'redis-cli', ...words);
+      const statusOf = (member: string) => docker('inspect', '--format={{.State.Status}}', system.containerName(member));
+
+      expect(system.members.map(({ id }) => id).toSorted()).toEqual([one, two, 'cache', 'client-1', 'edge']);
+      expect([front, notes]).toEqual(['edge', [expect.stringContaining('go to edge, port 80')]]);
+      // They answer 503 until they are healthy, and the migration has set the schema.
+      expect([await ask(one, '/schema'), await ask(two, '/schema')]).toEqual(['7', '7']);
+      expect(JSON.parse(await ask(two, '/env'))).toMatchObject({ COLOUR: 'green', SIZE: 'large', secret: 'opens' });
+      // nginx finds both replicas by the name of their service.
+      expect([await ask('edge'), await ask('edge'), inCache('GET', 'hits')]).toEqual(['1', '2', '2']);
+      for (const member of [one, two])
+        await expect
+          .poll(() => logOf(member), PATIENT)
+          .toEqual(['first line', 'answered 7', expect.stringMatching(/^answered [12]$/)]);
+      expect(logOf('migrate')).toContain('OK');
+
+      // The restart policies do not undo a crash, and the addresses stay.
+      expect(await Promise.all([one, 'cache'].map((member) => system.processes.crash(member)))).toEqual(['SIGKILL', 'SIGKILL']);
+      await ask(two, '/die');
+      await expect.poll(() => eventsOf(two), PATIENT).toEqual(['started', 'exited', 'started']);
+      await expect.poll(() => logOf(two).slice(3), PATIENT).toEqual(['last line', 'first line']);
+      expect([statusOf(one), statusOf('cache'), statusOf(two)]).toEqual(['exited', 'exited', 'running']);
+      await Promise.all([one, 'cache'].map((member) => system.processes.restart(member)));
+      expect([await ask(one), await ask(two)]).toEqual(['3', '4']);
+
+      await system.disconnecting.disconnect('cache');
+      expect([await system.disconnecting.isConnected('cache'), await ask(one)]).toEqual([false, 'status 502']);
+      await system.disconnecting.reconnect('cache');
+      await system.disconnecting.disconnect(one);
+      await system.disconnecting.reconnect(one);
+      expect(await ask(one)).toBe('5');
+
+      await system.data.wipe('cache');
+      await system.processes.restart('cache');
+      expect([inCache('DBSIZE'), await ask(two)]).toEqual(['0', '1']);
+      expect([await system.processes.shutDown('edge'), await system.processes.shutDown(two)]).toEqual([
+        'exit code 0',
+        'exit code 0',
+      ]);
+
+      const built = () => docker('image', 'ls', '--all', '--quiet', `--filter=label=test=${systemId}`);
+      expect(built()).not.toBe('');
+      await system.stop();
+      expect(built()).toBe('');
+      expect(new SystemWatch(system.events).surprises).toEqual([expect.stringContaining(`${two} ended by itself (exit code 3)`)]);
     },
     TIMEOUT_MS,
   );
@@ -85,7 +147,7 @@ volumes: { data: {} }
   test(
     'leaves a running project of the same file as it was, with all that has a fixed name',
     async () => {
-      const name = `shop${process.pid}`;
+      const name = systemId;
       for (const each of ['bound', 'device', 'app']) mkdirSync(join(folder, each));
       writeFileSync(join(folder, 'app/writer.js'), WRITER);
       writeFileSync(join(folder, 'app/Dockerfile'), `FROM ${image.name}\nCOPY writer.js /\n`);
@@ -105,11 +167,11 @@ networks: { front: { name: ${name} } }
 `;
       writeFileSync(join(folder, 'compose.yml'), file('made'));
       writeFileSync(join(folder, '.env'), 'WHO=developer\n');
-      const theirs = [...((await composeProgram()) ?? []), '--project-name', name, '--file', 'compose.yml'] as const;
-      const run = (...words: string[]) => runCompose([...theirs, ...words] as [string, ...string[]], folder);
+      const theirs = [...installedCompose(), '--project-name', name, '--file', 'compose.yml'] as const;
+      const run = (...words: string[]) => askCompose([...theirs, ...words], { cwd: folder });
       await using cleanup = new AsyncDisposableStack();
-      cleanup.defer(async () => void (await run('down', '--volumes', '--rmi', 'all')));
-      await run('up', '--detach');
+      cleanup.defer(() => void run('down', '--volumes', '--rmi', 'all'));
+      run('up', '--detach');
       await expect.poll(() => readdirSync(join(folder, 'made')), { timeout: 60_000 }).toEqual(['developer']);
       writeFileSync(join(folder, 'compose.yml'), `\uFEFF${file('absent').replaceAll('\n', '\r\n')}`);
       writeFileSync(join(folder, '.env'), 'WHO=run\n');
@@ -124,23 +186,117 @@ networks: { front: { name: ${name} } }
       ];
       const before = state();
 
-      const { running: cluster, members } = await launch({ api: 80 }, name);
-      cleanup.defer(() => cluster.stop());
-      const answer: unknown = await (await fetch(`http://${members.at(-1)?.address}`)).json();
+      const { system: cluster, ask } = await launch(compose('compose.yml', { api: 80 }));
+      const answer: unknown = JSON.parse(await ask('api'));
       expect(answer).toEqual([[[], ['developer'], ['developer'], []], '1e3']);
       await cluster.stop();
       expect(state()).toEqual(before);
-      expect([await left(name), docker('image', 'ls', '--quiet', `windtunnel-${name}-*`)]).toEqual([0, '']);
     },
     TIMEOUT_MS,
   );
 
   test(
-    'without the service that the scenario names is refused, and nothing is left',
+    'every form of a port leads to its member',
     async () => {
-      const systemId = `none-${process.pid}`;
-      await expect(launch({ stor: 80 }, systemId)).rejects.toThrow("the compose file has no service 'stor'");
-      expect(await left(systemId)).toBe(0);
+      const [fixed, other, last] = [await takenPort(), await takenPort(), await takenPort()];
+      await Promise.all([fixed, other, last].map(({ free }) => free()));
+      writeServices({
+        long: { run: serving(81), ports: [{ target: 9229 }, { target: 81, published: fixed.port }, '53/udp'] },
+        six: { run: serving(82), ports: [`[::1]:${other.port}:82`] },
+        range: { run: serving(83), ports: [`0.0.0.0:${last.port}-${last.port + 9}:83`], scale: 2 },
+        beside: { run: serving(84), network_mode: 'service:range' },
+      });
+      writeFileSync(
+        join(folder, 'more.yaml'),
+        JSON.stringify({ services: { exposed: { image: image.name, command: ['sh', '-c', serving(85)], expose: [85] } } }),
+      );
+      const { system, ask, front } = await launch(compose(['compose.yaml', 'more.yaml'], { beside: 84 }));
+      const answers = await Promise.all(['long', 'six', 'range-1', 'range-2', 'beside', 'exposed'].map((member) => ask(member)));
+      expect(answers).toEqual(['at 81', 'at 82', 'at 83', 'at 83', 'at 84', 'at 85']);
+      expect([front, system.members.find(({ id }) => id === 'long')?.endpoint]).toEqual(['beside', `127.0.0.1:${fixed.port}`]);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    'an unhealthy service fails the launch with the output of its check',
+    async () => {
+      writeServices({
+        db: { run: 'sleep 999', healthcheck: { test: 'echo no such role; exit 1', interval: '200ms', retries: 2 } },
+        api: { run: serving(80), depends_on: { db: { condition: 'service_healthy' } } },
+      });
+      await expect(launch(compose())).rejects.toThrow(
+        'db is unhealthy: its last health check ended with exit code 1: no such role',
+      );
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    'a published port that is in use is named',
+    async () => {
+      const { port, free } = await takenPort();
+      onTestFinished(async () => void (await free()));
+      writeServices({ api: { run: serving(80), ports: [`127.0.0.1:${port}:80`] } });
+      await expect(launch(compose())).rejects.toThrow(`the port ${port}, which the compose file publishes, is in use`);
+    },
+    TIMEOUT_MS,
+  );
+});
+
+describe.skipIf(problem !== undefined || versions.length === 0)('with any version', () => {
+  test(
+    'a service may end until it gets going, and one may turn out to be a job',
+    async () => {
+      writeServices({
+        api: { run: `echo try; echo >> /tries; [ $$(wc -l < /tries) = 3 ] && ${serving(80)}`, restart: 'always', expose: [80] },
+        seed: { run: 'echo seeded' },
+      });
+      const { system, ask, notes, eventsOf } = await launch(compose());
+      expect([await ask('api'), eventsOf('api')]).toEqual(['at 80', ['started']]);
+      await expect.poll(() => logOf('api'), PATIENT).toEqual(['try', 'try', 'try']);
+      await expect.poll(() => notes, PATIENT).toEqual([expect.stringContaining('seed has ended with exit code 0')]);
+      expect(new SystemWatch(system.events).surprises).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    '`ready` and `role` ask each replica at its own address, and a wipe that would keep data is refused',
+    async () => {
+      writeServices({ db: { run: serving(80), volumes: ['./data:/data'], healthcheck: { test: 'false' } } });
+      const role = async ({ endpoint, index }: { endpoint: string; index: number }) =>
+        (await fetch(`http://${endpoint}`)).ok && index === 1 ? ('leader' as const) : undefined;
+      const { system, eventsOf } = await launch(
+        compose('compose.yaml', { db: { port: 80, count: 2, ready: { http: '/' }, role } }),
+      );
+      expect(await system.roles?.waitForLeader(60_000)).toBe('db-2');
+      await expect(system.data.wipe('db-1')).rejects.toThrow('its data in /data would stay');
+      expect(eventsOf('db-1')).toEqual(['started']);
+    },
+    TIMEOUT_MS,
+  );
+
+  test.each([
+    [
+      'a job that fails',
+      {
+        migrate: { run: 'echo no such table; exit 4' },
+        api: { run: 'sleep 999', depends_on: { migrate: { condition: 'service_completed_successfully' } } },
+      },
+      /the job migrate failed \(exit code 4\)[^]*no such table/,
+    ],
+    [
+      'a service that ends',
+      { api: { run: 'echo no config; exit 5', expose: [80] } },
+      /api ended before it was ready \(exit code 5\)[^]*no config/,
+    ],
+    ['a missing program', { api: { run: '', entrypoint: ['nowhere'] } }, /could not start the services[^]*nowhere/],
+  ])(
+    '%s fails the launch with the reason',
+    async (_what, services, message) => {
+      writeServices(services);
+      await expect(launch(compose())).rejects.toThrow(message);
     },
     TIMEOUT_MS,
   );

@@ -1,154 +1,197 @@
-// Starts the services of a compose file, treats them like a running system, and removes them.
+// Reads a compose file, makes a project of the run's own from it, and starts that.
 
-import { randomBytes } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
-import { formatDuration } from '../../../runtime/duration.ts';
-import { secretsOfEnvironment } from '../../../runtime/hidden-values.ts';
-import { rememberSecrets } from '../../../runtime/secrets.ts';
-import type { ValidComposeFile } from './options.ts';
-import type { FoundPlace } from '../found/found-place.ts';
-import { LaunchError } from '../running-system.ts';
-import { isolate } from './isolation.ts';
-import { type ComposeModel, parseComposeModel } from './model.ts';
-import { composeProgram, runCompose } from './compose-program.ts';
+import { known } from '../../../runtime/assert.ts';
+import { freshSeed, Random } from '../../../runtime/random.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
-import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
+import { controlGroupOf, dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
+import { uniqueName } from '../docker/docker-network.ts';
 import { engineFiles } from '../docker/engine-files.ts';
-import { FoundSystem, type FoundSystemOptions } from '../found/found-system.ts';
+import { enginePlace, receiverBy, wayBack } from '../docker/engine-place.ts';
+import { MountCopies } from '../docker/mount-copies.ts';
 import { isFree } from '../members/free-ports.ts';
 import { Guard } from '../members/guard.ts';
-import { startedOrStopped } from '../members/launched-system.ts';
-import { MountCopies } from '../docker/mount-copies.ts';
-import { Readiness } from '../services/readiness.ts';
+import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
+import { LaunchError } from '../running-system.ts';
+import { definition } from '../services/options.ts';
+import type { LaunchContext } from '../system-kind.ts';
+import { ServiceContainer } from './container.ts';
+import { frontOf } from './front.ts';
+import { BuiltImages, withImagePorts } from './images.ts';
+import { isolate } from './isolation.ts';
+import type { ComposeModel } from './model.ts';
+import type { ValidComposeFile } from './options.ts';
+import { outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
+import { ComposeProject } from './project.ts';
+import { networkOwner, openInternalNetworks, publish } from './publishing.ts';
+import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
+import { splitReplicas } from './replicas.ts';
+import { ComposeSystem, type Created, insidePorts } from './system.ts';
+import { setVariables } from './variables.ts';
 
-export interface ComposeFileOptions extends FoundSystemOptions {
+export interface ComposeFileOptions extends Pick<
+  LaunchContext,
+  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep'
+> {
   readonly system: ValidComposeFile;
-  readonly systemId: string;
+  /** Receives choices that may surprise. Default: they go to standard error. */
+  readonly onNote?: (note: string) => void;
 }
 
-/** Does not include building and pulling images. */
-const READY_TIMEOUT_MS = 60_000;
+export interface LaunchedCompose {
+  readonly running: ComposeSystem;
+  /** With the ports of the images. */
+  readonly outline: readonly ServiceOutline[];
+  /** The service that requests by path go to. Undefined if none has a port. */
+  readonly front: string | undefined;
+}
 
-/**
- * Resolves when all services that the scenario names accept connections.
- * @throws LaunchError; then nothing is left running
- */
-export async function launchComposeFile(options: ComposeFileOptions): Promise<{ running: FoundSystem; members: FoundPlace[] }> {
-  const { system, systemId, folder } = options;
-  const program = await composeProgram();
-  if (program === undefined)
-    throw new LaunchError(
-      'a compose file needs Docker Compose: install `docker compose` or docker-compose (Debian package docker-compose)',
-    );
+/** Resolves when all members are ready. @throws LaunchError; then nothing is left running */
+export async function launchComposeFile(options: ComposeFileOptions): Promise<LaunchedCompose> {
+  const { system, systemId, folder, onNote = (note) => void process.stderr.write(`windtunnel: ${note}\n`) } = options;
+  const name = uniqueName(systemId)
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '-');
+  const read = readProject(system, folder, name);
+  const outline = outlineOf(read.model, system[definition]);
+  const problems = outlineProblems(outline, system);
+  if (problems.length > 0) throw new LaunchError(problems.join('\n'));
+  const override = unusedOverride(system, folder);
+  if (override !== undefined)
+    onNote(`${override} is not used, as with \`docker compose -f\`. To use it, name both files, or only their folder`);
   const engine = await dockerEngine();
-  // Runs of the same scenario and seed may share an engine.
-  const project = `windtunnel-${systemId}-${randomBytes(4).toString('hex')}`.toLowerCase().replaceAll(/[^a-z\d]+/g, '-');
-  const file = resolve(folder, system.file);
-  const run = (path: string, ...words: string[]): Promise<string> =>
-    runCompose(
-      [...program, '--project-name', project, '--project-directory', dirname(file), '--file', path, ...words],
-      folder,
-      project,
-    );
-  const model = parseComposeModel(await run(file, 'config'));
-  for (const { environment = {} } of Object.values(model.services ?? {})) rememberSecrets(secretsOfEnvironment(environment));
-  await checkServices(model, system);
-  const copies = new MountCopies(engineFiles(engine, labelsOf(project)));
+  // Ignores the run's seed: a repeated run must not compete for the ports of the first.
+  const random = new Random(freshSeed());
+  const most = outline.reduce(
+    (sum, { members, settings }) => sum + members.length * (1 + Object.keys(settings.ports ?? {}).length),
+    0,
+  );
+  let launched: Omit<LaunchedCompose, 'running'> | undefined;
+  const running = await launchOnFreePorts(most, random, async (ports) => {
+    const attempt = await launchOn(ports, { ...options, onNote, engine, name, random, outline, read: structuredClone(read) });
+    launched = attempt;
+    return attempt.running;
+  });
+  return { ...known(launched, 'it was launched'), running };
+}
+
+interface Attempt extends ComposeFileOptions {
+  readonly onNote: (note: string) => void;
+  readonly engine: ContainerRuntimeClient;
+  /** Of the project. */
+  readonly name: string;
+  readonly random: Random;
+  readonly read: ReadProject;
+  readonly outline: readonly ServiceOutline[];
+}
+
+async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise<LaunchedCompose> {
+  const { system, engine, name, read, onNote, onStep = () => {}, clock } = attempt;
+  const { model } = read;
+  const labels = labelsOf(name);
+  const copies = new MountCopies(engineFiles(engine, labels));
+  const project = new ComposeProject(engine, name, read, join(copies.folder, 'compose.json'));
+  const images = new BuiltImages(project);
   const guard = new Guard();
-  const remove = async () => {
-    await removeMadeFor(engine, project, copies);
-    await guard.close();
+  const created: Created[] = [];
+  let removal: Promise<void> | undefined;
+  const remove = (): Promise<void> => {
+    for (const { container } of created) container.leave();
+    return (removal ??= removeMadeFor(engine, name, copies)
+      .then(() => images.remove())
+      .then(() => guard.close()));
   };
   try {
-    await guard.watchMark(project);
+    await guard.watchMark(name);
     await guard.watchEngine(thisHarness());
-    const onNote = (note: string): void => void process.stderr.write(`windtunnel: ${note}\n`);
-    await isolate(model, { project, labels: labelsOf(project), copies, onNote });
-    const isolated = join(copies.folder, 'compose.json');
-    await writeFile(isolated, JSON.stringify(model));
-    await run(isolated, 'up', '--detach', '--build').catch(explainTakenPort);
-    const members = await Promise.all(
-      Object.entries(system.services).map(([service, port]) => memberOf(engine, project, service, port)),
-    );
-    await Promise.all(members.map((member) => isReady(member, options)));
-    const running = new ComposeFileSystem(members, engine, options, remove);
-    return { running: await startedOrStopped(running, () => running.find()), members };
+    await isolate(model, { project: name, labels, copies, onNote });
+    await images.build(model, onStep);
+    const outline = await withImagePorts(attempt.outline, model, project, onStep);
+    const front = chosenFront(outline, system, onNote);
+    const places = await arrange(model, outline, [...freePorts], project, attempt);
+    await project.create(model);
+    for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
+    const running = new ComposeSystem({ ...attempt, project, front, remove }, created);
+    const start = () => running.start().catch((error: Error) => explainTakenPort(error, freePorts));
+    return { running: await startedOrStopped(running, start), outline, front };
   } catch (error) {
     await remove();
     throw error;
   }
 }
 
-/** @throws LaunchError if a service is missing, or if its load would reach another program */
-async function checkServices({ services = {} }: ComposeModel, system: ValidComposeFile): Promise<void> {
-  for (const [name, port] of Object.entries(system.services)) {
-    if (!Object.hasOwn(services, name)) throw new LaunchError(`the compose file has no service '${name}', or does not start it`);
-    if (services[name]?.network_mode === 'host' && !(await isFree(port)))
-      throw new LaunchError(`${name} needs the port ${port} of this machine, which another program uses: stop it first`);
-  }
+/** @throws LaunchError if the scenario names a service without a port */
+function chosenFront(
+  outline: readonly ServiceOutline[],
+  system: ValidComposeFile,
+  onNote: Attempt['onNote'],
+): string | undefined {
+  const { service, isGuessed } = frontOf(outline, system.requestsTo, system[definition]) ?? {};
+  const portless = outline.find(({ name, ports, settings: { metrics, ready } }) => {
+    const isAsked = ready === 'tcp' || (typeof ready === 'object' && 'http' in ready);
+    return ports.length === 0 && (name === service?.name || metrics !== undefined || isAsked);
+  });
+  if (portless !== undefined)
+    throw new LaunchError(`neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\``);
+  if (service !== undefined && isGuessed === true)
+    onNote(`requests by path go to ${service.name}, port ${service.ports[0]}. \`requestsTo\` chooses another service`);
+  return service?.name;
 }
 
-/** Other ports are no way out: a client that names a published port would reach the other program. */
-function explainTakenPort(error: LaunchError): never {
-  if (!/port is already allocated|address already in use/.test(error.message)) throw error;
+/** Gives each member of `model` a service, ports and variables of its own. @throws LaunchError */
+async function arrange(
+  model: ComposeModel,
+  outline: readonly ServiceOutline[],
+  freePorts: number[],
+  project: ComposeProject,
+  { engine, tracing, onNote }: Attempt,
+): Promise<Omit<Created, 'container'>[]> {
+  const [place, controlGroup] = await Promise.all([enginePlace(engine), controlGroupOf(engine)]);
+  splitReplicas(model, outline);
+  openInternalNetworks(model);
+  // Our own container must join the members' networks, so they must exist.
+  if (tracing !== undefined && place.kind === 'around') await project.create(model);
+  const receiverOf = async (member: string): Promise<string | undefined> => {
+    const { networks = { default: null }, network_mode: mode } = networkOwner(model, member);
+    if (tracing === undefined || mode === 'none') return undefined;
+    const network = place.kind === 'around' && mode === undefined ? `${project.name}_${Object.keys(networks)[0]}` : 'bridge';
+    return receiverBy(await wayBack(engine, network), tracing);
+  };
+  const places: Omit<Created, 'container'>[] = [];
+  for (const service of outline)
+    for (const [index, name] of service.members.entries()) {
+      const own = known(model.services?.[name], `the model has ${name}`);
+      if (controlGroup !== undefined) own.cgroup_parent ??= controlGroup;
+      const elsewhere = setVariables(own, name, service, service.isJob ? undefined : await receiverOf(name));
+      if (elsewhere !== undefined && index === 0)
+        onNote(
+          `${service.name} sends its spans to its own collector. For this run, give it \`env: { ${elsewhere}: undefined }\``,
+        );
+      const ports: Record<string, number> = {};
+      for (const [key, inside] of Object.entries(insidePorts(service))) {
+        const outside = publish(model, name, inside, place, freePorts);
+        if (outside === undefined) continue;
+        if (networkOwner(model, name).network_mode === 'host' && place.kind === 'here' && !(await isFree(outside)))
+          throw new LaunchError(`${name} needs the port ${outside} of this machine, which another program uses: stop it first`);
+        ports[key] = outside;
+      }
+      places.push({ name, index, outline: service, ports, host: { address: place.host, directAddress: place.host } });
+    }
+  return places;
+}
+
+/**
+ * A port of our choice is tried again. For the file's own, other ports are no way out: a client that
+ * names it would reach the other program.
+ */
+function explainTakenPort(error: Error, ours: readonly number[]): never {
+  const [, port] =
+    /:(\d+)(?::[\d.]+:\d+\/\w+)?(?: failed|: bind)?: (?:port is already allocated|address already in use)/.exec(error.message) ??
+    [];
+  if (port === undefined || !error.message.startsWith('Docker Compose') || ours.includes(Number(port))) throw error;
   throw new LaunchError(
-    `a port that the compose file publishes is in use, perhaps by a running project of the same file. Stop that, or load it with external({...}). ${error.message}`,
+    `the port ${port}, which the compose file publishes, is in use, perhaps by a running project of the same file. Stop that, or load it with external({...})`,
     { cause: error },
   );
-}
-
-class ComposeFileSystem extends FoundSystem {
-  readonly #remove: () => Promise<void>;
-
-  constructor(
-    members: readonly FoundPlace[],
-    engine: ContainerRuntimeClient,
-    options: FoundSystemOptions,
-    remove: () => Promise<void>,
-  ) {
-    super(members, engine, options);
-    this.#remove = remove;
-  }
-
-  override async stop(): Promise<void> {
-    await super.stop();
-    await this.#remove();
-  }
-}
-
-/** Uses the published port, or else the container's own address, which only Linux can reach. */
-async function memberOf(
-  { container: { dockerode } }: ContainerRuntimeClient,
-  project: string,
-  service: string,
-  port: number,
-): Promise<FoundPlace> {
-  const label = [`com.docker.compose.project=${project}`, `com.docker.compose.service=${service}`];
-  const [found, ...others] = await dockerode.listContainers({ all: true, filters: { label } });
-  if (found === undefined) throw new LaunchError(`the compose file has no service '${service}', or does not start it`);
-  if (others.length > 0)
-    throw new LaunchError(`${service} has ${others.length + 1} containers: compose() takes services that have one`);
-  if (found.State === 'exited') throw new LaunchError(`${service} ended before it was ready: ${found.Status}`);
-  const isOnHost = found.HostConfig.NetworkMode === 'host';
-  const published = found.Ports.find(({ PrivatePort, PublicPort }) => PrivatePort === port && PublicPort !== undefined);
-  if (published === undefined && !isOnHost && process.platform !== 'linux')
-    throw new LaunchError(
-      `${service} does not publish its port ${port}, and only Linux reaches a container's own address: add it to the service's ports`,
-    );
-  const [network] = Object.values(found.NetworkSettings.Networks);
-  const address =
-    published === undefined ? `${isOnHost ? '127.0.0.1' : network?.IPAddress}:${port}` : `127.0.0.1:${published.PublicPort}`;
-  return { name: service, service, address, control: { kind: 'container', container: found.Id } };
-}
-
-async function isReady({ name, address }: FoundPlace, { clock }: ComposeFileOptions): Promise<void> {
-  const readiness = new Readiness('tcp', { endpoint: address }, clock);
-  const late = new AbortController();
-  const cancel = clock.schedule(READY_TIMEOUT_MS, () => late.abort());
-  await readiness.wait(late.signal);
-  cancel();
-  if (late.signal.aborted)
-    throw new LaunchError(`${name} was not ready after ${formatDuration(READY_TIMEOUT_MS)}: ${readiness.missing}`);
 }

@@ -6,9 +6,14 @@ import type { ComposeMount } from '../docker/mount-parts.ts';
 
 type Labels = Record<string, string>;
 
-export interface ComposeService {
+export type PrintedPort =
+  | string
+  | number
+  | { host_ip?: string; published?: string | number; target: string | number; protocol?: string };
+
+export interface ModelService {
   image?: string;
-  build?: { tags?: unknown; cache_to?: unknown };
+  build?: { tags?: unknown; cache_to?: unknown; labels?: Labels };
   pull_policy?: string;
   provider?: unknown;
   container_name?: string;
@@ -20,12 +25,24 @@ export interface ComposeService {
   network_mode?: string;
   pid?: string;
   ipc?: string;
+  ports?: PrintedPort[];
+  expose?: (string | number)[];
+  command?: string | string[] | null;
+  entrypoint?: unknown;
+  cgroup_parent?: string;
+  profiles?: string[];
+  scale?: number;
+  deploy?: { replicas?: number };
+  depends_on?: Record<string, { condition?: string }>;
+  /** 'service' or 'service:alias'. */
+  links?: string[];
 }
 
 /** A volume or a network. */
 export interface ComposeResource {
   name?: string;
   external?: unknown;
+  internal?: boolean;
   driver?: string;
   driver_opts?: Record<string, string>;
   labels?: Labels;
@@ -33,9 +50,13 @@ export interface ComposeResource {
 
 /** Has only the options that we read or change. The others stay as they are. */
 export interface ComposeModel {
-  services?: Record<string, ComposeService>;
+  /** Compose v1 prints none. */
+  name?: string;
+  services?: Record<string, ModelService>;
   volumes?: Record<string, ComposeResource | null>;
   networks?: Record<string, ComposeResource | null>;
+  secrets?: Record<string, { file?: string } | null>;
+  configs?: Record<string, { file?: string } | null>;
 }
 
 export function parseComposeModel(printed: string): ComposeModel {

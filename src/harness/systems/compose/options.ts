@@ -1,11 +1,67 @@
+// Options for the services of a compose file, as scenarios write them.
+
 import { z } from 'zod';
-import { integer, options, text } from '../../options/options.ts';
-import { type MetricsPaths, metricsPaths, strangersIn } from '../found/metrics-paths.ts';
+import type { Duration } from '../../../runtime/duration.ts';
+import { duration, integer, options, text, trueOrFalse } from '../../options/options.ts';
+import { type MetricsPaths, metricsPaths } from '../found/metrics-paths.ts';
+import type { Member as KnownMember } from '../running-system.ts';
+import {
+  type CommonService,
+  commonOptions,
+  definition,
+  environment,
+  type Member,
+  type Readiness,
+  serviceName,
+} from '../services/options.ts';
+
+/** What the functions of a compose file's service receive. */
+export type ComposeMember = Omit<Member, 'address' | 'addresses'>;
+
+/** What the compose file does not say of a service, or what differs for the run. */
+export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role' | 'metrics'> {
+  /** Port inside the container. Default: one of its `ports`, its `expose` or its image's EXPOSE. */
+  readonly port?: number;
+  /** Further ports inside the container that `ready` and `role` need, by name. */
+  readonly ports?: Readonly<Record<string, number>>;
+  /** Number of members, 1 to 32. Default: its `deploy.replicas` or `scale`, or else 1. */
+  readonly count?: number;
+  /** Environment variables that replace those of the file. `undefined` removes one. */
+  readonly env?: Readonly<Record<string, string | number | undefined>>;
+  /** When a member counts as started. Default: by its health check, or else by its ports. */
+  readonly ready?: Readiness<ComposeMember>;
+  /**
+   * Time that a member has to become ready, or a job to end. Default: a minute more than its health
+   * check may take, and ten minutes for a job.
+   */
+  readonly readyWithin?: Duration;
+  /**
+   * Whether it runs once and ends, as a migration does. The load waits for that, and no fault acts
+   * on it. Default: true if a service waits for it with `service_completed_successfully`.
+   */
+  readonly job?: boolean;
+}
 
 export interface ComposeFile {
   readonly kind: 'compose-file';
-  readonly file: string;
-  readonly services: Readonly<Record<string, number>>;
+  /**
+   * A file or several, relative to the folder of the scenario file. In a folder, Compose finds its
+   * file itself, and also compose.override.yaml. Default '.'.
+   */
+  readonly file: string | readonly string[];
+  /** Options of services, or only the port inside the container. The file's other services run too. */
+  readonly services: Readonly<Record<string, number | ComposeService>>;
+  /**
+   * The service that requests by path go to. Default: the last one that is given with a port and
+   * nothing else, or else the one that looks like the system's front.
+   */
+  readonly requestsTo?: string;
+  /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
+  readonly profiles?: readonly string[];
+  /** Values for the variables in the compose file, besides those of the harness's environment. */
+  readonly env?: Readonly<Record<string, string | number | undefined>>;
+  /** File with such values, relative to the folder of the scenario file. Default: the project's .env. */
+  readonly envFile?: string;
   /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
   readonly metrics?: MetricsPaths;
 }
@@ -14,35 +70,69 @@ export interface ComposeFile {
  * The services of a compose file, started for the run and then removed with their volumes. They
  * get volumes and networks of their own, and copies of the folders that they may write to. Needs
  * `docker compose` or docker-compose.
- * @param file path, relative to the folder of the scenario file
- * @param services port of each service inside its container. Requests by path go to the last one.
- * Other services of the file run too.
  * @example
  * ```ts
  * import { compose } from '@windtunnel/harness/scenario';
- * const system = compose('docker-compose.yml', { postgres: 5432, api: 8080 });
+ * const system = compose('compose.yaml', { api: { metrics: '/metrics' } }, { profiles: ['cache'] });
  * ```
  */
 export function compose(
-  file: string,
-  services: Readonly<Record<string, number>>,
-  more: Pick<ComposeFile, 'metrics'> = {},
+  file: ComposeFile['file'] = '.',
+  services: ComposeFile['services'] = {},
+  more: Omit<ComposeFile, 'kind' | 'file' | 'services'> = {},
 ): ComposeFile {
   return { ...more, kind: 'compose-file', file, services };
 }
 
-const PORTS = 'must be an object with the port of each service, such as { api: 8080 }';
+const FILE = 'the path of a compose file, or a list of such paths';
+const SERVICE = "a port such as 8080, or options such as { ready: { http: '/healthz' } }";
 
-export const composeFileSchema = options({
+const port = () => integer(1, 65_535);
+const { count, ready, role, metrics } = commonOptions<ComposeMember>();
+
+const service = options(
+  {
+    port: port().optional(),
+    ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').optional(),
+    count: count.unwrap().optional(),
+    env: environment.optional(),
+    ready: ready.unwrap().optional(),
+    readyWithin: duration({ zero: 'refused' }).optional(),
+    job: trueOrFalse().optional(),
+    role,
+    metrics,
+  },
+  `${SERVICE}. Options of the whole system, such as profiles, are the third argument`,
+);
+
+export type ServiceSettings = z.output<typeof service>;
+
+/** A union would hide which option of a service is wrong. */
+const portOrService = z.preprocess((input) => (typeof input === 'number' ? { port: input } : input), service);
+
+const written = options({
   kind: z.literal('compose-file'),
-  file: text('the path of a compose file'),
-  services: z
-    .record(z.string(), integer(1, 65_535), PORTS)
-    .refine((services) => Object.keys(services).length > 0, `${PORTS}, with at least one`),
+  file: z.union([text(FILE), z.array(text(FILE)).min(1, `must be ${FILE}`)], `must be ${FILE}`).default('.'),
+  services: z.record(z.string(), portOrService, 'must be an object such as { api: 8080 }').default({}),
+  requestsTo: text('the name of a service').optional(),
+  profiles: z.array(text('the name of a profile'), "must be a list such as ['cache']").optional(),
+  env: environment.optional(),
+  envFile: text('a path').optional(),
   metrics: metricsPaths(),
-}).superRefine(({ metrics, services }, context) => {
-  for (const name of strangersIn(metrics, services))
-    context.addIssue({ code: 'custom', path: ['metrics', name], message: 'is not among the services' });
 });
 
-export type ValidComposeFile = z.output<typeof composeFileSchema>;
+export interface ValidComposeFile extends Omit<z.output<typeof written>, 'services'> {
+  /** The ports that the scenario gives. */
+  readonly services: Readonly<Record<string, number>>;
+  readonly [definition]: Readonly<Record<string, ServiceSettings>>;
+  /** Names from the file, once it has been read. Nothing else of it is stored: it has secrets. */
+  readonly found?: { readonly members: readonly KnownMember[]; readonly services: readonly string[] };
+}
+
+export const composeFileSchema = written.transform(({ services, ...same }): ValidComposeFile => ({
+  ...same,
+  services: Object.fromEntries(
+    Object.entries(services).flatMap(([name, settings]) => (settings.port === undefined ? [] : [[name, settings.port]])),
+  ),
+  [definition]: services,
+}));

@@ -1,13 +1,13 @@
 // A container as the body of a server.
 
 import { PassThrough, type Readable, type Writable } from 'node:stream';
-import { finished } from 'node:stream/promises';
+import { finished, pipeline } from 'node:stream/promises';
 import { type ContainerRuntimeClient, GenericContainer, type WaitStrategy } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { LaunchError } from '../running-system.ts';
 import type { PausedProcess } from '../members/process-pause.ts';
 import type { UsageStream } from '../members/seen-member.ts';
-import { type BodyEnd, endOfExitCode, type ServerBody, type StopSignal } from '../members/server-body.ts';
+import { type BodyEnd, endOfExitCode, type ServerBody } from '../members/server-body.ts';
 import { containerUsage } from './container-usage.ts';
 import { HOST_ALIAS } from './engine-place.ts';
 
@@ -55,6 +55,7 @@ export interface ContainerLimits {
 }
 
 type Engine = ContainerRuntimeClient;
+type Inspected = Awaited<ReturnType<Engine['container']['inspect']>>;
 
 const MOST_PAUSES = 5;
 
@@ -112,6 +113,24 @@ export class ContainerBody implements ServerBody {
     }
   }
 
+  /** Attaches to a container that another program is about to start. */
+  static expect(engine: Engine, { Id: id, Config: config }: Inspected): Promise<ContainerBody> {
+    return ContainerBody.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
+  }
+
+  /** Joins a container that the engine has started again, with its output since a wall time. */
+  static async follow(engine: Engine, { Id: id, Config: config }: Inspected, sinceMs: number): Promise<ContainerBody> {
+    const container = engine.container.getById(id);
+    const what = { stdout: true, stderr: true };
+    const output = (await container
+      .logs({ ...what, follow: true, since: sinceMs / 1_000 })
+      // Some logging drivers keep nothing.
+      .catch(() => container.attach({ ...what, stream: true }))) as Readable;
+    const stream = new PassThrough();
+    pipeline(output, stream).catch(() => {});
+    return new ContainerBody(engine, id, stream, 'stays', config.Tty, 'not-running');
+  }
+
   static async #attach(
     engine: Engine,
     id: string,
@@ -128,7 +147,14 @@ export class ContainerBody implements ServerBody {
     return new ContainerBody(engine, id, stream as unknown as Readable & Writable, afterwards, hasTerminal);
   }
 
-  private constructor(engine: Engine, id: string, stream: Readable & Writable, afterwards: Afterwards, hasTerminal: boolean) {
+  private constructor(
+    engine: Engine,
+    id: string,
+    stream: Readable & Writable,
+    afterwards: Afterwards,
+    hasTerminal: boolean,
+    condition: 'next-exit' | 'not-running' = 'next-exit',
+  ) {
     this.#engine = engine;
     this.#id = id;
     this.stdin = stream;
@@ -138,14 +164,14 @@ export class ContainerBody implements ServerBody {
     if (hasTerminal) stream.pipe(this.stdout, { end: false });
     else engine.container.dockerode.modem.demuxStream(stream, this.stdout, this.stderr);
     // Start waiting before the container starts, so that a quick exit is not missed.
-    const exit = engine.container.getById(id).wait({ condition: 'next-exit', abortSignal: this.#left.signal }) as Promise<{
+    const exit = engine.container.getById(id).wait({ condition, abortSignal: this.#left.signal }) as Promise<{
       StatusCode: number;
     }>;
     this.ended = this.#end(exit, stream, afterwards);
     this.ended.catch(() => {});
   }
 
-  kill(signal: StopSignal | 'SIGKILL'): void {
+  kill(signal: string): void {
     this.#wasSignalled = true;
     const container = this.#engine.container.getById(this.#id);
     // A paused container must continue before it can be killed. One that is gone needs no signal.

@@ -169,7 +169,17 @@ export function servicesSchema<
 }
 
 /** Faults and links use these names. */
-const RESERVED: readonly string[] = ['client', 'links', 'load', 'leader', 'follower', 'random', 'all', 'majority', 'minority'];
+export const RESERVED: readonly string[] = [
+  'client',
+  'links',
+  'load',
+  'leader',
+  'follower',
+  'random',
+  'all',
+  'majority',
+  'minority',
+];
 
 interface Problem {
   readonly path: string[];

@@ -66,7 +66,7 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
 const KEPT_MS = 50;
 
 /** Resolves when `address` (host:port) accepts a connection and keeps it. */
-function accepts(address: string, clock: Clock): Promise<void> {
+export function accepts(address: string, clock: Clock): Promise<void> {
   const colon = address.lastIndexOf(':');
   return new Promise((resolve, reject) => {
     const socket = connect(Number(address.slice(colon + 1)), address.slice(0, colon).replace(/^\[(.*)\]$/, '$1'));

@@ -1,0 +1,72 @@
+// A service's container as the body of a server. Many services end a few times until what they need
+// is there, and count on their restart policy. So a body outlasts such ends until it is `settled`.
+
+import { PassThrough } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import type { ContainerBody } from '../docker/docker-body.ts';
+import type { PausedProcess } from '../members/process-pause.ts';
+import type { UsageStream } from '../members/seen-member.ts';
+import type { BodyEnd, ServerBody, StopSignal } from '../members/server-body.ts';
+import type { ServiceContainer } from './container.ts';
+
+export class ServiceBody implements ServerBody {
+  readonly stdin = new PassThrough();
+  readonly stdout = new PassThrough();
+  readonly stderr = new PassThrough();
+  readonly ended: Promise<BodyEnd>;
+  readonly #container: ServiceContainer;
+  readonly #settled = new AbortController();
+  #now: ContainerBody;
+  /** Whether it has ended, and waits for the engine. */
+  isDown = false;
+
+  constructor(container: ServiceContainer, first: ContainerBody) {
+    this.#container = container;
+    this.#now = first;
+    this.ended = this.#end();
+  }
+
+  get usage(): UsageStream {
+    return this.#now.usage;
+  }
+
+  /** From now on, the container's next end is that of the body. */
+  settle(): void {
+    this.#settled.abort();
+  }
+
+  /** After any signal but SIGKILL and the container's own, the engine would start it again. */
+  kill(signal: StopSignal | 'SIGKILL'): void {
+    const { StopSignal: own } = this.#container.created.Config as { StopSignal?: string };
+    this.settle();
+    this.#now.kill(signal === 'SIGKILL' ? signal : own || 'SIGTERM');
+  }
+
+  pause(): Promise<PausedProcess> {
+    return this.#now.pause();
+  }
+
+  isPaused(): Promise<boolean> {
+    return this.#now.isPaused();
+  }
+
+  async #end(): Promise<BodyEnd> {
+    for (;;) {
+      const { ended, stdout, stderr } = this.#now;
+      const [end] = await Promise.all([
+        ended,
+        pipeline(stdout, this.stdout, { end: false }),
+        pipeline(stderr, this.stderr, { end: false }),
+      ]);
+      this.isDown = true;
+      const next = await this.#container.restarted(this.#settled.signal).catch(() => undefined);
+      if (next === undefined) {
+        this.stdout.end();
+        this.stderr.end();
+        return end;
+      }
+      this.#now = next;
+      this.isDown = false;
+    }
+  }
+}

@@ -1,0 +1,50 @@
+// Chooses the service that requests by path go to.
+
+import { longRunning, type ServiceOutline } from './outline.ts';
+
+/** Usual ports of databases, caches, brokers, mail servers and collectors. */
+const NOT_A_FRONT = new Set([
+  22, 25, 53, 1025, 1433, 1521, 1883, 2181, 2379, 3306, 4222, 4317, 4318, 5432, 5672, 6379, 6432, 7687, 9042, 9092, 9200, 11_211,
+  26_257, 26_379, 27_017, 29_092,
+]);
+
+export function isStorePort(port: number): boolean {
+  return NOT_A_FRONT.has(port);
+}
+
+/** Images and names of tools that stand beside a system, with a page of their own. */
+const TOOL =
+  /(^|[/_.-])(adminer|alertmanager|cadvisor|exporter|flower|grafana|jaeger|jaegertracing|keycloak|kibana|localstack|mailhog|mailpit|minio|mongo-express|otel|pgadmin4?|phpmyadmin|portainer|prometheus|redisinsight|zipkin)($|[/_.:@-])/i;
+
+const FRONT = /(^|[_.-])(api|app|frontend|gateway|lb|nginx|proxy|server|web)($|[_.-])/i;
+
+/**
+ * Undefined if no service has a port.
+ * @param settings of the scenario, in its order
+ */
+export function frontOf(
+  outline: readonly ServiceOutline[],
+  requestsTo?: string,
+  settings: Readonly<Record<string, object>> = {},
+): { readonly service: ServiceOutline; readonly isGuessed: boolean } | undefined {
+  const running = longRunning(outline);
+  const lastPort = Object.entries(settings).findLast(
+    ([name, own]) => Object.keys(own).join() === 'port' && running.some((service) => service.name === name),
+  );
+  const named = running.find(({ name }) => name === (requestsTo ?? lastPort?.[0]));
+  if (named !== undefined) return { service: named, isGuessed: false };
+  // Each sign outweighs all later ones together.
+  const score = ({ name, image = '', ports: [main = 0], portsFrom }: ServiceOutline): number =>
+    [
+      !NOT_A_FRONT.has(main),
+      !TOOL.test(image) && !TOOL.test(name),
+      portsFrom === 'scenario' || portsFrom === 'ports',
+      portsFrom !== 'image of another program',
+      !running.some(({ needs, ports }) => ports.length > 0 && needs.includes(name)),
+      main === 80,
+      FRONT.test(name),
+    ].reduce((sum, holds) => 2 * sum + Number(holds), 0);
+  const listening = running.filter(({ ports }) => ports.length > 0);
+  const [service] = listening.toSorted((a, b) => score(b) - score(a));
+  return service && { service, isGuessed: listening.length > 1 };
+}

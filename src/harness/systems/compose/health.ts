@@ -1,0 +1,43 @@
+// The health check of a container, from the compose file or from its image. The engine runs it.
+
+import type { ContainerFacts } from './container.ts';
+
+/** The engine's values for what a check leaves out. */
+const USUAL = { intervalMs: 30_000, timeoutMs: 30_000, retries: 3 } as const;
+const NS_PER_MS = 1e6;
+/** Characters. */
+const LONGEST_OUTPUT = 1_000;
+
+export function hasHealthCheck({ Config: { Healthcheck: check } }: ContainerFacts): boolean {
+  return check?.Test?.[0] !== undefined && check.Test[0] !== 'NONE';
+}
+
+/** The longest time from a start until the engine says healthy or unhealthy. 0 without a check. */
+export function healthBudgetMs(facts: ContainerFacts): number {
+  if (!hasHealthCheck(facts)) return 0;
+  const { Interval = 0, Timeout = 0, Retries = 0, StartPeriod = 0 } = facts.Config.Healthcheck ?? {};
+  const roundMs = (Interval / NS_PER_MS || USUAL.intervalMs) + (Timeout / NS_PER_MS || USUAL.timeoutMs);
+  // A longer timer would fire at once.
+  return Math.min(StartPeriod / NS_PER_MS + (Retries || USUAL.retries) * roundMs, 2 ** 30);
+}
+
+export interface Health {
+  /** The engine's word: 'starting', 'healthy' or 'unhealthy'. */
+  readonly status: string;
+  /** What the last check said, as a sentence without its end. */
+  readonly last: string;
+}
+
+export function healthOf({ State: state }: ContainerFacts): Health {
+  // The engine keeps the status and the checks of a container's earlier life.
+  const isUp = state.Running && !state.Restarting;
+  const check = state.Health?.Log?.findLast(({ Start }) => Date.parse(Start) >= Date.parse(state.StartedAt));
+  const output = check?.Output.trim().replaceAll(/\s+/g, ' ').slice(-LONGEST_OUTPUT);
+  return {
+    status: (isUp && state.Health?.Status) || 'starting',
+    last:
+      check === undefined
+        ? 'its health check has not run yet'
+        : `its last health check ended with exit code ${check.ExitCode}${output ? `: ${output}` : ', and printed nothing'}`,
+  };
+}

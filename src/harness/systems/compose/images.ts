@@ -1,0 +1,108 @@
+// The images of a compose file: builds them, reads their ports, and removes what builds leave.
+
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { composeFailure } from './compose-program.ts';
+import { isStorePort } from './front.ts';
+import type { ComposeModel, ModelService } from './model.ts';
+import type { ServiceOutline } from './outline.ts';
+import { exposedTcp, mainFirst } from './ports.ts';
+import type { ComposeProject } from './project.ts';
+
+export class BuiltImages {
+  readonly #project: ComposeProject;
+  /** Names, and then the ids of steps, children first. */
+  #names: string[] = [];
+  #steps: string[] = [];
+
+  constructor(project: ComposeProject) {
+    this.#project = project;
+  }
+
+  /** Builds what an isolated model says, and then takes `build` out of it. @throws LaunchError */
+  async build(model: ComposeModel, onStep: (step: string) => void): Promise<void> {
+    const built = Object.entries(model.services ?? {}).filter(([, { build }]) => build !== undefined);
+    if (built.length === 0) return;
+    onStep(`building ${built.map(([name]) => name).join(', ')}`);
+    const before = await this.#project.engine.container.dockerode.listImages();
+    this.#names = built.flatMap(([, { image }]) => image ?? []);
+    await this.#project.write(model);
+    const { output, problem } = await this.#project.run('build', '--force-rm');
+    // The classic builder makes an image of each step. BuildKit has a cache, which is no image.
+    this.#steps = [...output.matchAll(/^ ---> ([\da-f]{12})\r?$/gm)]
+      .map(([, id = '']) => id)
+      .filter((id) => !before.some(({ Id }) => Id.startsWith(`sha256:${id}`)))
+      .toReversed();
+    if (problem !== undefined) throw composeFailure('build the images', `${output.split(/^(?=Step \d+\/)/m).at(-1)}${problem}`);
+    for (const [, service] of built) delete service.build;
+  }
+
+  /** Call it when their containers are gone. The engine keeps a step that another image builds on. */
+  async remove(): Promise<void> {
+    const { dockerode } = this.#project.engine.container;
+    const remove = (image: string) =>
+      dockerode
+        .getImage(image)
+        .remove({ noprune: true })
+        .catch(() => {});
+    for (const name of this.#names.splice(0)) await remove(name);
+    let left = [...new Set(this.#steps.splice(0))];
+    // Builds that ran side by side may have printed a child after its parent's last mention.
+    for (let before = Infinity; left.length < before;) {
+      before = left.length;
+      const kept: string[] = [];
+      for (const id of left) {
+        const facts = await imageFacts(this.#project.engine, id);
+        // A build may have pulled its base image, which has a name.
+        const isStep = facts !== undefined && (facts.RepoTags ?? []).length + (facts.RepoDigests ?? []).length === 0;
+        if (isStep && (await remove(id)) === undefined) kept.push(id);
+      }
+      left = kept;
+    }
+  }
+}
+
+/** Adds the images' EXPOSE to the services without a port. Pulls what is missing. @throws LaunchError */
+export async function withImagePorts(
+  outline: readonly ServiceOutline[],
+  model: ComposeModel,
+  project: ComposeProject,
+  onStep: (step: string) => void,
+): Promise<ServiceOutline[]> {
+  const serviceOf = (name: string): ModelService => model.services?.[name] ?? {};
+  const factsOf = (name: string) => imageFacts(project.engine, serviceOf(name).image ?? '');
+  const unknown = outline.filter(({ ports, isJob, members }) => ports.length === 0 && !isJob && members.length > 0);
+  const missing: string[] = [];
+  for (const { name } of unknown)
+    if (serviceOf(name).pull_policy !== 'never' && (await factsOf(name)) === undefined) missing.push(name);
+  if (missing.length > 0) {
+    onStep(`pulling ${missing.join(', ')}`);
+    await project.write(model);
+    const { problem } = await project.run('pull', '--quiet', '--', ...missing);
+    if (problem !== undefined) throw composeFailure(`pull the image of ${missing.join(', ')}`, problem);
+  }
+  return Promise.all(
+    outline.map(async (service) => {
+      const config = unknown.includes(service) ? (await factsOf(service.name))?.Config : undefined;
+      const ports = mainFirst(exposedTcp(Object.keys(config?.ExposedPorts ?? {})).toSorted((a, b) => a - b));
+      const [main] = ports;
+      if (main === undefined) return service;
+      const portsFrom = runsTheImagesServer(serviceOf(service.name), config?.Cmd?.[0], main)
+        ? 'image'
+        : 'image of another program';
+      return { ...service, ports, portsFrom };
+    }),
+  );
+}
+
+/** A worker often has the image of a server, with its EXPOSE, and another command. */
+function runsTheImagesServer({ command, entrypoint }: ModelService, program: string | undefined, port: number): boolean {
+  const [first] = (Array.isArray(command) ? command : (command?.trim().split(/\s+/) ?? [])) as (string | undefined)[];
+  return !entrypoint && (first === undefined || first.startsWith('-') || (first === program && isStorePort(port)));
+}
+
+function imageFacts({ container: { dockerode } }: ContainerRuntimeClient, image: string) {
+  return dockerode
+    .getImage(image)
+    .inspect()
+    .catch(() => undefined);
+}

@@ -1,0 +1,57 @@
+// A service that runs once and ends, such as a migration.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { type BodyEnd, endingOf, type ServerBody } from '../members/server-body.ts';
+import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
+import { indented } from '../services/service-member.ts';
+import { ServiceBody } from './body.ts';
+import type { ServiceContainer } from './container.ts';
+
+export interface JobOptions extends Pick<ServerProcessOptions, 'logFile' | 'clock'> {
+  readonly container: ServiceContainer;
+  readonly withinMs: number | undefined;
+  /** Aborted when the system stops. */
+  readonly stopping: AbortSignal;
+}
+
+const USUAL_WITHIN_MS = 600_000;
+
+/** `start` resolves when it has ended well. */
+export class Job extends ServerProcess {
+  readonly #options: JobOptions;
+  #ended: Promise<BodyEnd> | undefined;
+
+  constructor(options: JobOptions) {
+    super({ ...options, id: options.container.member, startTimeoutMs: options.withinMs ?? USUAL_WITHIN_MS, onEvent: () => {} });
+    this.#options = options;
+  }
+
+  protected async embody(): Promise<ServerBody> {
+    const { container, stopping } = this.#options;
+    const body = new ServiceBody(container, await container.run(stopping));
+    // These policies also repeat a job that has ended well.
+    if (container.created.HostConfig.RestartPolicy?.Name !== 'on-failure') body.settle();
+    this.#ended = body.ended;
+    return body;
+  }
+
+  protected serves(): Promise<void> {
+    return new Promise((resolve) => void this.#ended?.then(({ code }) => code === 0 && resolve()));
+  }
+
+  protected hear(): void {}
+
+  protected ending(end: BodyEnd): string {
+    return endingOf(end);
+  }
+
+  protected override explains(): boolean {
+    return true;
+  }
+
+  protected override problem(lastWords: string, end?: BodyEnd): string {
+    const { withinMs = USUAL_WITHIN_MS, logFile } = this.#options;
+    const what = end ? `failed (${endingOf(end)})` : `has not ended after ${formatDuration(withinMs)} (readyWithin)`;
+    return `the job ${this.id} ${what}. The end of ${logFile}:\n${indented(lastWords)}`;
+  }
+}

@@ -1,0 +1,164 @@
+// One member of a compose file's service. Its container outlives a crash.
+
+import { sleep } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { BodyEnd, ServerBody } from '../members/server-body.ts';
+import type { ServerProcessOptions } from '../members/server-process.ts';
+import { LaunchError, type SystemEvent } from '../running-system.ts';
+import type { CommonDefinition, Member } from '../services/options.ts';
+import { accepts } from '../services/readiness.ts';
+import { ServiceMember } from '../services/service-member.ts';
+import { ServiceBody } from './body.ts';
+import { ServiceContainer } from './container.ts';
+import { hasHealthCheck, healthOf } from './health.ts';
+import type { ServiceOutline } from './outline.ts';
+import type { ComposeProject } from './project.ts';
+import { ownVolumes } from './wiping.ts';
+
+export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFile' | 'clock' | 'onEvent'> {
+  readonly member: Member;
+  /** Its `ready` is not used: the outline has the scenario's. */
+  readonly service: CommonDefinition;
+  readonly outline: ServiceOutline;
+  /** Whether requests by path go to it. */
+  readonly isFront: boolean;
+  readonly project: ComposeProject;
+  readonly container: ServiceContainer;
+  /** Aborted when the system stops. */
+  readonly stopping: AbortSignal;
+  readonly onNote: (note: string) => void;
+}
+
+/** Added to the pause between two questions to the engine. */
+const HEALTH_PAUSE_MS = 100;
+
+export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
+  readonly #options: ComposeMemberOptions;
+  #container: ServiceContainer;
+  #body: ServiceBody | undefined;
+  /** Who starts the container next. */
+  #next: 'us' | 'engine' | 'compose' = 'us';
+  /** Pending while the engine brings it back. */
+  #comeback: Promise<void> | undefined;
+  #isReady = false;
+  #hasBeenReady = false;
+  #isDone = false;
+  #onUnhealthy: (error: Error) => void = () => {};
+
+  constructor(options: ComposeMemberOptions) {
+    const ready = options.outline.settings.ready ?? (() => this.#askReady());
+    const onEvent = (event: SystemEvent): void => options.onEvent(this.#judged(event));
+    super({ ...options, service: { ...options.service, ready }, environment: {}, onEvent });
+    this.#options = options;
+    this.#container = options.container;
+  }
+
+  get container(): ServiceContainer {
+    return this.#container;
+  }
+
+  /** A service that turns out to be a job counts as started. */
+  override async start(): Promise<void> {
+    try {
+      await (this.#comeback ?? super.start());
+    } catch (error) {
+      if (!this.#isDone) throw error;
+    }
+  }
+
+  /** Refuses before the kill if data would stay. */
+  override async wipe(): Promise<string> {
+    await ownVolumes(this.#options.project.engine, this.#container);
+    return super.wipe();
+  }
+
+  protected async deleteData(): Promise<void> {
+    const { engine } = this.#options.project;
+    const volumes = await ownVolumes(engine, this.#container);
+    await engine.container.getById(this.#container.created.Id).remove({ force: true });
+    for (const volume of volumes) await engine.container.dockerode.getVolume(volume).remove();
+    this.#next = 'compose';
+  }
+
+  protected async embody(): Promise<ServerBody> {
+    const { project, stopping, clock } = this.#options;
+    const next = this.#next;
+    this.#next = 'us';
+    this.#isDone = false;
+    if (next === 'compose') {
+      await project.createAgain(this.id);
+      this.#container = await ServiceContainer.of(project, this.id, clock);
+      await project.startAlone(this.id);
+    }
+    const running = await (next === 'engine' ? this.#container.restarted(stopping) : this.#container.run(stopping));
+    if (running === undefined) throw new LaunchError(`the engine does not start ${this.id} again`);
+    return (this.#body = new ServiceBody(this.#container, running));
+  }
+
+  protected override async serves(signal: AbortSignal): Promise<void> {
+    const unhealthy = new Promise<never>((_, reject) => (this.#onUnhealthy = reject));
+    await Promise.race([super.serves(signal), unhealthy]);
+    if (signal.aborted) return;
+    this.#body?.settle();
+    this.#isReady = this.#hasBeenReady = true;
+  }
+
+  protected override onExit(): void {
+    const wasReady = this.#isReady;
+    this.#isReady = false;
+    if (!wasReady || this.exitExpected || !this.#container.hasRestartPolicy) return;
+    this.#next = 'engine';
+    this.#comeback = super.start().finally(() => (this.#comeback = undefined));
+    // The events say whether it came back.
+    this.#comeback.catch(() => {});
+  }
+
+  protected advice(_lastWords: string, end: BodyEnd | undefined): string {
+    const { outline, member } = this.#options;
+    if (end !== undefined) return end.code === 0 ? ` If it is meant to end, give the service \`job: true\`.` : '';
+    return outline.settings.ready === undefined && outline.portsFrom !== 'scenario' && this.#awaitsPort
+      ? ` If it does not listen on its port ${member.port}, give the service a \`port\`, or \`ready: 'started'\`.`
+      : '';
+  }
+
+  /** A health check may pass before the port is open, so the load's own ports are asked as well. */
+  get #awaitsPort(): boolean {
+    const { outline, member, isFront } = this.#options;
+    if (member.endpoint === '') return false;
+    if (isFront || outline.portsFrom === 'scenario') return true;
+    return !hasHealthCheck(this.#container.created) && outline.portsFrom !== 'image of another program';
+  }
+
+  /** Rejects with the reason why it is not ready. */
+  async #askReady(): Promise<void> {
+    if (this.#body?.isDown === true) throw new Error('it ends again and again, and the engine restarts it');
+    if (hasHealthCheck(this.#container.created)) {
+      const { status, last } = healthOf(await this.#container.inspect());
+      // After a fault it may still recover, as when what it needs comes back.
+      if (status === 'unhealthy' && !this.#hasBeenReady)
+        this.#onUnhealthy(new LaunchError(`${this.id} is unhealthy: ${last}. Its output is in ${this.logFile}`));
+      if (status !== 'healthy') {
+        await sleep(this.clock, HEALTH_PAUSE_MS);
+        throw new Error(last);
+      }
+    }
+    if (!this.#awaitsPort) return;
+    const { endpoint, port } = this.#options.member;
+    await accepts(endpoint, this.clock).catch((error: unknown) => {
+      throw new Error(`its port ${port} accepts no connection (${errorMessage(error)})`);
+    });
+  }
+
+  /** A file need not say that a service is a job, such as one that fills a database. */
+  #judged(event: SystemEvent): SystemEvent {
+    const { outline, isFront, onNote } = this.#options;
+    const looksLikeJob =
+      outline.settings.job === undefined && !isFront && outline.portsFrom !== 'scenario' && outline.portsFrom !== 'ports';
+    if (event.type !== 'exited' || event.expected || event.how !== 'exit code 0' || !looksLikeJob) return event;
+    if (!['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '')) return event;
+    this.#isDone = true;
+    onNote(`${this.id} has ended with exit code 0. If it is meant to, give it \`job: true\`: then the load waits for it`);
+    const { failedStart: _, ...rest } = event;
+    return { ...rest, expected: true };
+  }
+}

@@ -1,0 +1,100 @@
+// Which members and jobs a compose file has, and on which ports they listen.
+
+import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { strangersIn } from '../found/metrics-paths.ts';
+import type { Member } from '../running-system.ts';
+import { definition, RESERVED } from '../services/options.ts';
+import type { ComposeModel, ModelService } from './model.ts';
+import type { ServiceSettings, ValidComposeFile } from './options.ts';
+import { exposedTcp, mainFirst, publishedTcp } from './ports.ts';
+
+export interface ServiceOutline {
+  /** As in the file. */
+  readonly name: string;
+  /** One for each container. Empty for a service with no replicas. */
+  readonly members: readonly string[];
+  /** Whether it runs once and ends. Then faults do not know its members. */
+  readonly isJob: boolean;
+  /** TCP ports inside the container, the main one first. */
+  readonly ports: readonly number[];
+  /** Who names them. The image is asked only at the launch, and its server may not be what runs. */
+  readonly portsFrom: 'scenario' | 'ports' | 'expose' | 'image' | 'image of another program' | undefined;
+  readonly image: string | undefined;
+  /** The services that it depends on. */
+  readonly needs: readonly string[];
+  readonly settings: ServiceSettings;
+}
+
+const MOST_MEMBERS = 32;
+
+export function outlineOf(
+  { services = {} }: ComposeModel,
+  settings: Readonly<Record<string, ServiceSettings>> = {},
+): ServiceOutline[] {
+  const awaited = Object.values(services).flatMap(({ depends_on: needs = {} }) =>
+    Object.keys(needs).filter((name) => needs[name]?.condition === 'service_completed_successfully'),
+  );
+  return Object.entries(services).map(([name, service]) => {
+    const own = (Object.hasOwn(settings, name) ? settings[name] : undefined) ?? {};
+    return {
+      name,
+      members: memberNames(name, own.count ?? service.scale ?? service.deploy?.replicas ?? 1),
+      isJob: own.job ?? awaited.includes(name),
+      ...portsOf(service, own),
+      image: service.image,
+      needs: [...Object.keys(service.depends_on ?? {}), ...(service.links ?? []).map((link) => link.replace(/:.*/, ''))],
+      settings: own,
+    };
+  });
+}
+
+/** Services whose members run until the end. */
+export function longRunning(outline: readonly ServiceOutline[]): ServiceOutline[] {
+  return outline.filter(({ isJob, members }) => !isJob && members.length > 0);
+}
+
+/** As a target, the name of a service would hide a word such as 'all' or 'leader'. */
+export function knownMembers(outline: readonly ServiceOutline[]): Member[] {
+  return longRunning(outline).flatMap(({ name, members, settings }) => {
+    const service = RESERVED.includes(name) && name !== 'client' && name !== 'links' ? `${name}-service` : name;
+    return members.map((id) => ({ id, service, hasRoles: settings.role !== undefined }));
+  });
+}
+
+/** Where the scenario does not fit the file. Each problem begins with the path of its option. */
+export function outlineProblems(outline: readonly ServiceOutline[], system: ValidComposeFile): string[] {
+  const all = outline.map(({ name }) => name);
+  const running = longRunning(outline).map(({ name }) => name);
+  const stranger = (path: string, name: string, among: readonly string[]): string[] => {
+    if (among.includes(name)) return [];
+    if (all.includes(name)) return [`${path}: '${name}' is a job, or has no replicas`];
+    return [
+      `${path}: the compose file has no service '${name}', or only in a profile that is not among \`profiles\`. It starts ${all.join(', ') || 'none'}${didYouMean(name, all)}`,
+    ];
+  };
+  const members = outline.flatMap((service) => service.members);
+  const twice = members.find((member, at) => members.indexOf(member) !== at);
+  return [
+    ...Object.keys(system[definition]).flatMap((name) => stranger(`services.${name}`, name, all)),
+    ...(system.requestsTo === undefined ? [] : stranger('requestsTo', system.requestsTo, running)),
+    ...strangersIn(system.metrics, {}).flatMap((name) => stranger(`metrics.${name}`, name, running)),
+    ...(running.length === 0 ? ['file: it starts no service that keeps running. Its services may need `profiles`'] : []),
+    ...(twice === undefined ? [] : [`file: two members would be called '${twice}': rename that service`]),
+    ...outline
+      .filter((service) => service.members.length > MOST_MEMBERS)
+      .map(({ name }) => `services.${name}: it has more than ${MOST_MEMBERS} replicas: give it a \`count\``),
+  ];
+}
+
+function memberNames(service: string, count: number): string[] {
+  if (count === 1 && !RESERVED.includes(service)) return [service];
+  return Array.from({ length: Math.min(count, MOST_MEMBERS + 1) }, (_, at) => `${service}-${at + 1}`);
+}
+
+function portsOf(service: ModelService, { port }: ServiceSettings): Pick<ServiceOutline, 'ports' | 'portsFrom'> {
+  if (port !== undefined) return { ports: [port], portsFrom: 'scenario' };
+  const published = publishedTcp(service).map(({ target }) => target);
+  const ports = mainFirst([...published, ...exposedTcp(service.expose)]);
+  const [main] = ports;
+  return { ports, portsFrom: main === undefined ? undefined : published.includes(main) ? 'ports' : 'expose' };
+}

@@ -1,0 +1,54 @@
+// The ports of a service, in the forms that Compose v1 and later versions print.
+
+import type { ModelService, PrintedPort } from './model.ts';
+
+export interface Publication {
+  /** Address on the engine's machine, without brackets. '' means all. */
+  readonly hostIp: string;
+  /** A port or a range. '' leaves the choice to the engine. */
+  readonly published: string;
+  /** Port inside the container. */
+  readonly target: number;
+  readonly protocol: string;
+}
+
+/** Compose has already split ranges of container ports. */
+export function publicationOf(port: PrintedPort): Publication {
+  if (typeof port === 'object') {
+    const { host_ip: hostIp = '', published = '', target, protocol = 'tcp' } = port;
+    return { hostIp, published: String(published).replace(/^0$/, ''), target: Number(target), protocol };
+  }
+  const [address = '', protocol = 'tcp'] = String(port).split('/');
+  const parts = address.split(':');
+  const [target, published = ''] = [parts.pop(), parts.pop()];
+  return publicationOf({ host_ip: parts.join(':').replaceAll(/[[\]]/g, ''), published, target: Number(target), protocol });
+}
+
+/** The short form is the only one in which Compose v1 reads an address or a range. */
+export function shortForm({ hostIp, published, target, protocol }: Publication): string {
+  const host = hostIp.includes(':') ? `[${hostIp}]` : hostIp;
+  const outside = host === '' ? [published].filter(Boolean) : [host, published];
+  return `${[...outside, target].join(':')}/${protocol}`;
+}
+
+/** Whether the file names one port, and leaves no choice to the engine. */
+export function isFixed({ published }: Publication): boolean {
+  return /^\d+$/.test(published);
+}
+
+export function publishedTcp({ ports = [] }: ModelService): Publication[] {
+  return ports.map(publicationOf).filter(({ protocol }) => protocol === 'tcp');
+}
+
+/** TCP ports among entries such as '80', '80/tcp' and '53/udp'. A range stands for its first port. */
+export function exposedTcp(entries: readonly (string | number)[] = []): number[] {
+  return entries.map(String).flatMap((entry) => (/^[\d-]+(\/tcp)?$/.test(entry) ? [Number.parseInt(entry, 10)] : []));
+}
+
+/** SSH, DNS, TLS and debuggers: a service's main port only if it has no other. */
+const ON_THE_SIDE = new Set([22, 53, 443, 2345, 4369, 5005, 5671, 5678, 5858, 8443, 9229, 9230, 35_729, 40_000]);
+
+/** Without repeats, the likely main port first. */
+export function mainFirst(ports: readonly number[]): number[] {
+  return [...new Set(ports)].toSorted((a, b) => Number(ON_THE_SIDE.has(a)) - Number(ON_THE_SIDE.has(b)));
+}

@@ -1,0 +1,60 @@
+// Gives members addresses that we can reach, and that stay the same after a crash. The engine would
+// choose another port at each start.
+
+import { known } from '../../../runtime/assert.ts';
+import { type EnginePlace, hostOfPublished } from '../docker/engine-place.ts';
+import type { ComposeModel, ModelService } from './model.ts';
+import { isFixed, publishedTcp, shortForm } from './ports.ts';
+
+/**
+ * Changes `model`. Returns the port at `place.host` that leads to a port of a member. Undefined if
+ * the member has no network.
+ * @param freePorts it takes from these
+ */
+export function publish(
+  model: ComposeModel,
+  member: string,
+  target: number,
+  place: EnginePlace,
+  freePorts: number[],
+): number | undefined {
+  const owner = networkOwner(model, member);
+  if (owner.network_mode === 'none') return undefined;
+  if (owner.network_mode === 'host') return target;
+  const given = publishedTcp(owner).find(
+    (port) => port.target === target && isFixed(port) && hostOfPublished(place, port.hostIp) === place.host,
+  );
+  if (given !== undefined) return Number(given.published);
+  const port = known(freePorts.pop(), 'there is a free port for each');
+  owner.ports = [
+    ...(owner.ports ?? []),
+    shortForm({ hostIp: place.bindAddress, published: String(port), target, protocol: 'tcp' }),
+  ];
+  return port;
+}
+
+/** The service whose network a member uses: itself, unless it has `network_mode: service:NAME`. */
+export function networkOwner({ services = {} }: ComposeModel, member: string): ModelService {
+  const own = known(services[member], `the model has ${member}`);
+  const [, other] = /^service:(.+)/.exec(own.network_mode ?? '') ?? [];
+  return other === undefined || services[other] === undefined ? own : networkOwner({ services }, other);
+}
+
+/**
+ * The engine publishes no port of a container that has only internal networks. So such a service
+ * also joins a network from which nothing is translated for the outside. Changes `model`.
+ */
+export function openInternalNetworks({ services = {}, networks = {} }: ComposeModel): void {
+  for (const service of Object.values(services)) {
+    const keys = Object.keys(service.networks ?? { default: null });
+    if (service.network_mode !== undefined || !keys.every((key) => networks[key]?.internal === true)) continue;
+    const twin = `${keys[0]}-windtunnel`;
+    networks[twin] = {
+      driver_opts: { 'com.docker.network.bridge.enable_ip_masquerade': 'false' },
+      labels: networks[keys[0] ?? '']?.labels ?? {},
+    };
+    service.networks = { ...(service.networks ?? { default: null }), [twin]: null };
+    // They had no effect.
+    delete service.ports;
+  }
+}

@@ -1,0 +1,137 @@
+// The running services of a compose file. Compose starts their containers, and we watch them.
+
+import { join } from 'node:path';
+import { known } from '../../../runtime/assert.ts';
+import { sleep } from '../../../runtime/clock.ts';
+import type { LocalSystemOptions } from '../members/launched-system.ts';
+import type { DisconnectControl } from '../parts.ts';
+import type { CommonDefinition, Member } from '../services/options.ts';
+import { MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
+import type { ServiceContainer } from './container.ts';
+import { disconnectingOf } from './disconnecting.ts';
+import { healthBudgetMs } from './health.ts';
+import { Job } from './job.ts';
+import { ComposeServiceMember } from './member.ts';
+import type { ServiceOutline } from './outline.ts';
+import type { ComposeProject } from './project.ts';
+
+/** A member or a job whose container has been created. */
+export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' | 'ports'> {
+  readonly outline: ServiceOutline;
+  readonly container: ServiceContainer;
+}
+
+export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> {
+  readonly project: ComposeProject;
+  /** The service that requests by path go to. */
+  readonly front: string | undefined;
+  readonly onNote: (note: string) => void;
+  /** Removes what the run has made in the engine. Never rejects. */
+  readonly remove: () => Promise<void>;
+}
+
+type ComposePlace = Place<Member, CommonDefinition> & Created;
+
+/** Added to the time that a health check may take. */
+const READY_WITHIN_MS = 60_000;
+/** When Compose gives up on a dependency, that member is about to say why. */
+const REASON_WITHIN_MS = 3_000;
+
+export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
+  readonly disconnecting: DisconnectControl;
+  readonly #options: ComposeSystemOptions;
+  readonly #jobs: readonly Job[];
+  readonly #stopping = new AbortController();
+
+  constructor(options: ComposeSystemOptions, created: readonly Created[]) {
+    const places = created.filter(({ outline }) => !outline.isJob).map(placeOf);
+    super({ ...options, links: undefined }, places);
+    const { clock, project } = options;
+    this.#options = options;
+    this.disconnecting = disconnectingOf(project.engine, (member) => this.server(member).container);
+    this.#jobs = created
+      .filter(({ outline }) => outline.isJob)
+      .map(({ name, container, outline }) => {
+        const [logFile, withinMs] = [this.#logOf(name), outline.settings.readyWithin];
+        return new Job({ container, logFile, clock, withinMs, stopping: this.#stopping.signal });
+      });
+  }
+
+  /** Name of a member's container. It stays the same after a crash and a wipe. */
+  containerName(member: string): string {
+    return this.server(member).container.created.Name.replace(/^\//, '');
+  }
+
+  /** Resolves when all members are ready, and all jobs have ended well. @throws LaunchError */
+  override async start(): Promise<void> {
+    const started = this.#options.project.start().catch(async (error: Error) => {
+      if (/dependency|unhealthy|complete successfully|exited with code/i.test(error.message))
+        await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
+      throw error;
+    });
+    await Promise.all([started, super.start(), ...this.#jobs.map((job) => job.start())]);
+  }
+
+  /** Kills at once: the data is removed anyway, and many containers ignore their stop signal. */
+  override async stop(): Promise<void> {
+    this.#stopping.abort(new Error('the system is stopped'));
+    this.#options.project.cancel();
+    await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.kill()));
+    await this.#options.remove();
+    await super.stop();
+    await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.closeLog()));
+  }
+
+  protected memberOf(_place: ComposePlace, common: Member): Member {
+    return common;
+  }
+
+  protected portOf({ outline }: ComposePlace, port: string): number {
+    return known(insidePorts(outline)[port], `there is a port '${port}'`);
+  }
+
+  protected peerAddress(to: ComposePlace, port: string): string {
+    return `${to.name}:${this.portOf(to, port)}`;
+  }
+
+  protected makeServer({ name, definition, outline, container }: ComposePlace, member: Member): ComposeServiceMember {
+    const { project, front, onNote } = this.#options;
+    return new ComposeServiceMember({
+      member,
+      service: definition,
+      outline,
+      isFront: outline.name === front,
+      project,
+      container,
+      stopping: this.#stopping.signal,
+      logFile: this.#logOf(name),
+      clock: this.clock,
+      onEvent: this.report,
+      onNote,
+    });
+  }
+
+  #logOf(name: string): string {
+    return join(this.#options.logFolder, `${name}.log`);
+  }
+}
+
+/** The ports inside a service's containers that we must reach, by name. */
+export function insidePorts({ ports: [main], settings, isJob }: ServiceOutline): Readonly<Record<string, number>> {
+  return isJob ? {} : { ...(main !== undefined && { [MAIN_PORT]: main }), ...settings.ports };
+}
+
+function placeOf(created: Created): ComposePlace {
+  const { name: service, members, settings } = created.outline;
+  const facts = created.container.created;
+  const { StopSignal: signal, StopTimeout: graceS = 10 } = facts.Config as { StopSignal?: string; StopTimeout?: number };
+  const definition: CommonDefinition = {
+    count: members.length,
+    after: [],
+    ready: 'started',
+    readyWithin: settings.readyWithin ?? READY_WITHIN_MS + healthBudgetMs(facts),
+    stop: { signal: signal === 'SIGINT' || signal === 'SIGQUIT' ? signal : 'SIGTERM', grace: graceS * 1_000 },
+    role: settings.role,
+  };
+  return { ...created, service, definition };
+}

@@ -1,0 +1,32 @@
+// The environment of a member: ours, then the compose file's, then the scenario's.
+
+import { escaped } from '../docker/mount-parts.ts';
+import { tracingEnvironment, withMemberName } from '../members/tracing-environment.ts';
+import type { ModelService } from './model.ts';
+import type { ServiceOutline } from './outline.ts';
+
+const ENDPOINT = /^OTEL_EXPORTER_OTLP_(TRACES_)?ENDPOINT$/;
+
+/**
+ * Changes `service`. Returns the variable that sends its spans elsewhere, if any.
+ * @param receiver our OTLP address, as the member reaches it. Undefined if nothing is traced.
+ */
+export function setVariables(
+  service: ModelService,
+  member: string,
+  { name, settings: { env = {} } }: ServiceOutline,
+  receiver: string | undefined,
+): string | undefined {
+  const given = Object.entries(env).map(([variable, value]) => [variable, value === undefined ? value : escaped(String(value))]);
+  const all = Object.entries({ ...service.environment, ...Object.fromEntries(given) } as Record<string, unknown>);
+  // Compose prints null for a variable that it has no value for. An SDK ignores an empty one.
+  const own = all.filter(([variable, value]) => value !== undefined && !(variable.startsWith('OTEL_') && (value ?? '') === ''));
+  const elsewhere = own.find(([variable]) => ENDPOINT.test(variable))?.[0];
+  service.environment = Object.fromEntries(own);
+  if (receiver === undefined) return undefined;
+  // Our protocol and sampler may not suit another collector.
+  if (elsewhere !== undefined) return elsewhere;
+  const ours = Object.entries(tracingEnvironment(name, receiver)).map(([variable, value]) => [variable, escaped(value)]);
+  service.environment = withMemberName({ ...Object.fromEntries(ours), ...service.environment } as Record<string, string>, member);
+  return undefined;
+}

@@ -1,0 +1,29 @@
+// Which data a wipe deletes.
+
+import { lstatSync } from 'node:fs';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { LaunchError } from '../running-system.ts';
+import type { ServiceContainer } from './container.ts';
+
+/**
+ * Names of the volumes that a container writes to. They are the run's own: see `isolate`.
+ * @throws LaunchError if it also writes to a place that a wipe cannot empty
+ */
+export async function ownVolumes(engine: ContainerRuntimeClient, { member, created }: ServiceContainer): Promise<string[]> {
+  const { dockerode } = engine.container;
+  const refuse = (place: string, why: string): never => {
+    throw new LaunchError(`${member} cannot be wiped: its data in ${place} would stay, because ${why}`);
+  };
+  const volumes: string[] = [];
+  for (const { Type: type, Name: name, Source: source, Destination: place } of created.Mounts.filter(({ RW }) => RW)) {
+    const isFolder = lstatSync(source, { throwIfNoEntry: false })?.isDirectory() ?? true;
+    if (type === 'bind' && isFolder) refuse(place, 'that is a mounted folder. Mount it read-only, or mount a volume');
+    if (type !== 'volume' || name === undefined) continue;
+    const users = await dockerode.listContainers({ all: true, filters: { volume: [name] } });
+    if (users.length > 1) refuse(place, 'another container has that volume too');
+    const { Options: options } = await dockerode.getVolume(name).inspect();
+    if (options?.['device'] !== undefined && options['type'] !== 'tmpfs') refuse(place, 'that volume stands for a folder');
+    volumes.push(name);
+  }
+  return volumes;
+}
