@@ -16,6 +16,7 @@ const WORDS = {
 export class Comeback {
   readonly #processes: ProcessControl;
   readonly #outcomes = new Map<string, 'ready' | 'failed' | 'interrupted'>();
+  readonly #returns = new Map<string, string | undefined>();
 
   constructor(processes: ProcessControl) {
     this.#processes = processes;
@@ -27,6 +28,7 @@ export class Comeback {
       try {
         await this.#processes.restart(member);
         this.#outcomes.set(member, 'ready');
+        this.#returns.set(member, this.#processes.seenOfReturn?.(member));
       } catch (error) {
         if (error instanceof FailedStartError) this.#outcomes.set(member, 'failed');
         else if (error instanceof InterruptedStartError) this.#outcomes.set(member, 'interrupted');
@@ -43,7 +45,8 @@ export class Comeback {
   evidence(members: readonly string[]): Evidence[] {
     return members.map((member) => {
       const outcome = this.#outcomes.get(member);
-      return { holds: outcome !== undefined, text: `${member} ${outcome === undefined ? 'did not come back' : WORDS[outcome]}` };
+      const words = outcome === undefined ? 'did not come back' : (this.#returns.get(member) ?? WORDS[outcome]);
+      return { holds: outcome !== undefined, text: `${member} ${words}` };
     });
   }
 }

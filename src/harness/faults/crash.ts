@@ -1,6 +1,6 @@
 import { Comeback } from './comeback.ts';
 import { toEach } from './each-member.ts';
-import { evidence } from './evidence.ts';
+import { evidence, remark } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
 
@@ -19,6 +19,8 @@ export const crash = defineFault({
       (member) => processes.restart(member),
     );
     const comeback = new Comeback(processes);
+    // The lists may still grow while the members come back.
+    const seen = members.map((member) => processes.seenOfEnd?.(member) ?? []);
     return {
       end: () => comeback.start(members),
       proof: () => [
@@ -29,9 +31,10 @@ export const crash = defineFault({
             `the process of ${member} ended for another reason: ${endings[at]}`,
           ),
         ),
+        ...seen.flat().map(remark),
         ...leaders.replacement(without(members)),
         ...comeback.evidence(members),
-        { holds: true, text: 'unsynced data survived it: only a power-failure loses that' },
+        ...(processes.seenOfReturn ? [] : [remark('unsynced data survived it: only a power-failure loses that')]),
       ],
     };
   },

@@ -1,7 +1,10 @@
 // Access to a Kubernetes cluster, with errors that say what to do.
 
-import { type ApiException, KubeConfig } from '@kubernetes/client-node';
+import type { RequestOptions } from 'node:https';
+import { type ApiException, KubeConfig, type RequestContext } from '@kubernetes/client-node';
 import { jsonObjectIn } from '../../runtime/attempt.ts';
+import { type Clock, systemClock } from '../../runtime/clock.ts';
+import { formatDuration } from '../../runtime/duration.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
@@ -18,8 +21,59 @@ export interface Place {
   readonly namespace?: string | undefined;
 }
 
+export interface Patience {
+  /** When it is aborted, as by Ctrl-C, the server gets only a moment for each answer. */
+  readonly interrupt?: AbortSignal | undefined;
+  readonly clock?: Clock;
+}
+
+/** Time for the API server to answer one request. */
+export const ANSWER_MS = 15_000;
+/** A run that is interrupted still removes what it has made. */
+const LAST_ANSWER_MS = 2_000;
+
+/** The client has no time limits of its own. */
+class LimitedConfig extends KubeConfig {
+  readonly #patience: Patience;
+
+  constructor(patience: Patience) {
+    super();
+    this.#patience = patience;
+  }
+
+  /** Returns a signal that is aborted when an answer is overdue. `met` withdraws the limit. */
+  deadline(): { readonly signal: AbortSignal; readonly met: () => void } {
+    const { interrupt, clock = systemClock } = this.#patience;
+    const [overdue, over] = [new AbortController(), new AbortController()];
+    const met = (): void => over.abort();
+    const limit = (limitMs: number): void => {
+      const cancel = clock.scheduleBackground(limitMs, () => {
+        overdue.abort(new Error(`the API server did not answer within ${formatDuration(limitMs)}`));
+        met();
+      });
+      over.signal.addEventListener('abort', cancel);
+    };
+    limit(interrupt?.aborted === true ? LAST_ANSWER_MS : ANSWER_MS);
+    // A signal of its own, because Node warns of many listeners on one.
+    if (interrupt) AbortSignal.any([interrupt]).addEventListener('abort', () => limit(LAST_ANSWER_MS), { signal: over.signal });
+    return { signal: overdue.signal, met };
+  }
+
+  override async applySecurityAuthentication(request: RequestContext): Promise<void> {
+    await super.applySecurityAuthentication(request);
+    request.setSignal(this.deadline().signal);
+  }
+
+  /** WebSockets are opened with these options. */
+  override async applyToHTTPSOptions(options: RequestOptions): Promise<void> {
+    await super.applyToHTTPSOptions(options);
+    Object.assign(options, { handshakeTimeout: ANSWER_MS });
+  }
+}
+
 export interface ApiAccess {
-  readonly config: KubeConfig;
+  /** Every request of its clients has a time limit. */
+  readonly config: LimitedConfig;
   readonly context: string;
   readonly namespace: string;
 }
@@ -28,8 +82,8 @@ export interface ApiAccess {
 const MADE_UP_CONTEXT = 'loaded-context';
 
 /** Uses the kubeconfig, or the service account of this process's pod. @throws KubernetesError */
-export function apiAccess({ context: wanted, namespace }: Place): ApiAccess {
-  const config = new KubeConfig();
+export function apiAccess({ context: wanted, namespace }: Place, patience: Patience = {}): ApiAccess {
+  const config = new LimitedConfig(patience);
   try {
     config.loadFromDefault();
   } catch (error) {
@@ -69,11 +123,11 @@ function reasonOf(error: unknown, { config, context, namespace }: ApiAccess): st
   if (typeof code === 'number') {
     const said = messageIn(body) ?? `the API server answered ${code}`;
     if (code === 401) return `the cluster does not accept the credentials of the context '${context}': sign in again`;
-    if (code === 403) return `${said}. docs/guides/agents.md lists the permissions that a run needs`;
+    if (code === 403) return `${said}. docs/guides/kubernetes.md and agents.md list the permissions that a run needs`;
     return said.startsWith('namespaces "') ? `${said}: kubectl create namespace ${namespace}` : said;
   }
-  if (message !== 'fetch failed') return message;
-  const why = (cause as NodeJS.ErrnoException | undefined)?.code ?? (cause as Error | undefined)?.message ?? message;
+  if (message !== 'fetch failed' && typeof code !== 'string') return message;
+  const why = code ?? (cause as NodeJS.ErrnoException | undefined)?.code ?? (cause as Error | undefined)?.message ?? message;
   return `the API server of the context '${context}' cannot be reached at ${config.getCurrentCluster()?.server} (${why})`;
 }
 

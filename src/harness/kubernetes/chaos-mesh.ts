@@ -53,18 +53,21 @@ export class ChaosMesh {
   readonly #access: ApiAccess;
   readonly #api: CustomObjectsApi;
   readonly #clock: Clock;
+  readonly #signal: AbortSignal | undefined;
 
-  private constructor(access: ApiAccess, clock: Clock) {
+  /** @param signal ends every wait */
+  constructor(access: ApiAccess, clock: Clock, signal?: AbortSignal) {
+    this.#signal = signal;
     this.#access = access;
     this.#api = access.config.makeApiClient(CustomObjectsApi);
     this.#clock = clock;
   }
 
   /** @throws KubernetesError if the cluster does not have Chaos Mesh */
-  static async find(access: ApiAccess, clock: Clock): Promise<ChaosMesh> {
-    const mesh = new ChaosMesh(access, clock);
+  async find(): Promise<void> {
+    const access = this.#access;
     const { namespace } = access;
-    await answered(access, 'use Chaos Mesh', mesh.#api.listNamespacedCustomObject({ ...KIND, namespace })).catch(
+    await answered(access, 'use Chaos Mesh', this.#api.listNamespacedCustomObject({ ...KIND, namespace })).catch(
       (error: Error) => {
         if (!isNotFound(error.cause)) throw error;
         throw new KubernetesError(`Chaos Mesh is not installed in the cluster of ${access.context}: see chaos-mesh.org`, {
@@ -72,7 +75,6 @@ export class ChaosMesh {
         });
       },
     );
-    return mesh;
   }
 
   /** Resolves when it is in force. @throws KubernetesError; then nothing is left of it */
@@ -117,6 +119,7 @@ export class ChaosMesh {
   async #until(problem: string, holds: () => Promise<boolean>, reason = () => ''): Promise<void> {
     const deadlineMs = this.#clock.now() + LIMIT_MS;
     while (!(await holds())) {
+      if (this.#signal?.aborted === true) throw new KubernetesError(`${problem} before the run was interrupted`);
       if (this.#clock.now() > deadlineMs) throw new KubernetesError(`${problem} within ${LIMIT_MS / 1_000} s${reason()}`);
       await sleep(this.#clock, LOOK_EVERY_MS);
     }

@@ -8,17 +8,26 @@ const ACCEPT = 'application/openmetrics-text;version=1.0.0,text/plain;version=0.
 const LARGEST_ANSWER_BYTES = 8 << 20;
 const NEWLINE = 0x0a;
 
+export type Getter = (headers: Readonly<Record<string, string>>, signal: AbortSignal) => Promise<Response>;
+
 /**
  * Rejects with the reason if the server does not answer with metrics.
  * @param endpoint host:port of an HTTP server
  * @param place a path, or a whole URL, which replaces `endpoint`
+ * @param get replaces the request to that place
  */
-export async function readMetrics(endpoint: string, signal: AbortSignal, place = '/metrics'): Promise<readonly Family[]> {
+export async function readMetrics(
+  endpoint: string,
+  signal: AbortSignal,
+  place = '/metrics',
+  get?: Getter,
+): Promise<readonly Family[]> {
   const url = metricsUrl(endpoint, place);
   const [path, user] = [url.pathname, `${unescape(url.username)}:${unescape(url.password)}`];
   const login = user === ':' ? {} : { authorization: `Basic ${Buffer.from(user).toString('base64')}` };
+  const headers = { accept: ACCEPT, ...login };
   // `fetch` refuses a URL with a password.
-  const response = await fetch(url.origin + path + url.search, { headers: { accept: ACCEPT, ...login }, signal });
+  const response = await (get?.(headers, signal) ?? fetch(url.origin + path + url.search, { headers, signal }));
   if (!response.ok) {
     await response.body?.cancel();
     throw new Error(`${path} answered HTTP ${response.status}`);

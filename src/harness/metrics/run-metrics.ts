@@ -5,7 +5,7 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { Exposition } from '../../telemetry/metrics.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 import { HarnessMetrics, type HarnessMetricsOptions } from './harness-metrics.ts';
-import { readMetrics } from './read-metrics.ts';
+import { type Getter, readMetrics } from './read-metrics.ts';
 import { METRICS_FILE, MetricsRecorder, type TargetName } from './record.ts';
 import { type Scrape, scrapePatiently, Scraper, type ScraperOptions, type ScrapeTarget } from './scraper.ts';
 
@@ -19,6 +19,8 @@ export interface MetricsEndpoint {
   readonly instance: string;
   /** host:port of an HTTP server. */
   readonly endpoint: string;
+  /** Fetches the metrics of a member that cannot be dialled. */
+  readonly get?: Getter | undefined;
   /** A path or a whole URL. Default: '/metrics'. */
   readonly path?: string | undefined;
   /** See `withFirstScrapes`. */
@@ -35,8 +37,8 @@ export async function withFirstScrapes(endpoints: readonly MetricsEndpoint[], cl
   return scraped;
 }
 
-function targetOf({ job = NODE_JOB, instance, endpoint, path, first }: MetricsEndpoint): ScrapeTarget {
-  return { job, instance, first, read: (signal) => readMetrics(endpoint, signal, path) };
+function targetOf({ job = NODE_JOB, instance, endpoint, path, get, first }: MetricsEndpoint): ScrapeTarget {
+  return { job, instance, first, read: (signal) => readMetrics(endpoint, signal, path, get) };
 }
 
 export interface RunMetricsOptions extends HarnessMetricsOptions, Pick<ScraperOptions, 'onScrape'> {

@@ -17,7 +17,7 @@ export function pprofOrigins(system: RunningSystem, metrics: readonly MetricsEnd
       const { directHttpEndpoint = '', furtherEndpoints = {} } = system.members.find((member) => member.id === id) ?? {};
       const family = system.seen?.find((member) => member.id === id)?.family;
       const ports = Object.entries(furtherEndpoints);
-      const scraped = metrics.filter(({ instance }) => instance === id);
+      const scraped = metrics.filter(({ instance, get }) => instance === id && get === undefined);
       const isGo =
         scraped.some(hasGoMetrics) ||
         Object.hasOwn(furtherEndpoints, 'pprof') ||

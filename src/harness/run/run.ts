@@ -11,6 +11,7 @@ import { checkHistories, checkInvariants, uncheckedHistories } from '../check/ch
 import { writeViolations } from '../check/violation-files.ts';
 import { casualtiesOf } from '../faults/casualties.ts';
 import { packetFaultsOf } from '../faults/on-packets.ts';
+import { faultKind } from '../faults/registry.ts';
 import type { Agent } from '../generators/agents/agent.ts';
 import { type AgentsOptions, agentProblems, checkReach, connectAgents } from '../generators/agents/agents.ts';
 import { Generators, type Histories } from '../generators/generators.ts';
@@ -219,6 +220,7 @@ async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: 
   });
   const result = await members.addedTo(judged, seen.resources);
   const cutLogs = system.events.flatMap((event) => (event.type === 'log-cut' ? [event.note] : []));
+  notes.push(...(system.notes ?? []));
   const all = [
     ...new Set([...(result.notes ?? []), ...measured.metricsNotes, ...cutLogs, ...members.notes, ...generators.notes, ...notes]),
   ];
@@ -255,6 +257,8 @@ export async function startSystem(
     program,
     tracing: traces?.systemTracing,
     profiling: members.nodeOptions,
+    faults: [...faults, ...(nemesis?.mix ?? [])].map(({ kind, target }) => ({ kind, target, needs: faultKind(kind).needs })),
+    signal: options.signal,
     onStep: options.onStep,
   });
   cleanup.defer(() => system.stop());

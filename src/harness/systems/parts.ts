@@ -56,6 +56,13 @@ export interface ProcessControl {
   restart(member: string): Promise<void>;
   /** Resolves with how the member's process ended, when it does. */
   ended(member: string): Promise<string>;
+  /** Sentences on the latest end that a fault caused, beyond its signal or exit code. */
+  seenOfEnd?(member: string): readonly string[];
+  /**
+   * Completes the name of a restarted member, in a system where it may come back without its data.
+   * Default: 'came back on its data'.
+   */
+  seenOfReturn?(member: string): string;
 }
 
 export interface PauseControl {

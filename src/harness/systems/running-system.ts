@@ -86,6 +86,8 @@ export interface RunningSystem extends Parts {
   readonly unavailable?: Readonly<Partial<Record<Part, string>>> | undefined;
   /** The members whose processes, containers or logs the run can see. */
   readonly seen?: readonly SeenMember[] | undefined;
+  /** What else was seen, or could not be seen. Complete after `stop`. */
+  readonly notes?: readonly string[] | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports after `stop`. `operations` is their number. */

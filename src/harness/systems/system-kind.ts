@@ -88,6 +88,13 @@ export interface PacketFaults {
   readonly problems: readonly string[];
 }
 
+/** A fault that a scenario names, or that its nemesis may draw. */
+export interface IntendedFault {
+  readonly kind: string;
+  readonly needs: readonly Part[];
+  readonly target?: string | undefined;
+}
+
 export interface LaunchContext {
   /** Default: nothing. */
   readonly askedFor?: AskedFor;
@@ -114,6 +121,10 @@ export interface LaunchContext {
   readonly tracing?: (MemberTracing & TraceReceiverAddresses) | undefined;
   /** Present if members are profiled. Returns what their processes add to NODE_OPTIONS. */
   readonly profiling?: ((member: string) => string) | undefined;
+  /** Default: none. */
+  readonly faults?: readonly IntendedFault[];
+  /** Aborted by Ctrl-C. */
+  readonly signal?: AbortSignal | undefined;
   /** Receives slow steps, such as the build of an image. */
   readonly onStep?: (step: string) => void;
 }
@@ -144,6 +155,8 @@ export interface Launched {
     readonly endpoint: string;
     /** A path or a whole URL. Default '/metrics'. */
     readonly path?: string | undefined;
+    /** Fetches them, if `endpoint` cannot be dialled. */
+    readonly get?: (headers: Readonly<Record<string, string>>, signal: AbortSignal) => Promise<Response>;
   }[];
   readonly addresses: SystemAddresses;
 }

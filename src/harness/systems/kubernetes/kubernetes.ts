@@ -46,7 +46,7 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
     const { endpoints = [], httpEndpoints = [] } = kubernetesKind.facts(system);
     return {
       system: running,
-      metrics: [],
+      metrics: running.metrics,
       addresses: { endpoints, httpEndpoints, names: endpoints, services: Object.fromEntries(addresses) },
     };
   },

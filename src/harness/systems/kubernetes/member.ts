@@ -1,168 +1,218 @@
-// One member of a system in a Kubernetes cluster. The cluster replaces a killed pod, and the member
-// lives on in the new one.
+// One member of a system in a Kubernetes cluster. The cluster, not the run, brings it back: as a new
+// life of its container in the same pod, or in another pod. This class turns the changes of its pods
+// into events and a log.
 
-import { PassThrough } from 'node:stream';
-import { CoreV1Api, type V1Pod } from '@kubernetes/client-node';
+import type { V1Pod } from '@kubernetes/client-node';
 import { known } from '../../../runtime/assert.ts';
-import { sleep } from '../../../runtime/clock.ts';
-import { formatDuration } from '../../../runtime/duration.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { type ApiAccess, answered } from '../../kubernetes/api-access.ts';
-import { endOfPod } from '../../kubernetes/pod-end.ts';
-import { isReady, obstacleTo } from '../../kubernetes/pod-state.ts';
-import type { AttachedServer } from '../found/attached-system.ts';
-import { LaunchError } from '../running-system.ts';
-import { type BodyEnd, endOfExitCode, type ServerBody } from '../members/server-body.ts';
-import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
+import type { ApiAccess } from '../../kubernetes/api-access.ts';
+import { type ContainerEnd, type ContainerState, lastingContainers, stateOf } from '../../kubernetes/container-state.ts';
+import { isReady } from '../../kubernetes/pod-state.ts';
+import { nameOf } from '../../kubernetes/pod-watch.ts';
+import { LogFile, sayCut } from '../members/log-file.ts';
+import { stamped } from '../members/log-time.ts';
+import { LastLines } from '../members/output-lines.ts';
+import type { SeenMember } from '../members/seen-member.ts';
+import { endingOf, endOfExitCode } from '../members/server-body.ts';
+import type { Happening, SystemEvent } from '../running-system.ts';
+import { ContainerLog } from './container-log.ts';
 
-export interface PodMemberOptions extends Omit<ServerProcessOptions, 'startTimeoutMs'> {
+export interface PodMemberOptions {
+  readonly id: string;
   readonly access: ApiAccess;
-  /** Undefined while there is no new pod for this member. */
-  readonly choose: () => Promise<V1Pod | undefined>;
+  readonly logFile: string;
+  readonly readsLogs: boolean;
+  readonly clock: Clock;
+  readonly onEvent: (event: SystemEvent) => void;
+  readonly onNote: (note: string) => void;
 }
 
-/** The cluster may have to make room for a new pod and pull its image. */
-const START_TIMEOUT_MS = 180_000;
-const ASK_AGAIN_MS = 200;
-/** The shortest grace period that Kubernetes allows before SIGKILL. */
-const SHORTEST_GRACE_SECONDS = 1;
+/** One start of the member's container. */
+export interface Life {
+  /** As it was when the life began. */
+  readonly pod: V1Pod;
+  readonly container: string;
+  readonly state: ContainerState;
+  /** Whether it has been ready. */
+  isReady: boolean;
+  /** Set before the run ends it. */
+  isEndExpected: boolean;
+  /** How it ended, once it has. */
+  how?: string;
+  readonly ended: PromiseWithResolvers<string>;
+}
 
-export class PodMember extends ServerProcess implements AttachedServer {
+interface Home {
+  pod: V1Pod;
+  readonly container: string;
+  readonly log: ContainerLog | undefined;
+  /** Number of the first life in this pod whose end is not known yet. */
+  nextLife: number;
+}
+
+export class PodMember implements SeenMember {
+  readonly id: string;
+  readonly logFile: string;
+  readonly family = undefined;
+  readonly usage = undefined;
+  /** The latest life, which may have ended. */
+  life: Life | undefined;
+  /** Number of lives that ended by themselves before they were ready. */
+  failedStarts = 0;
   readonly #options: PodMemberOptions;
-  #pod: V1Pod | undefined;
-  #body: PodBody | undefined;
+  readonly #log: LogFile;
+  readonly #attachedMs: number;
+  #home: Home | undefined;
+  #lastWords = new LastLines();
+  #hasServed = false;
+  /** An event waits for the lines that were printed before it. */
+  #told: Promise<void> = Promise.resolve();
 
   constructor(options: PodMemberOptions) {
-    super({ ...options, startTimeoutMs: START_TIMEOUT_MS });
+    this.id = options.id;
+    this.logFile = options.logFile;
     this.#options = options;
+    this.#attachedMs = options.clock.wallTime();
+    const onCut = (note: string): void => {
+      sayCut(note);
+      this.#tell(() => ({ type: 'log-cut', note }));
+    };
+    this.#log = new LogFile(options.logFile, { onCut });
   }
 
-  /** Name of the current or latest pod. */
-  get pod(): string {
-    return known(this.#pod?.metadata?.name, 'it was found when the system was attached');
+  /** Undefined while it waits for another pod. */
+  get pod(): V1Pod | undefined {
+    return this.#home?.pod;
   }
 
-  /** A program that exits within the shortest grace period counts as shut down cleanly. */
-  override kill(): Promise<string> {
-    return this.#delete(SHORTEST_GRACE_SECONDS);
+  /** The life that runs now. */
+  get running(): Life | undefined {
+    return this.life?.how === undefined ? this.life : undefined;
   }
 
-  /** Uses the pod's own grace period. */
-  override stop(): Promise<string> {
-    return this.#delete(undefined);
+  /** Resolves when the events of all that is known have been reported. */
+  get told(): Promise<void> {
+    return this.#told;
   }
 
-  async leave(): Promise<string | undefined> {
-    let problem: string | undefined;
-    try {
-      if (this.#pod !== undefined && this.input === undefined) await this.start();
-    } catch (error) {
-      problem = errorMessage(error);
-    }
-    this.#body?.leave();
-    await this.closeLog();
-    return problem;
-  }
-
-  protected async embody(): Promise<ServerBody> {
-    const { access, choose, clock } = this.#options;
-    const deadlineMs = clock.now() + START_TIMEOUT_MS;
-    let pod = await choose();
-    for (; pod === undefined; pod = await choose()) {
-      if (clock.now() > deadlineMs)
-        throw new LaunchError(`the cluster has made no new pod for ${this.id} after ${formatDuration(START_TIMEOUT_MS)}`);
-      await sleep(clock, ASK_AGAIN_MS);
-    }
-    this.#pod = pod;
-    this.log(`${this.id} is the pod ${this.pod}`);
-    return (this.#body = new PodBody((signal) => endOfPod(access, known(pod, 'it was chosen'), clock, signal)));
-  }
-
-  protected async serves(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      this.#pod = await this.#read();
-      if (isReady(this.#pod)) return;
-      await sleep(this.clock, ASK_AGAIN_MS, signal).catch(() => {});
-    }
-  }
-
-  /** Does nothing: the harness does not own the pod. */
-  protected override abandon(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  protected hear(): void {}
-
-  protected ending(end: BodyEnd): string {
-    return this.endingOfOthers(end);
-  }
-
-  protected override problem(_lastWords: string, end?: BodyEnd): string {
-    if (end) return `the pod ${this.pod} of ${this.id} ended before it was ready (${this.ending(end)}): kubectl logs ${this.pod}`;
-    const obstacle = this.#pod && obstacleTo(this.#pod);
-    return `the pod ${this.pod} of ${this.id} is not ready after ${formatDuration(START_TIMEOUT_MS)}${obstacle ? `: ${obstacle.reason}` : ''}`;
-  }
-
-  async #delete(gracePeriodSeconds: number | undefined): Promise<string> {
-    const { access } = this.#options;
-    const { uid = '', creationTimestamp, ownerReferences = [] } = this.#pod?.metadata ?? {};
-    // Only a whole record shows that a pod has no owner.
-    if (creationTimestamp !== undefined && ownerReferences.length === 0)
-      throw new LaunchError(`the pod ${this.pod} is not deleted, because no controller such as a Deployment would make it again`);
-    this.exitExpected = true;
-    const core = access.config.makeApiClient(CoreV1Api);
-    const deleted = core.deleteNamespacedPod({
-      name: this.pod,
-      namespace: access.namespace,
-      ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }),
-      // Another pod may have the name by now. The server ignores the query if there is a body.
-      body: { preconditions: { uid }, ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }) },
-    });
-    await answered(access, `delete the pod ${this.pod}`, deleted);
-    return this.ended;
-  }
-
-  #read(): Promise<V1Pod> {
-    const { access } = this.#options;
-    const core = access.config.makeApiClient(CoreV1Api);
-    return answered(
+  moveInto(pod: V1Pod, container: string): void {
+    const { access, clock, readsLogs, onNote } = this.#options;
+    const log = new ContainerLog({
       access,
-      `ask for the pod ${this.pod}`,
-      core.readNamespacedPod({ name: this.pod, namespace: access.namespace }),
-    );
+      pod: nameOf(pod),
+      container,
+      sinceMs: this.#attachedMs,
+      clock,
+      onLine: (line, wallMs) => {
+        this.#lastWords.add(line);
+        this.#log.write(stamped(line, wallMs));
+      },
+      onProblem: (error) => onNote(`the log of ${this.id} may lack lines: ${errorMessage(error).split('\n')[0]}`),
+    });
+    this.#home = {
+      pod,
+      container,
+      log: readsLogs ? log : undefined,
+      nextLife: this.#hasServed ? 0 : stateOf(pod, container).life,
+    };
+    this.#log.write(stamped(`${this.id} is the container ${container} of the pod ${nameOf(pod)}`, clock.wallTime()));
+    this.see(pod, false);
+  }
+
+  /** Receives every state of its pod. */
+  see(pod: V1Pod, isGone: boolean): void {
+    const home = known(this.#home, 'only the member of a pod sees it');
+    this.#noteSidecars(home, pod);
+    home.pod = pod;
+    const state = stateOf(pod, home.container);
+    // Changes can be missed or merged, so a whole life may lie between two states.
+    if (home.nextLife < state.life - 1 && this.running) this.#end(home, undefined);
+    if (home.nextLife < state.life) this.#end(home, state.previousEnd, 'previous');
+    home.nextLife = Math.max(home.nextLife, state.life);
+    if (home.nextLife === state.life && state.end !== undefined) {
+      this.#end(home, state.end, 'latest');
+      home.nextLife++;
+    }
+    const isOver = isGone || pod.status?.phase === 'Failed' || pod.status?.phase === 'Succeeded';
+    if (isOver && this.running) this.#end(home, { exitCode: undefined, reason: isGone ? 'Gone' : pod.status?.reason }, 'latest');
+    if (!isOver && home.nextLife === state.life && state.isRunning) this.#live(home, state);
+    if (isOver || (pod.metadata?.deletionTimestamp !== undefined && !this.running)) this.#home = undefined;
+  }
+
+  /** Reports that the member was not ready in time. It may still come back. */
+  giveUp(obstacle: string): void {
+    this.#tell(() => {
+      const lastWords = [this.#lastWords.text, obstacle].filter(Boolean).join('\n');
+      return { type: 'exited', expected: true, how: 'not ready in time', failedStart: 'late', lastWords };
+    });
+  }
+
+  /** Call it when no more states arrive. */
+  async close(): Promise<void> {
+    await this.#told;
+    if (this.running) await this.#home?.log?.finish('latest');
+    await this.#log.close();
+  }
+
+  #begin({ pod, container }: Home, state: ContainerState): Life {
+    return (this.life = { pod, container, state, isReady: false, isEndExpected: false, ended: Promise.withResolvers() });
+  }
+
+  #live(home: Home, state: ContainerState): void {
+    if (!this.running) this.#told = this.#told.then(() => home.log?.follow());
+    const life = this.running ?? this.#begin(home, state);
+    if (life.isReady || !state.isReady || !isReady(home.pod)) return;
+    life.isReady = true;
+    this.#hasServed = true;
+    this.#tell(() => ({ type: 'started' }));
+  }
+
+  /** @param logged which log of the pod is that of this life, if any still is */
+  #end(home: Home, end: ContainerEnd | undefined, logged?: 'latest' | 'previous'): void {
+    const { pod, container, log } = home;
+    const life = this.running ?? this.#begin(home, stateOf(pod, container));
+    // A rollout or `kubectl delete` is not the member's doing. An eviction may be.
+    const isDeleted = pod.metadata?.deletionTimestamp !== undefined && pod.status?.reason !== 'Evicted';
+    const expected = life.isEndExpected || isDeleted;
+    const how = (life.how = wordsFor(end, expected));
+    life.ended.resolve(how);
+    if (logged) this.#told = this.#told.then(() => log?.finish(logged));
+    // What happens before the run has found the member ready is no finding.
+    if (!this.#hasServed) return;
+    if (isDeleted && !life.isEndExpected)
+      this.#options.onNote(`the pod ${nameOf(pod)} of ${this.id} was deleted by something else than a fault on it (${how})`);
+    const isFailedStart = !life.isReady && !expected;
+    if (isFailedStart) this.failedStarts++;
+    this.#tell(() => {
+      const lastWords = this.#lastWords.text || `no line of it was seen: kubectl logs --previous ${nameOf(pod)} -c ${container}`;
+      this.#lastWords = new LastLines();
+      return { type: 'exited', expected, how, ...(isFailedStart && { failedStart: 'ended' }), ...(!expected && { lastWords }) };
+    });
+  }
+
+  #noteSidecars(before: Home, pod: V1Pod): void {
+    for (const { name } of lastingContainers(pod))
+      if (this.#hasServed && name !== before.container && stateOf(pod, name).life > stateOf(before.pod, name).life)
+        this.#options.onNote(`the container ${name} beside ${this.id} restarted, in the pod ${nameOf(pod)}`);
+  }
+
+  #tell(what: () => Happening): void {
+    const wallMs = this.#options.clock.wallTime();
+    this.#told = this.#told.then(() => this.#options.onEvent({ ...what(), member: this.id, wallMs }));
   }
 }
 
-class PodBody implements ServerBody {
-  readonly stdin = new PassThrough();
-  /** These stay empty: the output remains in the cluster. */
-  readonly stdout = new PassThrough();
-  readonly stderr = new PassThrough();
-  readonly ended: Promise<BodyEnd>;
-  readonly #left = new AbortController();
+const REMARKS: Readonly<Record<string, string>> = {
+  OOMKilled: 'out of memory: its limit is too low',
+  Evicted: 'its pod was evicted',
+  Gone: 'its pod is gone, and the cluster did not report an exit code',
+};
 
-  constructor(end: (signal: AbortSignal) => ReturnType<typeof endOfPod>) {
-    this.ended = this.#end(end(this.#left.signal));
-  }
-
-  /** Does nothing. PodMember deletes the pod itself, because the cluster may refuse. */
-  kill(): void {}
-
-  /** Stops watching. After that, `ended` never settles. */
-  leave(): void {
-    this.#left.abort();
-  }
-
-  async #end(end: ReturnType<typeof endOfPod>): Promise<BodyEnd> {
-    try {
-      const { exitCode, reason } = await end;
-      const remark = reason === 'OOMKilled' ? { remark: 'out of memory: its limit is too low' } : {};
-      return { ...(exitCode === undefined ? { code: null, signal: null } : endOfExitCode(exitCode)), ...remark };
-    } catch {
-      return await new Promise<never>(() => {});
-    } finally {
-      this.stdout.end();
-      this.stderr.end();
-    }
-  }
+function wordsFor(end: ContainerEnd | undefined, isExpected: boolean): string {
+  const ended = end?.exitCode === undefined ? { code: null, signal: null } : endOfExitCode(end.exitCode);
+  // Many programs do not handle the signal.
+  if (isExpected && ended.signal === 'SIGTERM') return 'in good order, by SIGTERM';
+  const remark = REMARKS[end?.reason ?? ''];
+  return endingOf({ ...ended, ...(remark !== undefined && { remark }) });
 }

@@ -1,0 +1,19 @@
+import { CoreV1Api, type V1Pod } from '@kubernetes/client-node';
+import { type ApiAccess, answered } from './api-access.ts';
+import { nameOf, uidOf } from './pod-watch.ts';
+
+/** @param gracePeriodSeconds default: the pod's own @throws KubernetesError */
+export async function deletePod(access: ApiAccess, pod: V1Pod, gracePeriodSeconds?: number): Promise<void> {
+  const deleted = access.config.makeApiClient(CoreV1Api).deleteNamespacedPod({
+    name: nameOf(pod),
+    namespace: access.namespace,
+    // Another pod may have the name by now.
+    body: { preconditions: { uid: uidOf(pod) }, ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }) },
+  });
+  await answered(access, `delete the pod ${nameOf(pod)}`, deleted);
+}
+
+/** Whether nothing would make the pod again. Only a whole record shows that a pod has no owner. */
+export function isBare({ metadata }: V1Pod): boolean {
+  return metadata?.creationTimestamp !== undefined && (metadata.ownerReferences ?? []).length === 0;
+}

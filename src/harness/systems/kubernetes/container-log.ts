@@ -1,0 +1,89 @@
+// Reads what one container of a pod prints, across its restarts, and each line once.
+
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { ApiAccess } from '../../kubernetes/api-access.ts';
+import { streamOfPods } from '../../kubernetes/api-stream.ts';
+import { readLines } from '../members/output-lines.ts';
+
+export interface ContainerLogOptions {
+  readonly access: ApiAccess;
+  readonly pod: string;
+  readonly container: string;
+  /** Wall-clock time. What was printed before is left out. */
+  readonly sinceMs: number;
+  readonly clock: Clock;
+  /** `wallMs` is the time at which the node received the line. */
+  readonly onLine: (line: string, wallMs: number) => void;
+  /** Called if the log of a running container is refused several times in a row. */
+  readonly onProblem: (error: unknown) => void;
+}
+
+/** The kubelet's time in front of a line. It has a fixed length, so times compare as texts. */
+const STAMPED = /^(\d{4}-\d\d-\d\dT\S+) (.*)$/s;
+const ASK_AGAIN_MS = 1_000;
+const FAILURES_IN_A_ROW = 3;
+/** Time for the last lines of a life to arrive. */
+const LAST_LINES_MS = 1_500;
+
+export class ContainerLog {
+  readonly #options: ContainerLogOptions;
+  /** The kubelet's time of the latest line. */
+  #latest = '';
+  #following = new AbortController();
+
+  constructor(options: ContainerLogOptions) {
+    this.#options = options;
+  }
+
+  /** Follows the life that runs now, until `finish`. */
+  follow(): void {
+    this.#following.abort();
+    this.#following = new AbortController();
+    void this.#follow(this.#following.signal);
+  }
+
+  /**
+   * Stops following, and fetches what is still missing. Never rejects.
+   * @param which 'previous' if another life has begun since
+   */
+  async finish(which: 'latest' | 'previous'): Promise<void> {
+    this.#following.abort();
+    const late = new AbortController();
+    const cancel = this.#options.clock.schedule(LAST_LINES_MS, () => late.abort());
+    // A pod that is gone has no log any more.
+    await this.#read({ previous: String(which === 'previous') }, late.signal).catch(() => {});
+    cancel();
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const { clock, onProblem } = this.#options;
+    // The stream also ends if a proxy closes it, or the kubelet restarts.
+    for (let failures = 0; !signal.aborted; await sleep(clock, ASK_AGAIN_MS, signal).catch(() => {})) {
+      try {
+        await this.#read({ follow: 'true' }, signal);
+        failures = 0;
+      } catch (error) {
+        if (++failures === FAILURES_IN_A_ROW && !signal.aborted) onProblem(error);
+      }
+    }
+  }
+
+  async #read(mode: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
+    const { access, pod, container, sinceMs, onLine } = this.#options;
+    const known = this.#latest;
+    // The server takes whole seconds, so it repeats some lines.
+    const sinceTime = new Date(known || sinceMs).toISOString().replace(/\.\d+/, '');
+    const query = new URLSearchParams({ container, timestamps: 'true', sinceTime, ...mode });
+    const answer = await streamOfPods(access, { path: `/${pod}/log?${query.toString()}`, signal });
+    /** Of the line that is being read. After a carriage return, the rest of a line has no time. */
+    let time = '';
+    await readLines(answer, (whole) => {
+      const [, stamp = time, line = whole] = STAMPED.exec(whole) ?? [];
+      time = stamp;
+      const wallMs = Date.parse(time);
+      if (signal.aborted || time <= known || !(wallMs >= sinceMs)) return;
+      if (time > this.#latest) this.#latest = time;
+      onLine(line, wallMs);
+    });
+  }
+}

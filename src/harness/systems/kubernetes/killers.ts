@@ -1,0 +1,101 @@
+// The pods that carry out crashes: one on each node that has a victim.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { type ApiAccess, isNotFound, KubernetesError } from '../../kubernetes/api-access.ts';
+import { lastingContainers } from '../../kubernetes/container-state.ts';
+import { NodeKiller, NoShellError, type Shell } from '../../kubernetes/node-killer.ts';
+import { lackOfPermissions } from '../../kubernetes/permissions.ts';
+import type { Life } from './member.ts';
+
+export interface KillersOptions {
+  /** To the namespace of the killers. */
+  readonly access: ApiAccess;
+  /** Default: that of the victim. */
+  readonly image: string | undefined;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+const PERMISSIONS = ['create pods', 'get pods', 'delete pods', 'create pods/attach', 'get pods/attach'].map((each) => {
+  const [verb = '', resource = ''] = each.split(' ');
+  return { verb, resource, purpose: 'SIGKILL' };
+});
+/** Only x86 has /lib64, and the runtime would make the folder on a node that lacks it. */
+const FOLDERS_OF_SHELLS = [[], ['/usr', '/bin', '/lib'], ['/usr', '/bin', '/lib', '/lib64']];
+
+export class Killers {
+  readonly #options: KillersOptions;
+  readonly #byNode = new Map<string, Promise<NodeKiller>>();
+  readonly #started: NodeKiller[] = [];
+  readonly #closed = new AbortController();
+  #lack: Promise<string | undefined> | undefined;
+
+  constructor(options: KillersOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Makes sure that the life can be killed, and returns the function that does it. That resolves
+   * with the number of processes.
+   * @throws KubernetesError that says why it cannot
+   */
+  async aimAt(life: Life): Promise<() => Promise<number>> {
+    const [node, id = ''] = [life.pod.spec?.nodeName, life.state.id];
+    const lack = await (this.#lack ??= lackOfPermissions(this.#options.access, PERMISSIONS));
+    if (lack !== undefined) throw new KubernetesError(lack);
+    if (node === undefined || !/^[\da-f]{32,}$/.test(id))
+      throw new KubernetesError('the pod does not name its node and container');
+    const killer = await this.#killerOn(node, life);
+    if ((await killer.signal('0', id)) === 0)
+      throw new KubernetesError(`its processes cannot be signalled from the node ${node}, as in a sandbox such as gVisor`);
+    return () => killer.signal('KILL', id);
+  }
+
+  /** Resolves with what could not be removed. */
+  async close(): Promise<string[]> {
+    this.#closed.abort();
+    await Promise.allSettled(this.#byNode.values());
+    const removed = this.#started.splice(0).map((killer) =>
+      killer.remove().then(
+        () => [],
+        (error: Error) => (isNotFound(error.cause) ? [] : [errorMessage(error)]),
+      ),
+    );
+    return (await Promise.all(removed)).flat();
+  }
+
+  /** One that could not start is not tried again. One that has lost its connection is replaced. */
+  #killerOn(node: string, life: Life): Promise<NodeKiller> {
+    const earlier = this.#byNode.get(node) ?? Promise.resolve(undefined);
+    const killer = earlier.then((each) => (each?.isConnected === true ? each : this.#start(node, life)));
+    this.#byNode.set(node, killer);
+    return killer;
+  }
+
+  async #start(node: string, life: Life): Promise<NodeKiller> {
+    const { access, clock } = this.#options;
+    const signal = AbortSignal.any([this.#options.signal, this.#closed.signal]);
+    const pullSecrets = life.pod.spec?.imagePullSecrets ?? [];
+    let failure: unknown;
+    for (const shell of this.#shellsFor(life)) {
+      signal.throwIfAborted();
+      try {
+        const killer = await NodeKiller.start(access, { ...shell, node, pullSecrets }, clock, signal);
+        this.#started.push(killer);
+        return killer;
+      } catch (error) {
+        if (!(error instanceof NoShellError)) throw error;
+        failure = error;
+      }
+    }
+    throw new KubernetesError(`no /bin/sh runs on ${node}: name an image that has one in \`crash.image\``, { cause: failure });
+  }
+
+  /** The victim's image is on its node already, so nothing is pulled. */
+  #shellsFor({ pod, container }: Life): Shell[] {
+    if (this.#options.image !== undefined) return [{ image: this.#options.image, ofNode: [] }];
+    const image = lastingContainers(pod).find(({ name }) => name === container)?.image ?? '';
+    return FOLDERS_OF_SHELLS.map((ofNode) => ({ image, ofNode }));
+  }
+}

@@ -1,0 +1,194 @@
+// Ends a member in a pod, waits until the cluster has brought it back, and says what was seen.
+
+import { known } from '../../../runtime/assert.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { ApiAccess } from '../../kubernetes/api-access.ts';
+import { deletePod, isBare } from '../../kubernetes/pod-deletion.ts';
+import { nameOf, uidOf } from '../../kubernetes/pod-watch.ts';
+import { FailedStartError, InterruptedStartError, LaunchError } from '../running-system.ts';
+import type { Killers } from './killers.ts';
+import type { Life, PodMember } from './member.ts';
+import type { PodService } from './service.ts';
+import { hasVolumeOfItsPod, keptVolumes } from './volumes.ts';
+
+export interface MemberControlOptions {
+  readonly member: PodMember;
+  readonly service: PodService;
+  readonly access: ApiAccess;
+  /** Undefined if a crash is to delete the pod. */
+  readonly killers: Killers | undefined;
+  /** Whether a crash may delete a pod that cannot be killed. */
+  readonly mayDelete: boolean;
+  readonly clock: Clock;
+}
+
+/** The shortest grace period after which the cluster still reports how a container ended. */
+const SHORTEST_GRACE_SECONDS = 1;
+const DEFAULT_GRACE_SECONDS = 30;
+/** Time for the kubelet to report an end. */
+const REPORT_MS = 30_000;
+/** The kubelet delays the restart of a container whose restarted life was shorter than this. */
+const BACK_OFF_RESET_MS = 600_000;
+const LONGEST_BACK_OFF_MS = 300_000;
+
+/** The latest end that a fault caused. */
+interface Blow {
+  readonly life: Life;
+  readonly failedStarts: number;
+  /** Whether the kubelet will delay the restart (CrashLoopBackOff). */
+  isHeldBack: boolean;
+  readonly seen: string[];
+}
+
+export class MemberControl {
+  readonly #options: MemberControlOptions;
+  #blow: Blow | undefined;
+
+  constructor(options: MemberControlOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Gets ready for a crash. Resolves with a warning if that will only delete the pod.
+   * @throws LaunchError if no crash is possible
+   */
+  async prepareCrash(): Promise<string | undefined> {
+    const { obstacle } = await this.#aimAt(this.#running());
+    if (obstacle === undefined) return undefined;
+    return `a crash of ${this.#options.member.id} deletes its pod, which gets SIGTERM first, because SIGKILL cannot be sent: ${obstacle}`;
+  }
+
+  async crash(): Promise<string> {
+    const { member, clock } = this.#options;
+    const life = this.#running();
+    const { kill, obstacle } = await this.#aimAt(life);
+    if (kill === undefined) {
+      const why = obstacle === undefined ? '' : `. SIGKILL could not be sent: ${obstacle}`;
+      return this.#end(life, SHORTEST_GRACE_SECONDS, async ({ seen }) => {
+        await this.#delete(life, SHORTEST_GRACE_SECONDS);
+        seen.push(
+          `the pod ${nameOf(life.pod)} was deleted, so ${member.id} was asked to end a moment before it was killed${why}`,
+        );
+      });
+    }
+    return this.#end(life, 0, async (blow) => {
+      const { pod, container, state } = life;
+      const processes = await kill();
+      if (processes === 0) throw new LaunchError(`${member.id} had ended before it could be killed`);
+      blow.isHeldBack = state.life > 0 && clock.wallTime() - (state.startedMs ?? 0) < BACK_OFF_RESET_MS;
+      const some = processes === 1 ? 'the only process' : `all ${processes} processes`;
+      blow.seen.push(`${some} of the container ${container} in the pod ${nameOf(pod)} got SIGKILL, and no SIGTERM`);
+    });
+  }
+
+  async shutDown(): Promise<string> {
+    const life = this.#running();
+    return this.#end(life, life.pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS, () => this.#delete(life));
+  }
+
+  /** Resolves when the member is ready. Rejects at the first start that fails. */
+  async restart(): Promise<void> {
+    const { member, service } = this.#options;
+    const { failedStarts } = this.#blow ?? member;
+    const limitMs = service.readyWithinMs + (await this.#backOffMs());
+    const blow = this.#blow;
+    const isBack = () => member.running?.isReady === true && member.running !== blow?.life;
+    const isOver = () => isBack() || member.failedStarts > failedStarts || this.#blow !== blow;
+    if (!(await service.until(isOver, limitMs))) {
+      const obstacle = service.obstacleTo(member);
+      member.giveUp(obstacle);
+      await member.told;
+      throw new FailedStartError(`${member.id} is not ready after ${formatDuration(limitMs)}: ${obstacle}`);
+    }
+    await member.told;
+    if (isBack()) return;
+    if (member.failedStarts > failedStarts) throw new FailedStartError(`${member.id} ended before it was ready`);
+    throw new InterruptedStartError(`${member.id} was ended again before it was ready`);
+  }
+
+  /** What was seen of the latest end that a fault caused. */
+  get seenOfEnd(): readonly string[] {
+    return this.#blow?.seen ?? [];
+  }
+
+  /** Completes the member's name: where it came back, and with which volumes. */
+  get seenOfReturn(): string {
+    const [before, after] = [this.#blow?.life, this.#options.member.life];
+    if (before === undefined || after === undefined) return 'is ready';
+    const volumes = keptVolumes(before.pod, after.pod, after.container);
+    const where = `${uidOf(before.pod) === uidOf(after.pod) ? 'its' : 'the new'} pod ${nameOf(after.pod)}`;
+    if (volumes.length === 0) return `came back in ${where}, without the files that it wrote: no volume kept them`;
+    return `came back in ${where}, on its ${volumes.length === 1 ? 'volume' : 'volumes'} ${volumes.join(', ')}`;
+  }
+
+  /** @throws LaunchError if nothing would replace the pod */
+  refuseBarePod({ pod }: Life = this.#running(), because = ''): void {
+    if (isBare(pod))
+      throw new LaunchError(
+        `the pod ${nameOf(pod)} is not deleted, because no controller such as a Deployment would make it again${because}`,
+      );
+  }
+
+  #running(): Life {
+    const { member, service } = this.#options;
+    if (member.running === undefined) throw new LaunchError(`${member.id} does not run: ${service.obstacleTo(member)}`);
+    return member.running;
+  }
+
+  /** Without `kill`, the pod is to be deleted. @throws LaunchError if that is not possible either */
+  async #aimAt(life: Life): Promise<{ readonly kill?: () => Promise<number>; readonly obstacle?: string }> {
+    const { member, killers, mayDelete } = this.#options;
+    const { restartPolicy = 'Always' } = life.pod.spec ?? {};
+    if (killers === undefined) this.refuseBarePod(life);
+    else if (restartPolicy === 'Never' && isBare(life.pod))
+      throw new LaunchError(`${member.id} is not killed, because its pod has no controller, and the restartPolicy Never`);
+    try {
+      return killers === undefined ? {} : { kill: await killers.aimAt(life) };
+    } catch (error) {
+      const obstacle = errorMessage(error);
+      if (!mayDelete) throw new LaunchError(`SIGKILL cannot be sent to ${member.id}: ${obstacle}`, { cause: error });
+      this.refuseBarePod(life, `, and SIGKILL cannot be sent: ${obstacle}`);
+      return { obstacle };
+    }
+  }
+
+  async #end(life: Life, graceSeconds: number, act: (blow: Blow) => Promise<void>): Promise<string> {
+    const { member, service } = this.#options;
+    const blow: Blow = { life, failedStarts: member.failedStarts, isHeldBack: false, seen: [] };
+    life.isEndExpected = true;
+    try {
+      await act(blow);
+    } catch (error) {
+      life.isEndExpected = false;
+      throw error;
+    }
+    this.#blow = blow;
+    const limitMs = graceSeconds * 1_000 + REPORT_MS;
+    if (!(await service.until(() => life.how !== undefined, limitMs)))
+      throw new LaunchError(`the cluster has not reported the end of ${member.id} after ${formatDuration(limitMs)}`);
+    await member.told;
+    return known(life.how, 'it has ended');
+  }
+
+  async #delete(life: Life, graceSeconds?: number): Promise<void> {
+    this.refuseBarePod(life);
+    await deletePod(this.#options.access, life.pod, graceSeconds);
+  }
+
+  /**
+   * Our own crashes make the kubelet wait longer each time. A new pod is spared that, so the pod is
+   * replaced if no data ends with it. Returns how long the kubelet may still wait.
+   */
+  async #backOffMs(): Promise<number> {
+    const { member, access } = this.#options;
+    if (this.#blow?.isHeldBack !== true || member.life !== this.#blow.life || member.pod === undefined) return 0;
+    const { life, seen } = this.#blow;
+    const heldBack = `the kubelet delays the restart of ${member.id}, which had restarted before (CrashLoopBackOff)`;
+    const isReplaced = !isBare(life.pod) && !hasVolumeOfItsPod(life.pod, life.container);
+    if (isReplaced) await deletePod(access, life.pod);
+    seen.push(isReplaced ? `${heldBack}, so its pod was deleted` : heldBack);
+    return isReplaced ? (life.pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS) * 1_000 : LONGEST_BACK_OFF_MS;
+  }
+}

@@ -1,0 +1,32 @@
+// Fetches a pod's metrics through the API server, which reaches pods where this machine cannot.
+
+import { Readable } from 'node:stream';
+import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import type { ApiAccess } from '../../kubernetes/api-access.ts';
+import { askPods } from '../../kubernetes/api-stream.ts';
+import { lastingContainers } from '../../kubernetes/container-state.ts';
+import { nameOf } from '../../kubernetes/pod-watch.ts';
+
+const PORT_ANNOTATION = 'prometheus.io/port';
+
+/** Undefined if the pod has no port called `wanted`, or says nothing about its ports. */
+export function metricsPortOf(pod: V1Pod, own: V1Container, wanted: number | string | undefined): number | undefined {
+  if (typeof wanted === 'number') return wanted;
+  const ports = [own, ...lastingContainers(pod)].flatMap((container) => container.ports ?? []);
+  if (wanted !== undefined) return ports.find(({ name }) => name === wanted)?.containerPort;
+  const annotated = Number(pod.metadata?.annotations?.[PORT_ANNOTATION]);
+  if (annotated > 0) return annotated;
+  return (ports.find(({ name }) => name?.includes('metrics')) ?? own.ports?.[0])?.containerPort;
+}
+
+export async function getFromPod(
+  access: ApiAccess,
+  { pod, port, path }: { readonly pod: V1Pod; readonly port: number; readonly path: string },
+  headers: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+): Promise<Response> {
+  // Resolved by itself, so that '..' cannot lead to another part of the API.
+  const { pathname, search } = new URL(`http://pod${path}`);
+  const answer = await askPods(access, { path: `/${nameOf(pod)}:${port}/proxy${pathname}${search}`, headers, signal });
+  return new Response(Readable.toWeb(answer) as ReadableStream<Uint8Array>, { status: answer.statusCode ?? 0 });
+}

@@ -1,0 +1,183 @@
+// The pods of one service: gives each to a member, and lets others wait for their changes.
+
+import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import type { ApiAccess } from '../../kubernetes/api-access.ts';
+import { containerOf, lastingContainers, stateOf } from '../../kubernetes/container-state.ts';
+import { isReady, obstacleTo } from '../../kubernetes/pod-state.ts';
+import { nameOf, PodWatch, uidOf } from '../../kubernetes/pod-watch.ts';
+import { LaunchError } from '../running-system.ts';
+import type { PodMember } from './member.ts';
+import { getFromPod, metricsPortOf } from './metrics.ts';
+import type { ValidKubernetes } from './options.ts';
+
+export interface PodServiceOptions {
+  readonly name: string;
+  readonly settings: ValidKubernetes['services'][string];
+  readonly members: readonly PodMember[];
+  readonly access: ApiAccess;
+  readonly clock: Clock;
+  /** Ends every wait. */
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+  readonly onNote: (note: string) => void;
+}
+
+const LOOK_EVERY_MS = 20;
+
+export class PodService {
+  readonly #options: PodServiceOptions;
+  readonly #labels: string;
+  readonly #watch: PodWatch;
+  /** UIDs of all pods that ever had a member. */
+  readonly #taken = new Set<string>();
+  /** For members of a StatefulSet, the name that all their pods have. */
+  readonly #podNames = new Map<PodMember, string>();
+  #isFound = false;
+
+  constructor(options: PodServiceOptions) {
+    const { name, settings, access, clock, onNote } = options;
+    this.#options = options;
+    this.#labels = Object.entries(settings.labels)
+      .map((label) => label.join('='))
+      .join(',');
+    this.#watch = new PodWatch({
+      access,
+      labelSelector: this.#labels,
+      clock,
+      onChange: (pod, isGone) => this.#changed(pod, isGone),
+      onProblem: (problem) => onNote(`ends and restarts of ${name} may have been missed: ${problem}`),
+    });
+  }
+
+  get members(): readonly PodMember[] {
+    return this.#options.members;
+  }
+
+  get readyWithinMs(): number {
+    return this.#options.settings.readyWithin;
+  }
+
+  /** Resolves when every member is ready. @throws LaunchError or KubernetesError */
+  async find(): Promise<void> {
+    const { name, members, access, onStep } = this.#options;
+    await this.#watch.start();
+    const pods = this.#freePods();
+    if (pods.length !== members.length)
+      throw new LaunchError(
+        `${name} has ${pods.length} pods with the labels ${this.#labels} in the namespace ${access.namespace}, not ${members.length}: see \`count\` and \`labels\``,
+      );
+    for (const pod of pods) this.#check(pod);
+    this.#isFound = true;
+    this.#assign(pods);
+    const late = () => members.find(({ running }) => running?.isReady !== true);
+    const first = late();
+    if (first !== undefined) onStep(`waiting for ${first.id}: ${this.obstacleTo(first)}`);
+    await this.until(() => late() === undefined, this.readyWithinMs);
+    const member = late();
+    if (member !== undefined)
+      throw new LaunchError(
+        `${member.id} is not ready after ${formatDuration(this.readyWithinMs)} (readyWithin): ${this.obstacleTo(member)}`,
+      );
+  }
+
+  /**
+   * Resolves with false if `holds` is still not so after `limitMs`.
+   * @throws KubernetesError if the cluster does not say; LaunchError if the run is interrupted
+   */
+  async until(holds: () => boolean, limitMs: number): Promise<boolean> {
+    const { name, clock, signal } = this.#options;
+    for (const deadlineMs = clock.now() + limitMs; !holds() && clock.now() < deadlineMs; await sleep(clock, LOOK_EVERY_MS))
+      if (signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
+    // No member is blamed for a watch that has lost its connection.
+    if (!holds()) await this.#watch.refresh();
+    return holds();
+  }
+
+  /** Says why a member is not ready. */
+  obstacleTo({ pod }: PodMember): string {
+    if (pod === undefined) return `the cluster has made no new pod with the labels ${this.#labels}`;
+    for (const { name } of lastingContainers(pod)) {
+      const { end, isReady: isServing, isRunning } = stateOf(pod, name);
+      const logs = `kubectl logs ${nameOf(pod)} -c ${name}`;
+      if (end !== undefined)
+        return `the container ${name} ended with exit code ${end.exitCode}, and has not started again: ${logs}`;
+      if (isRunning && !isServing) return `the container ${name} runs, but its probe does not pass: ${logs}`;
+    }
+    return obstacleTo(pod)?.reason ?? `its pod is ${pod.status?.phase ?? 'Pending'}: kubectl describe pod ${nameOf(pod)}`;
+  }
+
+  async metricsOf(member: PodMember, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<Response> {
+    const { access, settings } = this.#options;
+    // The record must know of an end before it gets the counters of the next life.
+    await member.told;
+    const pod = member.running?.pod;
+    const port = pod && metricsPortOf(pod, this.#containerOf(pod), settings.metricsPort);
+    if (pod === undefined || port === undefined) throw new Error(pod ? 'its pod has no port for metrics' : 'it does not run');
+    return getFromPod(access, { pod, port, path: settings.metrics ?? '' }, headers, signal);
+  }
+
+  /** Takes a last look, for `limitMs` at most. Never rejects. */
+  async stop(limitMs: number): Promise<void> {
+    const { name, members, clock, onNote } = this.#options;
+    const cancel = clock.schedule(limitMs, () => this.#watch.stop());
+    if (this.#isFound)
+      await this.#watch
+        .refresh()
+        .catch(() => onNote(`ends and restarts of ${name} may have been missed: the API server did not answer at the end`));
+    cancel();
+    this.#watch.stop();
+    await Promise.all(members.map((member) => member.close()));
+  }
+
+  /** @throws LaunchError if the options name what the pod does not have */
+  #check(pod: V1Pod): void {
+    const { name, settings } = this.#options;
+    const { container = '', metrics, metricsPort } = settings;
+    const names = lastingContainers(pod).map((each) => each.name);
+    const own = containerOf(pod, name, settings.container);
+    if (own === undefined)
+      throw new LaunchError(
+        `the pod ${nameOf(pod)} of ${name} has no container '${container}'${didYouMean(container, names)} (there are ${names.join(', ')})`,
+      );
+    if (metrics !== undefined && metricsPortOf(pod, own, metricsPort) === undefined)
+      throw new LaunchError(
+        `the pod ${nameOf(pod)} of ${name} declares no port${metricsPort === undefined ? '' : ` '${metricsPort}'`}: give the number of its metrics' port in \`metricsPort\``,
+      );
+  }
+
+  /** A later pod may lack the container that the options name. */
+  #containerOf(pod: V1Pod): V1Container {
+    const { name, settings } = this.#options;
+    return containerOf(pod, name, settings.container) ?? containerOf(pod, name, undefined) ?? { name };
+  }
+
+  #changed(pod: V1Pod, isGone: boolean): void {
+    if (!this.#isFound) return;
+    this.members.find((member) => member.pod && uidOf(member.pod) === uidOf(pod))?.see(pod, isGone);
+    // In a rollout, the pod that took the place of one that has ended is the one that is ready.
+    this.#assign(this.#freePods().toSorted((a, b) => Number(isReady(b)) - Number(isReady(a))));
+  }
+
+  #assign(pods: readonly V1Pod[]): void {
+    for (const member of this.members.filter(({ pod }) => pod === undefined)) {
+      const ownName = this.#podNames.get(member);
+      const pod = pods.find((each) => !this.#taken.has(uidOf(each)) && (ownName ?? nameOf(each)) === nameOf(each));
+      if (pod === undefined) continue;
+      this.#taken.add(uidOf(pod));
+      if (pod.metadata?.ownerReferences?.some(({ kind }) => kind === 'StatefulSet')) this.#podNames.set(member, nameOf(pod));
+      member.moveInto(pod, this.#containerOf(pod).name);
+    }
+  }
+
+  /** Pods that have never had a member and are not ending, sorted by name. */
+  #freePods(): V1Pod[] {
+    const isOver = ({ metadata, status }: V1Pod) =>
+      metadata?.deletionTimestamp !== undefined || status?.phase === 'Succeeded' || status?.phase === 'Failed';
+    return this.#watch.pods
+      .filter((pod) => !isOver(pod) && !this.#taken.has(uidOf(pod)))
+      .toSorted((a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }));
+  }
+}
