@@ -49,8 +49,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
         pausing: true,
         data: true,
         disconnecting: true,
-        network:
-          'is not available with compose-file: its services reach one another directly; containers({...}) puts links in between',
+        network: true,
         roles: members.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
       },
       comesFrom: 'folder',

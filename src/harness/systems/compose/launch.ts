@@ -32,8 +32,10 @@ import { setVariables } from './variables.ts';
 
 export interface ComposeFileOptions extends Pick<
   LaunchContext,
-  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep'
+  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults'
 > {
+  /** For the jitter of faults. Default 0. */
+  readonly seed?: number;
   readonly system: ValidComposeFile;
   /** Receives choices that may surprise. Default: they go to standard error. */
   readonly onNote?: (note: string) => void;

@@ -3,10 +3,13 @@
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { sleep } from '../../../runtime/clock.ts';
+import { ContainerSwitch } from '../docker/container-switch.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
 import type { DisconnectControl } from '../parts.ts';
+import { memberAt } from '../running-system.ts';
 import type { CommonDefinition, Member } from '../services/options.ts';
 import { MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
+import type { PacketFaults } from '../system-kind.ts';
 import type { ServiceContainer } from './container.ts';
 import { disconnectingOf } from './disconnecting.ts';
 import { healthBudgetMs } from './health.ts';
@@ -25,6 +28,9 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   readonly project: ComposeProject;
   /** The service that requests by path go to. */
   readonly front: string | undefined;
+  readonly packetFaults?: PacketFaults | undefined;
+  /** For the jitter of faults. Default 0. */
+  readonly seed?: number;
   readonly onNote: (note: string) => void;
   /** Removes what the run has made in the engine. Never rejects. */
   readonly remove: () => Promise<void>;
@@ -42,12 +48,19 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   readonly #options: ComposeSystemOptions;
   readonly #jobs: readonly Job[];
   readonly #stopping = new AbortController();
+  /** The ports inside each member's container. */
+  readonly #ports: ReadonlyMap<string, Readonly<Record<string, number>>>;
+  /** Names stay the same after a crash and a wipe. */
+  readonly #containers: ReadonlyMap<string, string>;
+  #switch: ContainerSwitch | undefined;
 
   constructor(options: ComposeSystemOptions, created: readonly Created[]) {
     const places = created.filter(({ outline }) => !outline.isJob).map(placeOf);
     super({ ...options, links: undefined }, places);
     const { clock, project } = options;
     this.#options = options;
+    this.#ports = new Map(places.map(({ name, outline }) => [name, insidePorts(outline)]));
+    this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
     this.disconnecting = disconnectingOf(project.engine, (member) => this.server(member).container);
     this.#jobs = created
       .filter(({ outline }) => outline.isJob)
@@ -57,25 +70,28 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       });
   }
 
-  /** Name of a member's container. It stays the same after a crash and a wipe. */
+  /** Name of a member's container. */
   containerName(member: string): string {
-    return this.server(member).container.created.Name.replace(/^\//, '');
+    return known(this.#containers.get(member), `no such member: ${member}`);
   }
 
   /** Resolves when all members are ready, and all jobs have ended well. @throws LaunchError */
   override async start(): Promise<void> {
+    await this.#startSwitch();
     const started = this.#options.project.start().catch(async (error: Error) => {
       if (/dependency|unhealthy|complete successfully|exited with code/i.test(error.message))
         await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
       throw error;
     });
     await Promise.all([started, super.start(), ...this.#jobs.map((job) => job.start())]);
+    await this.#connectSwitch();
   }
 
   /** Kills at once: the data is removed anyway, and many containers ignore their stop signal. */
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the system is stopped'));
     this.#options.project.cancel();
+    await this.#switch?.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.kill()));
     await this.#options.remove();
     await super.stop();
@@ -108,6 +124,38 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       clock: this.clock,
       onEvent: this.report,
       onNote,
+    });
+  }
+
+  async #startSwitch(): Promise<void> {
+    const { project, packetFaults: faults, seed = 0, logFolder, clock } = this.#options;
+    if (faults === undefined) return;
+    const members = [...this.#ports].map(([id, { [MAIN_PORT]: port }]) => ({
+      id,
+      container: this.containerName(id),
+      ports: port === undefined ? [] : [port],
+    }));
+    this.#switch = await ContainerSwitch.start({
+      engine: project.engine,
+      owner: project.name,
+      members,
+      faults,
+      seed,
+      logFolder,
+      clock,
+    });
+  }
+
+  /** From now on, the load and the members' traffic cross the switch. */
+  async #connectSwitch(): Promise<void> {
+    const carrier = this.#switch;
+    if (carrier === undefined) return;
+    await carrier.connect(this.report);
+    this.network = carrier;
+    this.processes = carrier.following(this.processes);
+    this.members = this.members.map((member) => {
+      const entrance = carrier.endpointOf(member.id, this.#ports.get(member.id)?.[MAIN_PORT] ?? 0);
+      return entrance === undefined ? member : { ...member, ...memberAt(member.id, entrance, member.directEndpoint) };
     });
   }
 
