@@ -2,6 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { bothWays } from '../../faults/traffic.ts';
@@ -38,7 +39,7 @@ describe.skipIf(problem !== undefined).each(composeVersions().slice(0, 1))('with
     });
     onTestFinished(() => system.stop());
     const [one, two] = ['Shop_api.v1-1', 'Shop_api.v1-2'] as const;
-    const network = system.network!;
+    const network = known(system.network, 'the scenario has such faults');
     const hits = () => docker('exec', system.containerName('cache'), 'redis-cli', 'GET', 'hits');
     const ask = (member: string) =>
       fetch(`http://${system.members.find(({ id }) => id === member)?.endpoint}/`, { headers: { connection: 'close' } }).then(

@@ -22,7 +22,8 @@ import { ContainerSwitch } from './container-switch.ts';
 import { dockerEngine, labelsOf, madeFor } from './docker-engine.ts';
 
 const { name: image, problem } = await baseImage();
-if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: faults on the packets of containers were NOT tested: ${problem}\n\n`);
+if (problem !== undefined)
+  process.stderr.write(`\n!!! SKIPPED: faults on the packets of containers were NOT tested: ${problem}\n\n`);
 
 const docker = async (...words: string[]) => (await promisify(execFile)('docker', words)).stdout.trim();
 const until = <T>(check: () => T | Promise<T>) => vi.waitFor(check, { timeout: 30_000, interval: 50 });
@@ -40,8 +41,8 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
   let network: ContainerSwitch;
 
   /** The containers have no tool, no capability and no root. */
-  async function run(name: string, [first, ...more]: readonly string[]) {
-    const where = first === 'none' ? ['--network', 'none'] : ['--network', named(first!), '--network-alias', name];
+  async function run(name: string, [first = '', ...more]: readonly string[]) {
+    const where = first === 'none' ? ['--network', 'none'] : ['--network', named(first), '--network-alias', name];
     const poor = ['--user', '1234', '--cap-drop', 'ALL', '--read-only', '--stop-signal', 'SIGKILL'];
     const sources = `${join(import.meta.dirname, '../../..')}:/src:ro`;
     await docker('create', '--name', named(name), ...labels, ...where, ...poor, '-v', sources, image, ...TRAFFIC, 'serve');
@@ -62,7 +63,8 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
   const traffic = (from: string, mode: string, to: string, amount: number) =>
     docker('exec', named(from), ...TRAFFIC, mode, to, String(amount));
   const datagrams = async (name: string) => (await printed(name)).filter((line) => /^\d+$/.test(line)).length;
-  const counted = async (from: string, to: string) => (await network.counters()).find((each) => each.from === from && each.to === to)!;
+  const counted = async (from: string, to: string) =>
+    (await network.counters()).find((each) => each.from === from && each.to === to);
 
   async function expectDelivery(from: string, to: string, address = to) {
     const before = await datagrams(to);
@@ -133,7 +135,7 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
     await until(() => expect(early.lines.at(-1)).toBe('one'));
     const end = await begin('partition', 'api', ['db']);
     early.say('two');
-    await until(async () => expect((await counted('api', 'db')).packets?.blocked).toBeGreaterThan(1));
+    await until(async () => expect((await counted('api', 'db'))?.packets?.blocked).toBeGreaterThan(1));
     expect(early.lines.at(-1)).toBe('one');
     expect(await end()).toMatchObject({ proven: true });
     await until(() => expect(early.lines.at(-1)).toBe('two'));
@@ -149,7 +151,10 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
     await until(async () => expect(await datagrams('stranger')).toBe(ofStranger + 7));
     await expectDelivery('api', 'web');
     expect(await datagrams('db')).toBe(before);
-    expect(await end()).toEqual({ proven: true, text: expect.stringContaining('dropped 25 packets from api to db, and passed none') });
+    expect(await end()).toEqual({
+      proven: true,
+      text: expect.stringContaining('dropped 25 packets from api to db, and passed none'),
+    });
     await expectDelivery('api', 'db');
     await expectDelivery('api', 'db', broadcast);
   });
@@ -197,7 +202,7 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
     await until(() => expect(heard).toBe('a'));
     const end = await begin('partition', CLIENT, ['db']);
     socket.write('b');
-    await until(async () => expect((await counted(CLIENT, 'db')).packets?.blocked).toBeGreaterThan(1));
+    await until(async () => expect((await counted(CLIENT, 'db'))?.packets?.blocked).toBeGreaterThan(1));
     expect(heard).toBe('a');
     expect(await end()).toMatchObject({ proven: true });
     await once(socket.end(), 'close');
@@ -206,14 +211,14 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
 
   test('faults follow members that start again at one another’s addresses', async () => {
     const places = async () => [await addressOf('api', 'back'), await addressOf('db', 'back')];
-    const before = await places();
+    const [ofApi = '', ofDb = ''] = await places();
     const endPartition = await begin('partition', 'api', ['web']);
     const endLimit = await begin('bandwidth', 'api', ['db'], { bytesPerSecond: 100_000 });
     await docker('kill', named('api'), named('db'));
     await until(() => expect(network.joins({ from: 'api', to: 'db' })).toBe(false));
     // The engine gives out the lowest free address.
-    for (const name of before[0]! < before[1]! ? ['db', 'api'] : ['api', 'db']) await start(name);
-    expect(await places()).not.toEqual(before);
+    for (const name of ofApi < ofDb ? ['db', 'api'] : ['api', 'db']) await start(name);
+    expect(await places()).not.toEqual([ofApi, ofDb]);
     await until(() => expect(network.joins({ from: 'api', to: 'db' })).toBe(true));
 
     const ofWeb = await datagrams('web');

@@ -31,11 +31,7 @@ test('members meet in the subnets that they share, and all other addresses go ar
   ]);
   expect(others).toEqual(['172.18.0.1', '192.168.33.9']);
   const [api, db, web] = running;
-  expect([addressFor(db!, api!), addressFor(api!, db!), addressFor(web!, db!)]).toEqual([
-    '192.168.47.130',
-    '192.168.33.2',
-    undefined,
-  ]);
+  expect([addressFor(db, api), addressFor(api, db), addressFor(web, db)]).toEqual(['192.168.47.130', '192.168.33.2', undefined]);
 });
 
 test.each([
