@@ -33,11 +33,13 @@ function seeded(words: readonly string[]): readonly string[] {
   return words.toSpliced(1, 0, '--seed=1');
 }
 
+/** @param options `before`: a command that runs the rest, such as nsenter */
 export function start(
   words: readonly string[],
-  options: { cwd?: string; env?: Record<string, string>; program?: string; node?: string } = {},
+  options: { cwd?: string; env?: Record<string, string>; program?: string; node?: string; before?: readonly string[] } = {},
 ): Running {
-  const child = spawn(options.node ?? process.execPath, [options.program ?? PROGRAM, ...seeded(words)], {
+  const [name = '', ...rest] = [...(options.before ?? []), options.node ?? process.execPath, options.program ?? PROGRAM];
+  const child = spawn(name, [...rest, ...seeded(words)], {
     cwd: options.cwd,
     env: { ...process.env, ...OUTPUT, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
