@@ -5,7 +5,7 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { BlockList, createServer, isIP, isIPv6 } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import { hostname, networkInterfaces, release } from 'node:os';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { LaunchError } from '../running-system.ts';
@@ -14,7 +14,8 @@ import type { TraceReceiverAddresses } from '../members/tracing-environment.ts';
 export interface EnginePlace {
   /**
    * - `here`: the engine shares our network. Only then do we reach a container's own address.
-   * - `forwarded`: it has a network of its own, and forwards ports to our loopback: Docker Desktop.
+   * - `forwarded`: it has a network of its own, and forwards ports to our loopback, as Docker
+   *   Desktop and rootless engines do.
    * - `around`: this process runs in one of its containers.
    * - `remote`: it is on another machine, or in a container beside ours.
    */
@@ -77,7 +78,11 @@ export async function wayBack(engine: ContainerRuntimeClient, network: string): 
     return at((await joined())?.split('/')[0] ?? LOOPBACK);
   }
   const gateway = gatewayOf(await inspectNetwork(engine, network));
-  return gateway !== undefined && (await isOurs(gateway)) ? at(gateway) : { listen: LOOPBACK, host: HOST_ALIAS };
+  if (gateway !== undefined && (await isOurs(gateway))) return at(gateway);
+  // Podman makes the bridge only with the first container, and a rootless engine hides it from us.
+  const outer = ownInterfaces().find(({ internal, family }) => !internal && family === 'IPv4');
+  if (outer !== undefined && (await factsOf(engine)).isOnThisMachine) return at(outer.address);
+  return { listen: LOOPBACK, host: HOST_ALIAS };
 }
 
 /** Resolves with the URL at which containers reach our receiver of OTLP. */
@@ -115,7 +120,17 @@ async function findPlace(engine: ContainerRuntimeClient): Promise<EnginePlace> {
   if (own !== undefined) return { kind: 'around', ...(await reachedAt(isNamed ? address : own.gateway)), ownContainer: own.id };
   if (isNamed) return { kind: 'remote', ...(await reachedAt(address)) };
   const gateway = gatewayOf(await inspectNetwork(engine, 'bridge').catch(() => ({})));
-  return { kind: gateway === undefined || (await isOurs(gateway)) ? 'here' : 'forwarded', ...AT_LOOPBACK };
+  const { isOnThisMachine, isRootless } = await factsOf(engine);
+  const isHere = (isOnThisMachine && !isRootless) || (gateway !== undefined && (await isOurs(gateway)));
+  return { kind: isHere ? 'here' : 'forwarded', ...AT_LOOPBACK };
+}
+
+async function factsOf(engine: ContainerRuntimeClient): Promise<{ isOnThisMachine: boolean; isRootless: boolean }> {
+  const info = (await engine.container.dockerode.info()) as { Name?: string; KernelVersion?: string; SecurityOptions?: string[] | null };
+  return {
+    isOnThisMachine: info.Name === hostname() && info.KernelVersion === release(),
+    isRootless: info.SecurityOptions?.includes('name=rootless') ?? false,
+  };
 }
 
 /** Beyond a router, the address may be a translated one, which the engine's machine cannot bind. */
