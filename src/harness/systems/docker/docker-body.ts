@@ -2,6 +2,7 @@
 
 import { PassThrough, type Readable, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
+import { promisify } from 'node:util';
 import { type ContainerRuntimeClient, GenericContainer, type WaitStrategy } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { LaunchError } from '../running-system.ts';
@@ -137,14 +138,18 @@ export class ContainerBody implements ServerBody {
     afterwards: Afterwards,
     { hasInput = true, hasTerminal = false } = {},
   ): Promise<ContainerBody> {
-    const stream = await engine.container.getById(id).attach({
-      stream: true,
-      stdin: hasInput,
-      stdout: true,
-      stderr: true,
+    const { modem } = engine.container.dockerode;
+    // Dockerode's `attach` repeats its options in the body, which Podman passes on as input.
+    const stream = await promisify(modem.dial.bind(modem))({
+      method: 'POST',
+      path: `/containers/${encodeURIComponent(id)}/attach?`,
+      options: { stream: true, stdin: hasInput, stdout: true, stderr: true },
+      file: Buffer.alloc(0),
+      isStream: true,
       hijack: true,
+      statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
     });
-    return new ContainerBody(engine, id, stream as unknown as Readable & Writable, afterwards, hasTerminal);
+    return new ContainerBody(engine, id, stream as Readable & Writable, afterwards, hasTerminal);
   }
 
   private constructor(

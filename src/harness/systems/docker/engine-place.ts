@@ -126,7 +126,11 @@ async function findPlace(engine: ContainerRuntimeClient): Promise<EnginePlace> {
 }
 
 async function factsOf(engine: ContainerRuntimeClient): Promise<{ isOnThisMachine: boolean; isRootless: boolean }> {
-  const info = (await engine.container.dockerode.info()) as { Name?: string; KernelVersion?: string; SecurityOptions?: string[] | null };
+  const info = (await engine.container.dockerode.info()) as {
+    Name?: string;
+    KernelVersion?: string;
+    SecurityOptions?: string[] | null;
+  };
   return {
     isOnThisMachine: info.Name === hostname() && info.KernelVersion === release(),
     isRootless: info.SecurityOptions?.includes('name=rootless') ?? false,

@@ -49,10 +49,11 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
 }
 
 async function makeEmptyImage({ container: { dockerode } }: ContainerRuntimeClient): Promise<string> {
-  const [repo, tag] = ['windtunnel-switch', randomBytes(6).toString('hex')];
-  const progress = (await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo, tag })) as Readable;
+  // Podman ignores a tag that is given apart.
+  const repo = `windtunnel-switch:${randomBytes(6).toString('hex')}`;
+  const progress = (await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo })) as Readable;
   await finished(progress.resume());
-  return `${repo}:${tag}`;
+  return repo;
 }
 
 interface Setting extends SwitchContainerPlan {
