@@ -46,7 +46,7 @@ function load(duration: string): string {
     loads: { requests: { executor: 'constant-arrival-rate', rate: 20, duration: '${duration}', preAllocatedVUs: 100, workload: { kind: 'http', url: '/' } } }`;
 }
 
-function writeScenario(more: string): string {
+function writeScenario(network: 'packets' | 'links', more: string): string {
   const [greeting, data] = [join(folder.path, 'greeting'), join(folder.path, 'data')];
   writeFileSync(greeting, 'hello');
   mkdirSync(data, { recursive: true });
@@ -57,7 +57,7 @@ function writeScenario(more: string): string {
     { source: data, target: '/data' },
   ];
   const text = JSON.stringify;
-  const file = folder.writeOwn(`system: { kind: 'containers', services: {
+  const file = folder.writeOwn(`system: { kind: 'containers', network: '${network}', services: {
     store: { container: () => new GenericContainer('${image}').withExposedPorts(80).withBindMounts(${text(mounts)}),
       command: ['node', '-e', ${text(STORE)}], port: 80, stop: { grace: '100ms' } },
     front: { image: '${image}', command: ['node', '-e', ${text(FRONT)}], port: 80, stop: { grace: '100ms' },
@@ -103,12 +103,19 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     return printed.flatMap((list) => list.split('\n')).filter((id) => !images.includes(id));
   };
 
-  test('containers get their files, links and faults, beside a run that has their ports; the guard cleans up', async () => {
-    const first = start(['run', writeScenario(load('10m')), '--seed=1', '--links=on', '--results', join(folder.path, 'first')]);
+  test('containers get their files and faults, beside a run that has their ports; the guard cleans up', async () => {
+    const first = start([
+      'run',
+      writeScenario('links', load('10m')),
+      '--seed=1',
+      '--links=on',
+      '--results',
+      join(folder.path, 'first'),
+    ]);
     await first.printed(UNDER_LOAD);
     const published = await engine.docker('ps', '--format', '{{.Ports}}');
     expect(published.split('\n').map((line) => line.split(':')[0])).toEqual([ENGINE_ADDRESS, ENGINE_ADDRESS]);
-    await expectWorked(start(['run', writeScenario(FAULTS), '--seed=1', ...results()]), 'partition', 'crash');
+    await expectWorked(start(['run', writeScenario('packets', FAULTS), '--seed=1', ...results()]), 'partition', 'crash');
     expect(readdirSync(join(folder.path, 'data'))).toEqual(['rows']);
     first.child.kill('SIGKILL');
     await vi.waitFor(async () => expect(await remains()).toEqual([]), PATIENCE);
@@ -120,7 +127,10 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     const { DOCKER_HOST: host, DOCKER_CERT_PATH: keys } = engine.env;
     const env = { DOCKER_HOST: '', DOCKER_CONFIG: join(folder.path, 'docker') };
     const endpoint = `host=${host},ca=${keys}/ca.pem,cert=${keys}/cert.pem,key=${keys}/key.pem`;
-    execFileSync('docker', ['context', 'create', 'far', '--docker', endpoint], { env: { ...process.env, ...env }, stdio: 'pipe' });
+    execFileSync('docker', ['context', 'create', 'far', '--docker', endpoint], {
+      env: { ...process.env, ...env },
+      stdio: 'pipe',
+    });
     const file = folder.writeOwn(`${load('5s')}, faults: [{ kind: 'crash', target: 'api', at: '3s', duration: '500ms' }],
       system: { kind: 'external', services: { api: ['${ENGINE_ADDRESS}:8080'] }, containers: { api: '${id}' } }`);
     await expectWorked(start(['run', file, ...results()], { ...env, DOCKER_CONTEXT: 'far' }), 'crash');
@@ -146,7 +156,10 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     const first = start(['run', folder.write({ duration: '10m' }), ...target, '--results', join(folder.path, 'first')]);
     await first.printed(UNDER_LOAD);
     first.child.kill('SIGSTOP');
-    const file = folder.write({ duration: '7s', more: `faults: [{ kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' }]` });
+    const file = folder.write({
+      duration: '7s',
+      more: `faults: [{ kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' }]`,
+    });
     const result = await expectWorked(start(['run', file, ...target, ...results()]), 'partition');
     expect(result?.verdicts.correct).toBe('valid');
     first.child.kill('SIGKILL');
@@ -167,6 +180,10 @@ test.skipIf(!isHere)("a run in a container, with the engine's socket mounted, re
   const mounts = [`${socket}:/var/run/docker.sock`, `${folder.path}:${folder.path}`];
   const sources = [CHECKOUT, realpathSync(join(CHECKOUT, 'node_modules'))].map((path) => `${path}:${path}:ro`);
   const before = ['docker', 'run', '--rm', '--hostname=job', ...[...mounts, ...sources].map((each) => `--volume=${each}`), image];
-  await expectWorked(folder.start(['run', writeScenario(FAULTS), ...results()], { before, node: 'node' }), 'partition', 'crash');
+  await expectWorked(
+    folder.start(['run', writeScenario('links', FAULTS), ...results()], { before, node: 'node' }),
+    'partition',
+    'crash',
+  );
   expect(docker('network', 'ls', '--quiet', '--filter', `name=windtunnel-${folder.scenario}`)).toBe('');
 });

@@ -38,7 +38,7 @@ export function start(
   words: readonly string[],
   options: { cwd?: string; env?: Record<string, string>; program?: string; node?: string; before?: readonly string[] } = {},
 ): Running {
-  const [name = '', ...rest] = [...(options.before ?? []), options.node ?? process.execPath, options.program ?? PROGRAM];
+  const [name, ...rest] = [...(options.before ?? []), options.node ?? process.execPath, options.program ?? PROGRAM];
   const child = spawn(name, [...rest, ...seeded(words)], {
     cwd: options.cwd,
     env: { ...process.env, ...OUTPUT, ...options.env },
