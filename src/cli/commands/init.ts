@@ -17,6 +17,16 @@ export const init: CommandDefinition = {
       description: 'load a running gRPC service; the method follows: package.Service/Method',
     },
     har: { placeholder: 'FILE', description: "turn a browser's recording into a user flow" },
+    compose: {
+      placeholder: 'FILE',
+      multiple: true,
+      description: 'start, load and crash the services of a compose file, or of the project in a folder; may be repeated',
+    },
+    profile: {
+      placeholder: 'NAME',
+      multiple: true,
+      description: 'with --compose: also the services of this profile; may be repeated',
+    },
     reference: { description: "load on three nodes of Windtunnel's own store, with a crash of their leader" },
     proto: {
       placeholder: 'FILE',
@@ -25,7 +35,7 @@ export const init: CommandDefinition = {
     },
   },
   notes: `FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without --http, --grpc,
---har and --reference the scenario starts a server and its database, and breaks them: put your own programs there.
+--har, --compose and --reference the scenario starts a server and its database, and breaks them: put your own programs there.
 
 It imports ${PACKAGE} where that is installed, and else this program's own files.
 
@@ -34,9 +44,13 @@ Examples:
   windtunnel init --http http://localhost:3000/items
   windtunnel init items.scenario.ts --grpc localhost:50051 shop.Items/Get
   windtunnel init --har recording.har shop.scenario.ts
+  windtunnel init --compose compose.yaml
   windtunnel init --reference store.scenario.ts
   windtunnel run ./store.scenario.ts`,
   async run(invocation) {
+    if (invocation.options['compose'] !== undefined)
+      return (await import('../compose/init-compose.ts')).initFromCompose(invocation);
+    if (invocation.options['profile'] !== undefined) throw new UsageError('--profile goes with --compose');
     const har = text(invocation, 'har');
     if (har !== undefined) return (await import('../har/init-har.ts')).initFromHar(har, invocation);
     const request = await requestOf(invocation);

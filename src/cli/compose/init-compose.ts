@@ -1,0 +1,50 @@
+// `windtunnel init --compose`: writes a scenario for the services of a compose file.
+
+import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { longRunning, outlineOf } from '../../harness/systems/compose/outline.ts';
+import { readProject } from '../../harness/systems/compose/read-model.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { type Invocation, UsageError } from '../command.ts';
+import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
+import { composeSource } from './compose-source.ts';
+
+/** Needs Docker Compose, but no engine. Resolves with the exit code. @throws UsageError, LaunchError */
+export async function initFromCompose({ options, positionals }: Invocation): Promise<number> {
+  const other = ['http', 'grpc', 'har', 'reference', 'proto'].find((name) => options[name] !== undefined);
+  if (other !== undefined) throw new UsageError(`init takes --compose or --${other}, not both`);
+  const [files = [], profiles = []] = [options['compose'], options['profile']].map((given) => [given ?? []].flat().map(String));
+  const [given, ...more] = positionals;
+  if (more.length > 0 || /\.ya?ml$/.test(given ?? ''))
+    throw new UsageError(
+      `init writes one module, not '${positionals.join("', '")}'; each compose file needs a --compose of its own`,
+    );
+  const { model, directory } = readProject({ file: files, ...(profiles.length > 0 && { profiles }) }, process.cwd());
+  const outline = outlineOf(model);
+  const running = longRunning(outline);
+  if (running.length === 0)
+    throw new UsageError(`${files.join(' with ')} starts no service that keeps running: its services may need --profile`);
+  const file = given ?? `${asScenarioName(basename(directory)) || 'compose'}.scenario.ts`;
+  const { source, load } = composeSource({
+    name: scenarioNameOf(file, 'init'),
+    module: moduleFor(file),
+    files: files.map((path) =>
+      isAbsolute(path)
+        ? path
+        : relative(dirname(resolve(file)), path)
+            .split(sep)
+            .join('/') || '.',
+    ),
+    profiles,
+    model,
+    outline,
+  });
+  await createFile(file, source);
+  process.stdout.write(
+    [
+      `wrote ${file}, for ${running.flatMap(({ members }) => members).join(', ')}`,
+      `its load is only a beginning: ${load}`,
+      `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,
+    ].join('\n'),
+  );
+  return EXIT.passed;
+}
