@@ -95,22 +95,39 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
     expect((await run('newer/shop.mts')).all).toContain('has version 1.0.0 of the package late, and this machine 2.0.0');
   });
 
+  test('Ctrl-C ends a build, which leaves no image', async () => {
+    const name = `slow-${randomUUID()}`;
+    writeTree(root, {
+      // The build imports a package that is bound to a platform.
+      ...packageIn(`node_modules/${name}`, `${name} 1.0.0`, [], { os: ['linux'] }),
+      [`node_modules/${name}/index.js`]: 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300_000);',
+      'load/slow.ts': scenario('', `await import('${name}')`),
+    });
+    const build = start(['image', 'load/slow.ts'], { cwd: root });
+    const commands = () => docker('ps', '--no-trunc', '--format={{.Command}}');
+    await expect.poll(commands, { timeout: 300_000, interval: 500 }).toContain(name);
+    build.child.kill('SIGINT');
+    expect(await build.ended).toMatchObject({ code: 105 });
+    expect(await commands()).not.toContain(name);
+    expect(await nameless(name)).toEqual([]);
+  });
+
   test('an addon of another platform fails the build, which leaves no image; one that fits is taken', async () => {
     const name = `native-${randomUUID()}`;
     writeTree(root, {
-      ...packageIn('node_modules/native', `${name} 1.0.0`),
+      ...packageIn(`node_modules/${name}`, `${name} 1.0.0`),
       // As on macOS.
-      'node_modules/native/build/darwin.node': Buffer.concat([Buffer.from('cffaedfe', 'hex'), Buffer.alloc(1_000)]),
-      'load/native.ts': scenario(`import native from 'native';`, 'native'),
+      [`node_modules/${name}/build/darwin.node`]: Buffer.concat([Buffer.from('cffaedfe', 'hex'), Buffer.alloc(1_000)]),
+      'load/native.ts': scenario(`import native from '${name}';`, 'native'),
     });
     const before = await docker('image', 'inspect', '--format={{.Id}}', TAG);
     const refused = await windtunnel('image', 'load/native.ts', '--tag', TAG);
     expect(refused.code).toBe(1);
-    expect(refused.all).toMatch(/the package native has native code that does not load in the image.*invalid ELF header/);
+    expect(refused.all).toMatch(/the package native-\S+ has native code that does not load in the image.*invalid ELF header/);
     expect(await nameless(name)).toEqual([]);
 
     const [real = ''] = globSync(join(import.meta.dirname, '../../../node_modules/@oxfmt/binding-linux-*-gnu/*.node'));
-    writeTree(root, { 'node_modules/native/build/linux.node': readFileSync(real) });
+    writeTree(root, { [`node_modules/${name}/build/linux.node`]: readFileSync(real) });
     await docker('rm', '--force', container);
     const taken = await windtunnel('image', 'load/native.ts', '--tag', TAG);
     expect(taken.code, taken.all).toBe(0);
@@ -134,7 +151,7 @@ async function nameless(name: string): Promise<string[]> {
   const ids = await docker('image', 'ls', '--quiet', '--filter=dangling=true', '--filter=label=windtunnel.image');
   const found: string[] = [];
   for (const id of ids.split('\n').filter(Boolean)) {
-    const words = ['run', '--rm', '--network=none', '--entrypoint=cat', id, '/node_modules/native/package.json'];
+    const words = ['run', '--rm', '--network=none', '--entrypoint=cat', id, `/node_modules/${name}/package.json`];
     if ((await docker(...words).catch(() => '')).includes(name)) found.push(id);
   }
   return found;

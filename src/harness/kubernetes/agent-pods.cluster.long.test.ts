@@ -1,6 +1,7 @@
 // Agents that never become ready, in a real cluster. src/cli/agents.cluster.long.test.ts has those
 // that do.
 
+import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { startAgentPods } from './agent-pods.ts';
@@ -71,6 +72,12 @@ describe.skipIf(!hasCluster)('agents that do not start', () => {
       { apiGroups: ['', 'batch'], resources: ['jobs', 'secrets', 'pods'], verbs: ['create', 'list'] },
     ]);
     expect(await failure({}, { kubeconfig })).toMatch(/may not delete jobs of batch .*, get pods\/portforward .*agents\.md/);
+  });
+
+  test('credentials that the cluster no longer accepts', async () => {
+    const kubeconfig = await namespace.kubeconfigWith([]);
+    writeFileSync(kubeconfig, readFileSync(kubeconfig, 'utf8').replace(/"token":"[^"]*"/, '"token":"expired"'));
+    expect(await failure({}, { kubeconfig })).toContain('the cluster does not accept the credentials of the context');
   });
 
   test('a namespace that does not exist', async () => {

@@ -8,6 +8,7 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { answered, type ApiAccess, apiAccess, isNotFound, type Place } from './api-access.ts';
 import { AGENT_PORT, type AgentJob, jobOf, secretOf } from './manifests.ts';
+import { type Permission, requirePermissions } from './permissions.ts';
 import { obstacleTo } from './pod-state.ts';
 import { openTunnel } from './pod-tunnel.ts';
 import { type JobView, readyAgents } from './ready-agents.ts';
@@ -32,6 +33,15 @@ export interface AgentPods extends AsyncDisposable {
 const REMOVAL_LIMIT_MS = 20_000;
 const REMOVAL_LOOK_MS = 250;
 
+const PERMISSIONS: readonly Permission[] = [
+  { verb: 'create', resource: 'jobs', group: 'batch', purpose: 'starting the agents' },
+  { verb: 'delete', resource: 'jobs', group: 'batch', purpose: 'removing the agents' },
+  { verb: 'create', resource: 'secrets', purpose: "the agents' token" },
+  { verb: 'list', resource: 'pods', purpose: 'finding the agents' },
+  // A WebSocket begins with a GET. Newer servers also ask for 'create', as for kubectl.
+  { verb: 'get', resource: 'pods/portforward', purpose: 'reaching the agents' },
+];
+
 /** The manifests as YAML, for `kubectl apply`. */
 export function agentManifests(job: AgentJob): string {
   return [secretOf(job, undefined), jobOf(job)].map((manifest) => dumpYaml(manifest)).join('---\n');
@@ -43,9 +53,10 @@ export function agentManifests(job: AgentJob): string {
  */
 export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPods> {
   const { onStep, signal } = options;
-  const access = apiAccess(options.place);
+  const access = apiAccess(options.place, { interrupt: signal });
   const { namespace } = access;
   const job = { ...options.job, namespace };
+  await requirePermissions(access, PERMISSIONS, 'agents.md');
   signal.throwIfAborted();
   onStep(`starting ${job.agents} agents as the job ${job.name} in the namespace ${namespace} of ${access.context}`);
   const view = viewOf(access, job.name);

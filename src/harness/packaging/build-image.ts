@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
+import { sleep, systemClock } from '../../runtime/clock.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import type { ImageBuilder } from './image-builder.ts';
@@ -22,11 +23,15 @@ export interface ImageOptions {
   readonly platform?: string | undefined;
   /** Called when a build begins, which takes a minute. */
   readonly onBuild?: (image: string) => void;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The Dockerfile gives it to all our images. */
 const LABEL = 'windtunnel.image';
+
+/** Time for the engine to remove the container of a build that was interrupted. */
+const CANCEL_LIMIT_MS = 5_000;
+const RETRY_MS = 250;
 
 /** Lines at the end of a failed build's output that its error shows. */
 const SHOWN_LINES = 12;
@@ -48,7 +53,8 @@ export async function buildImage(builder: ImageBuilder, options: ImageOptions = 
     await content.write(folder, signal);
     const { isBuilt, log } = await builder.build({ folder, name, base, platform, variables: { BASE_IMAGE: base, APP }, signal });
     // The engine keeps the image that had this name, and the last step of a failed build.
-    await removeIfNameless(builder, isBuilt ? former?.Id : [...log.matchAll(/^ ---> ([0-9a-f]{12})$/gm)].at(-1)?.[1]);
+    const left = isBuilt ? former?.Id : [...log.matchAll(/^ ---> ([0-9a-f]{12})$/gm)].at(-1)?.[1];
+    await removeIfNameless(builder, left, signal.aborted ? CANCEL_LIMIT_MS : 0);
     if (isBuilt) return name;
     signal.throwIfAborted();
     throw new PackagingError(`the image ${name} could not be built${await whyNot(builder, base, log)}`);
@@ -73,19 +79,31 @@ function baseOf({ base }: ImageOptions): string {
   return base ?? (process.env['WINDTUNNEL_BASE_IMAGE'] || known(usual, 'the Dockerfile names its base'));
 }
 
-async function removeIfNameless(builder: ImageBuilder, id: string | undefined): Promise<void> {
+/** The engine refuses while a container or another image needs it. Then it stays. */
+async function removeIfNameless(builder: ImageBuilder, id: string | undefined, patienceMs: number): Promise<void> {
   const image = id === undefined ? undefined : await builder.inspect(id);
   if (image?.Config?.Labels?.[LABEL] === undefined || image.RepoTags?.length) return;
-  // The engine refuses if a container or another image needs it.
-  await builder.remove(image.Id).catch(() => {});
+  const deadlineMs = systemClock.now() + patienceMs;
+  while (!(await builder.remove(image.Id)) && systemClock.now() < deadlineMs) await sleep(systemClock, RETRY_MS);
 }
 
 async function whyNot(builder: ImageBuilder, base: string, log: string): Promise<string> {
-  const lines = hideSecrets(log).trim().split('\n');
+  const lines = log
+    .trim()
+    .split(/[\r\n]+/)
+    .map((line) => hideSecrets(line));
   // BuildKit puts the step and the time first. It also repeats commands, in which this would be quoted.
   const [, ours] = /^(?:#\d+ [\d.]+ )?windtunnel: (.+)$/m.exec(lines.join('\n')) ?? [];
   if (ours !== undefined) return `: ${ours}`;
-  const shown = lines.slice(-SHOWN_LINES).join('\n');
+  const shown = lines
+    .slice(
+      Math.max(
+        lines.length - SHOWN_LINES,
+        lines.findLastIndex((line) => line.startsWith('Step ')),
+        0,
+      ),
+    )
+    .join('\n');
   const hasBegun = /^Step 3\/|^#\d+ \[2\/\d+\]/m.test(log);
   if (hasBegun || (await builder.inspect(base)) !== undefined) return `:\n${shown}`;
   return `. Its base ${base} must be in the engine or in a registry that answers; --base-image or WINDTUNNEL_BASE_IMAGE names another:\n${shown}`;

@@ -33,7 +33,8 @@ export interface ImageBuilder {
   inspect(image: string): Promise<ImageFacts | undefined>;
   /** Its steps have no network, and leave no container. */
   build(build: Build): Promise<{ readonly isBuilt: boolean; readonly log: string }>;
-  remove(id: string): Promise<unknown>;
+  /** Resolves with whether the engine has removed it. */
+  remove(id: string): Promise<boolean>;
 }
 
 /** Undefined if the command is not installed. @throws PackagingError if no engine answers it */
@@ -52,7 +53,7 @@ export async function commandBuilder(): Promise<ImageBuilder | undefined> {
       const ended = await docker(['build', ...flags, folder], signal);
       return { isBuilt: ended.code === 0, log: ended.log };
     },
-    remove: (id) => docker(['image', 'rm', id]),
+    remove: async (id) => (await docker(['image', 'rm', id])).code === 0,
   };
 }
 
@@ -105,6 +106,13 @@ export function engineBuilder(engine: ContainerRuntimeClient): ImageBuilder {
         return { isBuilt: false, log: log + errorMessage(error) };
       }
     },
-    remove: (id) => dockerode.getImage(id).remove(),
+    remove: (id) =>
+      dockerode
+        .getImage(id)
+        .remove()
+        .then(
+          () => true,
+          () => false,
+        ),
   };
 }

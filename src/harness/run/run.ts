@@ -100,7 +100,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
       onSignal: members.onSignal,
     }));
   cleanup.defer(() => traces?.close());
-  const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock);
+  const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock, signal);
   cleanup.defer(() => agents.forEach((agent) => agent.close()));
   const launched = await startSystem(scenario, folder, options, { traces, members }, cleanup);
   const { system, metrics, watch } = launched;

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
+import { exitOf } from '../../report/exit.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { runScenario } from '../../run/run.ts';
 import { external } from '../../scenario/scenario.ts';
@@ -54,20 +55,29 @@ async function startAgent({ version = VERSION, driftPerSecondMs = 0 } = {}): Pro
   return agent;
 }
 
-/** @param onLoad called when the load has run for a second */
-function run(agents: readonly AgentProcess[], duration: string, onLoad = () => {}): Promise<ScenarioResult> {
+interface Moments {
+  /** Called when the load has run for a second. */
+  readonly onLoad?: () => void;
+  readonly onStep?: (step: string) => void;
+  readonly warmup?: string;
+  readonly signal?: AbortSignal;
+}
+
+function run(agents: readonly AgentProcess[], duration: string, moments: Moments = {}): Promise<ScenarioResult> {
+  const { onLoad = () => {}, onStep = () => {}, warmup = '500ms', signal = new AbortController().signal } = moments;
   const { port } = server.address() as AddressInfo;
   const workload = { kind: 'http', url: `http://127.0.0.1:${port}/` } as const;
   const load = { executor: 'constant-arrival-rate', rate: 40, duration, preAllocatedVUs: 40, workload } as const;
-  const scenario = { name: 'agents', description: 'For a test.', system: external(), warmup: '500ms', loads: { load } };
+  const thresholds = { operations_failed: ['rate<0.01'] };
+  const scenario = { name: 'agents', description: 'For a test.', system: external(), warmup, thresholds, loads: { load } };
   let isLoaded = false;
   return runScenario(validateScenario(scenario, 'agents'), {
     folder,
     seed: 1,
     clock: systemClock,
-    signal: new AbortController().signal,
+    signal,
     agents: { addresses: agents.map(({ endpoint }) => ({ endpoint, access: { token: TOKEN } })), version: VERSION },
-    onStep: () => {},
+    onStep,
     onProgress({ elapsedMs }) {
       if (isLoaded || elapsedMs < 1_000) return;
       isLoaded = true;
@@ -81,7 +91,7 @@ const four = () => Promise.all([startAgent(), startAgent(), startAgent(), startA
 test.runIf(atNight('a killed agent'))('one is killed: the load ends, and the run fails with its name', async () => {
   const agents = await four();
   const killed = agents[1];
-  const result = await run(agents, '60s', () => killed.child.kill('SIGKILL'));
+  const result = await run(agents, '60s', { onLoad: () => killed.child.kill('SIGKILL') });
   expect(result).toMatchObject({ status: 'failed', verdicts: { fast: 'invalid' } });
   expect(result.statusReason).toMatch(`generator 2 (${killed.endpoint}) is gone`);
   expect(result.statusReason).not.toContain('generator 3');
@@ -89,10 +99,30 @@ test.runIf(atNight('a killed agent'))('one is killed: the load ends, and the run
   expect(result.totals.ok).toBeGreaterThan(0);
 });
 
+test.each(['in the warm-up', 'load', 'reading everything back'])('one is lost (%s): only it is blamed', async (moment) => {
+  const [kept, lost] = await Promise.all([startAgent(), startAgent()]);
+  const kill = () => lost.child.kill('SIGKILL');
+  const result = await (moment === 'in the warm-up'
+    ? run([kept, lost], '90s', { warmup: '80s', onLoad: kill })
+    : run([kept, lost], '2s', { onStep: (step) => step === moment && kill() }));
+  const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [result] });
+  expect(code).toBe(96);
+  expect(reasons).toContainEqual(expect.stringContaining(`failed: generator 2 (${lost.endpoint}) is gone`));
+  expect(result.thresholds.filter(({ passed, undecided }) => !passed && !undecided)).toEqual([]);
+});
+
+test('Ctrl-C ends the wait for one that does not answer', async () => {
+  const agent = await startAgent();
+  agent.child.kill('SIGSTOP');
+  const interruption = new AbortController();
+  const running = run([agent], '5s', { signal: interruption.signal, onStep: () => interruption.abort() });
+  await expect(running).rejects.toThrow('had not answered when the run was interrupted');
+});
+
 test('one stands still: the same, as soon as it has been silent for too long', async () => {
   const agents = await four();
   const stalled = agents[2];
-  const result = await run(agents, '90s', () => stalled.child.kill('SIGSTOP'));
+  const result = await run(agents, '90s', { onLoad: () => stalled.child.kill('SIGSTOP') });
   expect(result).toMatchObject({ status: 'failed', verdicts: { fast: 'invalid' } });
   expect(result.statusReason).toMatch(`generator 3 (${stalled.endpoint}) is gone`);
   expect(result.durationMs).toBeLessThan(90_000);

@@ -83,7 +83,9 @@ export class Agent {
   static async connect(address: AgentAddress, version: string, clock: Clock, signal?: AbortSignal): Promise<Agent> {
     const agent = new Agent(address, clock);
     const cancel = clock.schedule(CONNECT_TIMEOUT_MS, () => agent.#fail('did not answer'));
-    const stopListening = signal && onAbort(signal, () => agent.#fail('had not answered when the run was interrupted'));
+    const interrupt = () => agent.#fail('had not answered when the run was interrupted');
+    const stopListening = signal && onAbort(signal, interrupt);
+    if (signal?.aborted) interrupt();
     try {
       const facts = await agent.#hello.promise;
       if (facts.version !== version)

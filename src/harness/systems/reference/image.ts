@@ -12,11 +12,15 @@ export const IMAGE_PORTS = { grpc: 7_401, http: 7_404 } as const;
 /**
  * Returns the name of the image of this Windtunnel, after building it if necessary.
  * @param onBuild called when a build begins, which takes a minute
- * @throws LaunchError
+ * @throws LaunchError, or the reason of the signal
  */
-export async function imageOfCheckout(engine: ContainerRuntimeClient, onBuild: (image: string) => void): Promise<string> {
+export async function imageOfCheckout(
+  engine: ContainerRuntimeClient,
+  onBuild: (image: string) => void,
+  signal?: AbortSignal,
+): Promise<string> {
   try {
-    return await buildImage(engineBuilder(engine), { onBuild });
+    return await buildImage(engineBuilder(engine), { onBuild, signal });
   } catch (error) {
     throw error instanceof PackagingError ? new LaunchError(error.message, { cause: error }) : error;
   }

@@ -22,12 +22,14 @@ import type { NodeHome } from './node-process.ts';
 import type { ServerBody } from '../members/server-body.ts';
 
 export interface DockerClusterOptions extends NodeClusterOptions {
-  /** Default: the image of this checkout, which is built if it is missing. */
+  /** Default: the image of this Windtunnel, which is built if it is missing. */
   readonly image?: string | undefined;
   readonly limits: ContainerLimits;
   /** Whether faults may drop packets, which needs the capability NET_ADMIN. */
   readonly netAdmin: boolean;
   readonly onStep?: ((step: string) => void) | undefined;
+  /** Ends the build of the image. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** First port of the clients' links in their container. Links between nodes take free ports. */
@@ -36,12 +38,12 @@ const LINKS_ALIAS = 'links';
 
 /** Resolves when every node listens. @throws LaunchError; then nothing is left running */
 export async function launchContainers(options: DockerClusterOptions): Promise<DockerCluster> {
-  const { nodes, random, onStep } = options;
+  const { nodes, random, onStep, signal } = options;
   mkdirSync(options.logFolder, { recursive: true });
   const engine = await dockerEngine();
   const controlGroup = await controlGroupOf(engine);
   const place = await enginePlace(engine);
-  const image = options.image ?? (await imageOfCheckout(engine, (name) => onStep?.(`building the image ${name}`)));
+  const image = options.image ?? (await imageOfCheckout(engine, (name) => onStep?.(`building the image ${name}`), signal));
   // Each node needs two direct ports and two for its links.
   return launchOnFreePorts(nodes * 4, random, (ports) => {
     const cluster = new DockerCluster(options, { engine, place, image, controlGroup, ports });
