@@ -1,7 +1,8 @@
 // Asks the cluster what its user may do, as `kubectl auth can-i` does.
 
-import { type ApiException, AuthorizationV1Api } from '@kubernetes/client-node';
+import type { ApiException, V1SelfSubjectAccessReview } from '@kubernetes/client-node';
 import { type ApiAccess, answered, KubernetesError } from './api-access.ts';
+import { jsonOf } from './api-stream.ts';
 
 export interface Permission {
   readonly verb: string;
@@ -42,15 +43,13 @@ export async function requirePermissions(
 function isAllowed(access: ApiAccess, { verb, resource: whole, group = '' }: Permission): Promise<boolean> {
   const [resource = '', subresource = ''] = whole.split('/');
   const spec = { resourceAttributes: { namespace: access.namespace, verb, group, resource, subresource } };
-  const allowed = access.config
-    .makeApiClient(AuthorizationV1Api)
-    .createSelfSubjectAccessReview({ body: { spec } })
-    .then(
-      ({ status }) => status?.allowed !== false,
-      (error: Partial<ApiException<unknown>>) => {
-        if (typeof error.code !== 'number' || error.code === 401) throw error;
-        return true;
-      },
-    );
+  const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
+  const allowed = jsonOf<V1SelfSubjectAccessReview>(access, { path, method: 'POST', body: { spec } }).then(
+    ({ status }) => status?.allowed !== false,
+    (error: Partial<ApiException<unknown>>) => {
+      if (typeof error.code !== 'number' || error.code === 401) throw error;
+      return true;
+    },
+  );
   return answered(access, 'ask for permissions', allowed);
 }

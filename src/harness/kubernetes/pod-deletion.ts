@@ -1,12 +1,13 @@
-import { CoreV1Api, type V1Pod } from '@kubernetes/client-node';
+import type { V1Pod } from '@kubernetes/client-node';
 import { type ApiAccess, answered } from './api-access.ts';
+import { jsonOf, podsPath } from './api-stream.ts';
 import { nameOf, uidOf } from './pod-watch.ts';
 
 /** @param gracePeriodSeconds default: the pod's own @throws KubernetesError */
 export async function deletePod(access: ApiAccess, pod: V1Pod, gracePeriodSeconds?: number): Promise<void> {
-  const deleted = access.config.makeApiClient(CoreV1Api).deleteNamespacedPod({
-    name: nameOf(pod),
-    namespace: access.namespace,
+  const deleted = jsonOf(access, {
+    path: `${podsPath(access)}/${nameOf(pod)}`,
+    method: 'DELETE',
     // Another pod may have the name by now.
     body: { preconditions: { uid: uidOf(pod) }, ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }) },
   });

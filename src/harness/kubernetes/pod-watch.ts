@@ -6,7 +6,7 @@ import type { V1Pod, V1PodList } from '@kubernetes/client-node';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { ANSWER_MS, type ApiAccess, answered } from './api-access.ts';
-import { streamOfPods, wholeOf } from './api-stream.ts';
+import { jsonOf, podsPath, streamOf } from './api-stream.ts';
 
 export interface PodWatchOptions {
   readonly access: ApiAccess;
@@ -74,9 +74,8 @@ export class PodWatch {
 
   async #list(signal: AbortSignal): Promise<void> {
     const { access, labelSelector } = this.#options;
-    const list = streamOfPods(access, { path: `?${new URLSearchParams({ labelSelector }).toString()}`, signal })
-      .then((answer) => wholeOf(access, answer))
-      .then((body) => JSON.parse(body) as V1PodList);
+    const path = `${podsPath(access)}?${new URLSearchParams({ labelSelector }).toString()}`;
+    const list = jsonOf<V1PodList>(access, { path, signal });
     const { items, metadata } = await answered(access, `list pods with the labels ${labelSelector}`, list);
     if (signal.aborted) return;
     this.#since = metadata?.resourceVersion;
@@ -85,10 +84,10 @@ export class PodWatch {
     for (const pod of items) this.#changed(pod, false);
   }
 
-  #watch(signal: AbortSignal): ReturnType<typeof streamOfPods> {
+  #watch(signal: AbortSignal): ReturnType<typeof streamOf> {
     const { access, labelSelector } = this.#options;
     const query = { labelSelector, watch: 'true', resourceVersion: this.#since ?? '', timeoutSeconds: `${WATCH_MS / 1_000}` };
-    const answer = streamOfPods(access, { path: `?${new URLSearchParams(query).toString()}`, signal });
+    const answer = streamOf(access, { path: `${podsPath(access)}?${new URLSearchParams(query).toString()}`, signal });
     return answered(access, `watch pods with the labels ${labelSelector}`, answer);
   }
 

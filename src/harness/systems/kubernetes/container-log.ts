@@ -2,7 +2,7 @@
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { ApiAccess } from '../../kubernetes/api-access.ts';
-import { streamOfPods } from '../../kubernetes/api-stream.ts';
+import { podsPath, streamOf } from '../../kubernetes/api-stream.ts';
 import { readLines } from '../members/output-lines.ts';
 
 export interface ContainerLogOptions {
@@ -74,7 +74,7 @@ export class ContainerLog {
     // The server takes whole seconds, so it repeats some lines.
     const sinceTime = new Date(known || sinceMs).toISOString().replace(/\.\d+/, '');
     const query = new URLSearchParams({ container, timestamps: 'true', sinceTime, ...mode });
-    const answer = await streamOfPods(access, { path: `/${pod}/log?${query.toString()}`, signal });
+    const answer = await streamOf(access, { path: `${podsPath(access)}/${pod}/log?${query.toString()}`, signal });
     /** Of the line that is being read. After a carriage return, the rest of a line has no time. */
     let time = '';
     await readLines(answer, (whole) => {

@@ -4,7 +4,8 @@ import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { ApiAccess } from '../../kubernetes/api-access.ts';
+import { type ApiAccess, KubernetesError } from '../../kubernetes/api-access.ts';
+import { isRefusal } from '../../kubernetes/api-stream.ts';
 import { deletePod, isBare } from '../../kubernetes/pod-deletion.ts';
 import { nameOf, uidOf } from '../../kubernetes/pod-watch.ts';
 import { FailedStartError, InterruptedStartError, LaunchError } from '../running-system.ts';
@@ -161,7 +162,8 @@ export class MemberControl {
     try {
       await act(blow);
     } catch (error) {
-      life.isEndExpected = false;
+      // A request without an answer may still take effect.
+      life.isEndExpected = error instanceof KubernetesError && !isRefusal(error.cause);
       throw error;
     }
     this.#blow = blow;

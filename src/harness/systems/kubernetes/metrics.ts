@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
 import type { ApiAccess } from '../../kubernetes/api-access.ts';
-import { askPods } from '../../kubernetes/api-stream.ts';
+import { ask, podsPath } from '../../kubernetes/api-stream.ts';
 import { lastingContainers } from '../../kubernetes/container-state.ts';
 import { nameOf } from '../../kubernetes/pod-watch.ts';
 
@@ -27,6 +27,10 @@ export async function getFromPod(
 ): Promise<Response> {
   // Resolved by itself, so that '..' cannot lead to another part of the API.
   const { pathname, search } = new URL(`http://pod${path}`);
-  const answer = await askPods(access, { path: `/${nameOf(pod)}:${port}/proxy${pathname}${search}`, headers, signal });
+  const answer = await ask(access, {
+    path: `${podsPath(access)}/${nameOf(pod)}:${port}/proxy${pathname}${search}`,
+    headers,
+    signal,
+  });
   return new Response(Readable.toWeb(answer) as ReadableStream<Uint8Array>, { status: answer.statusCode ?? 0 });
 }

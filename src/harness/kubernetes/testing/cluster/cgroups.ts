@@ -1,7 +1,7 @@
 // A cgroup around a whole cluster. The kubelet takes it for the root, so all that it makes is
 // below it, and can be removed.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface Hierarchy {
@@ -9,8 +9,6 @@ export interface Hierarchy {
   readonly type: string;
   readonly options: string;
 }
-
-const PREFIX = 'windtunnel-cluster-';
 
 export function hierarchies(): Hierarchy[] {
   return readFileSync('/proc/mounts', 'utf8')
@@ -29,25 +27,10 @@ export function makeCgroups(): string[] {
     // Below our own cgroup, whose limits then hold. Version 2 allows no controllers there.
     const [, , path = ''] = own.find(([, names = '']) => options.split(',').includes(names.split(',')[0] ?? '')) ?? [];
     const parent = type === 'cgroup' ? join(mountPoint, path) : mountPoint;
-    removeOrphans(parent);
-    const folder = join(parent, `${PREFIX}${process.pid}`);
+    const folder = join(parent, `windtunnel-kubernetes-${process.pid}`);
     mkdirSync(folder);
     for (const file of options.split(',').includes('cpuset') ? ['cpuset.cpus', 'cpuset.mems'] : [])
       writeFileSync(join(folder, file), readFileSync(join(parent, file)));
     return folder;
   });
-}
-
-/** @throws while a process is in it */
-export function removeCgroup(folder: string): void {
-  if (!existsSync(folder)) return;
-  for (const entry of readdirSync(folder, { withFileTypes: true }))
-    if (entry.isDirectory()) removeCgroup(join(folder, entry.name));
-  rmdirSync(folder);
-}
-
-/** A cluster whose own program got SIGKILL leaves empty cgroups. */
-function removeOrphans(parent: string): void {
-  for (const name of readdirSync(parent))
-    if (name.startsWith(PREFIX) && !existsSync(`/proc/${name.slice(PREFIX.length)}`)) removeCgroup(join(parent, name));
 }

@@ -7,12 +7,12 @@
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { makeCgroups, removeCgroup } from './cgroups.ts';
+import { makeCgroups } from './cgroups.ts';
 import { addressesOf, CLUSTER_VARIABLE, obstacleToCluster, SLOTS } from './layout.ts';
 
 /** Joins this machine to the network of a process. A device's name reserves its slot. */
@@ -33,14 +33,20 @@ if (obstacle !== undefined) {
   process.exit(1);
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'windtunnel-cluster-'));
-const cgroups = makeCgroups();
-const enter = 'for each in $CGROUPS; do echo $$ > "$each/cgroup.procs" || exit; done; exec "$@"';
+/** It has a process group of its own, so it also cleans up after this process got SIGKILL. */
+const KEEPER = `
+sh -c 'for each in $CGROUPS; do echo $$ >"$each/cgroup.procs" || exit; done; export OUTER_PID=$$; exec "$@"' sh "$@"
+code=$?
+for each in $CGROUPS; do find "$each" -depth -type d -exec rmdir {} +; done
+rm -rf "$FOLDER"
+exit $code`;
+
+const folder = mkdtempSync(join(tmpdir(), 'windtunnel-kubernetes-'));
 const unshare = 'unshare --net --mount --uts --ipc --cgroup --pid --fork --mount-proc --kill-child'.split(' ');
 // The shell stays as process 1, and reaps the orphans.
 const inside = ['sh', '-c', '"$@"; exit', 'sh', process.execPath, fileURLToPath(new URL('./node.ts', import.meta.url)), folder];
-const node = spawn('sh', ['-c', enter, 'sh', ...unshare, ...inside], {
-  env: { PATH: process.env['PATH'], CGROUPS: cgroups.join(' ') },
+const node = spawn('sh', ['-c', KEEPER, 'sh', ...unshare, ...inside], {
+  env: { PATH: process.env['PATH'], CGROUPS: makeCgroups().join(' '), FOLDER: folder },
   stdio: ['pipe', 'pipe', 'inherit'],
   detached: true,
 });
@@ -56,15 +62,13 @@ try {
       process.stdout.write(`export ${CLUSTER_VARIABLE}=${folder} KUBECONFIG=${join(folder, 'kubeconfig')}\n`);
       continue;
     }
-    const slot = connect(String(node.pid));
+    const slot = connect(line);
     writeFileSync(join(folder, 'slot'), String(slot));
     node.stdin.write(String(slot));
   }
 } finally {
   stop();
   const [code] = (await ended) as [number | null];
-  cgroups.forEach(removeCgroup);
-  rmSync(folder, { recursive: true, force: true });
   process.exitCode = code ?? 1;
   process.stdin.destroy();
 }

@@ -1,6 +1,6 @@
 // The node of a cluster for tests. main.ts runs it in new namespaces, with the cluster's folder as
-// its argument, and writes the slot to its input. It prints a line when pods can run. When it
-// exits, the kernel ends every process of the cluster.
+// its argument. It prints the id of a process in its network, reads its slot, and prints 'ready'
+// when pods can run. It exits when its input ends. The kernel then ends every process of the cluster.
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -74,7 +74,7 @@ async function until(what: string, isSo: () => boolean): Promise<void> {
 }
 
 process.stdin.on('end', () => process.exit(0));
-process.stdout.write('waiting for the network\n');
+process.stdout.write(`${process.env['OUTER_PID']}\n`);
 const addresses = addressesOf(Number(String(await once(process.stdin, 'data'))));
 makeMounts();
 makeNetwork(addresses);
