@@ -25,6 +25,7 @@ const ASK_AGAIN_MS = 500;
 export class PodWatch {
   readonly #options: PodWatchOptions;
   readonly #pods = new Map<string, V1Pod>();
+  readonly #everSeen = new Set<string>();
   readonly #stopped = new AbortController();
   /** Ends the following of changes. */
   #round = new AbortController();
@@ -56,6 +57,15 @@ export class PodWatch {
     }));
   }
 
+  /**
+   * Adds the pods that the watch has not reported. Unlike `refresh`, it skips no change of the others,
+   * such as an exit code that is there only just before a pod is gone. Never rejects.
+   */
+  async lookForNew(): Promise<void> {
+    const list = await this.#fetch(this.#stopped.signal).catch(() => undefined);
+    for (const pod of list?.items ?? []) if (!this.#everSeen.has(uidOf(pod))) this.#changed(pod, false);
+  }
+
   stop(): void {
     this.#stopped.abort();
   }
@@ -72,11 +82,14 @@ export class PodWatch {
     }
   }
 
-  async #list(signal: AbortSignal): Promise<void> {
+  #fetch(signal: AbortSignal): Promise<V1PodList> {
     const { access, labelSelector } = this.#options;
     const path = `${podsPath(access)}?${new URLSearchParams({ labelSelector }).toString()}`;
-    const list = jsonOf<V1PodList>(access, { path, signal });
-    const { items, metadata } = await answered(access, `list pods with the labels ${labelSelector}`, list);
+    return answered(access, `list pods with the labels ${labelSelector}`, jsonOf<V1PodList>(access, { path, signal }));
+  }
+
+  async #list(signal: AbortSignal): Promise<void> {
+    const { items, metadata } = await this.#fetch(signal);
     if (signal.aborted) return;
     this.#since = metadata?.resourceVersion;
     const listed = new Set(items.map(uidOf));
@@ -110,6 +123,7 @@ export class PodWatch {
   }
 
   #changed(pod: V1Pod, isGone: boolean): void {
+    this.#everSeen.add(uidOf(pod));
     if (isGone) this.#pods.delete(uidOf(pod));
     else this.#pods.set(uidOf(pod), pod);
     this.#options.onChange(pod, isGone);

@@ -1,7 +1,7 @@
 // Reads what one container of a pod prints, across its restarts, and each line once.
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
-import type { ApiAccess } from '../../kubernetes/api-access.ts';
+import { type ApiAccess, answered } from '../../kubernetes/api-access.ts';
 import { podsPath, streamOf } from '../../kubernetes/api-stream.ts';
 import { readLines } from '../members/output-lines.ts';
 
@@ -56,11 +56,11 @@ export class ContainerLog {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const { clock, onProblem } = this.#options;
+    const { access, pod, clock, onProblem } = this.#options;
     // The stream also ends if a proxy closes it, or the kubelet restarts.
     for (let failures = 0; !signal.aborted; await sleep(clock, ASK_AGAIN_MS, signal).catch(() => {})) {
       try {
-        await this.#read({ follow: 'true' }, signal);
+        await answered(access, `read the log of the pod ${pod}`, this.#read({ follow: 'true' }, signal));
         failures = 0;
       } catch (error) {
         if (++failures === FAILURES_IN_A_ROW && !signal.aborted) onProblem(error);

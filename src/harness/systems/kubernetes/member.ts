@@ -108,7 +108,7 @@ export class PodMember implements SeenMember {
         this.#lastWords.add(line);
         this.#log.write(stamped(line, wallMs));
       },
-      onProblem: (error) => onNote(`the log of ${this.id} may lack lines: ${errorMessage(error).split('\n')[0]}`),
+      onProblem: (error) => onNote(`the log of ${this.id} may lack lines: ${errorMessage(error)}`),
     });
     this.#home = {
       pod,
@@ -173,7 +173,8 @@ export class PodMember implements SeenMember {
     const { pod, container, log } = home;
     const life = this.running ?? this.#begin(home, stateOf(pod, container));
     // A rollout or `kubectl delete` is not the member's doing. An eviction may be.
-    const isDeleted = pod.metadata?.deletionTimestamp !== undefined && pod.status?.reason !== 'Evicted';
+    const isDeleted =
+      (pod.metadata?.deletionTimestamp !== undefined || end?.reason === 'Gone') && pod.status?.reason !== 'Evicted';
     const expected = life.isEndExpected || isDeleted;
     const how = (life.how = wordsFor(end, expected));
     life.ended.resolve(how);
@@ -181,7 +182,7 @@ export class PodMember implements SeenMember {
     // What happens before the run has found the member ready is no finding.
     if (!this.#hasServed) return;
     if (isDeleted && !life.isEndExpected)
-      this.#options.onNote(`the pod ${nameOf(pod)} of ${this.id} was deleted by something else than a fault on it (${how})`);
+      this.#options.onNote(`the pod ${nameOf(pod)} of ${this.id} was deleted by something other than a fault on it (${how})`);
     const isFailedStart = !life.isReady && !expected;
     if (isFailedStart) this.failedStarts++;
     this.#tell(() => {

@@ -1,7 +1,7 @@
 // The pods of one service: gives each to a member, and lets others wait for their changes.
 
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { type Clock, every, sleep } from '../../../runtime/clock.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { ApiAccess } from '../../kubernetes/api-access.ts';
@@ -26,6 +26,7 @@ export interface PodServiceOptions {
 }
 
 const LOOK_EVERY_MS = 20;
+const LIST_EVERY_MS = 1_000;
 
 export class PodService {
   readonly #options: PodServiceOptions;
@@ -89,8 +90,14 @@ export class PodService {
    */
   async until(holds: () => boolean, limitMs: number): Promise<boolean> {
     const { name, clock, signal } = this.#options;
-    for (const deadlineMs = clock.now() + limitMs; !holds() && clock.now() < deadlineMs; await sleep(clock, LOOK_EVERY_MS))
-      if (signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
+    // It takes long to notice a watch that has gone silent, and the fault would last that much longer.
+    const stop = every(clock, LIST_EVERY_MS, () => {
+      if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.lookForNew();
+    });
+    const deadlineMs = clock.now() + limitMs;
+    while (!holds() && !signal.aborted && clock.now() < deadlineMs) await sleep(clock, LOOK_EVERY_MS);
+    stop();
+    if (!holds() && signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
     // No member is blamed for a watch that has lost its connection.
     if (!holds()) await this.#watch.refresh();
     return holds();

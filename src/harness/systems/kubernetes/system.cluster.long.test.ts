@@ -212,7 +212,7 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     const story = ['started', 'ended: SIGKILL', 'started', 'ended: SIGKILL', 'started', 'ended: exit code 0', 'started'];
     await vi.waitFor(() => expect(storyOf(system)).toEqual(story), PATIENCE);
     await system.stop();
-    expect(system.notes).toEqual([expect.stringMatching(/^the pod api-\S+ of api was deleted by something else/)]);
+    expect(system.notes).toEqual([expect.stringMatching(/^the pod api-\S+ of api was deleted by something other/)]);
     await made(namespace, 'api');
     expect(system.seen[0]?.pod?.metadata?.uid).toBe((await podsIn(namespace, 'app=api'))[0]?.metadata?.uid);
     expect(logOf(system)).toContain('got SIGTERM');

@@ -46,8 +46,8 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function attach(signal?: AbortSignal): Promise<KubernetesSystem> {
-  const valid = kubernetesSchema.parse(kubernetes({ services: { api: { ...API, readyWithin: '50ms' } } }));
+async function attach(signal?: AbortSignal, readyWithin = 50): Promise<KubernetesSystem> {
+  const valid = kubernetesSchema.parse(kubernetes({ services: { api: { ...API, readyWithin } } }));
   system = await attachKubernetes({ system: valid, logFolder: folder, clock, signal });
   await vi.waitFor(() => expect([...limits.values()]).toContain(35_000), PATIENCE);
   return system;
@@ -82,6 +82,17 @@ test('a watch that ends is resumed; one that is forgotten or silent misses no re
   api.change(restarted(3, 137, 'ContainerStatusUnknown'));
   await vi.waitFor(() => (pass(35_000), expect([...api.watches.values()]).toEqual(['4'])), PATIENCE);
   await told(...story, 'for a reason that is not known', 'started');
+});
+
+test('a new pod is found although the watch does not tell of it', async () => {
+  // Longer than the test may take.
+  const { processes, notes } = await attach(undefined, 600_000);
+  api.tell('DELETED');
+  api.name = 'api-b';
+  await told('started', 'its pod is gone, and the cluster did not report an exit code');
+  await processes.restart('api');
+  expect(system?.seen[0]?.pod?.metadata?.name).toBe('api-b');
+  expect(notes).toEqual([expect.stringContaining('the pod api-a of api was deleted by something other')]);
 });
 
 test('a server that does not say what is allowed still has its refusal named before the load', async () => {

@@ -14,6 +14,8 @@ export class StandIn implements AsyncDisposable {
   /** Number of those. */
   unanswered = 0;
   mayWatch = true;
+  /** Name of the pod. Another name is another pod. */
+  name = 'api-a';
   /** The open watches, with the version that each began at. */
   readonly watches = new Map<ServerResponse, string | null>();
   /** Every NetworkChaos that was made, and the names of those that still exist. */
@@ -60,7 +62,7 @@ export class StandIn implements AsyncDisposable {
 
   get #pod(): object {
     return {
-      metadata: { name: 'api-a', uid: 'a', resourceVersion: `${this.#version}` },
+      metadata: { name: this.name, uid: this.name, resourceVersion: `${this.#version}` },
       spec: { containers: [{ name: 'api' }] },
       status: { conditions: [{ type: 'Ready', status: 'True' }], containerStatuses: [{ name: 'api', ...this.#container }] },
     };
