@@ -10,7 +10,7 @@ import type { ApiAccess } from './api-access.ts';
 export interface ApiRequest {
   readonly path: string;
   /** Default GET. */
-  readonly method?: 'POST' | 'DELETE';
+  readonly method?: 'GET' | 'POST' | 'DELETE';
   readonly headers?: Readonly<Record<string, string>>;
   /** It is sent as JSON. */
   readonly body?: object;

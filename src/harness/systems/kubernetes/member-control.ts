@@ -69,9 +69,7 @@ export class MemberControl {
       const why = obstacle === undefined ? '' : `. SIGKILL could not be sent: ${obstacle}`;
       return this.#end(life, SHORTEST_GRACE_SECONDS, async ({ seen }) => {
         await this.#delete(life, SHORTEST_GRACE_SECONDS);
-        seen.push(
-          `the pod ${nameOf(life.pod)} was deleted, so ${member.id} was asked to end a moment before it was killed${why}`,
-        );
+        seen.push(`the pod ${nameOf(life.pod)} was deleted, which first asks ${member.id} to shut down${why}`);
       });
     }
     return this.#end(life, 0, async (blow) => {

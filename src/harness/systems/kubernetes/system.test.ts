@@ -23,6 +23,7 @@ const limits = new Map<() => void, number>();
 const clock: Clock = {
   ...systemClock,
   scheduleBackground(delayMs, callback) {
+    if (delayMs < 2_000) return systemClock.scheduleBackground(delayMs, callback);
     limits.set(callback, delayMs);
     return () => void limits.delete(callback);
   },
