@@ -74,3 +74,8 @@ test('a failed start names the fault that killed the member, and not a later one
   const [casualty] = judge([exit(3_900, { failedStart: 'ended' })], [power, partition]).casualties;
   expect(casualty?.reason).toContain('after the power-failure at 3.0s');
 });
+
+test('a member that may have done its work is accused only if it ends after a fault', () => {
+  const done = { expected: true, mayBeDone: true, how: 'exit code 0' };
+  expect(judge([exit(2_000, done), exit(3_500, done)]).casualties).toMatchObject([{ what: 'ended', atMs: 3_500 }]);
+});

@@ -30,7 +30,9 @@ export function casualtiesOf(
     const atMs = event.wallMs - originWallMs;
     if (event.type === 'wiped') wipedMs.set(event.member, atMs);
     const earlier = inOrder.filter(({ startMs }) => startMs <= atMs);
-    const casualty = isDownfall(event) ? casualtyOf(event, atMs, earlier, wipedMs.get(event.member)) : undefined;
+    const casualty = isDownfall(event, earlier.length > 0)
+      ? casualtyOf(event, atMs, earlier, wipedMs.get(event.member))
+      : undefined;
     if (casualty === undefined) others.push(event);
     else casualties.push(casualty);
   }
@@ -42,8 +44,9 @@ function isOurFailure(event: SystemEvent): boolean {
   return event.type === 'disk-failed' || (event.type === 'exited' && event.isOurs === true);
 }
 
-function isDownfall(event: SystemEvent): event is Exit {
+function isDownfall(event: SystemEvent, isAfterFault: boolean): event is Exit {
   if (event.type !== 'exited') return false;
+  if (event.mayBeDone) return isAfterFault;
   return event.failedStart === undefined ? !event.expected : !PORT_TAKEN.test(event.lastWords ?? '');
 }
 

@@ -34,7 +34,13 @@ export type {
 export * from './loads.ts';
 export { processes, type Processes, type ProcessesSettings, type Service } from '../systems/processes/options.ts';
 export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers/options.ts';
-export { compose, type ComposeFile, type ComposeMember, type ComposeService } from '../systems/compose/options.ts';
+export {
+  compose,
+  type ComposeFile,
+  type ComposeFiles,
+  type ComposeMember,
+  type ComposeService,
+} from '../systems/compose/options.ts';
 export type { ForMember, Readiness } from '../systems/services/options.ts';
 export { external, type External, type ExternalOptions } from '../systems/external/options.ts';
 export { kubernetes, type Kubernetes, type KubernetesOptions, type KubernetesService } from '../systems/kubernetes/options.ts';

@@ -2,7 +2,7 @@
 
 import { assert } from '../../runtime/assert.ts';
 import { Kinds, problemsOf, ScenarioError } from '../options/options.ts';
-import type { ComposeFile } from './compose/options.ts';
+import type { ComposeFiles } from './compose/options.ts';
 import type { Containers } from './containers/options.ts';
 import type { External } from './external/options.ts';
 import type { Kubernetes } from './kubernetes/options.ts';
@@ -24,7 +24,7 @@ interface Made {
   readonly [option: string]: unknown;
 }
 
-export type System = Processes | Containers | ComposeFile | External | Kubernetes | Reference | Etcd | Made;
+export type System = Processes | Containers | ComposeFiles | External | Kubernetes | Reference | Etcd | Made;
 
 export const systemKinds = new Kinds<SystemKind | MadeKind>('system', [
   processesKind,

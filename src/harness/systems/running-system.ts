@@ -39,6 +39,8 @@ interface Downfall {
   readonly lastWords?: string;
   /** Set if it never became ready: it `ended` first, or was killed because it was `late`. */
   readonly failedStart?: 'ended' | 'late';
+  /** Set if it may have done its work, as a job does. Its end is a finding only after a fault. */
+  readonly mayBeDone?: true;
   /** Set for a process of the harness, such as the links, which is no part of the system. */
   readonly isOurs?: true;
 }

@@ -88,8 +88,9 @@ export class Declarations {
     return this.checker.getJsDocTagsOfSymbol(symbol).flatMap(({ name, text = '' }) => (name === tag ? [text] : []));
   }
 
+  /** The last overload is the most general. */
   signatureOf(type: Type): Signature | undefined {
-    return this.checker.getSignaturesOfType(type, SignatureKind.Call)[0];
+    return this.checker.getSignaturesOfType(type, SignatureKind.Call).at(-1);
   }
 
   /** The type of a list's elements. */

@@ -54,7 +54,7 @@ export class ServiceBody implements ServerBody {
     for (;;) {
       const { ended, stdout, stderr } = this.#now;
       const [end] = await Promise.all([
-        ended,
+        ended.then((told) => this.#container.endOf(told).catch(() => told)),
         pipeline(stdout, this.stdout, { end: false }),
         pipeline(stderr, this.stderr, { end: false }),
       ]);

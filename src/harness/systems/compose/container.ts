@@ -1,13 +1,23 @@
 // The container of a member or job, which Compose has created, and what the engine says of it.
 
+import { text } from 'node:stream/consumers';
 import type { ContainerRuntimeClient } from 'testcontainers';
+import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ContainerBody } from '../docker/docker-body.ts';
+import { enginePlace } from '../docker/engine-place.ts';
+import { type BodyEnd, endOfExitCode } from '../members/server-body.ts';
 import { LaunchError } from '../running-system.ts';
 import type { ComposeProject } from './project.ts';
 
 export type ContainerFacts = Awaited<ReturnType<ContainerRuntimeClient['container']['inspect']>>;
+
+/** The engine's event 'die'. */
+interface Death {
+  readonly timeNano: number;
+  readonly Actor: { readonly Attributes: { readonly exitCode: string } };
+}
 
 const ASK_AGAIN_MS = 100;
 
@@ -16,6 +26,9 @@ export class ServiceContainer {
   readonly #clock: Clock;
   /** Attached before the container starts, so that no line and no end is missed. */
   #first: ContainerBody | undefined;
+  /** By the engine's clock: when the life that we watch began, and when the last one ended. */
+  #startedMs: number;
+  #endedMs = 0;
   readonly member: string;
   /** From before its first start. */
   readonly created: ContainerFacts;
@@ -37,6 +50,7 @@ export class ServiceContainer {
     this.#engine = engine;
     this.#clock = clock;
     this.#first = first;
+    this.#startedMs = Date.parse(created.Created);
     this.member = member;
     this.created = created;
   }
@@ -59,23 +73,63 @@ export class ServiceContainer {
   /** The first time, it waits until Compose has started it. Later, it starts it. @throws LaunchError */
   async run(signal: AbortSignal): Promise<ContainerBody> {
     const first = this.#first;
-    if (first === undefined) return ContainerBody.join(this.#engine, this.created.Id);
+    if (first === undefined) {
+      const body = await ContainerBody.join(this.#engine, this.created.Id);
+      this.#startedMs = Date.parse((await this.inspect()).State.StartedAt);
+      return body;
+    }
     while ((await this.inspect()).State.Status === 'created') await sleep(this.#clock, ASK_AGAIN_MS, signal);
     this.#first = undefined;
     return first;
   }
 
-  /** Call it when it has ended. Undefined if the engine does not start it again, or after `signal`. */
+  /**
+   * Call it when the body of `run` or `restarted` has ended. The engine may have started the
+   * container again by then, and Docker 20.10 reports exit code 0. Only its events know better.
+   */
+  async endOf(told: BodyEnd): Promise<BodyEnd> {
+    if (!this.hasRestartPolicy) return told;
+    const { State: state } = await this.inspect();
+    this.#endedMs = Date.parse(state.FinishedAt);
+    const [since, until] = [this.#startedMs / 1_000, Date.parse(state.StartedAt) / 1_000];
+    const filters = { container: [this.created.Id], event: ['die'] };
+    const events = until > since ? await text(await this.#engine.container.dockerode.getEvents({ since, until, filters })) : '';
+    const death = jsonObjectIn(events.split('\n')[0] ?? '') as Death | undefined;
+    if (death === undefined) return told;
+    this.#endedMs = death.timeNano / 1e6;
+    return told.code === 0 ? endOfExitCode(Number(death.Actor.Attributes.exitCode)) : told;
+  }
+
+  /** Call it after `endOf`. Undefined if the engine does not start it again, or after `signal`. */
   async restarted(signal: AbortSignal): Promise<ContainerBody | undefined> {
-    let endedAt: string | undefined;
-    while (this.hasRestartPolicy && !signal.aborted) {
+    let followed: { readonly body: ContainerBody; readonly startedAt: string } | undefined;
+    while (this.hasRestartPolicy) {
       const facts = await this.inspect().catch(() => undefined);
-      if (facts?.State.Running !== true) break;
-      endedAt ??= facts.State.FinishedAt;
-      if (!facts.State.Restarting) return ContainerBody.follow(this.#engine, facts, Date.parse(endedAt));
-      await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
+      const isUp = facts?.State.Running === true && !facts.State.Restarting;
+      // Had it ended meanwhile, the body might have the output of one life and the end of another.
+      if (followed !== undefined && isUp && facts.State.StartedAt === followed.startedAt) {
+        this.#startedMs = Date.parse(followed.startedAt);
+        return followed.body;
+      }
+      followed?.body.leave();
+      followed = undefined;
+      if (facts?.State.Running !== true || signal.aborted) break;
+      if (isUp)
+        followed = { body: await ContainerBody.follow(this.#engine, facts, this.#endedMs), startedAt: facts.State.StartedAt };
+      else await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
     }
     return undefined;
+  }
+
+  /**
+   * Where to see whether it listens on a port: at its own addresses, if we can reach them. The engine's
+   * proxy at a published port accepts connections even if nobody is behind it.
+   */
+  async ownAddresses(port: number): Promise<string[]> {
+    if ((await enginePlace(this.#engine)).kind !== 'here') return [];
+    const [, owner = this.created.Id] = /^container:(.+)/.exec(this.created.HostConfig.NetworkMode ?? '') ?? [];
+    const { NetworkSettings: settings } = await this.#engine.container.getById(owner).inspect();
+    return Object.values(settings.Networks).flatMap(({ IPAddress: address }) => (address ? [`${address}:${port}`] : []));
   }
 
   /** Lets go of a container that never started. */

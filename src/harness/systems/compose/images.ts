@@ -10,8 +10,8 @@ import type { ComposeProject } from './project.ts';
 
 export class BuiltImages {
   readonly #project: ComposeProject;
-  /** Names, and then the ids of steps, children first. */
   #names: string[] = [];
+  /** Ids of the images of steps, children first. */
   #steps: string[] = [];
 
   constructor(project: ComposeProject) {
@@ -23,7 +23,8 @@ export class BuiltImages {
     const built = Object.entries(model.services ?? {}).filter(([, { build }]) => build !== undefined);
     if (built.length === 0) return;
     onStep(`building ${built.map(([name]) => name).join(', ')}`);
-    const before = await this.#project.engine.container.dockerode.listImages();
+    const { dockerode } = this.#project.engine.container;
+    const before = await dockerode.listImages();
     this.#names = built.flatMap(([, { image }]) => image ?? []);
     await this.#project.write(model);
     const { output, problem } = await this.#project.run('build', '--force-rm');
@@ -32,7 +33,17 @@ export class BuiltImages {
       .map(([, id = '']) => id)
       .filter((id) => !before.some(({ Id }) => Id.startsWith(`sha256:${id}`)))
       .toReversed();
-    if (problem !== undefined) throw composeFailure('build the images', `${output.split(/^(?=Step \d+\/)/m).at(-1)}${problem}`);
+    if (problem !== undefined) {
+      const lastStep = output.split(/^(?=Step \d+\/)/m).at(-1) ?? '';
+      // Newer versions ignore --force-rm, and the container would keep its step's image.
+      const [, container] = /^ ---> Running in ([\da-f]{12})\r?$/m.exec(lastStep) ?? [];
+      if (container !== undefined)
+        await dockerode
+          .getContainer(container)
+          .remove({ force: true })
+          .catch(() => {});
+      throw composeFailure('build the images', `${lastStep}${problem}`);
+    }
     for (const [, service] of built) delete service.build;
   }
 

@@ -1,6 +1,7 @@
 // Rewrites the model of a compose file, so that a run neither changes nor removes what was there.
 // A project name alone does not do that: fixed names, external resources and mounts ignore it.
 
+import { existsSync } from 'node:fs';
 import { LaunchError } from '../running-system.ts';
 import { escaped, partsOf, unescaped, withSource } from '../docker/mount-parts.ts';
 import type { ComposeModel, ComposeResource, ModelService } from './model.ts';
@@ -37,9 +38,10 @@ export async function isolate(model: ComposeModel, isolation: Isolation): Promis
     throw new LaunchError(`the compose file could change what the run did not make:\n  ${problems.join('\n  ')}`);
 
   const { copies, labels } = isolation;
+  // Compose reports a missing file. Its copy would be an empty folder.
   const files = [model.secrets, model.configs]
     .flatMap((some) => Object.values(some ?? {}))
-    .filter((each) => each?.file !== undefined) as { file: string }[];
+    .filter((each): each is { file: string } => each?.file !== undefined && existsSync(unescaped(each.file)));
   await copies.add([
     ...files.map(({ file }) => ({ source: unescaped(file), isReadOnly: true })),
     ...mounts.filter(({ kind }) => kind === 'path'),

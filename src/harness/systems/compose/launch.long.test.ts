@@ -11,7 +11,7 @@ import { SystemWatch } from '../watch.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { askCompose, installedCompose } from './compose-program.ts';
 import { launchComposeFile } from './launch.ts';
-import { compose, type ComposeFile, composeFileSchema } from './options.ts';
+import { compose, type ComposeFiles, composeFileSchema } from './options.ts';
 import { whyNoShop, writeShop } from './testing/shop.ts';
 import { composeVersions, docker, leftOf } from './testing/versions.ts';
 
@@ -48,10 +48,10 @@ beforeEach(() => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-async function launch(written: ComposeFile) {
+async function launch(written: ComposeFiles, signal?: AbortSignal) {
   const notes: string[] = [];
   const context = { systemId, folder, logFolder: folder, clock: systemClock, onNote: (note: string) => notes.push(note) };
-  const { running: system, front } = await launchComposeFile({ ...context, system: composeFileSchema.parse(written) });
+  const { running: system, front } = await launchComposeFile({ ...context, signal, system: composeFileSchema.parse(written) });
   onTestFinished(() => system.stop());
   const ask = async (member: string, path = '/'): Promise<string> => {
     const { endpoint } = system.members.find(({ id }) => id === member) ?? {};
@@ -74,7 +74,7 @@ function writeServices(services: Readonly<Record<string, { run: string; [option:
     name,
     { image: image.name, command: ['sh', '-c', run], ...rest },
   ]);
-  writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services: Object.fromEntries(all) }));
+  writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ version: '3', services: Object.fromEntries(all) }));
 }
 
 const serving = (port: number): string =>
@@ -264,7 +264,7 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
   test(
     '`ready` and `role` ask each replica at its own address, and a wipe that would keep data is refused',
     async () => {
-      writeServices({ db: { run: serving(80), volumes: ['./data:/data'], healthcheck: { test: 'false' } } });
+      writeServices({ db: { run: serving(80), volumes: ['./data:/data'], tmpfs: ['/fast'], healthcheck: { test: 'false' } } });
       const role = async ({ endpoint, index }: { endpoint: string; index: number }) =>
         (await fetch(`http://${endpoint}`)).ok && index === 1 ? ('leader' as const) : undefined;
       const { system, eventsOf } = await launch(
@@ -273,6 +273,31 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
       expect(await system.roles?.waitForLeader(60_000)).toBe('db-2');
       await expect(system.data.wipe('db-1')).rejects.toThrow('its data in /data would stay');
       expect(eventsOf('db-1')).toEqual(['started']);
+      expect(system.processes.seenOfReturn?.('db-1')).toBe('came back without what it had in /fast (tmpfs)');
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    'Ctrl-C ends the wait for a service',
+    async () => {
+      writeServices({ api: { run: 'echo waiting; sleep 999', expose: [80] } });
+      const interruption = new AbortController();
+      const failure = launch(compose('.', { api: { readyWithin: '1h' } }), interruption.signal).catch((error: unknown) => error);
+      await expect.poll(() => logOf('api'), PATIENT).toEqual(['waiting']);
+      interruption.abort();
+      expect(await failure).toMatchObject({ message: 'the run was interrupted before its load began' });
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    'a build that fails says where, and leaves no image',
+    async () => {
+      writeFileSync(join(folder, 'Dockerfile'), `FROM ${image.name}\nLABEL test=${systemId}\nRUN echo no compiler; false\n`);
+      writeFileSync(join(folder, 'compose.yaml'), 'services: { api: { build: . } }');
+      await expect(launch(compose())).rejects.toThrow(/could not build the images[^]*no compiler/);
+      expect(docker('image', 'ls', '--all', '--quiet', `--filter=label=test=${systemId}`)).toBe('');
     },
     TIMEOUT_MS,
   );
@@ -293,7 +318,7 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
     ],
     ['a missing program', { api: { run: '', entrypoint: ['nowhere'] } }, /could not start the services[^]*nowhere/],
   ])(
-    '%s fails the launch with the reason',
+    'the launch names %s',
     async (_what, services, message) => {
       writeServices(services);
       await expect(launch(compose())).rejects.toThrow(message);

@@ -5,34 +5,29 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
-import { controlGroupOf, dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
+import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { uniqueName } from '../docker/docker-network.ts';
 import { engineFiles } from '../docker/engine-files.ts';
-import { enginePlace, receiverBy, wayBack } from '../docker/engine-place.ts';
 import { MountCopies } from '../docker/mount-copies.ts';
-import { isFree } from '../members/free-ports.ts';
 import { Guard } from '../members/guard.ts';
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { LaunchError } from '../running-system.ts';
 import { definition } from '../services/options.ts';
 import type { LaunchContext } from '../system-kind.ts';
+import { arrange } from './arrangement.ts';
 import { ServiceContainer } from './container.ts';
 import { frontOf } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
-import type { ComposeModel } from './model.ts';
 import type { ValidComposeFile } from './options.ts';
 import { outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
 import { ComposeProject } from './project.ts';
-import { networkOwner, openInternalNetworks, publish } from './publishing.ts';
 import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
-import { splitReplicas } from './replicas.ts';
-import { ComposeSystem, type Created, insidePorts } from './system.ts';
-import { setVariables } from './variables.ts';
+import { ComposeSystem, type Created } from './system.ts';
 
 export interface ComposeFileOptions extends Pick<
   LaunchContext,
-  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults'
+  'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults' | 'signal'
 > {
   /** For the jitter of faults. Default 0. */
   readonly seed?: number;
@@ -89,7 +84,7 @@ interface Attempt extends ComposeFileOptions {
 }
 
 async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise<LaunchedCompose> {
-  const { system, engine, name, read, onNote, onStep = () => {}, clock } = attempt;
+  const { system, engine, name, read, onNote, onStep = () => {}, clock, signal } = attempt;
   const { model } = read;
   const labels = labelsOf(name);
   const copies = new MountCopies(engineFiles(engine, labels));
@@ -104,7 +99,16 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
       .then(() => images.remove())
       .then(() => guard.close()));
   };
+  const interruption = new LaunchError('the run was interrupted before its load began');
+  const interrupted = Promise.withResolvers<never>();
+  interrupted.promise.catch(() => {});
+  const interrupt = (): void => {
+    project.cancel();
+    interrupted.reject(interruption);
+  };
+  signal?.addEventListener('abort', interrupt);
   try {
+    signal?.throwIfAborted();
     await guard.watchMark(name);
     await guard.watchEngine(thisHarness());
     await isolate(model, { project: name, labels, copies, onNote });
@@ -115,11 +119,14 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     await project.create(model);
     for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
     const running = new ComposeSystem({ ...attempt, project, front, remove }, created);
-    const start = () => running.start().catch((error: Error) => explainTakenPort(error, freePorts));
+    const start = () =>
+      Promise.race([running.start(), interrupted.promise]).catch((error: Error) => explainTakenPort(error, freePorts));
     return { running: await startedOrStopped(running, start), outline, front };
   } catch (error) {
     await remove();
-    throw error;
+    throw signal?.aborted === true ? interruption : error;
+  } finally {
+    signal?.removeEventListener('abort', interrupt);
   }
 }
 
@@ -139,48 +146,6 @@ function chosenFront(
   if (service !== undefined && isGuessed === true)
     onNote(`requests by path go to ${service.name}, port ${service.ports[0]}. \`requestsTo\` chooses another service`);
   return service?.name;
-}
-
-/** Gives each member of `model` a service, ports and variables of its own. @throws LaunchError */
-async function arrange(
-  model: ComposeModel,
-  outline: readonly ServiceOutline[],
-  freePorts: number[],
-  project: ComposeProject,
-  { engine, tracing, onNote }: Attempt,
-): Promise<Omit<Created, 'container'>[]> {
-  const [place, controlGroup] = await Promise.all([enginePlace(engine), controlGroupOf(engine)]);
-  splitReplicas(model, outline);
-  openInternalNetworks(model);
-  // Our own container must join the members' networks, so they must exist.
-  if (tracing !== undefined && place.kind === 'around') await project.create(model);
-  const receiverOf = async (member: string): Promise<string | undefined> => {
-    const { networks = { default: null }, network_mode: mode } = networkOwner(model, member);
-    if (tracing === undefined || mode === 'none') return undefined;
-    const network = place.kind === 'around' && mode === undefined ? `${project.name}_${Object.keys(networks)[0]}` : 'bridge';
-    return receiverBy(await wayBack(engine, network), tracing);
-  };
-  const places: Omit<Created, 'container'>[] = [];
-  for (const service of outline)
-    for (const [index, name] of service.members.entries()) {
-      const own = known(model.services?.[name], `the model has ${name}`);
-      if (controlGroup !== undefined) own.cgroup_parent ??= controlGroup;
-      const elsewhere = setVariables(own, name, service, service.isJob ? undefined : await receiverOf(name));
-      if (elsewhere !== undefined && index === 0)
-        onNote(
-          `${service.name} sends its spans to its own collector. For this run, give it \`env: { ${elsewhere}: undefined }\``,
-        );
-      const ports: Record<string, number> = {};
-      for (const [key, inside] of Object.entries(insidePorts(service))) {
-        const outside = publish(model, name, inside, place, freePorts);
-        if (outside === undefined) continue;
-        if (networkOwner(model, name).network_mode === 'host' && place.kind === 'here' && !(await isFree(outside)))
-          throw new LaunchError(`${name} needs the port ${outside} of this machine, which another program uses: stop it first`);
-        ports[key] = outside;
-      }
-      places.push({ name, index, outline: service, ports, host: { address: place.host, directAddress: place.host } });
-    }
-  return places;
 }
 
 /**

@@ -1,7 +1,6 @@
 // One member of a compose file's service. Its container outlives a crash.
 
 import { sleep } from '../../../runtime/clock.ts';
-import { errorMessage } from '../../../runtime/error-message.ts';
 import type { BodyEnd, ServerBody } from '../members/server-body.ts';
 import type { ServerProcessOptions } from '../members/server-process.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
@@ -30,7 +29,7 @@ export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFil
 }
 
 /** Added to the pause between two questions to the engine. */
-const HEALTH_PAUSE_MS = 100;
+const ENGINE_PAUSE_MS = 100;
 
 export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
   readonly #options: ComposeMemberOptions;
@@ -43,10 +42,12 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   #isReady = false;
   #hasBeenReady = false;
   #isDone = false;
+  #lastCheck = '';
   #onUnhealthy: (error: Error) => void = () => {};
 
   constructor(options: ComposeMemberOptions) {
-    const ready = options.outline.settings.ready ?? (() => this.#askReady());
+    const given = options.outline.settings.ready;
+    const ready = given === 'tcp' ? () => this.#askPort() : (given ?? (() => this.#askReady()));
     const onEvent = (event: SystemEvent): void => options.onEvent(this.#judged(event));
     super({ ...options, service: { ...options.service, ready }, environment: {}, onEvent });
     this.#options = options;
@@ -62,7 +63,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     try {
       await (this.#comeback ?? super.start());
     } catch (error) {
-      if (!this.#isDone) throw error;
+      if (!this.#isDone || this.#hasBeenReady) throw error;
     }
   }
 
@@ -137,16 +138,27 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       // After a fault it may still recover, as when what it needs comes back.
       if (status === 'unhealthy' && !this.#hasBeenReady)
         this.#onUnhealthy(new LaunchError(`${this.id} is unhealthy: ${last}. Its output is in ${this.logFile}`));
+      if (status === 'unhealthy' && last !== this.#lastCheck) this.log(`[windtunnel: ${(this.#lastCheck = last)}]`);
       if (status !== 'healthy') {
-        await sleep(this.clock, HEALTH_PAUSE_MS);
+        await sleep(this.clock, ENGINE_PAUSE_MS);
         throw new Error(last);
       }
     }
-    if (!this.#awaitsPort) return;
+    if (this.#awaitsPort) await this.#askPort();
+  }
+
+  async #askPort(): Promise<void> {
     const { endpoint, port } = this.#options.member;
-    await accepts(endpoint, this.clock).catch((error: unknown) => {
-      throw new Error(`its port ${port} accepts no connection (${errorMessage(error)})`);
-    });
+    const own = await this.#container.ownAddresses(port);
+    try {
+      if (own.length > 0) await Promise.any(own.map((address) => accepts(address, this.clock)));
+      // One that is down has no address.
+      else if ((await this.#container.inspect()).State.Restarting) throw new Error('it is down');
+      await accepts(endpoint, this.clock);
+    } catch (error) {
+      await sleep(this.clock, ENGINE_PAUSE_MS);
+      throw new Error(`nothing listens on its port ${port}`, { cause: error });
+    }
   }
 
   /** A file need not say that a service is a job, such as one that fills a database. */
@@ -159,6 +171,6 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     this.#isDone = true;
     onNote(`${this.id} has ended with exit code 0. If it is meant to, give it \`job: true\`: then the load waits for it`);
     const { failedStart: _, ...rest } = event;
-    return { ...rest, expected: true };
+    return { ...rest, expected: true, mayBeDone: true };
   }
 }

@@ -59,6 +59,14 @@ export interface ComposeModel {
   configs?: Record<string, { file?: string } | null>;
 }
 
+/** The namespaces that a service takes from other services. */
+export function sharedWith(service: ModelService): { option: 'network_mode' | 'pid' | 'ipc'; other: string }[] {
+  return (['network_mode', 'pid', 'ipc'] as const).flatMap((option) => {
+    const [, other] = /^service:(.+)/.exec(service[option] ?? '') ?? [];
+    return other === undefined ? [] : [{ option, other }];
+  });
+}
+
 export function parseComposeModel(printed: string): ComposeModel {
   const document = parseDocument(printed);
   visit(document, {

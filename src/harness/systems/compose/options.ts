@@ -42,15 +42,15 @@ export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role
   readonly job?: boolean;
 }
 
-export interface ComposeFile {
+export interface ComposeFiles {
   readonly kind: 'compose-file';
   /**
    * A file or several, relative to the folder of the scenario file. In a folder, Compose finds its
    * file itself, and also compose.override.yaml. Default '.'.
    */
-  readonly file: string | readonly string[];
+  readonly file?: string | readonly string[];
   /** Options of services, or only the port inside the container. The file's other services run too. */
-  readonly services: Readonly<Record<string, number | ComposeService>>;
+  readonly services?: Readonly<Record<string, number | ComposeService>>;
   /**
    * The service that requests by path go to. Default: the last one that is given with a port and
    * nothing else, or else the one that looks like the system's front.
@@ -66,6 +66,14 @@ export interface ComposeFile {
   readonly metrics?: MetricsPaths;
 }
 
+/** One file, and ports alone. */
+export interface ComposeFile extends ComposeFiles {
+  readonly file: string;
+  readonly services: Readonly<Record<string, number>>;
+}
+
+type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
+
 /**
  * The services of a compose file, started for the run and then removed with their volumes. They
  * get volumes and networks of their own, and copies of the folders that they may write to. Needs
@@ -76,11 +84,13 @@ export interface ComposeFile {
  * const system = compose('compose.yaml', { api: { metrics: '/metrics' } }, { profiles: ['cache'] });
  * ```
  */
+export function compose(file: string, services: ComposeFile['services'], more?: ProjectOptions): ComposeFile;
+export function compose(file?: ComposeFiles['file'], services?: ComposeFiles['services'], more?: ProjectOptions): ComposeFiles;
 export function compose(
-  file: ComposeFile['file'] = '.',
-  services: ComposeFile['services'] = {},
-  more: Omit<ComposeFile, 'kind' | 'file' | 'services'> = {},
-): ComposeFile {
+  file: ComposeFiles['file'] = '.',
+  services: ComposeFiles['services'] = {},
+  more: ProjectOptions = {},
+): ComposeFiles {
   return { ...more, kind: 'compose-file', file, services };
 }
 

@@ -7,7 +7,7 @@ import { READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
 import { killFamily, MARK } from '../members/process-family.ts';
 import { LaunchError } from '../running-system.ts';
 import { composeFailure, runCompose } from './compose-program.ts';
-import type { ComposeModel } from './model.ts';
+import { type ComposeModel, sharedWith } from './model.ts';
 import type { ReadProject } from './read-model.ts';
 
 type ClientOptions = Parameters<ContainerRuntimeClient['compose']['up']>[0];
@@ -15,6 +15,7 @@ type ClientOptions = Parameters<ContainerRuntimeClient['compose']['up']>[0];
 export class ComposeProject {
   readonly engine: ContainerRuntimeClient;
   readonly name: string;
+  #isCancelled = false;
   readonly #read: Omit<ReadProject, 'model'>;
   readonly #options: ClientOptions & { readonly files: string; readonly composeOptions: string[] };
 
@@ -33,8 +34,10 @@ export class ComposeProject {
     };
   }
 
-  write(model: ComposeModel): Promise<void> {
-    return writeFile(this.#options.files, JSON.stringify(model));
+  /** Comes before each command that has a new model. @throws LaunchError after `cancel` */
+  async write(model: ComposeModel): Promise<void> {
+    this.#refuseIfCancelled();
+    await writeFile(this.#options.files, JSON.stringify(model));
   }
 
   /** Runs a command whose output Testcontainers would not return. Never rejects. */
@@ -45,22 +48,24 @@ export class ComposeProject {
   }
 
   /** Makes networks, volumes and containers, and starts nothing. @throws LaunchError */
-  async create(model: ComposeModel): Promise<void> {
-    const unordered = structuredClone(model);
-    // Compose v1 would wait for these conditions for ever.
-    for (const { depends_on: needs = {} } of Object.values(unordered.services ?? {}))
-      for (const how of Object.values(needs)) how.condition = 'service_started';
-    await this.write(unordered);
-    const { filePath, files, environment, ...client } = this.#options;
-    try {
-      await new DockerComposeEnvironment(filePath, files)
-        .withProjectName(this.name)
-        .withEnvironment(environment as Record<string, string>)
-        .withClientOptions({ ...client, commandOptions: ['--no-start'] })
-        .withDefaultWaitStrategy(READY_BY_ITS_OUTPUT)
-        .up();
-    } catch (error) {
-      throw composeFailure('create the containers', errorMessage(error));
+  async create(given: ComposeModel): Promise<void> {
+    const model = structuredClone(given);
+    const left = new Map(Object.entries(model.services ?? {}));
+    // Compose v1 silently drops 'service:NAME' unless that service runs. So it gets the container.
+    while (left.size > 0) {
+      const free = [...left].filter(([, service]) => sharedWith(service).every(({ other }) => !left.has(other)));
+      if (free.length === 0) throw new LaunchError(`${[...left.keys()].join(', ')} share namespaces in a circle`);
+      for (const [name, service] of free) {
+        left.delete(name);
+        for (const { option, other } of sharedWith(service)) {
+          service[option] = `container:${await this.containerOf(other)}`;
+          service.depends_on = { [other]: { condition: 'service_started' }, ...service.depends_on };
+        }
+      }
+      await this.#create(
+        model,
+        free.map(([name]) => name),
+      );
     }
     await this.write(model);
   }
@@ -80,8 +85,9 @@ export class ComposeProject {
     return this.#up(`start ${service}`, ['--no-recreate', '--no-deps'], [service]);
   }
 
-  /** Ends the commands that still run. */
+  /** Ends the commands that still run, and refuses further ones. */
   cancel(): void {
+    this.#isCancelled = true;
     killFamily({ mark: this.name });
   }
 
@@ -93,7 +99,31 @@ export class ComposeProject {
     return found.Id;
   }
 
+  #refuseIfCancelled(): void {
+    if (this.#isCancelled) throw new LaunchError('the system is stopped');
+  }
+
+  async #create(model: ComposeModel, services: string[]): Promise<void> {
+    const unordered = structuredClone(model);
+    // Compose v1 would wait for these conditions for ever.
+    for (const { depends_on: needs = {} } of Object.values(unordered.services ?? {}))
+      for (const how of Object.values(needs)) how.condition = 'service_started';
+    await this.write(unordered);
+    const { filePath, files, environment, ...client } = this.#options;
+    try {
+      await new DockerComposeEnvironment(filePath, files)
+        .withProjectName(this.name)
+        .withEnvironment(environment as Record<string, string>)
+        .withClientOptions({ ...client, commandOptions: ['--no-start', '--no-deps'] })
+        .withDefaultWaitStrategy(READY_BY_ITS_OUTPUT)
+        .up(services);
+    } catch (error) {
+      throw composeFailure('create the containers', errorMessage(error));
+    }
+  }
+
   async #up(what: string, commandOptions: string[], services?: string[]): Promise<void> {
+    this.#refuseIfCancelled();
     // After a failure Testcontainers would remove the containers, which have the reason.
     const client = Object.assign(Object.create(this.engine.compose) as ContainerRuntimeClient['compose'], {
       down: () => Promise.resolve(),

@@ -1,7 +1,7 @@
 // Gives each member a service of its own in the model, so that it can have its own ports and
 // variables. The others still reach all replicas by the name of their service.
 
-import type { ComposeModel, ModelService } from './model.ts';
+import { type ComposeModel, type ModelService, sharedWith } from './model.ts';
 import type { ServiceOutline } from './outline.ts';
 import { isFixed, publicationOf, shortForm } from './ports.ts';
 
@@ -33,7 +33,7 @@ export function addAlias(service: ModelService, alias: string): void {
   if (service.network_mode !== undefined) return;
   const networks = Object.entries(service.networks ?? { default: null });
   service.networks = Object.fromEntries(
-    networks.map(([key, own]) => [key, { ...own, aliases: [...(own?.aliases ?? []), alias] }]),
+    networks.map(([key, own]) => [key, { ...own, aliases: [...new Set([...(own?.aliases ?? []), alias])] }]),
   );
 }
 
@@ -53,8 +53,5 @@ function referToMembers(service: ModelService, membersOf: (service: string) => r
     service.volumes_from = service.volumes_from.map((from) =>
       from.startsWith('container:') ? from : from.replace(/^(?:service:)?([^:]+)/, (_, name: string) => first(name)),
     );
-  for (const option of ['network_mode', 'pid', 'ipc'] as const) {
-    const shared = service[option];
-    if (shared?.startsWith('service:')) service[option] = `service:${first(shared.slice('service:'.length))}`;
-  }
+  for (const { option, other } of sharedWith(service)) service[option] = `service:${first(other)}`;
 }

@@ -62,6 +62,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#ports = new Map(places.map(({ name, outline }) => [name, insidePorts(outline)]));
     this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
     this.disconnecting = disconnectingOf(project.engine, (member) => this.server(member).container);
+    this.processes = { ...this.processes, seenOfReturn: (member) => seenOfReturn(this.server(member).container) };
     this.#jobs = created
       .filter(({ outline }) => outline.isJob)
       .map(({ name, container, outline }) => {
@@ -162,6 +163,13 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   #logOf(name: string): string {
     return join(this.#options.logFolder, `${name}.log`);
   }
+}
+
+/** What a container has in a tmpfs ends with it. */
+function seenOfReturn({ created: { HostConfig: config, Mounts: mounts } }: ServiceContainer): string {
+  const mounted = mounts.filter(({ Type: type }) => type === 'tmpfs').map(({ Destination: place }) => place);
+  const lost = [...new Set([...Object.keys(config.Tmpfs ?? {}), ...mounted])];
+  return lost.length === 0 ? 'came back on its data' : `came back without what it had in ${lost.join(', ')} (tmpfs)`;
 }
 
 /** The ports inside a service's containers that we must reach, by name. */

@@ -14,12 +14,15 @@ export async function ownVolumes(engine: ContainerRuntimeClient, { member, creat
   const refuse = (place: string, why: string): never => {
     throw new LaunchError(`${member} cannot be wiped: its data in ${place} would stay, because ${why}`);
   };
+  const all = await dockerode.listContainers({ all: true });
+  if (all.some(({ HostConfig: { NetworkMode: mode } }) => mode === `container:${created.Id}`))
+    throw new LaunchError(`${member} cannot be wiped: another service uses the network of its container`);
   const volumes: string[] = [];
   for (const { Type: type, Name: name, Source: source, Destination: place } of created.Mounts.filter(({ RW }) => RW)) {
     const isFolder = lstatSync(source, { throwIfNoEntry: false })?.isDirectory() ?? true;
     if (type === 'bind' && isFolder) refuse(place, 'that is a mounted folder. Mount it read-only, or mount a volume');
     if (type !== 'volume' || name === undefined) continue;
-    const users = await dockerode.listContainers({ all: true, filters: { volume: [name] } });
+    const users = all.filter(({ Mounts: mounts }) => mounts.some((mount) => mount.Name === name));
     if (users.length > 1) refuse(place, 'another container has that volume too');
     const { Options: options } = await dockerode.getVolume(name).inspect();
     if (options?.['device'] !== undefined && options['type'] !== 'tmpfs') refuse(place, 'that volume stands for a folder');

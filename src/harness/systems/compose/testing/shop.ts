@@ -1,6 +1,6 @@
 // A compose project with much of what ordinary ones have. Its nginx and Redis are this machine's.
 
-import { globSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findProgram, widened } from '../../members/find-program.ts';
 
@@ -12,38 +12,6 @@ export function whyNoShop(): string | undefined {
   const missing = PROGRAMS.find((program) => pathOf(program) === undefined);
   return missing && `${missing} is not installed`;
 }
-
-/** Answers 503 for its first second. Counts each request in Redis, and sends a span for it. */
-const API = `const { env } = process;
-console.log('first line');
-const redis = (command) => new Promise((resolve, reject) => {
-  const socket = require('node:net').connect(6379, 'cache', () => socket.write(command + '\\r\\n'));
-  socket.on('error', reject).on('data', (answer) => (resolve(String(answer).trim().split('\\r\\n').at(-1).replace(':', '')), socket.destroy()));
-});
-const span = ({ traceparent }) => {
-  const [, traceId, parentSpanId] = traceparent.split('-');
-  const [spanId, now] = [require('node:crypto').randomBytes(8).toString('hex'), Date.now() + '000000'];
-  const attributes = [['service.name', env.OTEL_SERVICE_NAME], env.OTEL_RESOURCE_ATTRIBUTES.split('=')].map(([key, stringValue]) => ({ key, value: { stringValue } }));
-  const spans = [{ traceId, spanId, parentSpanId, name: 'GET /', kind: 2, startTimeUnixNano: now, endTimeUnixNano: now }];
-  const body = JSON.stringify({ resourceSpans: [{ resource: { attributes }, scopeSpans: [{ spans }] }] });
-  fetch(env.OTEL_EXPORTER_OTLP_ENDPOINT + '/v1/traces', { method: 'POST', headers: { 'content-type': 'application/json' }, body }).catch(() => {});
-};
-let [served, isWarm] = [0, false];
-setTimeout(() => (isWarm = true), 1000);
-process.on('SIGTERM', () => process.exit(0));
-require('node:http').createServer(async ({ url, headers }, response) => {
-  if (!isWarm) return response.writeHead(503).end();
-  if (url === '/healthz') return response.end();
-  if (url === '/metrics') return response.end('# TYPE served_total counter\\nserved_total ' + served + '\\n');
-  if (url === '/die') return (console.log('last line'), response.end(() => process.exit(3)));
-  if (url === '/env') return response.end(JSON.stringify({ ...env, secret: require('node:fs').readFileSync('/run/secrets/key', 'utf8') }));
-  const answer = await redis(url === '/schema' ? 'GET schema' : 'INCR hits').catch(() => undefined);
-  if (answer === undefined) return response.writeHead(502).end();
-  served++;
-  console.log('answered', answer);
-  if (headers.traceparent) span(headers);
-  response.end(answer);
-}).listen(8080);`;
 
 const NGINX = `daemon off; pid /tmp/nginx.pid; error_log stderr; events {}
 http {
@@ -73,13 +41,13 @@ export function writeShop(folder: string, image: string, mark: string): void {
     depends_on: [cache]
   Shop_api.v1:
     image: \${IMAGE}
-    command: [node, /api.js]
+    command: [node, /api.mjs]
     env_file: api.env
     restart: unless-stopped
     deploy: { replicas: 2 }
     ports: ['8080']
     secrets: [key]
-    volumes: ['./api.js:/api.js:ro']
+    volumes: ['./api.mjs:/api.mjs:ro']
     networks: [front, back]
     healthcheck:
       test: [CMD, bash, -c, 'exec 3<>/dev/tcp/127.0.0.1/8080 && printf "GET /healthz HTTP/1.0\\r\\n\\r\\n" >&3 && grep -q " 200 " <&3']
@@ -108,7 +76,7 @@ secrets: { key: { file: key.txt } }
     '.env': `IMAGE=${image}\n`,
     'api.env': 'COLOUR=red\nSIZE=large\nDB_PASSWORD=only-in-the-file\n',
     'key.txt': 'opens',
-    'api.js': API,
+    'api.mjs': readFileSync(join(import.meta.dirname, 'shop-api.mjs'), 'utf8'),
     'nginx.conf': NGINX,
     'cache/Dockerfile': `FROM ${image} AS first\nLABEL test=${mark}\nFROM ${image}\nLABEL test=${mark} last=yes\nEXPOSE 6379
 CMD ["redis-server", "--protected-mode", "no", "--dir", "/data", "--appendonly", "yes"]\n`,
