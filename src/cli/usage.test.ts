@@ -107,7 +107,7 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     [['init', './---.ts'], /'\.\/---\.ts' must have a letter or digit in its name/],
     [['init', '/nonexistent/my.ts'], /there is no folder \/nonexistent to write my\.ts into/],
     [['micro', 'no-such-benchmark'], /no microbenchmark matches 'no-such-benchmark'; the suites are actor/],
-    [['image', 'steady'], /image takes no arguments, not 'steady'/],
+    [['image', '--platform', 'amd64'], /--platform takes a name such as linux\/amd64, not 'amd64'/],
     [['cluster'], /cluster takes 'up', 'transfer \[NODE\]', or 'add'/],
     [['cluster', 'down'], /and a NODE, not 'down'/],
     [['query'], /query takes SQL/],

@@ -1,5 +1,7 @@
+import { rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { closedLoop, scenarioOf } from '../../load/testing/fake-server.ts';
 import { located, shipmentOf } from './agent-files.ts';
 
@@ -21,4 +23,14 @@ test('the files that workloads name are shipped, and found in the folder of the 
     calls: { workload: { proto: '/run/grpc/testing/calls.proto' } },
     elements: { workload: { kind: 'set' } },
   });
+});
+
+test('files beyond the limit are refused, and the largest is named', async () => {
+  const folder = makeTemporaryFolder('test');
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const ca = join(folder, 'ca.pem');
+  writeFileSync(ca, '');
+  const scenario = scenarioOf({ web: closedLoop(1, '5s', { workload: { kind: 'http', url: '/', tls: { ca } } }) });
+  truncateSync(ca, 70 * 2 ** 20);
+  await expect(shipmentOf(scenario)).rejects.toThrow(`have 70.0 MiB, and agents take 63 MiB; the largest is ${ca}`);
 });

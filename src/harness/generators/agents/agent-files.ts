@@ -1,10 +1,11 @@
 // Collects the scenario files that remote generators need: its module with all imports, and
 // the files that its loads name. Of installed packages it gives only the names and versions.
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { findPackageJSON } from 'node:module';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { attempt } from '../../../runtime/attempt.ts';
 import { OUR_FOLDER, usedAliases } from '../../../runtime/user-modules.ts';
 import { executors } from '../../executors/registry.ts';
 import { publishedFiles } from '../../packaging/installed-packages.ts';
@@ -13,10 +14,14 @@ import { type ValidWorkload, workloadKind, workloadKinds } from '../../workloads
 import { folderOf, hasFunctions, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { clientFiles } from '../../workloads/clients/options.ts';
 import { loadFilesAt, pathsOfLoad } from '../../workloads/users/options.ts';
-import type { ShippedFile, ShippedPackage } from './agent-protocol.ts';
+import { GeneratorError } from '../generator.ts';
+import { MAX_MESSAGE_BYTES, type ShippedFile, type ShippedPackage } from './agent-protocol.ts';
 
 /** Prefix of paths below the folder of the run, which only the agent knows. */
 const RUN_FOLDER = 'run-folder:';
+
+/** All files go in one message, which also has their paths. */
+const MOST_BYTES = MAX_MESSAGE_BYTES - 2 ** 20;
 
 export interface Shipment {
   readonly files: readonly ShippedFile[];
@@ -25,8 +30,9 @@ export interface Shipment {
   readonly scenario: ValidScenario;
 }
 
+/** @throws GeneratorError if the files are too large; PackagingError */
 export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
-  const entries = [scenario.module, scenario.basedOn].filter((path) => path !== undefined);
+  const entries = [scenario.module, scenario.basedOn].filter((path) => path !== undefined).map(asLoaded);
   const { modules, packages } =
     isModuleNeeded(scenario) && entries.length > 0 ? userImports(entries) : { modules: [], packages: [] };
   const ofLinked = packages
@@ -43,6 +49,7 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
   const paths = [
     ...new Set([...modules, ...manifests, ...ofLinked, ...ofLoads.flat(), ...ofData, ...ofClients].map((path) => resolve(path))),
   ];
+  checkSize(paths);
   const root = commonFolder([...entries, ...paths]);
   const below = (path: string) => relative(root, resolve(path)).split(sep).join('/');
   const there = (path: string) => RUN_FOLDER + below(path);
@@ -64,11 +71,24 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
     packages: packages.map((found) => shipped(found, below)),
     scenario: {
       ...scenario,
-      ...(scenario.module !== undefined && { module: there(scenario.module) }),
+      ...(scenario.module !== undefined && { module: there(asLoaded(scenario.module)) }),
       ...(scenario.clients && { clients: clientFiles.moved(scenario.clients, there) }),
       loads: Object.fromEntries(loads) as ValidScenario['loads'],
     },
   };
+}
+
+/** Node names a module by its path without links. */
+function asLoaded(module: string): string {
+  return attempt(() => realpathSync(module)) ?? module;
+}
+
+function checkSize(paths: readonly string[]): void {
+  const files = paths.map((path) => ({ path, bytes: statSync(path).size })).toSorted((a, b) => b.bytes - a.bytes);
+  const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
+  if (bytes <= MOST_BYTES) return;
+  const size = `${(bytes / 2 ** 20).toFixed(1)} MiB, and agents take ${MOST_BYTES / 2 ** 20} MiB`;
+  throw new GeneratorError(`the scenario's files have ${size}; the largest is ${files[0]?.path}`);
 }
 
 /** Generators load the module only for its code. All else of a scenario is data. */

@@ -28,7 +28,7 @@ test('a package that may never be needed is a note in a project, and an error in
 test('an import that nobody foresaw gets advice, but a missing file does not', () => {
   const error = (text: string) => new GeneratorError(`the generator failed: Cannot find ${text}`);
   expect(String(withPackageAdvice(error("module '@shop/client/v2'\nRequire stack:"), 'my.ts'))).toMatch(
-    /Install @shop\/client in .* windtunnel image my.ts --package @shop\/client$/,
+    /the generator finds no package @shop\/client: install it .* windtunnel image my.ts --package @shop\/client$/,
   );
   const file = error("module '/tmp/helper.js'");
   expect(withPackageAdvice(file, 'my.ts')).toBe(file);

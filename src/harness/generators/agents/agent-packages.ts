@@ -7,6 +7,9 @@ import { findVersion, hasStore } from '../../packaging/package-store.ts';
 import { GeneratorError } from '../generator.ts';
 import type { PackageReport, ShippedPackage } from './agent-protocol.ts';
 
+/** A generator's name, and Node's words for a package that is missing. */
+const NOT_FOUND = /^(.+?) failed: .*Cannot find (?:package|module) '((?:@[^/']+\/)?[^./'][^/']*)/;
+
 /**
  * Links each package where the scenario's modules look for it. Runs on the agent.
  * @param inFolder returns the absolute path of a shipped one
@@ -57,13 +60,13 @@ export function judgePackages(reports: readonly AgentReport[], scenario: string 
   return sentences(notes);
 }
 
-/** Adds advice to a generator's error about a package whose import could not be foreseen. */
+/** Explains a generator's error about a package whose import could not be foreseen. */
 export function withPackageAdvice(error: unknown, scenario: string | undefined): unknown {
-  const [, name] =
-    (error instanceof GeneratorError && /Cannot find (?:package|module) '((?:@[^/']+\/)?[^./'][^/']*)/.exec(error.message)) || [];
+  if (!(error instanceof GeneratorError)) return error;
+  const [, generator, name] = NOT_FOUND.exec(error.message) ?? [];
   if (name === undefined) return error;
-  const advice = `Install ${name} in the agent's working directory, or ${rebuild(scenario)} --package ${name}`;
-  return new GeneratorError(`${(error as Error).message.split('\n')[0]}. ${advice}`, { cause: error });
+  const advice = `install it in the agent's working directory, or ${rebuild(scenario)} --package ${name}`;
+  return new GeneratorError(`${generator} finds no package ${name}: ${advice}`, { cause: error });
 }
 
 function rebuild(scenario = 'SCENARIO'): string {

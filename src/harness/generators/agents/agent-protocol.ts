@@ -74,7 +74,7 @@ export const agentService = {
   },
 } satisfies ServiceDefinition;
 
-/** Limit for one message. Files and batches are sent in much smaller parts. */
+/** Limit for one message. Histories and batches are sent in much smaller parts. */
 export const MAX_MESSAGE_BYTES = 64 << 20;
 
 /** Detects a dead peer. A pulled cable reports nothing. */
