@@ -14,7 +14,7 @@ export interface JobOptions extends Pick<ServerProcessOptions, 'logFile' | 'cloc
   readonly stopping: AbortSignal;
 }
 
-const USUAL_WITHIN_MS = 600_000;
+export const JOB_WITHIN_MS = 600_000;
 
 /** `start` resolves when it has ended well. */
 export class Job extends ServerProcess {
@@ -22,7 +22,7 @@ export class Job extends ServerProcess {
   #ended: Promise<BodyEnd> | undefined;
 
   constructor(options: JobOptions) {
-    super({ ...options, id: options.container.member, startTimeoutMs: options.withinMs ?? USUAL_WITHIN_MS, onEvent: () => {} });
+    super({ ...options, id: options.container.member, startTimeoutMs: options.withinMs ?? JOB_WITHIN_MS, onEvent: () => {} });
     this.#options = options;
   }
 
@@ -50,7 +50,7 @@ export class Job extends ServerProcess {
   }
 
   protected override problem(lastWords: string, end?: BodyEnd): string {
-    const { withinMs = USUAL_WITHIN_MS, logFile } = this.#options;
+    const { withinMs = JOB_WITHIN_MS, logFile } = this.#options;
     const what = end ? `failed (${endingOf(end)})` : `has not ended after ${formatDuration(withinMs)} (readyWithin)`;
     return `the job ${this.id} ${what}. The end of ${logFile}:\n${indented(lastWords)}`;
   }

@@ -6,11 +6,11 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { systemClock } from '../../../runtime/clock.ts';
+import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { SystemWatch } from '../watch.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { askCompose, installedCompose } from './compose-program.ts';
-import { launchComposeFile } from './launch.ts';
+import { type ComposeFileOptions, launchComposeFile } from './launch.ts';
 import { compose, type ComposeFiles, composeFileSchema } from './options.ts';
 import { whyNoShop, writeShop } from './testing/shop.ts';
 import { composeVersions, docker, leftOf } from './testing/versions.ts';
@@ -48,10 +48,10 @@ beforeEach(() => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-async function launch(written: ComposeFiles, signal?: AbortSignal) {
+async function launch(written: ComposeFiles, more: Pick<ComposeFileOptions, 'signal'> & { clock?: Clock } = {}) {
   const notes: string[] = [];
   const context = { systemId, folder, logFolder: folder, clock: systemClock, onNote: (note: string) => notes.push(note) };
-  const { running: system, front } = await launchComposeFile({ ...context, signal, system: composeFileSchema.parse(written) });
+  const { running: system, front } = await launchComposeFile({ ...context, ...more, system: composeFileSchema.parse(written) });
   onTestFinished(() => system.stop());
   const ask = async (member: string, path = '/'): Promise<string> => {
     const { endpoint } = system.members.find(({ id }) => id === member) ?? {};
@@ -283,10 +283,28 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
     async () => {
       writeServices({ api: { run: 'echo waiting; sleep 999', expose: [80] } });
       const interruption = new AbortController();
-      const failure = launch(compose('.', { api: { readyWithin: '1h' } }), interruption.signal).catch((error: unknown) => error);
+      const failure = launch(compose('.', { api: { readyWithin: '1h' } }), { signal: interruption.signal }).catch(
+        (error: unknown) => error,
+      );
       await expect.poll(() => logOf('api'), PATIENT).toEqual(['waiting']);
       interruption.abort();
       expect(await failure).toMatchObject({ message: 'the run was interrupted before its load began' });
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "Compose's own wait for a dependency has a limit",
+    async () => {
+      writeServices({
+        db: { run: 'sleep 999', healthcheck: { test: 'false', start_period: '1h' } },
+        api: { run: 'sleep 999', depends_on: { db: { condition: 'service_healthy' } } },
+      });
+      // Only that limit is longer than a member's minute.
+      const schedule: Clock['schedule'] = (ms, action) => systemClock.schedule(ms > 60_000 ? 2_000 : ms, action);
+      const clock = Object.assign(Object.create(systemClock) as Clock, { schedule });
+      const system = compose('.', { db: { ready: 'started', readyWithin: '1m' } });
+      await expect(launch(system, { clock })).rejects.toThrow('has not started all services after 2m30s');
     },
     TIMEOUT_MS,
   );

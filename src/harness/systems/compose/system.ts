@@ -3,17 +3,19 @@
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { sleep } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import { ContainerSwitch } from '../docker/container-switch.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
 import type { DisconnectControl } from '../parts.ts';
-import { memberAt } from '../running-system.ts';
+import { LaunchError, memberAt } from '../running-system.ts';
 import type { CommonDefinition, Member } from '../services/options.ts';
 import { MAIN_PORT, type Place, ServiceSystem } from '../services/service-system.ts';
 import type { PacketFaults } from '../system-kind.ts';
 import type { ServiceContainer } from './container.ts';
 import { disconnectingOf } from './disconnecting.ts';
 import { healthBudgetMs } from './health.ts';
-import { Job } from './job.ts';
+import { Job, JOB_WITHIN_MS } from './job.ts';
 import { ComposeServiceMember } from './member.ts';
 import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
@@ -40,6 +42,8 @@ type ComposePlace = Place<Member, CommonDefinition> & Created;
 
 /** Added to the time that a health check may take. */
 const READY_WITHIN_MS = 60_000;
+/** Time for Compose's own work, besides its waits for dependencies. */
+const COMPOSE_WITHIN_MS = 30_000;
 /** When Compose gives up on a dependency, that member is about to say why. */
 const REASON_WITHIN_MS = 3_000;
 
@@ -52,6 +56,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   readonly #ports: ReadonlyMap<string, Readonly<Record<string, number>>>;
   /** Names stay the same after a crash and a wipe. */
   readonly #containers: ReadonlyMap<string, string>;
+  /** Compose may wait for each member and job in turn. */
+  readonly #upWithinMs: number;
   #switch: ContainerSwitch | undefined;
 
   constructor(options: ComposeSystemOptions, created: readonly Created[]) {
@@ -63,6 +69,10 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
     this.disconnecting = disconnectingOf(project.engine, (member) => this.server(member).container);
     this.processes = { ...this.processes, seenOfReturn: (member) => seenOfReturn(this.server(member).container) };
+    this.#upWithinMs = [
+      ...places.map(({ definition }) => definition.readyWithin),
+      ...created.filter(({ outline }) => outline.isJob).map(({ outline }) => outline.settings.readyWithin ?? JOB_WITHIN_MS),
+    ].reduce((sum, ms) => Math.min(sum + ms, 2 ** 30), COMPOSE_WITHIN_MS);
     this.#jobs = created
       .filter(({ outline }) => outline.isJob)
       .map(({ name, container, outline }) => {
@@ -79,12 +89,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   /** Resolves when all members are ready, and all jobs have ended well. @throws LaunchError */
   override async start(): Promise<void> {
     await this.#startSwitch();
-    const started = this.#options.project.start().catch(async (error: Error) => {
-      if (/dependency|unhealthy|complete successfully|exited with code/i.test(error.message))
-        await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
-      throw error;
-    });
-    await Promise.all([started, super.start(), ...this.#jobs.map((job) => job.start())]);
+    await Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
     await this.#connectSwitch();
   }
 
@@ -126,6 +131,22 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       onEvent: this.report,
       onNote,
     });
+  }
+
+  /** A member that has not started has no limit of its own. @throws LaunchError */
+  async #up(): Promise<void> {
+    const late = Promise.withResolvers<never>();
+    const problem = `Docker Compose has not started all services after ${formatDuration(this.#upWithinMs)}: it may still wait for a condition in depends_on`;
+    const cancel = this.clock.schedule(this.#upWithinMs, () => late.reject(new LaunchError(problem)));
+    try {
+      await Promise.race([this.#options.project.start(), late.promise]);
+    } catch (error) {
+      if (/dependency|unhealthy|complete successfully|exited with code/i.test(errorMessage(error)))
+        await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
+      throw error;
+    } finally {
+      cancel();
+    }
   }
 
   async #startSwitch(): Promise<void> {
