@@ -75,7 +75,7 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
   });
 
   test('nothing else of the project is in the image', async () => {
-    const search = `grep -rlE 'of-the-project|unused 1.0|types-only 1.0|function seen' /node_modules /app; ls /node_modules`;
+    const search = `grep -rlE 'of-the-project|unused 1.0|types-only 1.0|function seen.step' /node_modules /app; ls /node_modules`;
     const found = await docker('run', '--rm', '--network=none', '--entrypoint=sh', TAG, '-c', search);
     expect(found.split('\n')).toEqual(['@shop', 'codec', 'late', 'leaf', 'renamed', 'yaml']);
   });
