@@ -114,3 +114,7 @@ test('a scenario whose generator broke down has measured something, and that is 
 test('an interrupted run of nothing is interrupted', () => {
   expect(exitOf(runWith(nothing, interrupted)).code).toBe(105);
 });
+
+test('a lost generator decides the exit code, even beside failures', () => {
+  expect(exitOf(runWith(failures, invalid, broken)).code).toBe(96);
+});
