@@ -2,10 +2,13 @@
 // that do.
 
 import { readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { startAgentPods } from './agent-pods.ts';
+import { apiAccess } from './api-access.ts';
 import type { AgentJob } from './manifests.ts';
+import { openTunnel } from './pod-tunnel.ts';
 import { AGENT_JOB } from './testing/agent-job.ts';
 import { cluster, hasCluster, TestNamespace } from './testing/cluster/cluster.ts';
 
@@ -72,6 +75,14 @@ describe.skipIf(!hasCluster)('agents that do not start', () => {
       { apiGroups: ['', 'batch'], resources: ['jobs', 'secrets', 'pods'], verbs: ['create', 'list'] },
     ]);
     expect(await failure({}, { kubeconfig })).toMatch(/may not delete jobs of batch .*, get pods\/portforward .*agents\.md/);
+  });
+
+  test('a tunnel that the server refuses says why', async () => {
+    vi.stubEnv('KUBECONFIG', await namespace.kubeconfigWith([]));
+    const refusal = Promise.withResolvers<string>();
+    using tunnel = await openTunnel(apiAccess({ namespace: namespace.name }), 'agent', 7_480, refusal.resolve);
+    connect(Number(tunnel.endpoint.split(':')[1]), '127.0.0.1').on('error', () => {});
+    expect(await refusal.promise).toMatch(/^cannot forward a port to agent .*403.* get and create on pods\/portforward$/);
   });
 
   test('credentials that the cluster no longer accepts', async () => {

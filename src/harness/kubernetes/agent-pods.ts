@@ -70,7 +70,7 @@ export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPo
   await answered(access, 'create the secret with the token', core.createNamespacedSecret({ namespace, body }));
   const names = (await readyAgents(options, view)).map(({ metadata }) => metadata?.name ?? '');
   const agents = await Promise.all(
-    names.map(async (pod) => ({ pod, endpoint: cleanup.use(await openTunnel(access, pod, AGENT_PORT)).endpoint })),
+    names.map(async (pod) => ({ pod, endpoint: cleanup.use(await openTunnel(access, pod, AGENT_PORT, onStep)).endpoint })),
   );
   const rest = cleanup.move();
   return {

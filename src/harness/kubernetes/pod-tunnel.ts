@@ -10,8 +10,16 @@ export interface PodTunnel extends Disposable {
   readonly endpoint: string;
 }
 
-/** @param port where something listens in the pod, perhaps only on its loopback */
-export async function openTunnel({ config, namespace }: ApiAccess, pod: string, port: number): Promise<PodTunnel> {
+/**
+ * @param port where something listens in the pod, perhaps only on its loopback
+ * @param onRefusal receives the reason if the API server opens no way for a connection
+ */
+export async function openTunnel(
+  { config, namespace }: ApiAccess,
+  pod: string,
+  port: number,
+  onRefusal: (reason: string) => void,
+): Promise<PodTunnel> {
   const forward = new PortForward(config);
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -26,7 +34,12 @@ export async function openTunnel({ config, namespace }: ApiAccess, pod: string, 
         socket.on('close', () => way.close());
         if (socket.destroyed) way.close();
       },
-      () => socket.destroy(),
+      // An event of the WebSocket, or an Error.
+      ({ message }: { readonly message: string }) => {
+        const hint = message.endsWith(' 403') ? ': the user needs get and create on pods/portforward' : '';
+        onRefusal(`cannot forward a port to ${pod} (${message})${hint}`);
+        socket.destroy();
+      },
     );
   });
   return {

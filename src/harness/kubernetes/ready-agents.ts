@@ -24,7 +24,7 @@ export interface JobView {
 
 const LOOK_EVERY_MS = 1_000;
 
-/** Warnings that only repeat a pod's status, or that every start has. */
+/** Warnings that only repeat a pod's status, or that hold nothing up. */
 const NO_NEWS = /^(Error: (ErrImagePull|ImagePullBackOff)|Startup probe failed|MountVolume.SetUp failed for volume "token")/;
 
 /** Sorted by number. @throws KubernetesError, or the reason of the signal */
@@ -66,7 +66,9 @@ async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: 
   const pod = waiting.find((each) => obstacleTo(each) !== undefined) ?? waiting[0];
   const obstacle = (pod && obstacleTo(pod))?.reason ?? '';
   const events = await view.warnings(pod?.metadata?.name ?? name);
-  const news = events.filter(({ message = '', reason }) => reason !== 'FailedScheduling' && !NO_NEWS.test(message));
+  const news = events.filter(
+    ({ message = '', reason }) => !['FailedScheduling', 'MissingClusterDNS'].includes(reason ?? '') && !NO_NEWS.test(message),
+  );
   const latest = new Map(news.map(({ reason, message = '' }) => [reason, message]));
   const isNew = (message: string) => !obstacle.includes(message.replace(/^Failed to pull image "[^"]*": /, ''));
   return [obstacle, ...[...latest.values()].filter(isNew)].filter((text) => text !== '').join('; ');
