@@ -104,14 +104,9 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
   };
 
   test('containers get their files and faults, beside a run that has their ports; the guard cleans up', async () => {
-    const first = start([
-      'run',
-      writeScenario('links', load('10m')),
-      '--seed=1',
-      '--links=on',
-      '--results',
-      join(folder.path, 'first'),
-    ]);
+    const forwarded = { DOCKER_HOST: `unix://${engine.socket}`, TESTCONTAINERS_HOST_OVERRIDE: ENGINE_ADDRESS };
+    const words = ['--seed=1', '--links=on', '--results', join(folder.path, 'first')];
+    const first = start(['run', writeScenario('links', load('10m')), ...words], forwarded);
     await first.printed(UNDER_LOAD);
     const published = await engine.docker('ps', '--format', '{{.Ports}}');
     expect(published.split('\n').map((line) => line.split(':')[0])).toEqual([ENGINE_ADDRESS, ENGINE_ADDRESS]);
@@ -141,6 +136,7 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
   test.each([
     [{ DOCKER_HOST: `tcp://${ENGINE_ADDRESS}:1` }, /no Docker engine answers at tcp:.*:1 \(DOCKER_HOST\).*ECONNREFUSED/],
     [{ DOCKER_TLS_VERIFY: '', DOCKER_CERT_PATH: '' }, /certificate.*With TLS, set DOCKER_TLS_VERIFY=1/],
+    [{ TESTCONTAINERS_HOST_OVERRIDE: 'tcp://docker:2376' }, /TESTCONTAINERS_HOST_OVERRIDE must be a host name/],
     [{ DOCKER_HOST: `ssh://ci@${ENGINE_ADDRESS}` }, /only unix:.*forward the engine's socket/],
   ])('with %o the cause is named, and no other engine is used', async (env, message) => {
     const run = start(['doctor', '--clean'], { ...engine.env, ...env });

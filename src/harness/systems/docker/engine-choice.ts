@@ -11,6 +11,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { LaunchError } from '../running-system.ts';
+import { addressOf } from './engine-place.ts';
 
 type Dockerode = ContainerRuntimeClient['container']['dockerode'];
 
@@ -23,6 +24,9 @@ const ANSWER_TIMEOUT_MS = 20_000;
  */
 export async function chooseEngine(): Promise<void> {
   const { env } = process;
+  // Testcontainers would blame the engine for a name without an address.
+  if (env['TESTCONTAINERS_HOST_OVERRIDE']) await addressOf(env['TESTCONTAINERS_HOST_OVERRIDE']);
+  else delete env['TESTCONTAINERS_HOST_OVERRIDE'];
   const context = env['DOCKER_HOST'] ? undefined : await currentContext();
   const host = context?.host ?? env['DOCKER_HOST'];
   if (!host) return;
@@ -39,7 +43,7 @@ export async function chooseEngine(): Promise<void> {
   try {
     // The copy that Testcontainers uses. Without options, it reads the environment.
     const Client = createRequire(import.meta.resolve('testcontainers'))('dockerode') as new (options: object) => Dockerode;
-    await new Client({ timeout: ANSWER_TIMEOUT_MS, connectionTimeout: ANSWER_TIMEOUT_MS }).ping();
+    await new Client({ timeout: ANSWER_TIMEOUT_MS, connectionTimeout: ANSWER_TIMEOUT_MS }).info();
   } catch (error) {
     const isTls = certificates !== undefined || /:2376\b/.test(url);
     const advice = isTls

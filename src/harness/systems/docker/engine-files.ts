@@ -8,9 +8,13 @@ import { text } from 'node:stream/consumers';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { BUILT_LABEL } from './docker-engine.ts';
+import { enginePlace } from './engine-place.ts';
 
 export interface EngineFiles {
+  /** True if the engine does not say, as Podman does not. */
   has(path: string): Promise<boolean>;
+  /** False if it is known to be another machine's or container's, whatever paths it has. */
+  mayBeOurs(): Promise<boolean>;
   /** Copies `name` of our `folder` to the engine's machine, with owners. Resolves with its path there. */
   send(folder: string, name: string): Promise<string>;
 }
@@ -34,6 +38,7 @@ export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Rec
           () => true,
           (error: unknown) => !/source path does not exist/.test(errorMessage(error)),
         ),
+    mayBeOurs: async () => ['here', 'forwarded'].includes((await enginePlace(engine)).kind),
     async send(folder, name) {
       const { container, path } = await (store ??= makeStore(engine, labels));
       // Without the variable, the tar of macOS adds a file of attributes beside each file.

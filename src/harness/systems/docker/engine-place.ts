@@ -170,8 +170,8 @@ function gatewayOf({ IPAM: addresses }: NetworkFacts): string | undefined {
   return addresses?.Config?.find(({ Gateway: gateway }) => gateway !== undefined && !isIPv6(gateway))?.Gateway;
 }
 
-/** Prefers IPv4, because not every engine publishes ports by IPv6. */
-async function addressOf(name: string): Promise<string> {
+/** Prefers IPv4, because not every engine publishes ports by IPv6. @throws LaunchError */
+export async function addressOf(name: string): Promise<string> {
   try {
     return (await lookup(bare(name), { order: 'ipv4first' })).address;
   } catch (error) {

@@ -8,7 +8,11 @@ let folder: string;
 let copies: MountCopies;
 beforeEach(() => {
   folder = makeTemporaryFolder('test');
-  copies = new MountCopies({ has: async (path) => existsSync(path), send: () => Promise.reject(new Error('not needed')) });
+  copies = new MountCopies({
+    has: async (path) => existsSync(path),
+    mayBeOurs: async () => true,
+    send: () => Promise.reject(new Error('not needed')),
+  });
 });
 afterEach(() => [folder, copies.folder].forEach((path) => rmSync(path, { recursive: true })));
 
@@ -45,6 +49,7 @@ test('an engine elsewhere gets our files, keeps its own, and never an empty fold
   const its = [join(folder, 'both'), '/srv/only-there', '/run/only-there.sock'];
   const far = new MountCopies({
     has: async (path) => its.includes(path),
+    mayBeOurs: async () => true,
     send: async (from, name) => `/there/${readFileSync(join(from, name), 'utf8')}`,
   });
   rmSync(copies.folder, { recursive: true });
@@ -67,6 +72,13 @@ test('an engine elsewhere gets our files, keeps its own, and never an empty fold
 
 test('a device that the engine lacks is refused', async () => {
   rmSync(copies.folder, { recursive: true });
-  copies = new MountCopies({ has: async () => false, send: async () => '' });
+  copies = new MountCopies({ has: async () => false, mayBeOurs: async () => false, send: async () => '' });
   await expect(copies.add([{ source: '/dev/null', isReadOnly: true }])).rejects.toThrow('cannot be sent there');
+});
+
+test('a remote engine that claims every path gets copies all the same', async () => {
+  rmSync(copies.folder, { recursive: true });
+  copies = new MountCopies({ has: async () => true, mayBeOurs: async () => false, send: async () => '/there' });
+  await copies.add([{ source: folder, isReadOnly: true }]);
+  expect(copies.placeOf(folder)).toBe('/there');
 });

@@ -103,7 +103,7 @@ export class MountCopies {
   }
 
   #seesFolder(): Promise<boolean> {
-    return (this.#isFolderSeen ??= this.#engine.has(this.folder));
+    return (this.#isFolderSeen ??= this.#engine.mayBeOurs().then((may) => may && this.#engine.has(this.folder)));
   }
 
   #copyOf(path: string): string | undefined {

@@ -20,7 +20,7 @@ type Command = readonly [string, ...string[]];
 export interface RemoteEngine {
   /** DOCKER_HOST, DOCKER_TLS_VERIFY and DOCKER_CERT_PATH, as GitLab's service has them. */
   readonly env: Readonly<Record<string, string>>;
-  /** The engine's socket, on its own machine. */
+  /** The engine's socket, as if `ssh -L` had forwarded it to this machine. */
   readonly socket: string;
   /** Words before a command that runs on the client's machine. Only there does `env` work. */
   readonly onClient: Command;
@@ -78,7 +78,7 @@ export async function startRemoteEngine(): Promise<RemoteEngine> {
   const dockerThere = [...onEngine, 'env', '-i', `PATH=${process.env['PATH']}`, 'docker'];
   const engine: RemoteEngine = {
     env,
-    socket,
+    socket: `/proc/${machine.pid}/root${socket}`,
     onClient,
     onEngine,
     docker: async (...words) => (await run(onEngine[0], [...dockerThere.slice(1), ...words])).stdout.trim(),
