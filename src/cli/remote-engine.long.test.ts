@@ -15,6 +15,7 @@ import {
 } from '../harness/systems/docker/testing/remote-engine.ts';
 import { imageOfCheckout } from '../harness/systems/reference/image.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
+import { atNight } from '../runtime/testing/loud-skips.ts';
 import { scenarioFolder } from './testing/scenario-folder.ts';
 import type { Running } from './testing/windtunnel.ts';
 
@@ -103,7 +104,7 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     return printed.flatMap((list) => list.split('\n')).filter((id) => !images.includes(id));
   };
 
-  test('containers get their files and faults, beside a run that has their ports; the guard cleans up', async () => {
+  test('containers get their files and faults, beside another run; the guard cleans up', async () => {
     const forwarded = { DOCKER_HOST: `unix://${engine.socket}`, TESTCONTAINERS_HOST_OVERRIDE: ENGINE_ADDRESS };
     const words = ['--seed=1', '--links=on', '--results', join(folder.path, 'first')];
     const first = start(['run', writeScenario('links', load('10m')), ...words], forwarded);
@@ -114,6 +115,19 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     expect(readdirSync(join(folder.path, 'data'))).toEqual(['rows']);
     first.child.kill('SIGKILL');
     await vi.waitFor(async () => expect(await remains()).toEqual([]), PATIENCE);
+  });
+
+  /** The distinct endpoints of two systems that choose the same ports. */
+  async function endpointsOfTwo(kind: string, itsImage: string): Promise<unknown[]> {
+    const program = join(CHECKOUT, 'src/harness/systems/docker/testing/same-ports.ts');
+    const run = folder.start([kind, itsImage, folder.path], { before: engine.onClient, env: engine.env, program });
+    expect((await run.ended).code, run.err()).toBe(0);
+    return [...new Set(JSON.parse(run.out()))];
+  }
+
+  test('a port that is free here and taken there is replaced', async () => {
+    expect(await endpointsOfTwo('containers', image)).toHaveLength(4);
+    expect(await remains()).toEqual([]);
   });
 
   test('external() crashes a container there, in the engine that a context names', async () => {
@@ -144,27 +158,31 @@ describe.skipIf(problem !== undefined)('an engine on another machine, with TLS',
     expect(run.err()).toMatch(message);
   });
 
-  test('the reference cluster runs there, also beside a run that has its ports; doctor --clean cleans up', async () => {
-    const built = await imageOfCheckout(await dockerEngine(), () => {});
-    await engine.load(built);
-    images = await engine.docker('images', '--quiet');
-    const target = ['--target', 'docker', '--image', built, '--seed=1'];
-    const first = start(['run', folder.write({ duration: '10m' }), ...target, '--results', join(folder.path, 'first')]);
-    await first.printed(UNDER_LOAD);
-    first.child.kill('SIGSTOP');
-    const file = folder.write({
-      duration: '7s',
-      more: `faults: [{ kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' }]`,
-    });
-    const result = await expectWorked(start(['run', file, ...target, ...results()]), 'partition');
-    expect(result?.verdicts.correct).toBe('valid');
-    first.child.kill('SIGKILL');
-    await first.ended;
-    expect(await remains()).not.toEqual([]);
-    await vi.waitFor(async () => expect(await engine.docker('ps', '--quiet')).toBe(''), PATIENCE);
-    await start(['doctor', '--clean']).ended;
-    expect(await remains()).toEqual([]);
-  }, 300_000);
+  test.runIf(atNight('the reference cluster on a remote engine'))(
+    'the reference cluster runs there, also if ports are taken; doctor --clean cleans up',
+    async () => {
+      const built = await imageOfCheckout(await dockerEngine(), () => {});
+      await engine.load(built);
+      images = await engine.docker('images', '--quiet');
+      expect(await endpointsOfTwo('reference', built)).toHaveLength(4);
+      expect(await remains()).toEqual([]);
+      const target = ['--target', 'docker', '--image', built, '--seed=1'];
+      const first = start(['run', folder.write({ duration: '10m' }), ...target, '--results', join(folder.path, 'first')]);
+      await first.printed(UNDER_LOAD);
+      first.child.kill('SIGKILL');
+      const file = folder.write({
+        duration: '7s',
+        more: `faults: [{ kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' }]`,
+      });
+      const result = await expectWorked(start(['run', file, ...target, ...results()]), 'partition');
+      expect(result?.verdicts.correct).toBe('valid');
+      expect(await remains()).not.toEqual([]);
+      await vi.waitFor(async () => expect(await engine.docker('ps', '--quiet')).toBe(''), PATIENCE);
+      await start(['doctor', '--clean']).ended;
+      expect(await remains()).toEqual([]);
+    },
+    300_000,
+  );
 });
 
 const socket = /^unix:\/\/(.+)/.exec(process.env['DOCKER_HOST'] ?? '')?.[1];

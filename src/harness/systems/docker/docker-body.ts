@@ -81,7 +81,11 @@ export class ContainerBody implements ServerBody {
   ): Promise<ContainerBody> {
     const made = Promise.withResolvers<ContainerBody>();
     // Testcontainers calls this before the container runs.
-    const containerCreated = async (id: string) => made.resolve(await ContainerBody.#attach(engine, id, afterwards));
+    let created: string | undefined;
+    const containerCreated = async (id: string) => {
+      created = id;
+      made.resolve(await ContainerBody.#attach(engine, id, afterwards));
+    };
     const started = Object.assign(container, { containerCreated }).start();
     // A container that ends at once gets no ports. Its output says more than Testcontainers' error.
     const gone = made.promise.then((body) => body.ended);
@@ -89,6 +93,12 @@ export class ContainerBody implements ServerBody {
     try {
       await Promise.race([started, gone]);
     } catch (error) {
+      // One that never ran has no end at which it would be removed.
+      if (created !== undefined && afterwards === 'is removed')
+        await engine.container
+          .getById(created)
+          .remove({ force: true, v: true })
+          .catch(() => {});
       throw new LaunchError(`the container ${name} could not be started: ${errorMessage(error)}`, { cause: error });
     }
     started.catch(() => {});
