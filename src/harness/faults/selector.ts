@@ -33,8 +33,8 @@ function parse(selector: string, everybody: readonly Member[]): Parsed | undefin
 
 /** Candidates for a role without a service. */
 function poolOf(role: Role, everybody: readonly Member[]): readonly Member[] | undefined {
-  if (role === 'all' || role === 'random') return everybody;
-  return onlyService(everybody);
+  const meant = everybody.filter(({ isBystander }) => isBystander === undefined);
+  return role === 'all' || role === 'random' ? meant : onlyService(meant);
 }
 
 /** Members of the only service, or of the only one with leaders, if there is one. */

@@ -26,7 +26,9 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: Choice
 
 /** A member on both sides stays on the first: ['leader', 'all'] is the leader and the others. */
 export function trafficBetween([one, other]: readonly [string, string], surroundings: Choice): Traffic {
-  const membersOf = (side: string) => (side === LOAD ? [CLIENT] : chooseMembers(side, surroundings));
+  // Whoever is cut off from all is cut off from bystanders too.
+  const everybody = surroundings.everybody.map(({ id }) => id);
+  const membersOf = (side: string) => (side === LOAD ? [CLIENT] : side === 'all' ? everybody : chooseMembers(side, surroundings));
   const first = membersOf(one);
   const second = membersOf(other).filter((member) => !first.includes(member));
   assert(second.length > 0, `nobody is left of '${other}' beside '${one}'`);

@@ -11,6 +11,8 @@ export interface Member {
   readonly id: string;
   readonly service: string;
   readonly hasRoles: boolean;
+  /** Set if only its name or that of its service selects it, and no word such as 'all'. */
+  readonly isBystander?: true;
 }
 
 export interface RunningMember {

@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest';
+import { Random } from '../../../runtime/random.ts';
+import { chooseMembers } from '../../faults/selector.ts';
+import { trafficBetween } from '../../faults/traffic.ts';
 import { problemsOf } from '../../options/options.ts';
 import { definition } from '../services/options.ts';
 import { frontOf } from './front.ts';
@@ -16,6 +19,18 @@ function outlined(services: string, written: ComposeFiles = compose()) {
     front: `${front?.name}:${front?.ports[0]}`,
   };
 }
+
+test.each([
+  [{ api: 8080 }, ['api'], ['db', 'seed']],
+  [{ db: 5432, api: 8080 }, ['api', 'db'], ['db', 'seed']],
+  [{ api: { port: 8080, count: 1 } }, ['api', 'db', 'seed'], ['db', 'seed']],
+  [{}, ['api', 'db', 'seed'], ['db', 'seed']],
+])("with %j, the target 'all' means %j, and the side 'all' everybody else", (services, targets, others) => {
+  const { members: everybody } = outlined('api: {}, db: {}, seed: {}', compose('.', services));
+  const choice = { system: {}, everybody, random: new Random(1) };
+  expect([chooseMembers('all', choice), chooseMembers('db', choice)]).toEqual([targets, ['db']]);
+  expect(trafficBetween(['api', 'all'], choice).sides).toEqual(['api', others.join(', ')]);
+});
 
 test('replicas are members, jobs are none, and no name hides a word of faults', () => {
   const { members } = outlined(

@@ -55,9 +55,13 @@ export function longRunning(outline: readonly ServiceOutline[]): ServiceOutline[
 
 /** As a target, the name of a service would hide a word such as 'all' or 'leader'. */
 export function knownMembers(outline: readonly ServiceOutline[]): Member[] {
+  const given = outline.map(({ settings }) => Object.keys(settings).join()).filter((options) => options !== '');
+  // A scenario that only lists ports was written for these services, and its 'all' means them.
+  const isList = given.length > 0 && given.every((options) => options === 'port');
   return longRunning(outline).flatMap(({ name, members, settings }) => {
+    const beside = isList && settings.port === undefined && { isBystander: true as const };
     const service = RESERVED.includes(name) && name !== 'client' && name !== 'links' ? `${name}-service` : name;
-    return members.map((id) => ({ id, service, hasRoles: settings.role !== undefined }));
+    return members.map((id) => ({ id, service, hasRoles: settings.role !== undefined, ...beside }));
   });
 }
 
