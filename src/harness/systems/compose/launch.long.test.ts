@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type Clock, systemClock } from '../../../runtime/clock.ts';
+import { ContainerSwitch } from '../docker/container-switch.ts';
 import { SystemWatch } from '../watch.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { askCompose, installedCompose } from './compose-program.ts';
@@ -289,6 +290,21 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
       await expect.poll(() => logOf('api'), PATIENT).toEqual(['waiting']);
       interruption.abort();
       expect(await failure).toMatchObject({ message: 'the run was interrupted before its load began' });
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    'Ctrl-C while the switch starts leaves nothing, also no container that is made later',
+    async () => {
+      writeServices({ api: { run: 'sleep 999' } });
+      const interruption = new AbortController();
+      const start = ContainerSwitch.start.bind(ContainerSwitch);
+      const starts = vi.spyOn(ContainerSwitch, 'start').mockImplementation((options) => (interruption.abort(), start(options)));
+      onTestFinished(() => starts.mockRestore());
+      const more = { signal: interruption.signal, packetFaults: { mechanisms: [], problems: [] } };
+      await expect(launch(compose('.'), more)).rejects.toThrow('the run was interrupted before its load began');
+      expect(starts.mock.settledResults.map(({ type }) => type)).toEqual(['rejected']);
     },
     TIMEOUT_MS,
   );

@@ -113,11 +113,13 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     await guard.watchEngine(thisHarness());
     await isolate(model, { project: name, labels, copies, onNote });
     await images.build(model, onStep);
+    signal?.throwIfAborted();
     const outline = await withImagePorts(attempt.outline, model, project, onStep);
     const front = chosenFront(outline, system, onNote);
     const places = await arrange(model, outline, [...freePorts], project, attempt);
     await project.create(model);
     for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
+    signal?.throwIfAborted();
     const running = new ComposeSystem({ ...attempt, project, front, remove }, created);
     const start = () =>
       Promise.race([running.start(), interrupted.promise]).catch((error: Error) => explainTakenPort(error, freePorts));

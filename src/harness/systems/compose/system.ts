@@ -59,6 +59,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   /** Compose may wait for each member and job in turn. */
   readonly #upWithinMs: number;
   #switch: ContainerSwitch | undefined;
+  #switchStart: Promise<void> | undefined;
 
   constructor(options: ComposeSystemOptions, created: readonly Created[]) {
     const places = created.filter(({ outline }) => !outline.isJob).map(placeOf);
@@ -88,7 +89,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   /** Resolves when all members are ready, and all jobs have ended well. @throws LaunchError */
   override async start(): Promise<void> {
-    await this.#startSwitch();
+    await (this.#switchStart = this.#startSwitch());
+    this.#stopping.signal.throwIfAborted();
     await Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
     await this.#connectSwitch();
   }
@@ -97,6 +99,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the system is stopped'));
     this.#options.project.cancel();
+    await this.#switchStart?.catch(() => {});
     await this.#switch?.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.kill()));
     await this.#options.remove();
@@ -165,6 +168,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       seed,
       logFolder,
       clock,
+      signal: this.#stopping.signal,
     });
   }
 

@@ -40,6 +40,8 @@ export interface ContainerSwitchOptions {
   readonly seed: number;
   readonly logFolder: string;
   readonly clock: Clock;
+  /** Ends the start. */
+  readonly signal?: AbortSignal;
 }
 
 const FIRST_ENTRANCE = 20_000;
@@ -119,6 +121,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     };
     const filters = { type: ['container' as const, 'network' as const], event: ['start', 'die', 'connect', 'disconnect'] };
     this.#events = (await engine.container.dockerode.getEvents({ filters })) as Readable;
+    if (this.#isStopping) return void this.#events.destroy();
     void readLines(this.#events, (line) => {
       if (this.#concerns(jsonObjectIn(line) ?? {})) this.#wireSoon().catch((error: unknown) => fail(errorMessage(error)));
     })
@@ -164,8 +167,11 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   }
 
   async #open(): Promise<void> {
-    const { engine, members, faults, seed, clock } = this.#options;
-    const cancel = clock.schedule(START_TIMEOUT_MS, () => this.#body.kill('SIGKILL'));
+    const { engine, members, faults, seed, clock, signal } = this.#options;
+    signal?.throwIfAborted();
+    const giveUp = (): void => this.#body.kill('SIGKILL');
+    const cancel = clock.schedule(START_TIMEOUT_MS, giveUp);
+    signal?.addEventListener('abort', giveUp);
     const plan = { members: members.map(({ id }) => id), entrances: this.#entrances, mechanisms: faults.mechanisms, seed };
     try {
       await this.ask('start', plan);
@@ -174,6 +180,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       throw new LaunchError(`the container of the switch ended with ${await this.#ended}`, { cause: error });
     } finally {
       cancel();
+      signal?.removeEventListener('abort', giveUp);
     }
     const [{ host }, facts] = await Promise.all([enginePlace(engine), engine.container.getById(this.#body.id).inspect()]);
     this.#published = this.#entrances.map(
