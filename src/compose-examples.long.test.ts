@@ -71,6 +71,9 @@ test.skipIf(missing !== undefined)(
     const source = readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8');
     expect(await windtunnel(...words)).toEqual({ code: 1, output: expect.stringContaining('nothing is overwritten') });
     expect(readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8')).toBe(source);
+    writeFileSync(join(folder.path, 'shop/compose.override.yaml'), extra);
+    const alone = await windtunnel('init', 'alone.scenario.ts', '--compose', 'shop/compose.yaml');
+    expect(alone.output).toContain('shop/compose.override.yaml is left out');
     const { proven, output } = await resultOf('load/shop.scenario.ts');
     expect(proven, output).toEqual(['crash']);
   },

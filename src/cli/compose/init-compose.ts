@@ -2,7 +2,7 @@
 
 import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { longRunning, outlineOf } from '../../harness/systems/compose/outline.ts';
-import { readProject } from '../../harness/systems/compose/read-model.ts';
+import { readProject, unusedOverride } from '../../harness/systems/compose/read-model.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { type Invocation, UsageError } from '../command.ts';
 import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
@@ -39,9 +39,11 @@ export async function initFromCompose({ options, positionals }: Invocation): Pro
     outline,
   });
   await createFile(file, source);
+  const override = files.length === 1 ? unusedOverride({ file: String(files[0]) }, process.cwd()) : undefined;
   process.stdout.write(
     [
       `wrote ${file}, for ${running.flatMap(({ members }) => members).join(', ')}`,
+      ...(override === undefined ? [] : [`${override} is left out, as with \`docker compose -f\`: a second --compose adds it`]),
       `its load is only a beginning: ${load}`,
       `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,
     ].join('\n'),
