@@ -61,7 +61,7 @@ describe('a partition', () => {
         'not one byte passed the links during it',
         '42 bytes waited, 1 connection was tried',
         'a new leader in term 4, after term 3',
-        'other ways between them were not looked for: only processes on Linux show their sockets',
+        'other ways between them were not looked for: the run sees sockets only of members that are programs on Linux',
       ],
     });
   });

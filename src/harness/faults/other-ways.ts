@@ -8,7 +8,12 @@ const MOST_NAMED = 3;
 /** @param findings undefined if the system's sockets cannot be seen */
 export function noOtherWay(findings: SocketFindings | undefined): Evidence[] {
   if (findings === undefined)
-    return [{ holds: true, text: 'other ways between them were not looked for: only processes on Linux show their sockets' }];
+    return [
+      {
+        holds: true,
+        text: 'other ways between them were not looked for: the run sees sockets only of members that are programs on Linux',
+      },
+    ];
   const { looks, bypasses, unseen } = findings;
   const gaps = unseen.map((gap) => ({ holds: true, text: `not looked at: ${gap}` }));
   if (bypasses.length === 0)

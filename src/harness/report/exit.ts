@@ -71,7 +71,7 @@ function ofScenario(scenario: ScenarioResult): Reason[] {
   if (scenario.status === 'failed') {
     // Other lines may contain a program's output, which is shown with the scenario.
     const [why = 'no reason given'] = scenario.statusReason?.split('\n') ?? [];
-    return [...violations, ...invalid, { code: EXIT.error, text: `failed: ${why}` }];
+    return [...violations, ...invalid, { code: EXIT.error, text: `failed: ${why.replace(/( The end of .*)?:$/, '')}` }];
   }
   return [
     ...violations,

@@ -182,12 +182,15 @@ function quotations({ checks, casualties = [], statusReason = '' }: ScenarioResu
     head,
     items: lines.filter((line) => line.trim() !== '').map((line) => clip(fold(`      ${line}`, width), SENTENCE_LINES, width)),
   });
+  const [reason = '', ...output] = statusReason.split('\n');
+  // The verdict has the reason. Its last sentence says what is quoted.
+  const source = fold(`    ${reason.split(/(?<=\.) (?=[A-Z])/).at(-1)}`, width);
   return [
     ...checks.flatMap(({ explanation = '', explanationFile: file }): ScreenPart[] => [
       quoted(explanation.split('\n').slice(0, QUOTED_LINES), ['']),
       { rank: RANK.cause, items: file === undefined ? [] : [[`      ${join(folder, file)}`]] },
     ]),
     ...casualties.map(({ member, lastLines }) => quoted(lastLines.slice(-QUOTED_LINES), [`    the last lines of ${member}:`])),
-    quoted(statusReason.split('\n').slice(1).slice(-QUOTED_LINES)),
+    quoted(output.slice(-QUOTED_LINES), source),
   ];
 }

@@ -141,6 +141,15 @@ describe('the screen', () => {
       expect(screenOf(run)).toContain(words);
   });
 
+  test('puts a heading above the output of a failed start, and none into the verdict', () => {
+    const run = sampleRun();
+    Object.assign(run.scenarios[0] as object, {
+      status: 'failed',
+      statusReason: 'the job m failed. The end of m.log:\n  no table',
+    });
+    expect(screenOf(run)).toMatch(/The end of m\.log:\n +no table\n[^]*failed: the job m failed\.\n/);
+  });
+
   test("has a flow's requests, checks and caught errors", () => {
     const { statistics } = sampleRun().scenarios[0] as ScenarioResult;
     const screen = screenOf(
