@@ -76,6 +76,15 @@ const repeated = (fromMs: number, toMs: number, stepMs: number, text: (at: numbe
 const CRASH = [{ kind: 'crash', target: 'db', startMs: 10_000, endMs: 11_000, windowEndMs: 13_000 }];
 const NOISE = repeated(-2_000, 30_000, 500, (at) => `WARN cache miss ${at}`);
 
+test('a line counts once, however many numbers it has', async () => {
+  const line = (word: string) => `ERROR one 1 two 2 three 3 four 4 ${word}`;
+  const counts = async (...words: string[]) =>
+    (await patterns(words.map((word) => [1_000, line(word)]))).map(({ count }) => count);
+  expect(await counts('five')).toEqual([1]);
+  expect(await counts('5', 'six')).toEqual([1, 1]);
+  expect(await counts('five', 'six', 'seven', 'eight')).toEqual([4]);
+});
+
 describe('a pattern goes with', () => {
   test('the fault in which it is new, and steady noise with nothing', async () => {
     const refused = repeated(

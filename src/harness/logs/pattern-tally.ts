@@ -69,7 +69,9 @@ export class PatternTally {
     const variants = [...left].flatMap((tally) => {
       const words = tally.pattern.split(' ');
       // The first word often names the exception, and two words are too few to be alike.
-      return words.length < 3 ? [] : words.slice(1).map((_, at) => ({ tally, general: words.with(at + 1, ANY).join(' ') }));
+      const generals = words.length < 3 ? [] : words.slice(1).map((_, at) => words.with(at + 1, ANY).join(' '));
+      // Each word that is variable already gives the pattern itself, which must count once.
+      return [...new Set(generals)].map((general) => ({ tally, general }));
     });
     const groups = [...Map.groupBy(variants, ({ tally, general }) => `${tally.level} ${general}`).values()];
     const joined: Tally[] = [];
