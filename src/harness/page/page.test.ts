@@ -43,7 +43,7 @@ describe('what it says', () => {
     expect(top).not.toMatch(/unchecked|partial/);
     expect(text).toMatch(/Not judged explained\? – partial .* changed\? – unchecked/);
     const [, first = ''] = /.*What happened (.*?) Over time/.exec(text) ?? [];
-    expect(first).toMatch(/crash of leader \(n2\) at 10\.0s, for 5\.0s: no request was answered for 655ms/);
+    expect(first).toMatch(/crash of leader \(n2\) at 10\.0s, for 5\.0s: no request succeeded for 655ms/);
     expect(first).toMatch(/the fault ok\/s failed p50 p95 p99 before 500 0% [\d.]+ms [\d.]+ms [\d.]+ms during 482\.1 2\.22%/);
   });
 

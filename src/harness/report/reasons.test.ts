@@ -13,14 +13,14 @@ describe('in a few sentences', () => {
   test('the fault and its effect, what failed, and where the time of the slowest requests went', () => {
     const [fault, failures, slowness, ...more] = of();
     expect(more).toEqual([]);
-    expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: no request was answered for 655ms, new leader after 412ms');
+    expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: no request succeeded for 655ms, new leader after 412ms');
     expect(failures).toBe('55 operations (2.22%) failed during the fault, most often with unavailable: nobody leads');
     expect(slowness).toMatch(/^p99 ≥559ms during the fault, 9\.86ms before: \d\d% of that time was fsync/);
   });
 
   test('short gaps that add up are not called one outage', () => {
     const [fault] = of(({ faults: [first] }) => Object.assign(first ?? {}, { unavailableMs: 2_800, longestWriteGapMs: 585 }));
-    expect(fault).toContain('no request was answered for 2.8s in all, in several gaps');
+    expect(fault).toContain('no request succeeded for 2.8s in all, in several gaps');
   });
 
   test('the fault that cost most stands for all', () => {
@@ -34,9 +34,7 @@ describe('in a few sentences', () => {
         unavailableMs: 900,
       });
     });
-    expect(fault).toMatch(
-      /^the worst of 2 faults, pause of leader \(n1\) at 20\.0s, for 1\.0s: no request was answered for 900ms/,
-    );
+    expect(fault).toMatch(/^the worst of 2 faults, pause of leader \(n1\) at 20\.0s, for 1\.0s: no request succeeded for 900ms/);
   });
 
   test('a system that stopped serving, but not a load that only waits for its last requests', () => {
@@ -50,7 +48,7 @@ describe('in a few sentences', () => {
 
   test('a fault that nobody noticed', () => {
     const [fault] = of(({ faults: [first] }) => Object.assign(first as object, { unavailableMs: 0, electionMs: undefined }));
-    expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: requests were answered throughout');
+    expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: requests kept succeeding');
   });
 
   test('without a p99 the slowest requests stand for it, and of several loads the slowest one', () => {

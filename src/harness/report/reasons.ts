@@ -50,9 +50,7 @@ function faultWords({ faults }: ScenarioResult): string | undefined {
   const { kind, startMs, endMs, unavailableMs, electionMs } = worst;
   const what = `${kind} of ${targetWords(worst)} at ${formatDuration(startMs)}, for ${formatDuration(endMs - startMs)}`;
   const effect =
-    unavailableMs === 0
-      ? 'requests were answered throughout'
-      : `no request was answered for ${unavailableWords(unavailableMs, worst)}`;
+    unavailableMs === 0 ? 'requests kept succeeding' : `no request succeeded for ${unavailableWords(unavailableMs, worst)}`;
   const leader = electionMs === undefined ? '' : `, new leader after ${formatDuration(electionMs)}`;
   return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${leader}`;
 }

@@ -264,7 +264,7 @@ export function operationFacts({ operations, errors: failed, windowEndMs, ...tim
       ? []
       : [
           unavailableMs === 0
-            ? `never longer than ${formatDuration(unavailableGapMs)} without an answer`
+            ? `never longer than ${formatDuration(unavailableGapMs)} without a success`
             : `unavailable for ${unavailableWords(unavailableMs, times)}`,
         ]),
   ];

@@ -5,7 +5,7 @@ import type { FaultSpan } from './fault-spans.ts';
 import type { RecoveryTime } from './p99-recovery.ts';
 import type { Recorder } from './recorder.ts';
 
-/** Shorter stretches without an answer do not count as unavailability. */
+/** Shorter stretches without a success do not count as unavailability. */
 export const UNAVAILABLE_GAP_MS = 200;
 
 /** Milliseconds; a lower bound until the awaited event occurs. */
