@@ -14,7 +14,7 @@ export const faultWindow = z.strictObject({
   firstWriteMs: ms
     .optional()
     .describe(
-      'Milliseconds from the start of the fault to the first write that was sent when it had been carried out, and succeeded',
+      'Milliseconds from the start of the fault to the first write that was sent after it, and succeeded. The start is the instant, while the fault was being carried out, with the longest such wait',
     ),
   longestWriteGapMs: ms
     .optional()

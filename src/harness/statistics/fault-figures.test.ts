@@ -104,8 +104,21 @@ describe('what a fault cost', () => {
 
   test('a write that is sent while the fault is only being carried out says nothing of how it is borne', async () => {
     const { first } = await figuresOf({ server: frozen(5_030, 6_000), faults: [[5_000, 6_000, 30]] });
-    expect(first.figures.first_write).toEqual({ ms: 1_010, isFinal: true });
+    // From the last write that got through, sent at 5,020.
+    expect(first.figures.first_write).toEqual({ ms: 990, isFinal: true });
     expect(first.figures.write_gap).toEqual({ ms: 980, isFinal: true });
+  });
+
+  test.each([
+    { what: 'nothing', server: steadily, electedMs: [], write: 20, election: undefined },
+    { what: 'an outage at its start', server: frozen(5_000, 5_400), electedMs: [5_300], write: 410, election: 300 },
+    { what: 'an outage at its end', server: frozen(6_600, 7_000), electedMs: [6_900], write: 420, election: 310 },
+    { what: 'an outage throughout', server: frozen(5_000, 7_000), electedMs: [6_900], write: 2_010, election: 1_900 },
+    { what: 'an election alone', server: steadily, electedMs: [6_900], write: 20, election: 1_900 },
+  ])('a fault that takes 1.6 s to carry out, and causes $what', async ({ server, electedMs, write, election }) => {
+    const { first } = await figuresOf({ server, faults: [[5_000, 8_000, 1_600]], electedMs });
+    expect(first.figures.first_write).toEqual({ ms: write, isFinal: true });
+    expect(first.figures.election?.ms).toBe(election);
   });
 
   test('response times that stay high: not recovered', async () => {

@@ -4,6 +4,7 @@ import type { FaultMetric } from '../scenario/thresholds.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import type { RecoveryTime } from './p99-recovery.ts';
 import type { Recorder } from './recorder.ts';
+import type { Wait } from './success-times.ts';
 
 /** Shorter stretches without a success do not count as unavailability. */
 export const UNAVAILABLE_GAP_MS = 200;
@@ -37,6 +38,7 @@ export function faultFigures(source: FigureSource, electedBetween: ElectedBetwee
   return windows.map(({ span, windowEndMs }) => {
     const recovery = recoveryOf(span, spans, source, untilMs);
     const { startMs } = span;
+    const wait = waitForWrite(span, source, untilMs);
     // A later election belongs to another fault.
     const electedMs = electedBetween(startMs, windowEndMs);
     return {
@@ -45,9 +47,9 @@ export function faultFigures(source: FigureSource, electedBetween: ElectedBetwee
       overlaps: windows.some((other) => other.span !== span && other.span.startMs < windowEndMs && startMs < other.windowEndMs),
       recovery,
       figures: {
-        ...(electedMs !== undefined && { election: final(electedMs - startMs) }),
+        ...(electedMs !== undefined && { election: final(electedMs - effectBefore(electedMs, span, wait)) }),
         ...(source.hasWrites && {
-          first_write: since(startMs, firstWrite(span, source), untilMs),
+          first_write: { ms: wait.ms, isFinal: wait.isFinal },
           write_gap: final(source.writes.longestGap(startMs, windowEndMs)),
         }),
         unavailable: final(source.availability.unavailable(startMs, windowEndMs, UNAVAILABLE_GAP_MS)),
@@ -57,9 +59,21 @@ export function faultFigures(source: FigureSource, electedBetween: ElectedBetwee
   });
 }
 
-/** A write sent before the fault took effect does not show how the system copes with it. */
-function firstWrite({ carriedOutMs }: FaultSpan, { writes }: FigureSource): number | undefined {
-  return carriedOutMs === undefined ? undefined : writes.firstSentAfter(carriedOutMs);
+/**
+ * A write sent before the fault took effect does not show how the system copes with it. Carrying
+ * out a fault may take seconds, and it takes effect at an unknown instant of them: a kill early, a
+ * rule on packets late. The instant with the longest wait hides no outage, and adds no preparation.
+ */
+function waitForWrite({ startMs, carriedOutMs }: FaultSpan, { writes }: FigureSource, untilMs: number): Wait & Figure {
+  return {
+    ...writes.longestWait(startMs, carriedOutMs ?? untilMs, untilMs),
+    isFinal: carriedOutMs !== undefined && writes.firstSentAfter(carriedOutMs) !== undefined,
+  };
+}
+
+/** When the fault took effect. Only an outage of the writes shows that this was after its start. */
+function effectBefore(electedMs: number, { startMs }: FaultSpan, { sinceMs, ms }: Wait): number {
+  return ms > UNAVAILABLE_GAP_MS && sinceMs <= electedMs ? sinceMs : startMs;
 }
 
 /** Looks for recovery only until the next fault, which could explain any later slowness. */
@@ -81,8 +95,4 @@ function recoveredFigure({ endMs }: FaultSpan, recovery: RecoveryTime | undefine
 
 function final(ms: number): Figure {
   return { ms, isFinal: true };
-}
-
-function since(fromMs: number, atMs: number | undefined, untilMs: number): Figure {
-  return atMs === undefined ? { ms: untilMs - fromMs, isFinal: false } : final(atMs - fromMs);
 }

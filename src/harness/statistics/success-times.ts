@@ -7,6 +7,11 @@ import { firstWhere } from '../../runtime/bisect.ts';
 /** All are kept up to this number, 4 MB, then only those sent 1 ms apart, then 2 ms, and so on. */
 const MAX_FIRSTS = 262_144;
 
+export interface Wait {
+  readonly sinceMs: number;
+  readonly ms: number;
+}
+
 /** All instants are milliseconds from the start of the scenario, >= 0. */
 export class SuccessTimes {
   readonly #ended = new InstantSet();
@@ -33,6 +38,21 @@ export class SuccessTimes {
    */
   firstSentAfter(ms: number): number | undefined {
     return this.#endedMs[firstIndex(this.#sentMs, (sentMs) => sentMs >= ms)];
+  }
+
+  /**
+   * The longest wait from an instant in [fromMs, toMs] to `firstSentAfter` that instant, or to
+   * `untilMs` if there is none.
+   */
+  longestWait(fromMs: number, toMs: number, untilMs: number): Wait {
+    let longest = { sinceMs: fromMs, ms: 0 };
+    let sinceMs = fromMs;
+    for (let at = firstIndex(this.#sentMs, (sentMs) => sentMs >= fromMs); ; at++) {
+      const ms = (this.#endedMs[at] ?? untilMs) - sinceMs;
+      if (ms > longest.ms) longest = { sinceMs, ms };
+      sinceMs = this.#sentMs[at] ?? Infinity;
+      if (sinceMs >= toMs) return longest;
+    }
   }
 
   /** Longest time within [fromMs, toMs] without a success, to the millisecond. */
