@@ -273,3 +273,18 @@ test('it is written whole or not at all', async () => {
     await rm(folder, { recursive: true });
   }
 });
+
+test('the chart of roles shows members as up until they go down, and only while they run', () => {
+  const scenario = sample.scenarios.find(({ faults }) => faults.length > 0) as ScenarioResult;
+  const down = (node: string, atMs: number) => ({ node, atMs, role: 'down' as const, term: 0 });
+  const faults = scenario.faults.map((fault) => ({ ...fault, kind: 'join', nodes: ['late'], startMs: 10_000 }));
+  const upOf = (nodes: string[], roles: ScenarioResult['roles']) => {
+    const path = /class="role up" d="([^"]*)"/.exec(body(runOf({ ...scenario, durationMs: 20_000, faults, nodes, roles })));
+    return [...(path?.[1] ?? '').matchAll(/M(\d+) (\d+)H(\d+)/g)].map(
+      ([, from, top, to]) => `${nodes[Math.floor(Number(top) / 20)]} ${from}-${to}`,
+    );
+  };
+  const stopped = [down('api', 4_000), down('db', 21_000), down('late', 21_000)];
+  expect(upOf(['api', 'db', 'late', 'spare'], stopped)).toEqual(['api 0-4', 'db 0-20', 'late 10-20']);
+  expect(upOf(['api', 'db'], [down('api', 4_000)])).toEqual(['api 0-4', 'db 0-20']);
+});

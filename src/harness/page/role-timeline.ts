@@ -33,7 +33,9 @@ export function roleTimeline(scenario: ScenarioResult, moments: Moments, group: 
   const all = [...new Set([...nodes, ...roles.map(({ node }) => node)])];
   const names = busiest(all, roles);
   const height = names.length * ROW;
-  const kinds = (Object.keys(HEIGHTS) as Role[]).filter((role) => roles.some((change) => change.role === role));
+  const rows = names.map((name) => stretchesOf(name, scenario));
+  const seen = new Set([...roles, ...rows.flat()].map(({ role }) => role));
+  const kinds = (Object.keys(HEIGHTS) as Role[]).filter((role) => seen.has(role));
   return markup`<figure class="chart roles">
 <figcaption><h4>Roles</h4></figcaption>
 <div class="legend">${kinds.map((role) => markup`<span><i class="swatch role ${role}"></i>${role}</span>`)}</div>
@@ -41,7 +43,7 @@ export function roleTimeline(scenario: ScenarioResult, moments: Moments, group: 
 <div class="names" aria-hidden="true">${names.map((name) => markup`<span title="${name}">${endOf(name)}</span>`)}</div>
 <svg data-roles="${group}" viewBox="0 0 ${moments.endS} ${height}" height="${height}" preserveAspectRatio="none" role="img" aria-label="${leadersInWords(scenario)}">
 ${moments.faults.map(({ fromS, toS }) => markup`<rect class="fault" x="${fromS}" width="${Math.max(0, toS - fromS)}" y="0" height="${height}"/>`)}
-${kinds.map((role) => markup`<path class="role ${role}" d="${outline(role, names, scenario)}"/>`)}
+${kinds.map((role) => markup`<path class="role ${role}" d="${outline(role, rows)}"/>`)}
 </svg></div>
 ${names.length < all.length && markup`<p class="note">${formatCount(names.length)} of ${formatCount(all.length)} members: those that changed their role most often</p>`}
 <details class="numbers"><summary>Numbers<span class="unseen"> of the roles</span></summary>${roleTable(roles)}</details>
@@ -63,12 +65,12 @@ function endOf(name: string): string {
 }
 
 /** Draws all bars of a role as one path, which keeps the page small. */
-function outline(role: Role, names: readonly string[], { roles, durationMs }: ScenarioResult): string {
+function outline(role: Role, rows: readonly (readonly Stretch[])[]): string {
   const height = HEIGHTS[role];
-  return names
-    .flatMap((name, row) => {
+  return rows
+    .flatMap((stretches, row) => {
       const top = (row + 1) * ROW - 2 - height;
-      return stretchesOf(name, roles, durationMs)
+      return stretches
         .filter((stretch) => stretch.role === role)
         .map(({ fromMs, toMs }) => `M${inSeconds(fromMs)} ${top}H${inSeconds(toMs)}v${height}H${inSeconds(fromMs)}z`);
     })
@@ -79,9 +81,14 @@ function inSeconds(ms: number): number {
   return Math.round(ms) / 1_000;
 }
 
-/** Returns a member's roles. Before its first change, the role is unknown. */
-function stretchesOf(member: string, roles: readonly RoleChange[], durationMs: number): Stretch[] {
-  const own = roles.filter((change) => change.node === member).sort((a, b) => a.atMs - b.atMs);
+/** Returns a member's roles. It is up before its first change, from the start or since it joined. */
+function stretchesOf(member: string, { roles, faults, durationMs }: ScenarioResult): Stretch[] {
+  const reported = roles.filter((change) => change.node === member).sort((a, b) => a.atMs - b.atMs);
+  // A run that stopped its members saw all of them go down, except those that never ran.
+  if (reported.length === 0 && roles.some(({ role, atMs }) => role === 'down' && atMs >= durationMs)) return [];
+  const firstMs = reported[0]?.atMs ?? Infinity;
+  const joined = faults.find(({ kind, nodes, startMs }) => kind === 'join' && nodes.includes(member) && startMs <= firstMs);
+  const own = [{ role: 'up' as const, atMs: joined?.startMs ?? 0 }, ...reported];
   const changes = own.filter(({ role }, at) => role !== own[at - 1]?.role);
   return changes
     .map(({ role, atMs }, at) => ({
