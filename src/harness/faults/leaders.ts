@@ -19,14 +19,10 @@ export interface Leaders {
 }
 
 /** Records the current leaders. Call it before the fault begins. */
-export function leadersBefore({ system, everybody, witness }: FaultSurroundings): Leaders {
+export function leadersBefore(surroundings: FaultSurroundings): Leaders {
+  const { system, witness } = surroundings;
   const termBefore = witness.highestLeaderTerm();
-  const services = servicesOf(everybody.filter(({ hasRoles }) => hasRoles));
-  const led = services.flatMap((service) => {
-    const leader = system.roles?.leader(service);
-    const members = everybody.filter((member) => member.service === service).map(({ id }) => id);
-    return leader === undefined ? [] : [{ leader, members }];
-  });
+  const led = ledServices(surroundings);
   return {
     title: (member) => (led.some(({ leader }) => leader === member) ? `${member}, the leader,` : member),
     replacement(isCut) {
@@ -45,6 +41,30 @@ export function leadersBefore({ system, everybody, witness }: FaultSurroundings)
       ];
     },
   };
+}
+
+/**
+ * Call it before a fault begins. The result takes the members that the fault hit, and returns all
+ * members of the services whose leader it may have taken: it hit the leader, or left it no majority.
+ * `everybody` also has the members that may still join.
+ */
+export function successorsBefore(present: FaultSurroundings, { everybody } = present): (hit: readonly string[]) => string[] {
+  const led = ledServices(present);
+  return (hit) =>
+    led
+      // A fault that names no members may have hit anybody.
+      .filter(
+        ({ leader, members }) => hit.length === 0 || hit.includes(leader) || !reachesMajority(leader, members, without(hit)),
+      )
+      .flatMap(({ service }) => everybody.filter((member) => member.service === service).map(({ id }) => id));
+}
+
+function ledServices({ system, everybody }: FaultSurroundings) {
+  return servicesOf(everybody.filter(({ hasRoles }) => hasRoles)).flatMap((service) => {
+    const leader = system.roles?.leader(service);
+    const members = everybody.filter((member) => member.service === service).map(({ id }) => id);
+    return leader === undefined ? [] : [{ service, leader, members }];
+  });
 }
 
 /** A stopped member reaches nobody, and nobody reaches it. */

@@ -4,6 +4,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import type { Casualty, FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from './fault-kind.ts';
+import { successorsBefore } from './leaders.ts';
 import { obstacleTo, withPresentMembers } from './presence.ts';
 import type { FaultSurroundings } from './surroundings.ts';
 import { faultKind } from './registry.ts';
@@ -30,7 +31,7 @@ export interface FaultScheduleOptions {
   /** `atMs` counts from the start of the scenario, here and below. */
   readonly onStart: (atMs: number, fault: ScheduledFault) => void;
   /** Called with the same object when the fault is in effect, unless it failed. */
-  readonly onCarriedOut: (atMs: number, fault: ScheduledFault) => void;
+  readonly onCarriedOut: (atMs: number, fault: ScheduledFault, threat: ThreatToLeaders) => void;
   /** Called with the same object. */
   readonly onEnd: (atMs: number, fault: ScheduledFault) => void;
   /** When aborted, no further fault begins, and running ones end at once. */
@@ -42,6 +43,12 @@ export interface ScheduledFault {
   readonly kind: string;
   /** As in the scenario. */
   readonly target: string;
+}
+
+/** See `successorsBefore`. `force` grows with the impact of the fault's kind. */
+interface ThreatToLeaders {
+  readonly successors: readonly string[];
+  readonly force: number;
 }
 
 /** A fault without the figures that come from the load's measurements. */
@@ -135,6 +142,8 @@ function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen
   return lacksLeader(fault, surroundings) ? 'nobody led at that moment' : obstacleTo(fault, surroundings);
 }
 
+const FORCES = { slower: 0, disturbed: 1, out: 2 };
+
 async function runFault(fault: ValidFault, surroundings: FaultSurroundings, options: FaultScheduleOptions): Promise<FaultRecord> {
   const { clock, originMs, signal } = options;
   const startMs = clock.now() - originMs;
@@ -144,8 +153,10 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   let active: ActiveFault | undefined;
   let problem: string | undefined;
   try {
+    const successorsOf = successorsBefore(withPresentMembers(surroundings), surroundings);
     active = await beginFault(fault, surroundings);
-    options.onCarriedOut(clock.now() - originMs, scheduled);
+    const threat = { successors: successorsOf(active.members), force: FORCES[faultKind(fault.kind).impact] };
+    options.onCarriedOut(clock.now() - originMs, scheduled, threat);
     await waitUntil(fault.atMs + fault.durationMs, options);
   } catch (error) {
     problem = `the fault could not be carried out: ${errorMessage(error)}`;

@@ -291,7 +291,7 @@ class Measurement {
       originMs: this.#originMs,
       signal: this.#stop,
       onStart: (atMs, fault) => this.#beginFault(atMs, fault),
-      onCarriedOut: (atMs, fault) => faults.carriedOut(fault, atMs),
+      onCarriedOut: (atMs, fault, threat) => faults.carriedOut(fault, atMs, threat),
       onEnd: (atMs, fault) => this.#endFault(atMs, fault),
     });
   }
@@ -311,12 +311,8 @@ class Measurement {
   }
 
   #figures(untilMs: number) {
-    const startedWallMs = this.#startedWallMs;
-    const electedBetween = (fromMs: number, toMs: number) => {
-      const wallMs = this.#parts.watch.firstLeaderBetween(startedWallMs + fromMs, startedWallMs + toMs);
-      return wallMs === undefined ? undefined : wallMs - startedWallMs;
-    };
-    return faultFigures(this.#recorder, electedBetween, untilMs);
+    const elections = this.#parts.watch.roles(this.#startedWallMs).filter(({ role }) => role === 'leader');
+    return faultFigures(this.#recorder, elections, untilMs);
   }
 
   #measured(load: GenerateReport, { faults, skipped }: FaultsOutcome): Measured {

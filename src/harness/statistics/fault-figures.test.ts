@@ -5,6 +5,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { PhaseTracker } from '../scenario/phases.ts';
 import type { Load } from '../scenario/loads.ts';
 import { faultFigures } from './fault-figures.ts';
+import type { ThreatToLeaders } from './fault-spans.ts';
 import { runLoads } from '../load/run-loads.ts';
 import type { Answer } from '../workloads/operation.ts';
 import { Recorder } from './recorder.ts';
@@ -17,12 +18,13 @@ interface Given {
   readonly load?: Load;
   readonly server: Server;
   /** In milliseconds; without `carryingOutMs`, at once. The warm-up lasts 1 s, recovery 3 s. */
-  readonly faults: readonly (readonly [startMs: number, endMs: number, carryingOutMs?: number])[];
+  readonly faults: readonly (readonly [startMs: number, endMs: number, carryingOutMs?: number, threat?: ThreatToLeaders])[];
   readonly electedMs?: readonly number[];
   /** Time of Ctrl-C, which also ends the faults. */
   readonly stopMs?: number;
 }
 
+const KILLS_LEADER: ThreatToLeaders = { successors: ['db'], force: 2 };
 const REFUSED: Answer = { outcome: 'fail', code: 'refused' };
 const WRITES = { workload: { kind: 'registers', mix: { write: 1 } } } as const;
 const steadily: Server = () => ({ delayMs: 10 });
@@ -38,13 +40,13 @@ async function figuresOf({ load = arrivals(100, '15s', WRITES), server, faults, 
   const tracker = new PhaseTracker(scenario);
   const recorder = new Recorder((ms) => tracker.phaseAt(ms), scenario.recoveryMs);
   const stop = new AbortController();
-  for (const [startMs, endMs, carryingOutMs = 0] of faults) {
+  for (const [startMs, endMs, carryingOutMs = 0, threat = KILLS_LEADER] of faults) {
     const fault = { kind: 'crash', target: 'leader' };
     clock.schedule(startMs, () => {
       tracker.faultStarted(startMs);
       recorder.faults.began(fault, startMs);
     });
-    clock.schedule(startMs + carryingOutMs, () => recorder.faults.carriedOut(fault, clock.now()));
+    clock.schedule(startMs + carryingOutMs, () => recorder.faults.carriedOut(fault, clock.now(), threat));
     clock.schedule(Math.min(endMs, stopMs ?? endMs), () => {
       tracker.faultEnded(clock.now());
       recorder.faults.ended(fault, clock.now());
@@ -69,7 +71,7 @@ async function figuresOf({ load = arrivals(100, '15s', WRITES), server, faults, 
   const isOver = () => ended || clock.now() > 60_000;
   while (!isOver()) await clock.advanceAsync(500);
   const { durationMs } = await running;
-  const elected = (fromMs: number, toMs: number) => electedMs.find((ms) => ms >= fromMs && ms <= toMs);
+  const elected = electedMs.map((atMs) => ({ node: 'db', atMs }));
   const figures = faultFigures(recorder, elected, durationMs);
   return { figures, recorder, first: figures[0] as (typeof figures)[number], durationMs };
 }
@@ -119,6 +121,21 @@ describe('what a fault cost', () => {
     const { first } = await figuresOf({ server, faults: [[5_000, 8_000, 1_600]], electedMs });
     expect(first.figures.first_write).toEqual({ ms: write, isFinal: true });
     expect(first.figures.election?.ms).toBe(election);
+  });
+
+  test('an election belongs to the fault that took the leader of that service', async () => {
+    const { figures } = await figuresOf({
+      server: steadily,
+      faults: [
+        [2_000, 4_000], // The leader outlived it.
+        [4_000, 12_000, 0, { successors: ['db'], force: 0 }],
+        [5_000, 7_000],
+        [5_500, 7_000, 0, { successors: [], force: 2 }],
+        [5_500, 7_000, 0, { successors: ['cache'], force: 2 }],
+      ],
+      electedMs: [6_000, 11_000],
+    });
+    expect(figures.map(({ figures: { election } }) => election?.ms)).toEqual([undefined, 7_000, 1_000, undefined, undefined]);
   });
 
   test('response times that stay high: not recovered', async () => {
@@ -242,7 +259,7 @@ describe('what a fault cost', () => {
     recorder.ended({ ...end, scheduledMs: 4_000, sentMs: 4_000, atMs: 4_010 });
     recorder.faults.began({ kind: 'pause', target: 'leader' }, 5_000);
     recorder.scheduled(5_100);
-    const [soFar] = faultFigures(recorder, () => undefined, 8_000);
+    const [soFar] = faultFigures(recorder, [], 8_000);
     expect(soFar?.figures).toEqual({
       first_write: { ms: 3_000, isFinal: false },
       write_gap: { ms: 3_000, isFinal: true },

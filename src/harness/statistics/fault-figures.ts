@@ -1,5 +1,6 @@
 // The cost of each fault of a run, at the end or so far.
 
+import type { RoleChange } from '../result/schema.ts';
 import type { FaultMetric } from '../scenario/thresholds.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import type { RecoveryTime } from './p99-recovery.ts';
@@ -29,18 +30,19 @@ export interface FaultFigures {
 
 export type FigureSource = Pick<Recorder, 'faults' | 'writes' | 'hasWrites' | 'availability' | 'recovery'>;
 
-/** When a leader was first elected within [fromMs, toMs], in ms from the start of the scenario. */
-export type ElectedBetween = (fromMs: number, toMs: number) => number | undefined;
+/** A member began to lead, in ms from the start of the scenario. */
+export type Election = Pick<RoleChange, 'node' | 'atMs'>;
 
-export function faultFigures(source: FigureSource, electedBetween: ElectedBetween, untilMs: number): FaultFigures[] {
+type Window = Pick<FaultFigures, 'span' | 'windowEndMs'>;
+
+export function faultFigures(source: FigureSource, elections: readonly Election[], untilMs: number): FaultFigures[] {
   const spans = source.faults.all();
   const windows = spans.map((span) => ({ span, windowEndMs: Math.max(span.startMs, source.faults.windowEndOf(span, untilMs)) }));
   return windows.map(({ span, windowEndMs }) => {
     const recovery = recoveryOf(span, spans, source, untilMs);
     const { startMs } = span;
     const wait = waitForWrite(span, source, untilMs);
-    // A later election belongs to another fault.
-    const electedMs = electedBetween(startMs, windowEndMs);
+    const electedMs = elections.find((election) => isCauseOf(election, { span, windowEndMs }, windows))?.atMs;
     return {
       span,
       windowEndMs,
@@ -57,6 +59,16 @@ export function faultFigures(source: FigureSource, electedBetween: ElectedBetwee
       },
     };
   });
+}
+
+/** Whether the fault took that service's leader, and no other fault explains the election better. */
+function isCauseOf({ node, atMs }: Election, own: Window, all: readonly Window[]): boolean {
+  const mayBe = ({ span, windowEndMs }: Window) =>
+    atMs >= span.startMs && atMs <= windowEndMs && span.threat?.successors.includes(node) === true;
+  const follows = (a: FaultSpan, b: FaultSpan) => a.startMs >= (b.endMs ?? Infinity);
+  const isBetter = ({ span }: Window) =>
+    follows(span, own.span) || (!follows(own.span, span) && (span.threat?.force ?? 0) > (own.span.threat?.force ?? 0));
+  return mayBe(own) && !all.some((other) => other.span !== own.span && mayBe(other) && isBetter(other));
 }
 
 /**

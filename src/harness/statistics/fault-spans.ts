@@ -6,11 +6,20 @@ export interface FaultName {
   readonly target: string;
 }
 
+export interface ThreatToLeaders {
+  /** All members of the services whose leader the fault may have taken. */
+  readonly successors: readonly string[];
+  /** Of faults that last together, those with the greatest force explain an election. */
+  readonly force: number;
+}
+
 /** All instants are milliseconds from the start of the scenario. */
 export interface FaultSpan extends FaultName {
   readonly startMs: number;
   /** When it took effect: killing a container takes about 30 ms, during which it still answers. */
   readonly carriedOutMs: number | undefined;
+  /** Absent until it is carried out. */
+  readonly threat?: ThreatToLeaders;
   /** Undefined while it lasts. */
   readonly endMs: number | undefined;
   /** Ended operations that were due between its start and the end of recovery. */
@@ -39,9 +48,9 @@ export class FaultSpans {
     this.#open.push(span);
   }
 
-  carriedOut(fault: FaultName, atMs: number): void {
+  carriedOut(fault: FaultName, atMs: number, threat: ThreatToLeaders): void {
     const span = this.#spans.get(fault);
-    if (span !== undefined) span.carriedOutMs = atMs;
+    if (span !== undefined) Object.assign(span, { carriedOutMs: atMs, threat });
   }
 
   ended(fault: FaultName, atMs: number): void {

@@ -14,11 +14,6 @@ export class SystemWatch {
     return this.#events.reduce((highest, event) => (isLeader(event) ? Math.max(highest, event.term) : highest), 0);
   }
 
-  /** Wall-clock ms at which a member first reported being leader within the given range. */
-  firstLeaderBetween(fromWallMs: number, toWallMs: number): number | undefined {
-    return this.#events.find((event) => isLeader(event) && event.wallMs >= fromWallMs && event.wallMs <= toWallMs)?.wallMs;
-  }
-
   /** Messages about members that exited unexpectedly. */
   get surprises(): string[] {
     return this.#events.flatMap((event) => {

@@ -167,6 +167,11 @@ export abstract class ServerProcess implements SeenMember {
     return this.#life !== undefined;
   }
 
+  /** Whether its process or container exists. `isRunning` also holds while that is being made. */
+  get isUp(): boolean {
+    return this.#body !== undefined;
+  }
+
   /** Undefined unless it runs as processes of this machine. */
   get family(): Family | undefined {
     return this.#body?.family;

@@ -9,6 +9,8 @@ type Role = 'leader' | 'follower';
 export interface RoleWatchOptions {
   /** The `role` function of each member. Errors and other results are ignored. */
   readonly roles: ReadonlyMap<string, () => Promise<Role | undefined>>;
+  /** A member that is down has no role, whatever its function would say. */
+  readonly isUp: (member: string) => boolean;
   readonly clock: Clock;
   readonly onEvent: (event: RoleEvent) => void;
 }
@@ -21,6 +23,8 @@ export class RoleWatch {
   readonly #options: RoleWatchOptions;
   readonly #stop = new AbortController();
   readonly #last = new Map<string, Role>();
+  /** Members that have ended since they were last asked. */
+  readonly #ended = new Set<string>();
   #term = 0;
 
   constructor(options: RoleWatchOptions) {
@@ -35,14 +39,16 @@ export class RoleWatch {
   /** Call it when a member has ended, so that its next role is reported. */
   forget(member: string): void {
     this.#last.delete(member);
+    this.#ended.add(member);
   }
 
   async #ask(member: string, ask: () => Promise<Role | undefined>): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
-      const role = await ask().catch(() => undefined);
-      // The system may have stopped before the answer came.
-      if (!signal.aborted && (role === 'leader' || role === 'follower')) this.#hear(member, role);
+      this.#ended.delete(member);
+      const role = this.#options.isUp(member) ? await ask().catch(() => undefined) : undefined;
+      // The member or the system may have stopped before the answer came.
+      if (!signal.aborted && !this.#ended.has(member) && (role === 'leader' || role === 'follower')) this.#hear(member, role);
       await sleep(this.#options.clock, ASK_EVERY_MS, signal).catch(() => {});
     }
   }

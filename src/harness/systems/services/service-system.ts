@@ -236,7 +236,8 @@ export abstract class ServiceSystem<
       const member = { ...this.#member(place), ...directEndpointsOf(place) };
       return role === undefined ? [] : [[place.name, async () => role(member)] as const];
     });
-    if (roles.length > 0) this.#roles = new RoleWatch({ roles: new Map(roles), clock: this.clock, onEvent: this.report });
+    const isUp = (member: string) => this.server(member).isUp;
+    if (roles.length > 0) this.#roles = new RoleWatch({ roles: new Map(roles), isUp, clock: this.clock, onEvent: this.report });
   }
 }
 
