@@ -164,6 +164,14 @@ export class PacketControl implements NetworkControl {
     });
   }
 
+  /** Starts what a delay needs, so that the first one does not begin late. */
+  async prepareDelay(): Promise<void> {
+    await this.#inTurn(async () => {
+      const relay = async () => (this.#relay ??= await PacketRelay.start(this.#run, this.#ends, this.#seed));
+      await Promise.all([relay(), this.#probes.prepare(this.#ends.filter(({ addresses }) => addresses.length > 0))]);
+    });
+  }
+
   /** The paths on which nothing may pass now. */
   blocked(): Path[] {
     return [...this.#paths.values()].filter((path) => this.#ruleOf(path).block !== undefined);

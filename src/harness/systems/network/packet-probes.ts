@@ -43,6 +43,11 @@ export class PacketProbes {
     return samplesMs;
   }
 
+  /** Opens the ends' sockets now, which starts a program for each. */
+  async prepare(ends: readonly End[]): Promise<void> {
+    await Promise.all(ends.map((end) => this.#socketAt(end)));
+  }
+
   /** Call it when an end has another namespace. */
   forget(end: End): void {
     const socket = this.#sockets.get(end);

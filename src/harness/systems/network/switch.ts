@@ -6,7 +6,7 @@ import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '..
 import { LaunchError } from '../running-system.ts';
 import { type PacketControl, packetControl } from './packet-control.ts';
 import type { End } from './packet-ends.ts';
-import { PACKET_MECHANISMS } from './packet-mechanisms.ts';
+import { PACKET_DELAY, PACKET_MECHANISMS } from './packet-mechanisms.ts';
 import { bringUp } from './private-network.ts';
 import { Cable, HeldNamespace, ip } from './switch-cable.ts';
 import { openEntrance } from './switch-entrance.ts';
@@ -20,6 +20,7 @@ export class Switch {
   readonly #cables: ReadonlyMap<string, Cable>;
   readonly #applied = new Map<string, AppliedRules>();
   #running: ReadonlyMap<string, RunningContainer> = new Map();
+  #isDelayDue = false;
   #lastChange: Promise<unknown> = Promise.resolve();
 
   /** @throws LaunchError */
@@ -34,6 +35,7 @@ export class Switch {
       ...cables.flatMap((cable) => cable.making(BRIDGE)),
     ]);
     const made = new Switch(cables, await packetControl({ members: cables.map(({ end }) => end), load: LOAD, clock, seed }));
+    made.#isDelayDue = mechanisms.includes(PACKET_DELAY.name);
     await Promise.all(entrances.map((each) => openEntrance(each, () => made.#running.get(each.member)?.addresses[0]?.address)));
     return made;
   }
@@ -68,6 +70,9 @@ export class Switch {
       await Promise.all(plugged.map(([cable, container]) => cable.route(container.addresses, others)));
       this.#running = new Map(plugged.map(([, container]) => [container.member, container]));
       await this.#closeOtherWays();
+      // Only before the load: later it would keep a member that has started again waiting.
+      if (this.#isDelayDue) await this.control.prepareDelay();
+      this.#isDelayDue = false;
     });
   }
 
