@@ -142,7 +142,10 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
   });
 
   test('a partition stops one pair, broadcasts too, and its proof counts every packet', async () => {
-    const broadcast = (await addressOf('api', 'back')).replace(/\d+\.\d+$/, '255.255');
+    const subnet = await docker('network', 'inspect', '--format', '{{(index .IPAM.Config 0).Subnet}}', named('back'));
+    const [first = '', bits] = subnet.split('/');
+    const last = first.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0) + 2 ** (32 - Number(bits)) - 1;
+    const broadcast = [24, 16, 8, 0].map((shift) => (last >>> shift) & 255).join('.');
     await expectDelivery('api', 'db', broadcast);
     const [before, ofStranger] = [await datagrams('db'), await datagrams('stranger')];
     const end = await begin('partition', 'api', ['db']);
@@ -168,6 +171,7 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
   });
 
   test('the packets that the kernel counts as lost are those that are missing', async () => {
+    await expectDelivery('api', 'web');
     const before = await datagrams('web');
     const end = await begin('loss', 'api', ['web'], { probability: 0.3, retransmit: 200 });
     await traffic('api', 'udp', 'web', 200);
