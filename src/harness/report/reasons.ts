@@ -25,6 +25,11 @@ export function briefReasonsOf(scenario: ScenarioResult): string[] {
   return reasonsOf(scenario).filter((sentence) => sentence !== failures && !sentence.endsWith(NO_CAUSE));
 }
 
+/** Says which faults may have met no load. Each doubt is said once. */
+export function faultDoubts({ faults }: ScenarioResult): string[] {
+  return [...new Set(faults.flatMap(({ kind, proof }) => (proof.doubt === undefined ? [] : `${kind}: ${proof.doubt}`)))];
+}
+
 const NO_CAUSE = 'cause unknown, because the system sends no spans';
 
 /** Such as 'leader (n2)': the target of a fault, and the nodes that it hit. */
@@ -52,7 +57,8 @@ function faultWords({ faults }: ScenarioResult): string | undefined {
   const effect =
     unavailableMs === 0 ? 'requests kept succeeding' : `no request succeeded for ${unavailableWords(unavailableMs, worst)}`;
   const leader = electionMs === undefined ? '' : `, new leader after ${formatDuration(electionMs)}`;
-  return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${leader}`;
+  const doubt = worst.proof.doubt === undefined ? '' : ', perhaps all on other pods';
+  return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${doubt}${leader}`;
 }
 
 /** Describes a system that stopped serving, and did not come back. */

@@ -6,7 +6,7 @@ import { codeSpan, folded, grid } from './markdown.ts';
 import { formatCount, formatNanoseconds, formatRate } from './numbers.ts';
 import { outcomeOf } from './outcome.ts';
 import { ownFigures } from './own-metric-lines.ts';
-import { briefReasonsOf } from './reasons.ts';
+import { briefReasonsOf, faultDoubts } from './reasons.ts';
 import { failureName, scenarioFacts, shownFailures } from './screen-parts.ts';
 import { redirectedLoads } from './redirects.ts';
 import { unsteadyLoads } from './steadiness.ts';
@@ -40,7 +40,13 @@ function scenarioBlocks(scenario: ScenarioResult): string[] {
   const { name, invalid, status, diagnosis, notes = [] } = scenario;
   const { heads, rows } = figuresOf(scenario);
   const thresholds = askedThresholds(scenario).toSorted((a, b) => Number(a.passed) - Number(b.passed));
-  const sentences = [...redirectedLoads(scenario), ...briefReasonsOf(scenario), ...unsteadyLoads(scenario), ...notes];
+  const sentences = [
+    ...redirectedLoads(scenario),
+    ...briefReasonsOf(scenario),
+    ...faultDoubts(scenario),
+    ...unsteadyLoads(scenario),
+    ...notes,
+  ];
   return [
     `### ${quoted(name)}`,
     scenarioFacts(scenario).join(' · '),

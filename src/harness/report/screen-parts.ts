@@ -11,7 +11,7 @@ import { clip, RANK, type ScreenPart } from './fit-screen.ts';
 import { memberScreenParts } from './member-sections.ts';
 import { formatBytes, formatCount } from './numbers.ts';
 import { ownFigureLines, ownFigures } from './own-metric-lines.ts';
-import { briefReasonsOf } from './reasons.ts';
+import { briefReasonsOf, faultDoubts } from './reasons.ts';
 import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads } from './steadiness.ts';
@@ -39,7 +39,11 @@ export function scenarioParts(scenario: ScenarioResult, style: Style, width: num
     SPACE,
     ...thresholds(scenario, style, width),
     { rank: RANK.cause, items: verdicts(scenario, style, width) },
-    { rank: RANK.cause, items: sentences('!', redirected).map((lines) => lines.map(style.doubtful)), keep: 1 },
+    {
+      rank: RANK.cause,
+      items: sentences('!', [...redirected, ...faultDoubts(scenario)]).map((lines) => lines.map(style.doubtful)),
+      keep: 1,
+    },
     { rank: RANK.figure, items: ownFigures(scenario).map((each) => ownFigureLines(each, style, width)), keep: 1 },
     failures(scenario, style, width),
     { rank: RANK.figure, items: sentences('·', briefReasonsOf(scenario)), keep: 1 },

@@ -237,3 +237,14 @@ test('a run whose requests ended on a login page says so, on the screen and in M
   expect(screenOf(run)).toContain('! redirected: all 200 requests ended at /login,');
   expect(renderRunMarkdown(run)).toContain('all 200 requests ended at /login,');
 });
+
+test('a fault that may have met no load says so on the screen and in Markdown, and the run still passes', () => {
+  const [fault] = sampleRun().scenarios.flatMap(({ faults }) => faults);
+  const doubt = 'no request failed, but api-1 may have had none';
+  const proof = { proven: true, observations: [doubt], doubt };
+  const run = httpRun({ faults: fault ? [{ ...fault, unavailableMs: 0, proof }] : [] });
+  expect(screenOf(run, 200)).toContain(`! crash: ${doubt}`);
+  expect(screenOf(run, 200)).toContain(', perhaps all on other pods');
+  expect(renderRunMarkdown(run)).toContain(doubt);
+  expect(exitOf(run).code).toBe(0);
+});

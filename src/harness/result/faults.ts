@@ -9,7 +9,11 @@ export const faultWindow = z.strictObject({
   nodes: z.array(z.string()),
   startMs: ms.describe('Milliseconds from the start of the scenario'),
   endMs: ms,
-  proof: z.strictObject({ proven: z.boolean(), observations: z.array(z.string()) }),
+  proof: z.strictObject({
+    proven: z.boolean(),
+    observations: z.array(z.string()),
+    doubt: z.string().optional().describe('The observation that limits what the fault shows: its victim may have had no load'),
+  }),
   electionMs: ms.optional().describe('Milliseconds from the start of the fault to a new leader; absent when none came'),
   firstWriteMs: ms
     .optional()

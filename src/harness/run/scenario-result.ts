@@ -4,6 +4,7 @@ import { known } from '../../runtime/assert.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
 import type { FaultRecord } from '../faults/schedule.ts';
+import { withUnseenLoad } from '../faults/unseen-load.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../statistics/fault-figures.ts';
 import { headlineOf } from '../statistics/headline.ts';
@@ -118,7 +119,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     steadiness: steadinessOf(scenario.loads, phases, parts.medians),
     ...countedOf(scenario, parts, phases),
     timeline: recorder.timeline(),
-    faults: parts.faults.map((fault) => windowOf(fault, parts)),
+    faults: parts.faults.map((fault) => withUnseenLoad(windowOf(fault, parts), factsOf(scenario.system))),
     ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
     ...(parts.casualties.length > 0 && { casualties: [...parts.casualties] }),
     ...(parts.simulatedDisks && { simulatedDisks: parts.simulatedDisks }),

@@ -51,6 +51,8 @@ export interface SystemFacts {
   readonly offers: Offers;
   /** Whether a fault that takes the leader away is proven only by a new leader. Default false. */
   readonly elects?: boolean;
+  /** Whether the system chooses, unseen, which member of a service gets a request. Default false. */
+  readonly hidesRouting?: boolean;
   /** What carries the members' traffic, for systems that have a choice. */
   readonly network?: 'links' | 'private' | undefined;
   readonly store?: Store | undefined;

@@ -16,6 +16,7 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
     return {
       name: 'kubernetes',
       isLaunched: false,
+      hidesRouting: true,
       members: podMembers(system).map((member) => ({ ...member, hasRoles: false })),
       services: Object.keys(services),
       offers: {

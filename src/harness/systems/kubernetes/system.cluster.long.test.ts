@@ -105,13 +105,16 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     const running = await run(namespace, { services: { web: { labels: { app: 'web' }, count: 2, address } } }, '/', '12s', {
       faults,
     });
-    const { proofs, casualties = [], notes = [], log } = await running.result();
+    const { proofs, faults: windows = [], casualties = [], notes = [], log } = await running.result();
     expect(proofs, running.out()).toEqual([
       expect.stringMatching(
-        /^proven: the process of web-1 ended by SIGKILL; all 2 processes of the container nginx .* no SIGTERM; web-1 came back in its pod web-\S+, without the files that it wrote: no volume kept them$/,
+        /^proven: the process of web-1 ended by SIGKILL; all 2 processes of the container nginx .* no SIGTERM; web-1 came back in its pod web-\S+, without the files that it wrote: no volume kept them(; no request failed, but web-1 may have had none: .*)?$/,
       ),
       expect.stringMatching(/^proven: web-2 ended in good order .*; web-2 came back in the new pod web-\S+, without the files/),
     ]);
+    // Chance decides which pod has the connections.
+    for (const { proof, errors, unavailableMs = 0 } of windows)
+      expect(proof.doubt !== undefined).toBe(errors === 0 && unavailableMs === 0);
     expect([...casualties, ...notes]).toEqual([]);
     expect(await killersIn(namespace)).toEqual([]);
     const killed =
