@@ -1,6 +1,7 @@
 import { attempt } from '../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { CUT_SHORT } from '../result/evidence.ts';
 import type { Casualty, FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from './fault-kind.ts';
@@ -170,7 +171,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   options.onEnd(endMs, scheduled);
   const proof = (await active?.proof()) ?? { proven: false, observations: [] };
   const observations = [...proof.observations, ...(problem === undefined ? [] : [problem])];
-  if (signal.aborted) observations.push('the fault was cut short');
+  if (signal.aborted) observations.push(CUT_SHORT);
   const kind = faultKind(fault.kind);
   const excuses = kind.excuses?.(fault);
   return {

@@ -118,3 +118,15 @@ test('an interrupted run of nothing is interrupted', () => {
 test('a lost generator decides the exit code, even beside failures', () => {
   expect(exitOf(runWith(failures, invalid, broken)).code).toBe(96);
 });
+
+test.each([
+  [['it ended by SIGKILL', 'the fault was cut short'], 'was cut short before it could be proven'],
+  [[], 'was cut short before it could be proven'],
+  [['not one byte passed'], 'had no observed effect'],
+])('in an interrupted run, an unproven fault with %j %s', (observations, words) => {
+  const seen: Change = ({ faults }) => Object.assign(faults[0]?.proof as object, { observations });
+  expect(exitOf(runWith(oneInterrupted, unproven, seen))).toEqual({
+    code: 105,
+    reasons: ['interrupted before the end', `leader-crash: invalid: the fault crash of leader ${words}`],
+  });
+});

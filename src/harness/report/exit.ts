@@ -1,12 +1,19 @@
 // Decides the exit code of a run.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { failingCasualties, hasNoSuccess, isAboutFailures, loadsWithoutSuccess, nameOfCheck } from '../result/evidence.ts';
+import {
+  CUT_SHORT,
+  failingCasualties,
+  hasNoSuccess,
+  isAboutFailures,
+  loadsWithoutSuccess,
+  nameOfCheck,
+} from '../result/evidence.ts';
 import { mostFrequentFailure } from './failures.ts';
 import { noSuccessWords } from './loads-table.ts';
 import { observedText, shownThresholds } from './threshold-table.ts';
 import { checkedWords } from './verdict-lines.ts';
-import type { ObserverCost, Run, ScenarioResult } from '../result/schema.ts';
+import type { FaultWindow, ObserverCost, Run, ScenarioResult } from '../result/schema.ts';
 
 /** Codes by seriousness. In an interrupted run, only a violation is certain. */
 const SERIOUSNESS: readonly number[] = [
@@ -105,10 +112,16 @@ function ofChecks({ checks, checked, verdicts }: ScenarioResult, verdict: 'viola
 }
 
 /** A fault without an observed effect proves nothing. */
-function unprovenFaults({ faults }: ScenarioResult): Reason[] {
+function unprovenFaults({ faults, status }: ScenarioResult): Reason[] {
+  // A run that was killed has stored its faults without observations.
+  const isCutShort = ({ observations }: FaultWindow['proof']) =>
+    observations.includes(CUT_SHORT) || (observations.length === 0 && status !== 'complete');
   return faults
     .filter(({ proof }) => !proof.proven)
-    .map(({ kind, target }) => ({ code: EXIT.invalid, text: `invalid: the fault ${kind} of ${target} had no observed effect` }));
+    .map(({ kind, target, proof }) => {
+      const why = isCutShort(proof) ? 'was cut short before it could be proven' : 'had no observed effect';
+      return { code: EXIT.invalid, text: `invalid: the fault ${kind} of ${target} ${why}` };
+    });
 }
 
 function ofThresholds(scenario: ScenarioResult): Reason[] {

@@ -85,3 +85,6 @@ export function failingCasualties({ casualties = [] }: Pick<ScenarioResult, 'cas
 export function isAboutFailures({ metric }: Pick<ThresholdResult, 'metric'>): boolean {
   return countsFailures(metricNameOf(metric));
 }
+
+/** Last observation of a fault that lasted when its run was stopped. Stored results have these words. */
+export const CUT_SHORT = 'the fault was cut short';
