@@ -2,33 +2,50 @@
 
 import { showName } from '../history/value.ts';
 import type { Explanation } from './explanation.ts';
-import { keyOf } from './model.ts';
+import { keyOf, type Model } from './model.ts';
 import type { Operation } from './operation.ts';
 
+interface Anomaly {
+  /** Such as 'a stale read on key "7": ...'. */
+  readonly reason: string;
+  /** Shows every operation that `reason` names. */
+  readonly explanation: Explanation;
+}
+
 /**
- * Names the violation, such as 'a stale read on key "7": ...'. Undefined if it has no name.
+ * Names the violation. Undefined if it has no name.
  * @param operations all operations on the register, except failed ones
  */
-export function anomalyOf(operations: readonly Operation[], { key, stuck }: Explanation): string | undefined {
+export function anomalyOf(operations: readonly Operation[], explanation: Explanation, model: Model): Anomaly | undefined {
+  const { key, stuck } = explanation;
   const read = stuck.operation;
   if (read.f !== 'read') return undefined;
   const where = key === undefined ? '' : ` on key ${showName(key)}`;
   const changes = operations.filter(({ f }) => f === 'write' || f === 'cas');
   const origins = changes.filter((change) => isSame(writtenBy(change), read.output));
   const isBeginning = (read.output ?? null) === null;
-  if (origins.length === 0 && !isBeginning) return `a value that nobody had written${where}: ${stuck.text}`;
+  if (origins.length === 0 && !isBeginning)
+    return { reason: `a value that nobody had written${where}: ${stuck.text}`, explanation };
   const [origin] = origins;
   if (origins.length > 1) return undefined;
-  const newer = changes
+  const missed = changes
     .filter(
       ({ outcome, calledAt, returnedAt }) =>
         outcome === 'ok' && returnedAt < read.calledAt && calledAt > (origin?.returnedAt ?? -1),
     )
-    .toSorted((a, b) => a.returnedAt - b.returnedAt)
-    .at(-1);
-  if (newer === undefined) return undefined;
-  const name = nameOf(read, newer, operations);
-  return `${name}${where}: ${stuck.text} began after ${newer.f} ${JSON.stringify(newer.input)} had been acknowledged`;
+    .toSorted((a, b) => a.returnedAt - b.returnedAt);
+  const latest = missed.at(-1);
+  if (latest === undefined) return undefined;
+  const name = nameOf(read, latest, operations);
+  // Each of them contradicts the read, so name one that is shown.
+  const inWitness = new Set(explanation.witness.map(({ operation }) => operation.index));
+  const shown = missed.findLast(({ index }) => inWitness.has(index));
+  const newer = shown ?? latest;
+  const reason = `${name}${where}: ${stuck.text} began after ${newer.f} ${JSON.stringify(newer.input)} had been acknowledged`;
+  if (shown !== undefined) return { reason, explanation };
+  // The checker found another contradiction, such as a read of a newer value.
+  const changed = [...origins, newer].map((operation) => ({ operation, text: model.describe(operation), required: true }));
+  return { reason, explanation: { ...explanation, witness: [...changed, stuck] } };
 }
 
 /**

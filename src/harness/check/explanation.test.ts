@@ -158,3 +158,15 @@ test('valid and unknown are one line each', async () => {
   );
   expect(await explained([])).toBe('unknown: the history has no operations (0 operations on 0 keys, model register)');
 });
+
+const write = (value: number) => `0 invoke write ${value} \n 0 ok \n`;
+
+test.each([
+  [write(1) + write(70), 'null', 'write 1', ['write 1', 'read -> nil']],
+  [write(1) + write(2) + write(70), '1', 'write 2', ['write 1', 'write 2', 'read -> 1']],
+  [`2 invoke write 2 \n 2 info \n 1 invoke read \n 1 ok 2 \n ${write(70)}`, 'null', 'write 70', ['write 70', 'read -> nil']],
+])('of the writes that a read missed, the one that is named is shown (%#)', async (before, value, named, shown) => {
+  const text = await explained(transcript(`${before} 1 invoke read \n 1 ok ${value}`));
+  expect(text).toContain(`began after ${named} had been acknowledged`);
+  expect([...text.matchAll(/process \d {2}(.+?) {2}/g)].map(([, operation]) => operation)).toEqual(shown);
+});

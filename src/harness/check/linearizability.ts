@@ -220,8 +220,8 @@ class Check {
       conflict: partition.conflict,
       breathe: () => breathe(this.#signal),
     });
-    const reason = anomalyOf([...partition.required, ...partition.optional], explanation);
-    return { ...this.#examined(), verdict: 'violated', explanation, ...(reason !== undefined && { reason }) };
+    const anomaly = anomalyOf([...partition.required, ...partition.optional], explanation, this.#model);
+    return { ...this.#examined(), verdict: 'violated', explanation, ...anomaly };
   }
 
   #unknown(reason: string): LinearizabilityResult {

@@ -32,3 +32,16 @@ test.each([
   const verdicts = verdictsOf({ ...scenario, checks, verdicts: { ...scenario.verdicts, nodes: 'valid' } });
   expect(verdicts.find(({ question }) => question === 'nodes?')?.words).toBe(`they kept Raft's invariants in 9 events${words}`);
 });
+
+test.each([
+  [580, '; 580 with those outside the load, such as final reads'],
+  [480, ''],
+])('a violation in a history of %i operations says why the load had another number', (operations, words) => {
+  const [scenario] = sampleRun().scenarios as [ScenarioResult];
+  const check = { workload: 'registers', verdict: 'violated', operations, durationMs: 1, counts: {} } as const;
+  const checks = ['linearizability', 'replicas'].map((checker) => ({ ...check, checker }));
+  const checked = { operations: 480, of: 480, succeeded: 322 };
+  const lines = verdictsOf({ ...scenario, checks, checked, verdicts: { ...scenario.verdicts, correct: 'violated' } });
+  const said = lines.find(({ question }) => question === 'correct?')?.words;
+  expect(said?.split('all 480 operations checked, 322 of them succeeded')[1]).toBe(words);
+});

@@ -118,7 +118,7 @@ function correctWords(scenario: ScenarioResult): string {
   const names = nameOfChecks(decisive);
   const reasons = decisive.flatMap(({ reason }) => reason ?? []).join('; ');
   const most = Math.max(0, ...decisive.map(({ operations }) => operations));
-  const evidence = checked === undefined ? [] : [checkedWords(checked)];
+  const evidence = checked === undefined ? [] : [checkedWords(checked) + historyWords(scenario, checked)];
   const words = {
     valid: checked === undefined ? `${names} of ${formatCount(most)} operations` : names,
     violated: `the system broke its promise: ${names}`,
@@ -138,6 +138,17 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
   return [
     wrong > 0 ? `check found ${formatCount(wrong)} wrong answers` : `check found nothing wrong in ${formatCount(right)} answers`,
   ];
+}
+
+/** The explanation of a violation counts a whole history, which has more than the load. */
+function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOperations): string {
+  const sizes = new Map<string, number>();
+  for (const { workload, operations } of checks)
+    if (workload !== undefined) sizes.set(workload, Math.max(sizes.get(workload) ?? 0, operations));
+  const all = sumOf([...sizes.values()], (size) => size);
+  return verdicts.correct === 'violated' && all > checked.operations
+    ? `; ${formatCount(all)} with those outside the load, such as final reads`
+    : '';
 }
 
 /** Such as '4,304 of 5,000 operations checked, 4,275 of them succeeded'. */
