@@ -159,7 +159,8 @@ describe.skipIf(!hasCluster || problem !== undefined)('agents from the installed
     await namespace.kubectl('delete', 'pod', metadata?.name ?? '', '--wait=false');
     expect(await run.ended, run.out()).toMatchObject({ code: 96 });
     const { exit, scenarios } = await result();
-    expect(exit.reasons).toEqual(exit.reasons.map(() => expect.stringContaining(`the agent ${metadata?.name}`)));
+    expect(exit.reasons).toEqual(exit.reasons.map(() => expect.stringContaining(`${metadata?.name}`)));
+    expect(exit.reasons).toContainEqual(expect.stringContaining(`; the pod ${metadata?.name} was deleted`));
     expect(scenarios[0]?.thresholds.filter(({ passed }) => !passed)).toEqual([]);
     expect(run.err()).toContain(`${metadata?.name} was deleted`);
     await expectNothingLeft();

@@ -80,7 +80,7 @@ export async function podsOf(invocation: Invocation, loadMs: number): Promise<Ag
     const started = await startAgentPods({ place, job, clock: systemClock, signal, onStep });
     const access = { token: job.token };
     return {
-      addresses: started.agents.map(({ pod, endpoint }) => ({ pod, endpoint, access })),
+      addresses: started.agents.map((agent) => ({ ...agent, access })),
       version: version(),
       [Symbol.asyncDispose]: () => started[Symbol.asyncDispose](),
     };

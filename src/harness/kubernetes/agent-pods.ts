@@ -27,6 +27,8 @@ export interface AgentPods extends AsyncDisposable {
     readonly pod: string;
     /** host:port on this machine that leads to the agent. */
     readonly endpoint: string;
+    /** What has ended the pod, in one line. Undefined if it runs, or the cluster does not say. */
+    readonly whyGone: () => Promise<string | undefined>;
   }[];
 }
 
@@ -70,13 +72,21 @@ export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPo
   await answered(access, 'create the secret with the token', core.createNamespacedSecret({ namespace, body }));
   const names = (await readyAgents(options, view)).map(({ metadata }) => metadata?.name ?? '');
   const agents = await Promise.all(
-    names.map(async (pod) => ({ pod, endpoint: cleanup.use(await openTunnel(access, pod, AGENT_PORT, onStep)).endpoint })),
+    names.map(async (pod) => ({
+      pod,
+      endpoint: cleanup.use(await openTunnel(access, pod, AGENT_PORT, onStep)).endpoint,
+      whyGone: () =>
+        view.pods().then(
+          (pods) => lossOf(pod, pods)?.split('\n')[0],
+          () => undefined,
+        ),
+    })),
   );
   const rest = cleanup.move();
   return {
     agents,
     async [Symbol.asyncDispose]() {
-      // The run knows only that an agent is gone. The cluster knows why.
+      // The cluster may know more by now, and a run that had not begun its load has not asked.
       const pods = await view.pods().catch(() => undefined);
       for (const loss of names.flatMap((name) => (pods && lossOf(name, pods)) ?? [])) onStep(loss);
       await rest.disposeAsync();
@@ -105,7 +115,9 @@ function lossOf(name: string, pods: readonly V1Pod[]): string | undefined {
   const pod = pods.find(({ metadata }) => metadata?.name === name);
   const disruption = pod?.status?.conditions?.find(({ type, status }) => type === 'DisruptionTarget' && status === 'True');
   if (disruption !== undefined) return `the cluster has ended ${name}: ${disruption.message ?? disruption.reason}`;
-  return pod === undefined || pod.metadata?.deletionTimestamp !== undefined ? `${name} was deleted` : obstacleTo(pod)?.reason;
+  return pod === undefined || pod.metadata?.deletionTimestamp !== undefined
+    ? `the pod ${name} was deleted`
+    : obstacleTo(pod)?.reason;
 }
 
 /** Waits for the pods to go, so that the next run finds their room free. Never rejects. */

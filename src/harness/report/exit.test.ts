@@ -130,3 +130,13 @@ test.each([
     reasons: ['interrupted before the end', `leader-crash: invalid: the fault crash of leader ${words}`],
   });
 });
+
+test('the loss of generators is said once, and another failure beside it is not left out', () => {
+  const lost = ['generator 1 (a) is gone; the pod a was deleted', 'generator 2 (b) is gone'];
+  const exitWith = (failures: string[]) =>
+    exitOf(
+      runWith((scenario) => Object.assign(scenario, { status: 'failed', invalid: lost, statusReason: failures.join('; ') })),
+    );
+  expect(exitWith(lost)).toEqual({ code: 96, reasons: lost.map((text) => `leader-crash: invalid: ${text}`) });
+  expect(exitWith([...lost, 'teardown threw']).reasons.at(-1)).toContain('teardown threw');
+});

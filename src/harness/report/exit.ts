@@ -78,6 +78,9 @@ function ofScenario(scenario: ScenarioResult): Reason[] {
   if (scenario.status === 'failed') {
     // Other lines may contain a program's output, which is shown with the scenario.
     const [why = 'no reason given'] = scenario.statusReason?.split('\n') ?? [];
+    // A failure that makes the numbers invalid is said once.
+    const unsaid = scenario.invalid.reduce((rest, text) => rest.replace(text, ''), scenario.statusReason ?? why);
+    if (invalid.length > 0 && /^[; ]*$/.test(unsaid)) return [...violations, ...invalid];
     return [...violations, ...invalid, { code: EXIT.error, text: `failed: ${why.replace(/( The end of .*)?:$/, '')}` }];
   }
   return [

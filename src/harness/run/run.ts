@@ -13,7 +13,7 @@ import { casualtiesOf } from '../faults/casualties.ts';
 import { packetFaultsOf } from '../faults/on-packets.ts';
 import { faultKind } from '../faults/registry.ts';
 import type { Agent } from '../generators/agents/agent.ts';
-import { type AgentsOptions, agentProblems, checkReach, connectAgents } from '../generators/agents/agents.ts';
+import { type AgentsOptions, agentProblems, checkReach, connectAgents, withCauses } from '../generators/agents/agents.ts';
 import { Generators, type Histories } from '../generators/generators.ts';
 import { withDiagnosis } from '../findings/diagnose.ts';
 import { SpanLog } from '../findings/span-log.ts';
@@ -191,7 +191,7 @@ interface EndedRun extends StartedSystem {
 /** Checks what a run left behind, and makes its result. */
 async function judge(scenario: ValidScenario, options: RunScenarioOptions, run: EndedRun): Promise<ScenarioResult> {
   const { system, watch, agents, generators, traces, members, kept, histories, measured, notes } = run;
-  const failures = [...generators.failures, ...watch.diskFailures];
+  const failures = [...(await withCauses(generators.failures, agents)), ...watch.diskFailures];
   measured.invalid.push(...failures, ...agentProblems(agents));
   // It fails the run, but the numbers may be used.
   if (run.teardownProblem !== undefined) failures.push(run.teardownProblem);

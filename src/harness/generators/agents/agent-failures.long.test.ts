@@ -107,7 +107,7 @@ test.each(['in the warm-up', 'load', 'reading everything back'])('one is lost (%
     : run([kept, lost], '2s', { onStep: (step) => step === moment && kill() }));
   const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [result] });
   expect(code).toBe(96);
-  expect(reasons).toContainEqual(expect.stringContaining(`failed: generator 2 (${lost.endpoint}) is gone`));
+  expect(reasons).toContainEqual(expect.stringContaining(`invalid: generator 2 (${lost.endpoint}) is gone`));
   expect(result.thresholds.filter(({ passed, undecided }) => !passed && !undecided)).toEqual([]);
 });
 

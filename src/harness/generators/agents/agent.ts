@@ -20,6 +20,8 @@ export interface AgentAddress {
   readonly access: ClientAccess;
   /** Name of the agent's pod, if `endpoint` is a tunnel to it. */
   readonly pod?: string | undefined;
+  /** Asks whoever runs the agent what has ended it. Undefined if that is not known. Never rejects. */
+  readonly whyGone?: (() => Promise<string | undefined>) | undefined;
 }
 
 /** Readings of the agent's clock at the start. */
@@ -199,7 +201,7 @@ export class Agent {
     this.#heardTime();
     for (const { fail } of this.#files.values()) fail(this.#failure);
     for (const { resolve } of this.#terminated.values()) resolve();
-    for (const { ended } of this.#listeners.values()) ended(`is gone: the agent ${this.name} ${reason}`, cause);
+    for (const { ended } of this.#listeners.values()) ended(`is gone: its agent ${reason}`, cause);
     this.#stream.cancel();
     this.#client.close();
   }
@@ -259,5 +261,5 @@ export class Agent {
 function reasonOf({ code, details }: ServiceError): string {
   if (code === status.UNAUTHENTICATED) return `refuses us: ${details}`;
   if (code === status.UNAVAILABLE) return `cannot be reached: ${details}`;
-  return `is gone: ${details}`;
+  return `lost the connection (${details})`;
 }

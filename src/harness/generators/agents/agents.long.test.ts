@@ -109,7 +109,7 @@ test('an agent that goes away ends the load, and is named', async () => {
   const { failures, histories } = await generate(agents, 'constantDelay', { load }, () => {
     if (++seconds === 1) void other.server.close();
   });
-  expect(failures).toEqual([expect.stringContaining(`generator 2 (${other.endpoint}) is gone: the agent ${other.endpoint}`)]);
+  expect(failures).toEqual([expect.stringContaining(`generator 2 (${other.endpoint}) is gone: its agent `)]);
   expect(histories.complete).toBe(false);
 });
 

@@ -63,6 +63,17 @@ export async function supplyAgents(
   return { scenario, notes: judgePackages(reports, original.module) };
 }
 
+/** Adds to the failures of generators what has ended their agents, if that is known. */
+export function withCauses(failures: readonly string[], agents: readonly Pick<Agent, 'name' | 'address'>[]): Promise<string[]> {
+  return Promise.all(
+    failures.map(async (failure) => {
+      // A generator's name ends with that of its agent.
+      const cause = await agents.find(({ name }) => failure.includes(`(${name})`))?.address.whyGone?.();
+      return cause === undefined ? failure : `${failure}; ${cause}`;
+    }),
+  );
+}
+
 /** Reasons why the run's numbers must not be used. */
 export function agentProblems(agents: readonly Agent[]): string[] {
   return agents.flatMap(({ name, result: { clockDriftMs } }) =>
