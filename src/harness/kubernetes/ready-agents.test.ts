@@ -57,3 +57,14 @@ test('at the limit, the reason of the last pull is given', async () => {
     /^after 5m00s \(--agent-start-limit\) only 0 of 1 agents are ready: .*ImagePullBackOff.*429 Too Many Requests$/,
   );
 });
+
+test.each([
+  ['StartError', 'exec: "agent": executable file not found in $PATH', true],
+  ['Error', "Cannot find module '/agent'", true],
+  ['OOMKilled', 'out of memory', false],
+])('an agent that ends at once with %s: is the image in doubt?', async (reason, message, isInDoubt) => {
+  const ended = pod({ containerStatuses: [{ name: 'agent', state: { terminated: { reason, message, exitCode: 1 } } } as never] });
+  const said = await wait(() => ended).catch((error: Error) => error.message);
+  expect(said).toContain(message);
+  expect((said as string).includes('Is agent:1 an image of this Windtunnel? `windtunnel image`')).toBe(isInDoubt);
+});

@@ -45,7 +45,7 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
     const count = `${ready.length} of ${job.agents} agents are ready`;
     const obstacles = pods.flatMap((pod) => obstacleTo(pod) ?? []);
     const final = obstacles.find(({ isFinal }) => isFinal);
-    if (final !== undefined) throw new KubernetesError(`${count}: ${final.reason}`);
+    if (final !== undefined) throw new KubernetesError(`${count}: ${final.reason}${imageAdvice(pods)}`);
     const reason = silence ?? (await withWarnings(view, job, pods));
     const state = reason === '' ? count : `${count}: ${reason}`;
     if (clock.now() >= deadlineMs)
@@ -72,6 +72,15 @@ async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: 
   const latest = new Map(news.map(({ reason, message = '' }) => [reason, message]));
   const isNew = (message: string) => !obstacle.includes(message.replace(/^Failed to pull image "[^"]*": /, ''));
   return [obstacle, ...[...latest.values()].filter(isNew)].filter((text) => text !== '').join('; ');
+}
+
+/** Another program's image lacks the command `agent`, or takes the word for something else, and ends. */
+function imageAdvice(pods: readonly V1Pod[]): string {
+  const hasEnded = pods
+    .flatMap(({ status }) => status?.containerStatuses ?? [])
+    .some(({ state }) => state?.terminated !== undefined && state.terminated.reason !== 'OOMKilled');
+  const image = pods[0]?.spec?.containers[0]?.image;
+  return hasEnded ? `\nIs ${image} an image of this Windtunnel? \`windtunnel image\` builds one for --agent-image` : '';
 }
 
 function numberOf({ metadata }: V1Pod): number {
