@@ -66,9 +66,11 @@ export class PodService {
     const { name, members, access, onStep } = this.#options;
     await this.#watch.start();
     const pods = this.#freePods();
+    // A namespace that does not exist has an empty list of pods, and a Role may not read namespaces.
+    const advice = pods.length === 0 ? 'see `labels`, and `namespace`: it may not exist' : 'see `count` and `labels`';
     if (pods.length !== members.length)
       throw new LaunchError(
-        `${name} has ${pods.length} pods with the labels ${this.#labels} in the namespace ${access.namespace}, not ${members.length}: see \`count\` and \`labels\``,
+        `${name} has ${pods.length} pods with the labels ${this.#labels} in the namespace ${access.namespace}, not ${members.length}: ${advice}`,
       );
     for (const pod of pods) this.#check(pod);
     this.#isFound = true;

@@ -96,6 +96,18 @@ test('a new pod is found although the watch does not tell of it', async () => {
   expect(notes).toEqual([expect.stringContaining('the pod api-a of api was deleted by something other')]);
 });
 
+test.each([
+  [
+    'shopp',
+    1,
+    'api has 0 pods with the labels app=api in the namespace shopp, not 1: see `labels`, and `namespace`: it may not exist',
+  ],
+  ['default', 2, 'not 2: see `count` and `labels`'],
+])('another number of pods in %s than %i is refused with its likely cause', async (namespace, count, words) => {
+  const valid = kubernetesSchema.parse(kubernetes({ namespace, services: { api: { ...API, count } } }));
+  await expect(attachKubernetes({ system: valid, logFolder: folder, clock })).rejects.toThrow(words);
+});
+
 test('a server that does not say what is allowed still has its refusal named before the load', async () => {
   api.mayWatch = false;
   await expect(attach()).rejects.toThrow('cannot watch pods with the labels app=api: User "ci" cannot watch resource "pods"');

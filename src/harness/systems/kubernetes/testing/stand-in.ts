@@ -1,5 +1,5 @@
 // An API server for what the real cluster of the tests cannot show: Chaos Mesh, a server that falls
-// silent, and watches that are forgotten. It has one pod, and does not say what its user may do.
+// silent, and watches that are forgotten. It has one pod in the namespace default, and does not say what its user may do.
 
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -80,7 +80,11 @@ export class StandIn implements AsyncDisposable {
       this.watches.set(response, searchParams.get('resourceVersion'));
       return response.on('close', () => this.watches.delete(response)).flushHeaders();
     }
-    if (name === 'pods') return send(200, { metadata: { resourceVersion: `${this.#version}` }, items: [this.#pod] });
+    if (name === 'pods')
+      return send(200, {
+        metadata: { resourceVersion: `${this.#version}` },
+        items: pathname.includes('/default/') ? [this.#pod] : [],
+      });
     if (name === 'networkchaos' && request.method === 'POST') {
       const body = (await json(request)) as { readonly metadata: { readonly name: string } };
       this.chaos.made.push(body);
