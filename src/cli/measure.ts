@@ -323,6 +323,7 @@ async function runOne(
           dropped: plan.isVerbose === true || snapshot.dropped > 0 ? snapshot.dropped : undefined,
           phase: plan.isVerbose === true ? phase : PHASE_WORDS[phase],
           ...(fault !== undefined && { fault }),
+          awaited: known.awaited,
         });
       },
     });

@@ -182,6 +182,19 @@ describe('elsewhere', () => {
     ]);
   });
 
+  test('a fault that outlasts the load says what the run waits for', () => {
+    const { writes, progress } = logged();
+    progress.begin('steady', 12_000);
+    for (const awaited of [undefined, 'api-1 (CrashLoopBackOff)']) {
+      clock.advance(10_000);
+      progress.update(state(17_000, { fault: 'crash api-1', awaited }));
+    }
+    expect(writes).toEqual([
+      'steady  17.0s/12.0s  waiting for the end of crash api-1\n',
+      'steady  17.0s/12.0s  waiting for api-1 (CrashLoopBackOff)\n',
+    ]);
+  });
+
   test('notes are lines; before begin and after end there is nothing else', () => {
     const { writes, progress } = logged();
     progress.update(state(0));

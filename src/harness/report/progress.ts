@@ -42,6 +42,8 @@ export interface ProgressState {
   readonly phase?: string | undefined;
   /** Active fault, such as 'crash n2'. */
   readonly fault?: string;
+  /** What that fault waits for, such as 'api-1 (CrashLoopBackOff)'. */
+  readonly awaited?: string | undefined;
 }
 
 export interface Progress {
@@ -174,7 +176,7 @@ class LoggedProgress implements Progress {
   update(state: ProgressState): void {
     if (this.#work === undefined || this.#clock.now() < this.#dueMs) return;
     const { title, totalMs } = this.#work;
-    const facts = factsOf(state, this.#style).map(({ text, paint }) => paint?.(text) ?? text);
+    const facts = factsOf(state, totalMs, this.#style).map(({ text, paint }) => paint?.(text) ?? text);
     this.#print([title, timeOf(state, totalMs), ...facts].join('  '));
   }
 
@@ -203,7 +205,7 @@ class LoggedProgress implements Progress {
 
 /** Such as 'leader-crash ━━━━━━──────  12.0s/25.0s'. A long title is cut to leave room for the bar. */
 function liveLine({ title, totalMs }: Work, state: ProgressState, style: Style, columns: number): string {
-  const facts: Cell[] = [{ text: timeOf(state, totalMs) }, ...factsOf(state, style)];
+  const facts: Cell[] = [{ text: timeOf(state, totalMs) }, ...factsOf(state, totalMs, style)];
   const free = columns - 1 - facts.reduce((sum, { text }) => sum + text.length + 2, 0);
   const shown = fit(title, Math.max(SHORTEST_TITLE, free - SHORTEST_BAR));
   const length = Math.max(SHORTEST_BAR, Math.min(LONGEST_BAR, free - shown.length));
@@ -235,7 +237,11 @@ function timeOf({ elapsedMs }: ProgressState, totalMs: number): string {
   return totalMs > 0 ? `${formatDuration(elapsedMs)}/${formatDuration(totalMs)}` : formatDuration(elapsedMs);
 }
 
-function factsOf({ second, failed, dropped, phase, fault }: ProgressState, style: Style): Cell[] {
+function factsOf(state: ProgressState, totalMs: number, style: Style): Cell[] {
+  const { elapsedMs, second, failed, dropped, phase, fault, awaited } = state;
+  // The load is over, so its last figures give way to the reason why the run is not.
+  if (fault !== undefined && totalMs > 0 && elapsedMs > totalMs)
+    return [{ text: plain(`waiting for ${awaited ?? `the end of ${fault}`}`), paint: style.doubtful }];
   const facts: Cell[] = [];
   if (second !== undefined) {
     facts.push({ text: `${formatCount(second.ok + second.fail + second.info)}/s` });

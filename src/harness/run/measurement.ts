@@ -46,6 +46,8 @@ export interface ScenarioProgress {
   readonly phase: Phase;
   /** Kind and target of the fault that is active now. */
   readonly fault: string | undefined;
+  /** What a fault waits for, if the system says. */
+  readonly awaited?: string | undefined;
   readonly snapshot: RecorderSnapshot;
   /** Builds a result from everything known so far. This is slow: call it once a second at most. */
   readonly soFar: () => ScenarioResult;
@@ -225,6 +227,7 @@ class Measurement {
       elapsedMs,
       phase: this.#tracker.phaseAt(elapsedMs),
       fault: [...this.#lasting.values()].at(-1),
+      awaited: this.#parts.system.awaited,
       snapshot: this.#recorder.snapshot(),
       soFar: () => ({
         ...this.#parts.members.soFar({ startedWallMs: this.#startedWallMs, durationMs: elapsedMs }),

@@ -92,6 +92,8 @@ export interface RunningSystem extends Parts {
   readonly seen?: readonly SeenMember[] | undefined;
   /** What else was seen, or could not be seen. Complete after `stop`. */
   readonly notes?: readonly string[] | undefined;
+  /** What a fault waits for now, such as 'api-1 (CrashLoopBackOff)'. */
+  readonly awaited?: string | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports after `stop`. `operations` is their number. */

@@ -46,6 +46,8 @@ interface Blow {
 export class MemberControl {
   readonly #options: MemberControlOptions;
   #blow: Blow | undefined;
+  /** Number of calls of `restart` that wait. */
+  #waits = 0;
 
   constructor(options: MemberControlOptions) {
     this.#options = options;
@@ -95,7 +97,8 @@ export class MemberControl {
     const blow = this.#blow;
     const isBack = () => member.running?.isReady === true && member.running !== blow?.life;
     const isOver = () => isBack() || member.failedStarts > failedStarts || this.#blow !== blow;
-    if (!(await service.until(isOver, limitMs))) {
+    this.#waits++;
+    if (!(await service.until(isOver, limitMs).finally(() => this.#waits--))) {
       const obstacle = service.obstacleTo(member);
       member.giveUp(obstacle);
       await member.told;
@@ -105,6 +108,18 @@ export class MemberControl {
     if (isBack()) return;
     if (member.failedStarts > failedStarts) throw new FailedStartError(`${member.id} ended before it was ready`);
     throw new InterruptedStartError(`${member.id} was ended again before it was ready`);
+  }
+
+  /** The member and what holds it up, in a few words, while `restart` waits. */
+  get awaited(): string | undefined {
+    if (this.#waits === 0) return undefined;
+    const { id, pod, running, life } = this.#options.member;
+    const statuses = [...(pod?.status?.containerStatuses ?? []), ...(pod?.status?.initContainerStatuses ?? [])];
+    const reason = statuses.find(({ name }) => name === life?.container)?.state?.waiting?.reason;
+    // The kubelet may report the delay only when it is nearly over.
+    const isHeldBack = this.#blow?.isHeldBack === true && life === this.#blow.life;
+    const state = running === undefined ? (reason ?? (isHeldBack ? 'CrashLoopBackOff' : 'not started')) : 'not ready';
+    return `${id} (${pod === undefined ? 'no new pod' : state})`;
   }
 
   /** What was seen of the latest end that a fault caused. */

@@ -143,6 +143,19 @@ test('a member that does not come back is blamed only if the server says so', as
   expect(events).toHaveLength(3);
 });
 
+test('a wait for a member says what holds it up', async () => {
+  const running = await attach(undefined, 600_000);
+  api.change({ ready: false, state: { waiting: { reason: 'CrashLoopBackOff' } }, ...restarted(0, 1) });
+  api.tell();
+  await told('started', 'exit code 1');
+  const back = running.processes.restart('api');
+  await vi.waitFor(() => expect(running.awaited).toBe('api (CrashLoopBackOff)'), PATIENCE);
+  api.change({ ready: true, state: { running: {} }, ...restarted(1, 1) });
+  api.tell();
+  await back;
+  expect(running.awaited).toBeUndefined();
+});
+
 test('a run has Chaos Mesh cut a pod off and slow it, and proves it', async () => {
   const workload = { kind: 'http', url: '/' } as const;
   const scenario = {

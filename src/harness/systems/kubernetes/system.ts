@@ -128,6 +128,10 @@ export class KubernetesSystem implements RunningSystem {
     for (const warning of warnings) if (warning !== undefined) this.#warn(warning);
   }
 
+  get awaited(): string | undefined {
+    return [...this.#controls.values()].map(({ awaited }) => awaited).find((words) => words !== undefined);
+  }
+
   onEvent(listener: (event: SystemEvent) => void): () => void {
     return this.#log.on(listener);
   }
