@@ -253,11 +253,11 @@ test('the tutorial works word for word', () => {
 test('what is missing is named, and how to get it', async () => {
   const on22 = await windtunnel('22.19.0', 'run', 'steady');
   expect([on22.code, on22.out]).toEqual([1, expect.stringContaining("windtunnel's own store needs Node 24.15 or newer")]);
-  expect(await windtunnel('24.15.0', 'image')).toEqual({
-    code: 1,
-    out: '',
-    err: 'windtunnel: containers need the package testcontainers: npm install --save-dev testcontainers\n',
-  });
+  const inDocker = await windtunnel('24.15.0', 'run', 'steady', '--target', 'docker');
+  expect([inDocker.code, inDocker.out.replaceAll(/\s+/g, ' ')]).toEqual([
+    1,
+    expect.stringContaining('containers need the package testcontainers: npm install --save-dev testcontainers'),
+  ]);
 }, 120_000);
 
 test('cluster up --tls names the packages that make certificates, and needs none when they exist', async () => {
