@@ -147,7 +147,7 @@ test.skipIf(!isInstalled)('teardown runs after Ctrl-C', async () => {
 test.skipIf(!isInstalled)('teardown runs after a flow has ended its generator', async () => {
   const shop = await startShop();
   const result = await resultOf(run(scenarioOn(shop.address, "workload: { kind: 'function', run: () => process.exit(3) }")), [
-    EXIT.thresholds,
+    EXIT.invalid,
   ]);
   expect(result.statusReason).toContain('ended by itself, with code 3');
   expect(await shop.counts()).toMatchObject({ opened: 1, closed: 1 });
