@@ -148,12 +148,16 @@ export class TraceCollection {
       // Nothing in a trace shows that a service has not sent its part yet.
       const lastBatchMs = Math.min(untilMs, beganMs + (this.#delay.longestMs ?? (expectsSpans ? USUAL_DELAY_MS : 0)));
       if (this.#clock.now() < lastBatchMs) await sleep(this.#clock, lastBatchMs - this.#clock.now(), signal);
+      const before = new Map(traceIds.map((traceId) => [traceId, this.#store.spansOf(traceId).length]));
       if (read !== undefined) await atMost(this.#clock, untilMs - this.#clock.now(), read(traceIds), signal);
       const nowMs = this.#clock.now();
       const { counts } = this.#store;
       if (counts.received !== received) [received, quietSinceMs] = [counts.received, nowMs];
+      // A store writes the spans of a batch one by one, and nothing shows that a leaf is still to come.
+      const hasGrown = (traceId: string): boolean =>
+        read !== undefined && this.#store.spansOf(traceId).length > (before.get(traceId) ?? Infinity);
       open = this.#assembled((traceId) => this.#store.spansOf(traceId)).filter(
-        ({ trace, isOpen }) => isOpen || trace.missing.length > 0,
+        ({ trace, isOpen }) => isOpen || trace.missing.length > 0 || hasGrown(trace.traceId),
       );
       if (nowMs - quietSinceMs >= QUIET_MS || nowMs >= untilMs) return;
       await sleep(this.#clock, read === undefined ? POLL_MS : READ_POLL_MS, signal);

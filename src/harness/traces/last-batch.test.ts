@@ -14,7 +14,7 @@ async function twoRequests(limits: CollectionOptions['limits'] = {}) {
   const collection = await TraceCollection.start({ random: new Random(1), clock: systemClock, limits });
   onTestFinished(() => Promise.all([collection.close(), rm(folder, { recursive: true })]).then(() => {}));
   const [first, last] = [new ServiceTrace(100, {}, 1), new ServiceTrace(100, {}, 2)];
-  const gather = () => {
+  const gather = (more = {}) => {
     for (const { root } of [first, last])
       collection.offer({
         traceId: root.traceId,
@@ -32,6 +32,7 @@ async function twoRequests(limits: CollectionOptions['limits'] = {}) {
       ask: async () => {},
       ownSpans: ({ traceId }) => own.filter((span) => span.traceId === traceId),
       timeoutMs: 0,
+      ...more,
     });
   };
   return { collection, first, last, gather, finish: () => collection.finish({ folder, scenario: '.', faults: [] }) };
@@ -63,6 +64,16 @@ test('a trace whose early spans were pushed out is incomplete, and not all own t
   await gather();
   collection.add([server]);
   expect((await finish()).list.flatMap(({ missing = [] }) => missing)).toEqual(['spans that the receiver had no room for']);
+});
+
+test('a store is read until a trace no longer grows', async () => {
+  const { collection, first, last, gather, finish } = await twoRequests();
+  const server = first.serve(0, 100);
+  const stored = [[server, last.serve(0, 100)], [first.add(server, 'client', 'api: query', [0, 90])]];
+  await gather({ read: async () => collection.add(stored.shift() ?? []), timeoutMs: 60_000 });
+  expect((await finish()).criticalPaths[0]?.shares).toContainEqual(
+    expect.objectContaining({ part: expect.stringContaining('query') }),
+  );
 });
 
 test("the delay of a service's batches is learnt, even if its clock is ahead", () => {
