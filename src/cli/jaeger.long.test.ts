@@ -1,7 +1,7 @@
 // What a user sees in a real Jaeger: one trace per request, the slowest requests among them, and a
 // critical path without gaps.
 
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -99,7 +99,11 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       ];
       const { printed, traces } = await run(['http', `${origin}/invoices`, ...flags], 'load-running');
       expect(traces, printed).toMatchObject({ incomplete: 0, readFrom: jaeger.origin, page: `${jaeger.origin}/trace/{traceId}` });
-      expect(traces?.criticalPaths.at(-1)?.shares).toContainEqual(expect.objectContaining({ part: INVOICES, calls: 3 }));
+      const [file = ''] = globSync(join(folder.path, 'results', '*', traces?.file ?? ''));
+      expect(readFileSync(file, 'utf8').match(/"name":"pg\.query"/g)).toHaveLength(3 * (traces?.kept ?? Infinity));
+      // A query counts as a call only if its times lie within its request's, so this depends on the machine.
+      const calls = expect.closeTo(3, 0);
+      expect(traces?.criticalPaths.at(-1)?.shares).toContainEqual(expect.objectContaining({ part: INVOICES, calls }));
       await expectWhole('load-running', traces?.kept ?? Infinity);
     },
     TIMEOUT_MS,
