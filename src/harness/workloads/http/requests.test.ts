@@ -304,7 +304,11 @@ describe('connections', () => {
     const held: (() => void)[] = [];
     const server = await served(httpServer((_, response) => held.push(() => response.end())));
     const send = sender({ url: `http://${server.address}/`, connections: 1, body: 'x', timeout: 300 });
+    // With a later deadline, the second would get the connection that the first one frees.
+    stoppedMs = systemClock.now();
     const [first, second] = [send(), send()];
+    await vi.waitFor(() => expect(held).toHaveLength(1), 10_000);
+    stoppedMs = undefined;
     expect(await first).toMatchObject({ outcome: 'info', code: 'deadline-exceeded' });
     // The request was never sent, so it was not applied.
     expect(await second).toMatchObject({ outcome: 'fail', code: 'deadline-exceeded' });
