@@ -101,9 +101,7 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       expect(traces, printed).toMatchObject({ incomplete: 0, readFrom: jaeger.origin, page: `${jaeger.origin}/trace/{traceId}` });
       const [file = ''] = globSync(join(folder.path, 'results', '*', traces?.file ?? ''));
       expect(readFileSync(file, 'utf8').match(/"name":"pg\.query"/g)).toHaveLength(3 * (traces?.kept ?? Infinity));
-      // A query counts as a call only if its times lie within its request's, so this depends on the machine.
-      const calls = expect.closeTo(3, 0);
-      expect(traces?.criticalPaths.at(-1)?.shares).toContainEqual(expect.objectContaining({ part: INVOICES, calls }));
+      expect(traces?.criticalPaths.at(-1)?.shares).toContainEqual(expect.objectContaining({ part: INVOICES, calls: 3 }));
       await expectWhole('load-running', traces?.kept ?? Infinity);
     },
     TIMEOUT_MS,
