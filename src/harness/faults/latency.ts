@@ -11,6 +11,11 @@ const PROBES = 3;
 /** Time for a probe on a machine that is busy with the load. */
 const PROBE_PATIENCE_MS = 5_000;
 
+const NOTHING_MEASURED: Evidence = {
+  holds: false,
+  text: 'no delay was measured: when it began, the sides were down or had no network in common',
+};
+
 export const latency = defineFault({
   kind: 'latency',
   summary: 'everything takes `delay` longer on its way, and up to `jitter` more',
@@ -45,6 +50,7 @@ export const latency = defineFault({
         const readings = disturbance.readings();
         return [
           demandBefore(readings),
+          ...(joined.length === 0 ? [NOTHING_MEASURED] : []),
           ...joined.map((direction, at) => slower(direction, delayMs, before[at], during[at])),
           ...(isOnPackets(readings) ? delayedPackets(readings) : [delayedChunks(readings)]),
         ];

@@ -173,6 +173,16 @@ describe('latency', () => {
     expect(proof.observations).toContain("5 chunks of the system's own came later");
   });
 
+  test('is not proven if no direction could be probed, although packets were delayed', async () => {
+    const { context, links, change } = world();
+    Object.assign(links, { joins: () => false });
+    const fault = await beginFault(latency, context);
+    change('n2->n1', { chunksDelayed: 5 });
+    await fault.end();
+    const { proven, observations } = await fault.proof();
+    expect([proven, observations]).toEqual([false, expect.arrayContaining([expect.stringContaining('no delay was measured')])]);
+  });
+
   test('is not proven when one direction is as fast as before, slow by itself, or silent', async () => {
     const fast = await proofWith(({ from }, rules) => (rules.length > 0 && from !== 'n3' ? 110 : 0.3));
     expect(fast.proof.proven).toBe(false);
