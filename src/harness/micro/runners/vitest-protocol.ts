@@ -4,12 +4,17 @@ import type { Socket } from 'node:net';
 import { deserialize, serialize } from 'node:v8';
 import type { Vitest, VitestRoot } from './vitest-project.ts';
 
-/** The first message of a connection. It chooses the server. */
+/** Asks vitest-servers.ts for a server. */
 export interface Wanted extends VitestRoot {
   readonly vitest: Vitest;
   /** The project, and the checkout whose modules do not belong to it. */
   readonly project: string;
   readonly forbidden: string | undefined;
+}
+
+/** The answer to `Wanted`: where that server waits for this client. */
+export interface Granted {
+  readonly path: string;
 }
 
 export type ToServer =
@@ -19,7 +24,6 @@ export type ToServer =
   | { readonly do: 'relay'; readonly message: unknown };
 
 export type FromServer =
-  | { readonly is: 'ready' }
   | { readonly is: 'files'; readonly files: readonly string[] }
   /** vitest wants to start this worker. */
   | { readonly is: 'fork'; readonly entry: string; readonly flags: readonly string[]; readonly env: NodeJS.ProcessEnv }
@@ -39,7 +43,7 @@ export const RUNNER = 'windtunnel.vitest-runner';
 
 const HEADER_BYTES = 4;
 
-export function send(socket: Socket, message: Wanted | ToServer | FromServer): void {
+export function send(socket: Socket, message: Wanted | Granted | ToServer | FromServer): void {
   const body = serialize(message);
   const header = Buffer.alloc(HEADER_BYTES);
   header.writeUInt32BE(body.length);

@@ -2,13 +2,13 @@
 // a worker for a file, the client becomes that worker instead. So the benchmark runs in the process
 // that we pin, time and count, and Vite's work stays outside it.
 //
-// Started by vitest-servers.ts, in vitest's root, with `Wanted` as its argument.
+// Started by vitest-servers.ts, in vitest's root, with `Wanted` and the path of its socket as arguments.
 
 import childProcess, { type ForkOptions } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import type { Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { join, sep } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { known } from '../../../runtime/assert.ts';
@@ -65,7 +65,8 @@ const CLOSE_LIMIT_MS = 10_000;
 
 const WORKER = /[/\\](workers[/\\]forks|entry[/\\]process)\.js$/;
 
-const wanted = JSON.parse(known(process.argv[2], 'what is wanted is the argument')) as Wanted;
+const wanted = JSON.parse(known(process.argv[2], 'what is wanted is the first argument')) as Wanted;
+const socketPath = known(process.argv[3], 'the path of the socket is the second argument');
 const folder = makeTemporaryFolder('vitest');
 const exit = process.exit.bind(process);
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
@@ -226,7 +227,6 @@ function serve(client: Socket): void {
         .catch((error: unknown): FromServer => ({ is: 'failed', error: stripVTControlCharacters(errorMessage(error)) }))
         .then((answer) => send(client, answer));
   });
-  send(client, { is: 'ready' });
 }
 
 let isEnding = false;
@@ -242,6 +242,5 @@ function end(): void {
     .then(() => exit(0));
 }
 
-process.on('message', (_, client) => serve(client as Socket));
 process.on('disconnect', end);
-process.send?.('listening', () => {});
+createServer(serve).listen(socketPath, () => process.send?.('listening', () => {}));

@@ -1,5 +1,9 @@
 // Keeps servers of vitest running between the processes that use them. Starting one takes about a
 // second, and a gate starts hundreds of processes. A server has one client at a time.
+//
+// A client is told the path of its server, and connects to it. Its connection cannot be passed on
+// instead: Node goes on reading a socket that it has sent to a child until the child confirms, and
+// discards what it reads.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryPoint } from '../../../runtime/entry-point.ts';
-import { type FromServer, receive, send, type ToServer, type Wanted } from './vitest-protocol.ts';
+import { type FromServer, type Granted, receive, send, type ToServer, type Wanted } from './vitest-protocol.ts';
 
 /** Tells the processes below this one where to ask for a server. */
 const ADDRESS = 'WINDTUNNEL_VITEST_SOCKET';
@@ -18,6 +22,7 @@ const PROGRAM = fileURLToPath(entryPoint(new URL('./vitest-server.ts', import.me
 
 interface Server {
   readonly key: string;
+  readonly path: string;
   readonly child: ChildProcess;
   readonly ended: Promise<unknown>;
   isIdle: boolean;
@@ -28,13 +33,14 @@ export function serveVitest(): AsyncDisposable {
   // The path of a socket has at most some 100 bytes, which `makeTemporaryFolder` may exceed.
   const folder = mkdtempSync(join(tmpdir(), 'wt-vitest-'));
   const servers = new Set<Server>();
+  let started = 0;
   const listener = createServer((socket) => {
     socket.on('error', () => {});
     receive(socket, (wanted: Wanted) => {
       const key = JSON.stringify(wanted);
       const idle = [...servers].find((each) => each.key === key && each.isIdle);
-      if (idle === undefined) startServer(key, wanted, socket, servers);
-      else handOver(socket, idle);
+      if (idle === undefined) startServer(key, join(folder, String(started++)), wanted, socket, servers);
+      else grant(socket, idle);
     });
   });
   const before = process.env[ADDRESS];
@@ -59,14 +65,14 @@ export function serveVitest(): AsyncDisposable {
   };
 }
 
-function handOver(client: Socket, server: Server): void {
+function grant(client: Socket, server: Server): void {
   server.isIdle = false;
-  server.child.send('client', client, (error) => error !== null && client.destroy());
+  send(client, { path: server.path });
 }
 
-function startServer(key: string, { root }: Wanted, first: Socket, servers: Set<Server>): void {
+function startServer(key: string, path: string, { root }: Wanted, first: Socket, servers: Set<Server>): void {
   // Detached, so that Ctrl-C does not end it before the project's global teardown has run.
-  const child = spawn(process.execPath, [PROGRAM, key], {
+  const child = spawn(process.execPath, [PROGRAM, key, path], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     detached: true,
@@ -77,8 +83,12 @@ function startServer(key: string, { root }: Wanted, first: Socket, servers: Set<
       servers.delete(server);
       first.destroy();
     });
-  const server: Server = { key, child, ended, isIdle: false };
-  child.on('message', (message) => (message === 'idle' ? (server.isIdle = true) : handOver(first, server)));
+  const server: Server = { key, path, child, ended, isIdle: false };
+  // The project's configuration and global set-up may send messages too.
+  child.on('message', (message) => {
+    if (message === 'idle') server.isIdle = true;
+    else if (message === 'listening') grant(first, server);
+  });
   servers.add(server);
 }
 
@@ -93,17 +103,31 @@ export async function askVitest(
 ): Promise<Extract<FromServer, { is: 'files' | 'ended' }>> {
   await using cleanup = new AsyncDisposableStack();
   if (process.env[ADDRESS] === undefined) cleanup.use(serveVitest());
-  const socket = connect(process.env[ADDRESS] ?? '');
-  cleanup.defer(() => void socket.destroy());
-  const { promise, resolve, reject } = Promise.withResolvers<Extract<FromServer, { is: 'files' | 'ended' }>>();
-  socket.on('error', (error) => reject(new Error(`vitest cannot be reached: ${error.message}`)));
-  socket.on('close', () => reject(new Error("vitest ended early; see what 'vitest bench' says")));
-  receive(socket, (message: FromServer) => {
-    if (message.is === 'ready') send(socket, request);
-    else if (message.is === 'failed') reject(new Error(message.error));
+  const { path } = await converse<Granted>(process.env[ADDRESS] ?? '', wanted, (granted: Granted, { resolve }) =>
+    resolve(granted),
+  );
+  return await converse(path, request, (message: FromServer, { socket, resolve, reject }) => {
+    if (message.is === 'failed') reject(new Error(message.error));
     else if (message.is === 'files' || message.is === 'ended') resolve(message);
     else onMessage?.(message, socket)?.catch(reject);
   });
-  send(socket, wanted);
-  return await promise;
+}
+
+/** Connects, sends `first`, and passes on the answers until `onMessage` settles the result. */
+async function converse<Result>(
+  path: string,
+  first: Wanted | ToServer,
+  onMessage: (message: never, talk: PromiseWithResolvers<Result> & { readonly socket: Socket }) => void,
+): Promise<Result> {
+  const socket = connect(path);
+  const talk = { ...Promise.withResolvers<Result>(), socket };
+  socket.on('error', (error) => talk.reject(new Error(`vitest cannot be reached: ${error.message}`)));
+  socket.on('close', () => talk.reject(new Error("vitest ended early; see what 'vitest bench' says")));
+  receive(socket, (message) => onMessage(message, talk));
+  send(socket, first);
+  try {
+    return await talk.promise;
+  } finally {
+    socket.destroy();
+  }
 }
