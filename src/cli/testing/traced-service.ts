@@ -30,7 +30,10 @@ async function query(): Promise<void> {
 }
 
 const server = createServer(({ url = '', headers }, response) => {
-  const options = { kind: SpanKind.SERVER, attributes: { 'http.request.method': 'GET', 'http.route': url } };
+  // Without a start, the SDK reads two clocks, and a pause between the two makes the span end too
+  // early. Its last query would then seem not to have been awaited.
+  const startTime = Math.floor(systemClock.wallTime());
+  const options = { kind: SpanKind.SERVER, startTime, attributes: { 'http.request.method': 'GET', 'http.route': url } };
   void tracer.startActiveSpan('GET', options, propagation.extract(context.active(), headers), async (span) => {
     for (let count = 0; count < 3; count++) await query();
     if (url === '/fail') {
