@@ -7,7 +7,8 @@ const urlOf = (name: string) => JSON.stringify(new URL(name, import.meta.url).hr
 
 /** Makes a process as slow to answer as on an overloaded machine. */
 const stallFor = (ms: number) =>
-  `setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms}), 0).unref();`;
+  `import { every, systemClock } from ${urlOf('../../../runtime/clock.ts')};
+  every(systemClock, 1, () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms}));`;
 
 test('no request is lost while the server, and the process that keeps it, hardly get to run', async () => {
   using project = new Project({
