@@ -263,6 +263,35 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
   );
 
   test(
+    'if the scenario only lists ports, the other services do not fail the launch',
+    async () => {
+      writeServices({
+        api: { run: serving(80) },
+        dead: { run: 'exit 3', expose: [81] },
+        deaf: { run: 'sleep 999', expose: [82] },
+        ill: { run: 'sleep 999', healthcheck: { test: 'echo no licence; exit 1', interval: '200ms', retries: 1 } },
+        looping: { run: 'sleep 1; exit 4', restart: 'always' },
+      });
+      // Shortens the wait for a service that is not named, which ends just before its minute.
+      const schedule: Clock['schedule'] = (ms, action) => systemClock.schedule(ms > 55_000 && ms < 60_000 ? 20_000 : ms, action);
+      const clock = Object.assign(Object.create(systemClock) as Clock, { schedule });
+      const { system, ask, notes, eventsOf } = await launch(compose('compose.yaml', { api: 80 }), { clock });
+      expect(await ask('api')).toBe('at 80');
+      await expect.poll(() => eventsOf('looping').filter((type) => type === 'exited').length, PATIENT).toBeGreaterThan(1);
+      expect(notes.toSorted()).toEqual([
+        expect.stringMatching(/^dead has ended with exit code 3/),
+        expect.stringMatching(/^deaf was not ready/),
+        expect.stringMatching(/^ill is unhealthy: .*no licence/),
+        expect.stringMatching(/^looping has ended with exit code 4/),
+      ]);
+      expect(new SystemWatch(system.events).surprises).toEqual([]);
+      // Only its first end could be the work of a fault.
+      expect(system.events.filter((event) => event.member === 'looping' && 'mayBeDone' in event)).toHaveLength(1);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
     '`ready` and `role` ask each replica at its own address, and a wipe that would keep data is refused',
     async () => {
       writeServices({ db: { run: serving(80), volumes: ['./data:/data'], tmpfs: ['/fast'], healthcheck: { test: 'false' } } });

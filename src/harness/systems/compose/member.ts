@@ -1,6 +1,8 @@
 // One member of a compose file's service. Its container outlives a crash.
 
 import { sleep } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import type { BodyEnd, ServerBody } from '../members/server-body.ts';
 import type { ServerProcessOptions } from '../members/server-process.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
@@ -30,6 +32,9 @@ export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFil
 
 /** Added to the pause between two questions to the engine. */
 const ENGINE_PAUSE_MS = 100;
+/** The wait for a bystander ends this long before its start would fail. */
+const GIVE_UP_EARLIER_MS = 1_000;
+const NOT_NAMED = 'The scenario does not name it, so the run goes on';
 
 export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
   readonly #options: ComposeMemberOptions;
@@ -42,6 +47,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   #isReady = false;
   #hasBeenReady = false;
   #isDone = false;
+  #hasEndedByItself = false;
   #lastCheck = '';
   #onUnhealthy: (error: Error) => void = () => {};
 
@@ -98,10 +104,33 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   protected override async serves(signal: AbortSignal): Promise<void> {
     const unhealthy = new Promise<never>((_, reject) => (this.#onUnhealthy = reject));
-    await Promise.race([super.serves(signal), unhealthy]);
+    const ready = Promise.race([super.serves(signal), unhealthy]);
+    const isReady = await (this.#isBystander && !this.#hasBeenReady
+      ? this.#withoutFailing(ready, signal)
+      : ready.then(() => true));
     if (signal.aborted) return;
-    this.#body?.settle();
+    // The ends of one that never gets going belong to its start.
+    if (isReady) this.#body?.settle();
     this.#isReady = this.#hasBeenReady = true;
+  }
+
+  get #isBystander(): boolean {
+    return this.#options.outline.isBystander && !this.#options.isFront;
+  }
+
+  /** Resolves with whether it has become ready. If not, the run says so. */
+  async #withoutFailing(ready: Promise<void>, signal: AbortSignal): Promise<boolean> {
+    const { service, onNote } = this.#options;
+    const late = sleep(this.clock, service.readyWithin - GIVE_UP_EARLIER_MS, signal).then(() => {
+      throw new LaunchError(`${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.missing}`);
+    });
+    try {
+      await Promise.race([ready, late]);
+      return true;
+    } catch (error) {
+      if (!signal.aborted) onNote(`${errorMessage(error)}. ${NOT_NAMED}`);
+      return false;
+    }
   }
 
   protected override onExit(): void {
@@ -161,16 +190,29 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     }
   }
 
-  /** A file need not say that a service is a job, such as one that fills a database. */
   #judged(event: SystemEvent): SystemEvent {
-    const { outline, isFront, onNote } = this.#options;
+    if (event.type !== 'exited' || event.expected) return event;
+    const excuse = this.#excuseFor(event);
+    if (excuse === undefined) return event;
+    const isFirst = !this.#hasEndedByItself;
+    this.#isDone = this.#hasEndedByItself = true;
+    if (isFirst) this.#options.onNote(`${this.id} has ended with ${event.how}. ${excuse}`);
+    const { failedStart: _, ...rest } = event;
+    // No fault is to blame for a service that ends again and again.
+    return { ...rest, expected: true, ...(isFirst && { mayBeDone: true }) };
+  }
+
+  #excuseFor({ how, failedStart }: SystemEvent & { readonly type: 'exited' }): string | undefined {
+    const { outline, isFront } = this.#options;
+    // A file need not say that a service is a job, such as one that fills a database.
     const looksLikeJob =
       outline.settings.job === undefined && !isFront && outline.portsFrom !== 'scenario' && outline.portsFrom !== 'ports';
-    if (event.type !== 'exited' || event.expected || event.how !== 'exit code 0' || !looksLikeJob) return event;
-    if (!['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '')) return event;
-    this.#isDone = true;
-    onNote(`${this.id} has ended with exit code 0. If it is meant to, give it \`job: true\`: then the load waits for it`);
-    const { failedStart: _, ...rest } = event;
-    return { ...rest, expected: true, mayBeDone: true };
+    const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');
+    if (looksLikeJob && staysDown && how === 'exit code 0')
+      return 'If it is meant to, give it `job: true`: then the load waits for it';
+    const failsToReturn = failedStart !== undefined && this.#hasBeenReady && this.#comeback === undefined;
+    return this.#isBystander && !failsToReturn
+      ? `${NOT_NAMED}, and fails only if a fault has begun. Its output is in ${this.logFile}`
+      : undefined;
   }
 }

@@ -15,6 +15,8 @@ export interface ServiceOutline {
   readonly members: readonly string[];
   /** Whether it runs once and ends. Then faults do not know its members. */
   readonly isJob: boolean;
+  /** Whether the scenario only lists the ports of other services, and so was written for those. */
+  readonly isBystander: boolean;
   /** TCP ports inside the container, the main one first. */
   readonly ports: readonly number[];
   /** Who names them. The image is asked only at the launch, and its server may not be what runs. */
@@ -34,12 +36,17 @@ export function outlineOf(
   const awaited = Object.values(services).flatMap(({ depends_on: needs = {} }) =>
     Object.keys(needs).filter((name) => needs[name]?.condition === 'service_completed_successfully'),
   );
+  const given = Object.values(settings)
+    .map((own) => Object.keys(own).join())
+    .filter((options) => options !== '');
+  const isList = given.length > 0 && given.every((options) => options === 'port');
   return Object.entries(services).map(([name, service]) => {
     const own = (Object.hasOwn(settings, name) ? settings[name] : undefined) ?? {};
     return {
       name,
       members: memberNames(name, own.count ?? service.scale ?? service.deploy?.replicas ?? 1),
       isJob: own.job ?? awaited.includes(name),
+      isBystander: isList && own.port === undefined,
       ...portsOf(service, own),
       image: service.image,
       needs: [...Object.keys(service.depends_on ?? {}), ...(service.links ?? []).map((link) => link.replace(/:.*/, ''))],
@@ -55,13 +62,9 @@ export function longRunning(outline: readonly ServiceOutline[]): ServiceOutline[
 
 /** As a target, the name of a service would hide a word such as 'all' or 'leader'. */
 export function knownMembers(outline: readonly ServiceOutline[]): Member[] {
-  const given = outline.map(({ settings }) => Object.keys(settings).join()).filter((options) => options !== '');
-  // A scenario that only lists ports was written for these services, and its 'all' means them.
-  const isList = given.length > 0 && given.every((options) => options === 'port');
-  return longRunning(outline).flatMap(({ name, members, settings }) => {
-    const beside = isList && settings.port === undefined && { isBystander: true as const };
+  return longRunning(outline).flatMap(({ name, members, settings, isBystander }) => {
     const service = RESERVED.includes(name) && name !== 'client' && name !== 'links' ? `${name}-service` : name;
-    return members.map((id) => ({ id, service, hasRoles: settings.role !== undefined, ...beside }));
+    return members.map((id) => ({ id, service, hasRoles: settings.role !== undefined, ...(isBystander && { isBystander }) }));
   });
 }
 

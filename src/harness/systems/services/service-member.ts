@@ -75,6 +75,11 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     return this.#readiness.wait(signal);
   }
 
+  /** Why it is not ready yet. */
+  protected get missing(): string {
+    return this.#readiness.missing;
+  }
+
   protected hear(line: string): void {
     this.#readiness.hear(line);
   }
@@ -91,7 +96,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     const { service, logFile } = this.#options;
     const what = end
       ? `${this.id} ended before it was ready (${endingOf(end)})`
-      : `${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.#readiness.missing}`;
+      : `${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.missing}`;
     return `${what}.${this.advice(lastWords, end)} The end of ${logFile}:\n${indented(lastWords)}`;
   }
 }
