@@ -140,7 +140,7 @@ function alarms(scenario: ScenarioResult): Part {
     invalid.length > 0 &&
       markup`<div class="alarm" role="note"><p><strong>invalid</strong> do not use the numbers of this scenario:</p><ul>${invalid.map((reason) => markup`<li>${reason}</li>`)}</ul></div>`,
     notes.length > 0 &&
-      markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> not everything could be kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
+      markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> on what was not seen or kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
     redirectedLoads(scenario).map(
       (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>redirected</strong> ${sentence}</p></div>`,
     ),

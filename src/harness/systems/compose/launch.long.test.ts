@@ -285,6 +285,9 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
         expect.stringMatching(/^looping has ended with exit code 4/),
       ]);
       expect(new SystemWatch(system.events).surprises).toEqual([]);
+      expect(system.notes).toEqual(notes);
+      await expect(system.processes.crash('dead')).rejects.toThrow('dead had already ended by itself');
+      await expect(system.processes.shutDown('ill')).rejects.toThrow('ill was not ready at the launch');
       // Only its first end could be the work of a fault.
       expect(system.events.filter((event) => event.member === 'looping' && 'mayBeDone' in event)).toHaveLength(1);
     },

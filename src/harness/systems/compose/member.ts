@@ -34,7 +34,7 @@ export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFil
 const ENGINE_PAUSE_MS = 100;
 /** The wait for a bystander ends this long before its start would fail. */
 const GIVE_UP_EARLIER_MS = 1_000;
-const NOT_NAMED = 'The scenario does not name it, so the run goes on';
+const NOT_NAMED = 'The scenario does not list it';
 
 export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
   readonly #options: ComposeMemberOptions;
@@ -47,6 +47,8 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   #isReady = false;
   #hasBeenReady = false;
   #isDone = false;
+  /** Whether the launch went on although it was not ready. */
+  #isGivenUp = false;
   #hasEndedByItself = false;
   #lastCheck = '';
   #onUnhealthy: (error: Error) => void = () => {};
@@ -73,8 +75,15 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     }
   }
 
+  /** Its failure to come back would be no work of the fault. @throws LaunchError */
+  assertWasSound(): void {
+    if (this.#isGivenUp) throw new LaunchError(`${this.id} was not ready at the launch`);
+    if (this.#isDone && !this.isRunning) throw new LaunchError(`${this.id} had already ended by itself`);
+  }
+
   /** Refuses before the kill if data would stay. */
   override async wipe(): Promise<string> {
+    this.assertWasSound();
     await ownVolumes(this.#options.project.engine, this.#container);
     return super.wipe();
   }
@@ -128,7 +137,9 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       await Promise.race([ready, late]);
       return true;
     } catch (error) {
-      if (!signal.aborted) onNote(`${errorMessage(error)}. ${NOT_NAMED}`);
+      if (signal.aborted) return false;
+      this.#isGivenUp = true;
+      onNote(`${errorMessage(error)}. ${NOT_NAMED}, so the run goes on`);
       return false;
     }
   }
@@ -166,7 +177,9 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       const { status, last } = healthOf(await this.#container.inspect());
       // After a fault it may still recover, as when what it needs comes back.
       if (status === 'unhealthy' && !this.#hasBeenReady)
-        this.#onUnhealthy(new LaunchError(`${this.id} is unhealthy: ${last}. Its output is in ${this.logFile}`));
+        this.#onUnhealthy(
+          new LaunchError(`${this.id} is unhealthy: ${last}${this.#isBystander ? '' : `. Its output is in ${this.logFile}`}`),
+        );
       if (status === 'unhealthy' && last !== this.#lastCheck) this.log(`[windtunnel: ${(this.#lastCheck = last)}]`);
       if (status !== 'healthy') {
         await sleep(this.clock, ENGINE_PAUSE_MS);
@@ -212,7 +225,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       return 'If it is meant to, give it `job: true`: then the load waits for it';
     const failsToReturn = failedStart !== undefined && this.#hasBeenReady && this.#comeback === undefined;
     return this.#isBystander && !failsToReturn
-      ? `${NOT_NAMED}, and fails only if a fault has begun. Its output is in ${this.logFile}`
+      ? `${NOT_NAMED}, so that fails the run only if it happened after a fault had begun`
       : undefined;
   }
 }

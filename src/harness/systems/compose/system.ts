@@ -49,6 +49,8 @@ const REASON_WITHIN_MS = 3_000;
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
   readonly disconnecting: DisconnectControl;
+  /** About members that have ended, or have not become ready, without failing the launch. */
+  readonly notes: string[] = [];
   readonly #options: ComposeSystemOptions;
   readonly #jobs: readonly Job[];
   readonly #stopping = new AbortController();
@@ -69,7 +71,13 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#ports = new Map(places.map(({ name, outline }) => [name, insidePorts(outline)]));
     this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
     this.disconnecting = disconnectingOf(project.engine, (member) => this.server(member).container);
-    this.processes = { ...this.processes, seenOfReturn: (member) => seenOfReturn(this.server(member).container) };
+    const sound = (member: string): ComposeServiceMember => (this.server(member).assertWasSound(), this.server(member));
+    this.processes = {
+      ...this.processes,
+      crash: async (member) => sound(member).kill(),
+      shutDown: async (member) => sound(member).stop(),
+      seenOfReturn: (member) => seenOfReturn(this.server(member).container),
+    };
     this.#upWithinMs = [
       ...places.map(({ definition }) => definition.readyWithin),
       ...created.filter(({ outline }) => outline.isJob).map(({ outline }) => outline.settings.readyWithin ?? JOB_WITHIN_MS),
@@ -132,7 +140,10 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       logFile: this.#logOf(name),
       clock: this.clock,
       onEvent: this.report,
-      onNote,
+      onNote: (note) => {
+        this.notes.push(note);
+        onNote(note);
+      },
     });
   }
 
