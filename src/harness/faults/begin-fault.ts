@@ -5,6 +5,7 @@ import { LaunchError } from '../systems/running-system.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import type { BegunFault, FaultKind, UntimedFault } from './fault-kind.ts';
 import type { FaultSurroundings } from './surroundings.ts';
+import { givingUp } from './giving-up.ts';
 import { leadersBefore } from './leaders.ts';
 import { withOldNames } from './old-names.ts';
 import { obstacleTo, withPresentMembers } from './presence.ts';
@@ -31,7 +32,8 @@ export async function beginFault(fault: UntimedFault, whole: FaultSurroundings):
   const obstacle = obstacleTo(fault, whole);
   if (obstacle !== undefined) throw new LaunchError(obstacle);
   const surroundings = withPresentMembers(whole);
-  const { system, witness } = surroundings;
+  const { system, witness, interrupted, clock } = surroundings;
+  const { processes } = system;
   const kind = faultKind(fault.kind);
   for (const part of kind.needs) known(system[part], `this fault needs ${PARTS[part]}`);
   const victims = victimsOf(kind, fault, surroundings);
@@ -39,7 +41,7 @@ export async function beginFault(fault: UntimedFault, whole: FaultSurroundings):
   const begun = await kind.begin({
     ...surroundings,
     ...victims,
-    system: withOldNames(system),
+    system: { ...withOldNames(system), ...(processes && interrupted && { processes: givingUp(processes, interrupted, clock) }) },
     options: fault,
     leaders: leadersBefore(surroundings),
     address(member, port) {

@@ -2,11 +2,13 @@ import type { ProcessControl } from '../systems/parts.ts';
 import { FailedStartError, InterruptedStartError } from '../systems/running-system.ts';
 import { forAll } from './each-member.ts';
 import type { Evidence } from './evidence.ts';
+import { AbandonedStartError } from './giving-up.ts';
 
 const WORDS = {
   ready: 'came back on its data',
   failed: 'did not start again',
   interrupted: 'met another fault while it started',
+  abandoned: 'was still starting when the run was interrupted',
 } as const;
 
 /**
@@ -15,7 +17,7 @@ const WORDS = {
  */
 export class Comeback {
   readonly #processes: ProcessControl;
-  readonly #outcomes = new Map<string, 'ready' | 'failed' | 'interrupted'>();
+  readonly #outcomes = new Map<string, keyof typeof WORDS>();
   readonly #returns = new Map<string, string | undefined>();
 
   constructor(processes: ProcessControl) {
@@ -32,6 +34,7 @@ export class Comeback {
       } catch (error) {
         if (error instanceof FailedStartError) this.#outcomes.set(member, 'failed');
         else if (error instanceof InterruptedStartError) this.#outcomes.set(member, 'interrupted');
+        else if (error instanceof AbandonedStartError) this.#outcomes.set(member, 'abandoned');
         else throw error;
       }
     });

@@ -29,7 +29,7 @@ type Needed<N extends Needs> = number extends N['length'] ? never : N[number] & 
 
 export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has extends Part = never> extends Omit<
   FaultSurroundings,
-  'system'
+  'system' | 'interrupted'
 > {
   /** The parts of the system. Those that the fault `needs` are there. */
   readonly system: With<Has> & OldNames;

@@ -5,6 +5,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { FailedStartError } from '../systems/running-system.ts';
 import type { ValidFault } from './fault-kind.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults } from './schedule.ts';
+import { fakeLinks } from './testing/fake-links.ts';
 import { membersOf, rolesOf } from './testing/world.ts';
 
 function schedule(
@@ -15,11 +16,12 @@ function schedule(
   fallen: readonly string[] = [],
 ) {
   const clock = new VirtualClock();
-  const stop = new AbortController();
+  const [stop, interruption] = [new AbortController(), new AbortController()];
   const seen: string[] = [];
   const carriedOut: number[] = [];
   let outcome: FaultsOutcome | undefined;
-  const state = { term: 1, leader: 'n1' as string | undefined };
+  const state = { term: 1, leader: 'n1' as string | undefined, applyMs: 0 };
+  const links = fakeLinks(['n1', 'n2']);
   void runFaults({
     faults: faults.map((fault) => ({ fault, by })),
     impossible: ({ kind }) => (kind === 'wipe' ? 'nothing to wipe' : undefined),
@@ -30,6 +32,7 @@ function schedule(
       system: {
         members: [],
         roles: rolesOf(() => state.leader),
+        network: { ...links, apply: (rules) => sleep(clock, state.applyMs).then(() => links.apply(rules)) },
         unavailable: { packetFilter: 'no iptables here' },
         processes: {
           crash: async (node) => {
@@ -55,6 +58,7 @@ function schedule(
       },
       witness: { operationsSucceeded: () => 5, highestLeaderTerm: () => state.term },
       random: new Random(1),
+      interrupted: interruption.signal,
     },
     clock,
     originMs: 0,
@@ -63,7 +67,7 @@ function schedule(
     onEnd: (atMs) => seen.push(`end@${atMs}`),
     signal: stop.signal,
   }).then((done) => (outcome = done));
-  return { clock, stop, seen, carriedOut, state, records: () => outcome?.faults, skipped: () => outcome?.skipped };
+  return { clock, stop, interruption, seen, carriedOut, state, records: () => outcome?.faults, skipped: () => outcome?.skipped };
 }
 
 const crashAt = (atMs: number, durationMs: number, target = 'n2'): ValidFault => ({ kind: 'crash', atMs, durationMs, target });
@@ -114,6 +118,33 @@ test('an interrupt undoes what lasts and begins nothing more', async () => {
   expect(seen).toEqual(['start@100', 'crash n2@100', 'restart n2@1000', 'end@1000']);
   expect(records()?.length).toBe(1);
   expect(records()?.[0]?.proof.observations).toContain('the fault was cut short');
+  expect(clock.pendingTimers).toBe(0);
+});
+
+test.each([
+  [900, 1_000, undefined],
+  [4_000, 10_000, undefined],
+  [4_000, 3_000, 'the fault took 4.0s to begin, so requests in that time may not have met it'],
+])('a partition that needs %i ms to begin, and is to last %i, has the doubt: %s', async (applyMs, durationMs, doubt) => {
+  const { clock, state, records } = schedule([{ kind: 'partition', between: ['n1', 'n2'], mode: 'hold', atMs: 100, durationMs }]);
+  state.applyMs = applyMs;
+  await clock.advanceAsync(20_000);
+  const { observations = [], doubt: found } = records()?.[0]?.proof ?? {};
+  expect(observations).toContain('nothing goes between n1 and n2');
+  expect([found, observations.find((each) => each.includes('to begin'))]).toEqual([doubt, doubt]);
+});
+
+test('only Ctrl-C ends the wait for a member that does not come back', async () => {
+  const { clock, stop, interruption, seen, records } = schedule([crashAt(100, 100)], undefined, () => new Promise(() => {}));
+  await clock.advanceAsync(1_000);
+  // After a threshold has ended the load, the final reads still need the member.
+  stop.abort();
+  await clock.advanceAsync(59_000);
+  expect(records()).toBeUndefined();
+  interruption.abort();
+  await clock.advanceAsync(10_000);
+  expect(seen.at(-1)).toBe('end@65000');
+  expect(records()?.[0]?.proof.observations).toContain('n2 was still starting when the run was interrupted');
   expect(clock.pendingTimers).toBe(0);
 });
 

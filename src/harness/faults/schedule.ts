@@ -1,7 +1,8 @@
 import { attempt } from '../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
+import { formatDuration } from '../../runtime/duration.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { CUT_SHORT } from '../result/evidence.ts';
+import { BEGAN_SLOWLY, CUT_SHORT } from '../result/evidence.ts';
 import type { Casualty, FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from './fault-kind.ts';
@@ -144,6 +145,8 @@ function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen
 }
 
 const FORCES = { slower: 0, disturbed: 1, out: 2 };
+/** Rules on the network are in force much sooner, unless the machine is overloaded. */
+const SLOW_BEGINNING_MS = 1_000;
 
 async function runFault(fault: ValidFault, surroundings: FaultSurroundings, options: FaultScheduleOptions): Promise<FaultRecord> {
   const { clock, originMs, signal } = options;
@@ -153,9 +156,11 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   options.onStart(startMs, scheduled);
   let active: ActiveFault | undefined;
   let problem: string | undefined;
+  let doubt: string | undefined;
   try {
     const successorsOf = successorsBefore(withPresentMembers(surroundings), surroundings);
     active = await beginFault(fault, surroundings);
+    doubt = doubtAbout(fault, clock.now() - originMs - startMs);
     const threat = { successors: successorsOf(active.members), force: FORCES[faultKind(fault.kind).impact] };
     options.onCarriedOut(clock.now() - originMs, scheduled, threat);
     await waitUntil(fault.atMs + fault.durationMs, options);
@@ -170,7 +175,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   const endMs = clock.now() - originMs;
   options.onEnd(endMs, scheduled);
   const proof = (await active?.proof()) ?? { proven: false, observations: [] };
-  const observations = [...proof.observations, ...(problem === undefined ? [] : [problem])];
+  const observations = [...proof.observations, doubt, problem].filter((each) => each !== undefined);
   if (signal.aborted) observations.push(CUT_SHORT);
   const kind = faultKind(fault.kind);
   const excuses = kind.excuses?.(fault);
@@ -181,8 +186,14 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
     nodes: [...(active?.members ?? [])],
     startMs,
     endMs,
-    proof: { proven: proof.proven && problem === undefined, observations },
+    proof: { proven: proof.proven && problem === undefined, observations, ...(doubt !== undefined && { doubt }) },
   };
+}
+
+/** The proof of a fault on the network covers only the time after its rules were in force. */
+function doubtAbout({ kind, durationMs }: ValidFault, beginningMs: number): string | undefined {
+  if (!faultKind(kind).needs.includes('network') || beginningMs <= Math.max(SLOW_BEGINNING_MS, durationMs / 2)) return undefined;
+  return `${BEGAN_SLOWLY} ${formatDuration(beginningMs)} to begin, so requests in that time may not have met it`;
 }
 
 /** Returns false if the signal was aborted first. */

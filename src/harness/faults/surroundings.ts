@@ -22,4 +22,6 @@ export interface FaultSurroundings {
   readonly random: Random;
   /** Aborted when the run is to end. Anything that takes long should stop then. */
   readonly signal: AbortSignal;
+  /** Aborted by Ctrl-C. Only for a system that the run removes, because others must be restored. */
+  readonly interrupted?: AbortSignal | undefined;
 }

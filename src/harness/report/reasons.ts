@@ -1,7 +1,7 @@
 // Explains in a few sentences what happened to a scenario, and why.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { isUnexplained, loadsWithoutSuccess, tailPaths } from '../result/evidence.ts';
+import { BEGAN_SLOWLY, isUnexplained, loadsWithoutSuccess, tailPaths } from '../result/evidence.ts';
 import type { CriticalPath, FaultWindow, Headline, ScenarioResult } from '../result/schema.ts';
 import { neverSyncedWords } from './disks.ts';
 import { type FailureRow, failureRows } from './failures.ts';
@@ -25,7 +25,7 @@ export function briefReasonsOf(scenario: ScenarioResult): string[] {
   return reasonsOf(scenario).filter((sentence) => sentence !== failures && !sentence.endsWith(NO_CAUSE));
 }
 
-/** Says which faults may have met no load. Each doubt is said once. */
+/** Says which faults may have met no load, or only a part of it. Each doubt is said once. */
 export function faultDoubts({ faults }: ScenarioResult): string[] {
   return [...new Set(faults.flatMap(({ kind, proof }) => (proof.doubt === undefined ? [] : `${kind}: ${proof.doubt}`)))];
 }
@@ -57,7 +57,7 @@ function faultWords({ faults }: ScenarioResult): string | undefined {
   const effect =
     unavailableMs === 0 ? 'requests kept succeeding' : `no request succeeded for ${unavailableWords(unavailableMs, worst)}`;
   const leader = electionMs === undefined ? '' : `, new leader after ${formatDuration(electionMs)}`;
-  const doubt = worst.proof.doubt === undefined ? '' : ', perhaps all on other pods';
+  const doubt = (worst.proof.doubt?.startsWith(BEGAN_SLOWLY) ?? true) ? '' : ', perhaps all on other pods';
   return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${doubt}${leader}`;
 }
 

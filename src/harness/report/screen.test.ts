@@ -238,6 +238,14 @@ test('a run whose requests ended on a login page says so, on the screen and in M
   expect(renderRunMarkdown(run)).toContain('all 200 requests ended at /login,');
 });
 
+test('a fault that began slowly says so, and nothing about pods', () => {
+  const [fault] = sampleRun().scenarios.flatMap(({ faults }) => faults);
+  const doubt = 'the fault took 4.0s to begin';
+  const run = httpRun({ faults: fault ? [{ ...fault, proof: { proven: true, observations: [doubt], doubt } }] : [] });
+  expect(screenOf(run, 200)).toContain(`! crash: ${doubt}`);
+  expect(screenOf(run, 200)).not.toContain('pods');
+});
+
 test('a fault that may have met no load says so on the screen and in Markdown, and the run still passes', () => {
   const [fault] = sampleRun().scenarios.flatMap(({ faults }) => faults);
   const doubt = 'no request failed, but api-1 may have had none';

@@ -12,7 +12,10 @@ export const faultWindow = z.strictObject({
   proof: z.strictObject({
     proven: z.boolean(),
     observations: z.array(z.string()),
-    doubt: z.string().optional().describe('The observation that limits what the fault shows: its victim may have had no load'),
+    doubt: z
+      .string()
+      .optional()
+      .describe('The observation that limits what the fault shows: its victim may have had no load, or it began slowly'),
   }),
   electionMs: ms.optional().describe('Milliseconds from the start of the fault to a new leader; absent when none came'),
   firstWriteMs: ms

@@ -158,7 +158,9 @@ const scenarioResult = z.strictObject({
   notes: z
     .array(z.string())
     .optional()
-    .describe('What was cut or could not be kept, such as a log on a full disk. The numbers may still be used'),
+    .describe(
+      'What was cut, not seen or not kept, such as a log on a full disk or a service that never got ready. The numbers may still be used',
+    ),
   verdicts: z.strictObject({
     fast: z.enum(['passed', 'failed', 'unknown', 'unchecked', 'invalid']),
     correct: z

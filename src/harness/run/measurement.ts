@@ -289,6 +289,7 @@ class Measurement {
           highestLeaderTerm: () => watch.highestLeaderTerm,
         },
         random: random.fork('faults'),
+        interrupted: factsOf(system).isLaunched ? this.#options.signal : undefined,
       },
       clock,
       originMs: this.#originMs,

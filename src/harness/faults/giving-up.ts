@@ -1,0 +1,32 @@
+// After Ctrl-C, a run does not wait long for a member that it is about to stop anyway.
+
+import { once } from 'node:events';
+import { type Clock, sleep } from '../../runtime/clock.ts';
+import type { ProcessControl } from '../systems/parts.ts';
+import { LaunchError } from '../systems/running-system.ts';
+
+/** A scenario's teardown may still need the member. */
+const PATIENCE_MS = 5_000;
+
+/** The member still starts, but nobody waits for it. */
+export class AbandonedStartError extends LaunchError {}
+
+/** Returns a part whose `restart` rejects with AbandonedStartError soon after `interrupted`. */
+export function givingUp(processes: ProcessControl, interrupted: AbortSignal, clock: Clock): ProcessControl {
+  const giveUp = async (member: string, signal: AbortSignal): Promise<never> => {
+    if (!interrupted.aborted) await once(interrupted, 'abort', { signal });
+    await sleep(clock, PATIENCE_MS, signal);
+    throw new AbandonedStartError(`${member} was still starting when the run was interrupted`);
+  };
+  return {
+    ...processes,
+    async restart(member) {
+      const over = new AbortController();
+      try {
+        await Promise.race([processes.restart(member), giveUp(member, over.signal)]);
+      } finally {
+        over.abort();
+      }
+    },
+  };
+}
