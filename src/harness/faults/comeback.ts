@@ -44,12 +44,12 @@ export class Comeback {
     return this.#outcomes.get(member) === 'ready';
   }
 
-  /** What became of each member. It holds unless the member was never started. */
+  /** What became of each member. It holds only if its start was seen to succeed or fail. */
   evidence(members: readonly string[]): Evidence[] {
     return members.map((member) => {
       const outcome = this.#outcomes.get(member);
       const words = outcome === undefined ? 'did not come back' : (this.#returns.get(member) ?? WORDS[outcome]);
-      return { holds: outcome !== undefined, text: `${member} ${words}` };
+      return { holds: outcome !== undefined && outcome !== 'abandoned', text: `${member} ${words}` };
     });
   }
 }

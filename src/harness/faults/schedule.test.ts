@@ -145,6 +145,7 @@ test('only Ctrl-C ends the wait for a member that does not come back', async () 
   await clock.advanceAsync(10_000);
   expect(seen.at(-1)).toBe('end@65000');
   expect(records()?.[0]?.proof.observations).toContain('n2 was still starting when the run was interrupted');
+  expect(records()?.[0]?.proof.proven).toBe(false);
   expect(clock.pendingTimers).toBe(0);
 });
 
