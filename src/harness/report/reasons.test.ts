@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ScenarioResult } from '../result/schema.ts';
 import { tracedRun } from '../traces/testing/traced-run.ts';
 import { reasonsOf } from './reasons.ts';
+import { operationFacts } from './scenario-sections.ts';
 
 const of = (change: (scenario: ScenarioResult) => void = () => {}) => {
   const { scenario } = tracedRun();
@@ -49,6 +50,16 @@ describe('in a few sentences', () => {
   test('a fault that nobody noticed', () => {
     const [fault] = of(({ faults: [first] }) => Object.assign(first as object, { unavailableMs: 0, electionMs: undefined }));
     expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: requests kept succeeding');
+  });
+
+  test.each([
+    [0, 0, 'no request was due'],
+    [3, 3, 'no request succeeded'],
+  ])('a fault without an outage, with %i requests of which %i failed', (operations, errors, words) => {
+    const figures = { unavailableMs: 0, electionMs: undefined, operations, errors, windowEndMs: 18_000 };
+    const [fault] = of(({ faults: [first] }) => Object.assign(first as object, figures));
+    expect(fault).toBe(`crash of leader (n2) at 10.0s, for 5.0s: ${words}`);
+    expect(operationFacts({ operations, errors, windowEndMs: 18_000, unavailableMs: 0 }).join()).not.toContain('never longer');
   });
 
   test('without a p99 the slowest requests stand for it, and of several loads the slowest one', () => {

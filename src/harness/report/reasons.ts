@@ -55,10 +55,16 @@ function faultWords({ faults }: ScenarioResult): string | undefined {
   const { kind, startMs, endMs, unavailableMs, electionMs } = worst;
   const what = `${kind} of ${targetWords(worst)} at ${formatDuration(startMs)}, for ${formatDuration(endMs - startMs)}`;
   const effect =
-    unavailableMs === 0 ? 'requests kept succeeding' : `no request succeeded for ${unavailableWords(unavailableMs, worst)}`;
+    unavailableMs === 0 ? withoutOutageWords(worst) : `no request succeeded for ${unavailableWords(unavailableMs, worst)}`;
   const leader = electionMs === undefined ? '' : `, new leader after ${formatDuration(electionMs)}`;
   const doubt = (worst.proof.doubt?.startsWith(BEGAN_SLOWLY) ?? true) ? '' : ', perhaps all on other pods';
   return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${doubt}${leader}`;
+}
+
+/** Idle time and short stretches are no outage, so its absence shows no success. */
+function withoutOutageWords({ operations, errors }: FaultWindow): string {
+  if (operations === 0) return 'no request was due';
+  return operations !== undefined && errors === operations ? 'no request succeeded' : 'requests kept succeeding';
 }
 
 /** Describes a system that stopped serving, and did not come back. */

@@ -260,7 +260,7 @@ export function operationFacts({ operations, errors: failed, windowEndMs, ...tim
   return [
     `${formatCount(operations)} due until ${formatDuration(windowEndMs)}`,
     `${formatCount(failed)} failed${share}`,
-    ...(unavailableMs === undefined
+    ...(unavailableMs === undefined || (unavailableMs === 0 && failed === operations)
       ? []
       : [
           unavailableMs === 0
