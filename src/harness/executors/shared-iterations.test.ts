@@ -16,7 +16,9 @@ describe('shared iterations', () => {
     expect(new Set(outcome.ends.map(({ operation }) => (operation as Carried).value)).size).toBe(100);
     // 15 rounds of 7 users, with only 2 operations left for the last one.
     expect(outcome.report.durationMs).toBeCloseTo(800, 3);
-    expect(outcome.report.loads).toEqual([{ name: 'a', scheduled: 100, started: 100, dropped: 0, cutOff: 0, virtualUsers: 7 }]);
+    expect(outcome.report.loads).toEqual([
+      { name: 'a', scheduled: 100, started: 100, dropped: 0, cutOff: 0, cutOffInPause: 0, virtualUsers: 7 },
+    ]);
     expect(scenario.totalDurationMs).toBe(600_500);
     expect(clock.pendingTimers).toBe(0);
   });

@@ -11,9 +11,13 @@ import { run } from './testing/virtual-run.ts';
 const workload = { kind: 'function', run: () => Promise.resolve() } as const;
 const perUser = (vus: number, iterations: number): Load => ({ executor: 'per-vu-iterations', vus, iterations, workload });
 
-async function endsOf(load: Load, rows: number | undefined, of: number, delayMs = 10) {
+function withRows(load: Load, rows: number | undefined): ValidScenario {
   const valid = scenarioOf({ a: load });
-  const scenario = { ...valid, loads: { a: { ...valid.loads['a'], rows } } } as ValidScenario;
+  return { ...valid, loads: { a: { ...valid.loads['a'], rows } } } as ValidScenario;
+}
+
+async function endsOf(load: Load, rows: number | undefined, of: number, delayMs = 10) {
+  const scenario = withRows(load, rows);
   const ends = [];
   for (let index = 0; index < of; index++) {
     const clock = new VirtualClock();
@@ -50,6 +54,20 @@ test.each(LOADS)('%s uses each of 20 rows once, with any number of generators', 
 test('the flows with the last rows may last beyond the graceful stop, and a generator may have no row', async () => {
   const ends = await endsOf(closedLoop(6, '30s', { workload }), 2, 3, 20_000);
   expect(ends.map(({ type }) => type)).toEqual(['ok', 'ok']);
+});
+
+test.each([
+  ['users that have time left', closedLoop(5, '30s', { workload }), 100, 300],
+  ['arrivals that have time left', arrivals(10, '30s', { workload }), 100, 1_900],
+  ['more iterations than rows', shared(5, 30, { workload }), 100, 300],
+  ['as many iterations as rows', shared(5, 20, { workload }), 100, undefined],
+  ['as many arrivals as rows', arrivals(10, '2s', { workload }), 10, undefined],
+  ['users whose last iterations fill the time', closedLoop(5, '350ms', { workload }), 100, undefined],
+  ['users that leave rows over', closedLoop(1, '1s', { workload }), 100, undefined],
+])('the summary says whether 20 rows ran out early for %s', async (_, load, delayMs, atMs) => {
+  const clock = new VirtualClock();
+  const { report } = await run(clock, withRows(load, 20), fakeServer(clock, delayMs));
+  expect(report.loads[0]?.rowsRanOutAtMs).toBe(atMs);
 });
 
 test('with per-vu-iterations, every user does its own number', async () => {

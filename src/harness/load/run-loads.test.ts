@@ -64,7 +64,7 @@ describe('open loop', () => {
       { load: 'a', phase: 'baseline', count: 150 },
     ]);
     expect(outcome.report.loads).toEqual([
-      { name: 'a', scheduled: 200, started: 10, dropped: 190, cutOff: 10, virtualUsers: 10 },
+      { name: 'a', scheduled: 200, started: 10, dropped: 190, cutOff: 10, cutOffInPause: 0, virtualUsers: 10 },
     ]);
   });
 
@@ -288,6 +288,19 @@ describe('think time', () => {
     expect(endedMs).toEqual([2_000]);
     expect(outcome.ends).toMatchObject([{ type: 'ok' }, { type: 'ok' }]);
     for (const { atMs, scheduledMs } of outcome.ends) expect(atMs - scheduledMs).toBeCloseTo(20, 3);
+    expect(outcome.report.loads).toMatchObject([{ cutOff: 2, cutOffInPause: 0 }]);
+  });
+
+  test.each([
+    [{ outcome: 'ok' }, 2],
+    [{ outcome: 'fail', code: 'HTTP_500' }, 0],
+    [undefined, 0],
+  ] as const)('flows that are cut off with the result %j count as %i cut off in a pause', async (answer, cutOffInPause) => {
+    const clock = new VirtualClock();
+    const invoke = fakeServer(clock, 30_000);
+    const drivers = new Map([['a', { invoke, answerOfPausing: () => answer }]]);
+    const scenario = scenarioOf({ a: closedLoop(2, '1s', { workload: { kind: 'function', run: () => Promise.resolve() } }) });
+    expect((await run(clock, scenario, invoke, { drivers })).report.loads).toMatchObject([{ cutOff: 2, cutOffInPause }]);
   });
 });
 

@@ -8,7 +8,7 @@ import type { Random } from '../../runtime/random.ts';
 import type { Engine, Executor } from '../executors/executor.ts';
 import { executorOf } from '../executors/registry.ts';
 import type { Share } from '../executors/share.ts';
-import type { ValidLoad } from '../scenario/valid-scenario.ts';
+import { isFlow, type ValidLoad } from '../scenario/valid-scenario.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
 import type { Driver } from '../workloads/driver.ts';
 import { workloadKind } from '../workloads/registry.ts';
@@ -23,8 +23,12 @@ export interface LoadSummary {
   /** scheduled = started + dropped. */
   readonly started: number;
   readonly dropped: number;
-  /** Operations still under way after the graceful stop or ramp-down, recorded as `info`. */
+  /** Operations still under way after the graceful stop or ramp-down, recorded as `info` unless they were pausing. */
   readonly cutOff: number;
+  /** Iterations of flows among `cutOff` that were pausing and are recorded as `ok`, although their rest never ran. */
+  readonly cutOffInPause: number;
+  /** Time at which this generator took its last row of data, if that ended the load before its time or iterations. */
+  readonly rowsRanOutAtMs?: number;
   readonly virtualUsers: number;
 }
 
@@ -53,7 +57,10 @@ export class RunningLoad {
   readonly #abort = new AbortController();
   /** Maps this generator's count of operations to their numbers in the whole load. */
   readonly #iterationOf: (at: number) => number;
+  /** Number of iterations of the whole load, if it has one. */
+  readonly #plannedIterations: number | undefined;
   #isOutOfRows = false;
+  #rowsRanOutAtMs: number | undefined;
   #state: 'running' | 'stopping' | 'ended' = 'running';
   #cancelGrace: Cancel = () => {};
   #scheduled = 0;
@@ -70,6 +77,7 @@ export class RunningLoad {
     const stream = share.of === 1 ? name : `${name}/${share.index}`;
     const executor = executorOf(load);
     this.#iterationOf = (at) => executor.iterationOf?.(load, share, at) ?? at * share.of + share.index;
+    this.#plannedIterations = executor.iterations?.(load);
     this.#plan = planOf(name, load.workload, context.random.fork(`operations/${stream}`), unique, share, this.#iterationOf);
     this.#driver = context.driverOf(name);
     const isRequest = workloadKind(load.workload.kind).requestSpan !== undefined;
@@ -89,8 +97,22 @@ export class RunningLoad {
   /** Begins nothing new if the next iteration would have no row of data. */
   #stopWithoutRow(): boolean {
     this.#isOutOfRows = this.#iterationOf(this.#scheduled - this.#dropped) >= (this.#load.rows ?? Infinity);
-    if (this.#isOutOfRows) this.#executor.stop();
-    return this.#isOutOfRows;
+    if (!this.#isOutOfRows) return false;
+    if (this.#hasMoreToBegin()) this.#rowsRanOutAtMs = Math.max(this.#load.startTimeMs, this.#context.elapsedMs());
+    this.#executor.stop();
+    return true;
+  }
+
+  /** Whether the load would begin another iteration. A file may have exactly as many rows as the load needs. */
+  #hasMoreToBegin(): boolean {
+    if (this.#plannedIterations !== undefined) return this.#plannedIterations > (this.#load.rows ?? Infinity);
+    const { ratePerSecond } = executorOf(this.#load).demand(this.#load);
+    const gapMs = ratePerSecond === undefined ? 0 : (this.#share.of * 1_000) / ratePerSecond;
+    return this.#remainingMs() > gapMs;
+  }
+
+  #remainingMs(): number {
+    return Math.max(0, this.#load.startTimeMs + this.#load.durationMs - this.#context.elapsedMs());
   }
 
   #createExecutor(): Executor {
@@ -158,17 +180,19 @@ export class RunningLoad {
       started: this.#scheduled - this.#dropped,
       dropped: this.#dropped,
       cutOff: this.#users.cutOffs,
+      // The pause of other workloads comes last, so nothing of their operation is missing.
+      cutOffInPause: isFlow(this.#load.workload) ? this.#users.cutOffsInPause : 0,
+      ...(this.#rowsRanOutAtMs !== undefined && { rowsRanOutAtMs: this.#rowsRanOutAtMs }),
       virtualUsers: this.#users.count,
     };
   }
 
   #beginGracefulStop(): void {
     this.#state = 'stopping';
-    const { startTimeMs, durationMs, gracefulStopMs } = this.#load;
     // The iterations with the last rows have as long as the load would have lasted.
-    const leftMs = this.#isOutOfRows ? Math.max(0, startTimeMs + durationMs - this.#context.elapsedMs()) : 0;
+    const leftMs = this.#isOutOfRows ? this.#remainingMs() : 0;
     this.#cancelGrace();
-    this.#cancelGrace = this.#context.clock.schedule(leftMs + gracefulStopMs, () => this.cutOff());
+    this.#cancelGrace = this.#context.clock.schedule(leftMs + this.#load.gracefulStopMs, () => this.cutOff());
     this.#maybeEnd();
   }
 
@@ -176,6 +200,8 @@ export class RunningLoad {
     if (this.#state !== 'stopping' || this.#users.busy > 0) return;
     this.#state = 'ended';
     this.#cancelGrace();
+    // The iterations with the last rows have filled the load's time.
+    if (this.#plannedIterations === undefined && this.#remainingMs() === 0) this.#rowsRanOutAtMs = undefined;
     // Nobody waits any more for operations that were cut off.
     if (this.#users.cutOffs > 0) this.#abort.abort(new Error(`load '${this.#name}': the graceful stop is over`));
     this.#driver.loadEnded?.();

@@ -44,6 +44,7 @@ export class VirtualUsers implements Users {
   readonly #users: VirtualUser[] = [];
   #busy = 0;
   #cutOffs = 0;
+  #cutOffsInPause = 0;
 
   /** @param onFree called after a user's operation, never inside `begin`, and not after `cutOff` */
   constructor(context: UserContext, { plan, driver, isRequest }: Work, signal: AbortSignal, onFree: (user: VirtualUser) => void) {
@@ -65,6 +66,11 @@ export class VirtualUsers implements Users {
 
   get cutOffs(): number {
     return this.#cutOffs;
+  }
+
+  /** Operations that were cut off while they paused, and are recorded as `ok`. */
+  get cutOffsInPause(): number {
+    return this.#cutOffsInPause;
   }
 
   allocate(): VirtualUser {
@@ -143,7 +149,9 @@ export class VirtualUsers implements Users {
 
   #cutOff(user: VirtualUser): void {
     const operation = known(user.operation, 'only an operation is cut off');
-    this.#record(user, this.#driver.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF });
+    const answer = this.#driver.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF };
+    this.#record(user, answer);
+    if (answer.outcome === 'ok') this.#cutOffsInPause++;
     this.#driver.cutOff?.(operation);
     this.#cutOffs++;
   }
