@@ -9,6 +9,7 @@ import { type Share, WHOLE } from '../executors/share.ts';
 import type { Second } from '../result/schema.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { Invoke, Driver } from '../workloads/driver.ts';
+import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';
 import type { LoadEvent, PlannedOperation } from '../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Recorder } from '../statistics/recorder.ts';
@@ -172,6 +173,13 @@ class LoadRun {
     this.#cancelTick();
     this.#options.signal?.removeEventListener('abort', this.#stop);
     const durationMs = this.#clock.now() - this.#originMs;
+    // The last iterations may have left timers and promises behind, whose errors count too.
+    if (this.#loads.some((load) => load.runsUserCode)) this.#clock.schedule(LATE_FAILURE_WAIT_MS, () => this.#end(durationMs));
+    else this.#end(durationMs);
+  }
+
+  #end(durationMs: number): void {
+    for (const load of this.#loads) load.close();
     while ((this.#options.recorder.unfinishedSeconds ?? 0) > 0 && this.#failure === undefined) this.#finishSecond();
     if (this.#failure !== undefined) {
       this.#done.reject(this.#failure.error);

@@ -10,10 +10,12 @@ import { executorOf } from '../executors/registry.ts';
 import type { Share } from '../executors/share.ts';
 import { isFlow, type ValidLoad } from '../scenario/valid-scenario.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
-import type { Driver } from '../workloads/driver.ts';
+import type { Driver, FailureListener } from '../workloads/driver.ts';
 import { workloadKind } from '../workloads/registry.ts';
+import { Abandoned } from '../workloads/stray-errors.ts';
 import { type VirtualUser, VirtualUsers } from './virtual-users.ts';
 import type { UserContext } from './virtual-users.ts';
+import { cut, cutIfAny } from '../result/text-limits.ts';
 import { planOf } from './plan.ts';
 import type { OperationPlan, UniqueValues } from './plan.ts';
 
@@ -43,6 +45,9 @@ export interface RunContext extends UserContext {
   dropped(load: string, atMs: number): void;
 }
 
+/** Only histories need the number of a process. */
+const NO_PROCESS = -1;
+
 /** running -> stopping (nothing new begins, operations under way may finish) -> ended. */
 export class RunningLoad {
   readonly #name: string;
@@ -65,6 +70,8 @@ export class RunningLoad {
   #cancelGrace: Cancel = () => {};
   #scheduled = 0;
   #dropped = 0;
+  /** Failures between operations. Each is recorded as an operation of its own. */
+  #lateFailures = 0;
 
   constructor(name: string, load: ValidLoad, share: Share, unique: UniqueValues, context: RunContext, onEnded: () => void) {
     this.#name = name;
@@ -149,7 +156,30 @@ export class RunningLoad {
     return this.#state === 'ended';
   }
 
+  /** Whether a user's code may throw after the load has ended. */
+  get runsUserCode(): boolean {
+    return this.#driver.runsUserCode === true;
+  }
+
+  /** Records a failure between operations as one that takes no time. No history has it, because it calls nothing. */
+  readonly #recordLateFailure: FailureListener = (operation, { outcome, code, message, stack }) => {
+    const context = this.#context;
+    const atMs = context.elapsedMs();
+    const common = { process: NO_PROCESS, atMs, scheduledMs: atMs, operation };
+    const details = { code: cut(code, 'code'), message: cutIfAny(message, 'message'), stack: cutIfAny(stack, 'stack') };
+    this.#lateFailures++;
+    context.scheduled(atMs);
+    context.emit({ type: 'invoke', ...common }, 'statistics');
+    context.emit({ type: outcome, ...common, sentMs: atMs, value: undefined, ...details }, 'statistics');
+  };
+
+  /** Counts no more failures. Call it when the whole run has ended. */
+  close(): void {
+    this.#driver.watchFailures?.(undefined);
+  }
+
   start(): void {
+    this.#driver.watchFailures?.(this.#recordLateFailure);
     if (!this.#stopWithoutRow()) this.#executor.start();
   }
 
@@ -176,8 +206,8 @@ export class RunningLoad {
   summary(): LoadSummary {
     return {
       name: this.#name,
-      scheduled: this.#scheduled,
-      started: this.#scheduled - this.#dropped,
+      scheduled: this.#scheduled + this.#lateFailures,
+      started: this.#scheduled + this.#lateFailures - this.#dropped,
       dropped: this.#dropped,
       cutOff: this.#users.cutOffs,
       // The pause of other workloads comes last, so nothing of their operation is missing.
@@ -203,7 +233,7 @@ export class RunningLoad {
     // The iterations with the last rows have filled the load's time.
     if (this.#plannedIterations === undefined && this.#remainingMs() === 0) this.#rowsRanOutAtMs = undefined;
     // Nobody waits any more for operations that were cut off.
-    if (this.#users.cutOffs > 0) this.#abort.abort(new Error(`load '${this.#name}': the graceful stop is over`));
+    if (this.#users.cutOffs > 0) this.#abort.abort(new Abandoned(`load '${this.#name}': the graceful stop is over`));
     this.#driver.loadEnded?.();
     this.#onEnded();
   }

@@ -80,6 +80,12 @@ export interface Caller {
  */
 export type Saturate = (load: AnyLoad, begin: () => ((answer: Answer) => void) | undefined, signal: AbortSignal) => Promise<void>;
 
+/** Receives a failure that belongs to no running operation. `operation` gives it its name. */
+export type FailureListener<Operation = PlannedOperation> = (
+  operation: Operation,
+  failure: Exclude<Answer, { readonly outcome: 'ok' }>,
+) => void;
+
 /** A member of the system after the load. */
 export interface KnownMember {
   readonly id: string;
@@ -116,6 +122,13 @@ export interface Driver<Operation = PlannedOperation> extends Partial<Closable> 
   answerOfPausing?(operation: Operation): Answer | undefined;
   /** Called when an operation was recorded as cut off, so that nobody waits for it any more. */
   cutOff?(operation: Operation): void;
+  /**
+   * Sets the receiver of failures between operations, such as the error of a user's timer. It counts
+   * each as one more failed operation. Undefined when the run counts no more.
+   */
+  watchFailures?(listener: FailureListener<Operation> | undefined): void;
+  /** Whether a user's code may still throw after the last operation, so that the run should wait a moment. */
+  readonly runsUserCode?: boolean;
   /** For an executor that leaves the sending to an engine. */
   readonly saturate?: Saturate | undefined;
   /** Functions that the user's client lacks. Their operations are not planned. */

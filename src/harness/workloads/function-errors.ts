@@ -55,7 +55,7 @@ export class StackTraces {
 
 /** Our own code, as a path and as a URL. */
 const OURS = [fileURLToPath(new URL('../../', import.meta.url)), new URL('../../', import.meta.url).href];
-const INTERNAL = ['node:', '/node_modules/@opentelemetry/', '(<anonymous>)'];
+const INTERNAL = ['node:', '/node_modules/@opentelemetry/', '(<anonymous>)', '(index '];
 
 /** Our tests and their scenarios stand for users' code. */
 function isInternal(frame: string): boolean {

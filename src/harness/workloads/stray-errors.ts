@@ -1,41 +1,129 @@
-// Catches what a user's library throws outside any call, as from an 'error' event that nobody
-// listens to. Such an error would end the generator's thread.
+// Catches stray errors: what a user's code throws outside any call, as from a timer or an 'error'
+// event, and its rejections that nothing handles. Such an error would end the generator's thread.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-export type StrayErrorListener = (error: unknown) => void;
+/** `promise` is the promise without a handler, and undefined for an uncaught exception. */
+export type StrayErrorListener = (error: unknown, promise?: Promise<unknown>) => void;
 
-const owners = new AsyncLocalStorage<StrayErrorListener>();
+export interface StrayErrorOwner {
+  /** @param promise the promise without a handler, or undefined for an uncaught exception */
+  caught(error: unknown, promise: Promise<unknown> | undefined): void;
+  /** Called when a promise that was given to `caught` has got a handler after all. */
+  handled?(promise: Promise<unknown>): void;
+  /** Called when a promise of `handOver` rejects. Node reports only later whether it had a handler. */
+  rejecting?(): void;
+}
+
+/** Reason with which we abort a user's work. What rejects with it is no stray error. */
+export class Abandoned extends Error {}
+
+const owners = new AsyncLocalStorage<StrayErrorOwner>();
+const ownersOfRejections = new WeakMap<Promise<unknown>, StrayErrorOwner>();
 /** The last one receives errors without an owner, as of a connection that a module has opened. */
 const fallbacks: StrayErrorListener[] = [];
 
 /** Runs `work`. Errors that its sockets, timers and promises throw later go to `owner`. */
-export function ownedBy<T>(owner: StrayErrorListener, work: () => T): T {
+export function ownedBy<T>(owner: StrayErrorOwner, work: () => T): T {
   return owners.run(owner, work);
 }
 
-/** Catches stray errors of this thread, until the returned function is called. */
-export function catchStrayErrors(fallback: StrayErrorListener): () => void {
-  if (fallbacks.push(fallback) === 1) process.on('uncaughtException', caught).on('unhandledRejection', caught);
+export function currentOwner(): StrayErrorOwner | undefined {
+  return owners.getStore();
+}
+
+/**
+ * Catches stray errors of this thread, until the returned function is called.
+ * @param rank whether `fallback` takes the errors without an owner from earlier ones, or leaves them to those
+ */
+export function catchStrayErrors(fallback: StrayErrorListener, rank: 'first' | 'last' = 'first'): () => void {
+  const count = rank === 'first' ? fallbacks.push(fallback) : fallbacks.unshift(fallback);
+  if (count === 1)
+    process.on('uncaughtException', onException).on('unhandledRejection', dispatch).on('rejectionHandled', onHandled);
   return () => {
     if (fallbacks.includes(fallback)) fallbacks.splice(fallbacks.indexOf(fallback), 1);
-    if (fallbacks.length === 0) process.off('uncaughtException', caught).off('unhandledRejection', caught);
+    if (fallbacks.length === 0)
+      process.off('uncaughtException', onException).off('unhandledRejection', dispatch).off('rejectionHandled', onHandled);
   };
 }
 
-function caught(error: unknown): void {
+/** Passes on an error whose owner can no longer report it. */
+export function disown(error: unknown): void {
+  fallbacks.at(-1)?.(error);
+}
+
+function onException(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): void {
+  // With --unhandled-rejections=strict, Node reports each rejection in both ways.
+  if (origin !== 'unhandledRejection') dispatch(error, undefined);
+}
+
+function dispatch(error: unknown, promise: Promise<unknown> | undefined): void {
+  if (error instanceof Abandoned || (error instanceof Error && error.cause instanceof Abandoned)) return;
+  if (isOurBug(error)) throw error;
   const owner = owners.getStore();
-  if (owner === undefined && isOurs(error)) throw error;
-  (owner ?? fallbacks.at(-1))?.(error);
+  if (owner === undefined) return fallbacks.at(-1)?.(error, promise);
+  if (promise !== undefined) ownersOfRejections.set(promise, owner);
+  owner.caught(error, promise);
+}
+
+function onHandled(promise: Promise<unknown>): void {
+  ownersOfRejections.get(promise)?.handled?.(promise);
+}
+
+/** Errors that we gave to a user's code, each with the stack trace of the user's call if that is known. */
+const handedOver = new WeakMap<object, Error | undefined>();
+
+/** A stack trace takes microseconds, so only this many calls get one: at first, and after one was missed. */
+const MAX_CALL_SITES = 1_000;
+let callSitesLeft = MAX_CALL_SITES;
+
+/** Marks an error as meant for a user's code, so that it is not taken for our bug if nothing handles it. */
+export function markHandedOver<T>(error: T, callSite?: Error): T {
+  if (typeof error === 'object' && error !== null) handedOver.set(error, callSite ?? handedOver.get(error));
+  return error;
+}
+
+export function isHandedOver(error: unknown): boolean {
+  return handedOver.has(error as object);
+}
+
+/** Returns the promise to give to a user's code in place of ours. Call it inside the user's call. */
+export function handOver<T>(promise: Promise<T>, onError?: (error: unknown) => void): Promise<T> {
+  let callSite: Error | undefined;
+  if (callSitesLeft > 0) {
+    callSitesLeft--;
+    Error.captureStackTrace((callSite = new Error()), handOver);
+  }
+  return promise.catch((error: unknown) => {
+    owners.getStore()?.rejecting?.();
+    onError?.(error);
+    throw markHandedOver(error, callSite);
+  });
+}
+
+/** Finds the call that got this error. If it has no stack trace, the next calls get one. */
+export function findCallSite(error: unknown): Error | undefined {
+  const callSite = handedOver.get(error as object);
+  if (callSite === undefined && isHandedOver(error)) callSitesLeft = MAX_CALL_SITES;
+  return callSite;
 }
 
 const SOURCE = join(import.meta.dirname, '../../');
+const SOURCE_URL = pathToFileURL(SOURCE).href;
 
-/** Whether Windtunnel's own code threw it. That is a bug, which must not pass as a user's. */
-function isOurs(error: unknown): boolean {
-  const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
-  const first = frames.find((frame) => /:\d+:\d+/.test(frame) && !frame.includes('node:')) ?? '';
-  return (first.includes(SOURCE) || first.includes(pathToFileURL(SOURCE).href)) && !first.includes('.scenario.');
+/** Whether Windtunnel's own code threw it, and no user's code had called that. It must not pass as a user's. */
+function isOurBug(error: unknown): boolean {
+  if (!(error instanceof Error) || isHandedOver(error)) return false;
+  const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at .*:\d+:\d+/.test(line) && !line.includes('node:'));
+  const [first] = frames;
+  return (
+    first !== undefined && isOurFrame(first) && frames.every((frame) => isOurFrame(frame) || /[/\\]node_modules[/\\]/.test(frame))
+  );
+}
+
+/** Our tests and their scenarios stand for users' code. */
+function isOurFrame(frame: string): boolean {
+  return (frame.includes(SOURCE) || frame.includes(SOURCE_URL)) && !/\.(scenario|test)\./.test(frame);
 }

@@ -1,7 +1,8 @@
 // Handles what the libraries of users' clients throw outside their calls.
 
 import { failureOf, stackOf } from '../function-errors.ts';
-import { ownedBy } from '../stray-errors.ts';
+import { isHandedOver, ownedBy, type StrayErrorOwner } from '../stray-errors.ts';
+import { type LateErrorListener, UserCall } from '../user-call.ts';
 
 /** Further errors are only counted. Each may have a message of its own. */
 const MOST_KINDS = 5;
@@ -34,10 +35,11 @@ export class ClientCrashes {
   }
 }
 
-/** Receives what one client's library throws outside its calls. */
-export class Guard {
+/** Receives what one client's library throws outside its calls, and the errors of requests that it did not await. */
+export class Guard implements StrayErrorOwner {
   readonly #crashes: ClientCrashes;
   #interrupt: ((error: unknown) => void) | undefined;
+  #call: UserCall | undefined;
   hasCrashed = false;
   onCrash: (() => void) | undefined;
 
@@ -45,18 +47,45 @@ export class Guard {
     this.#crashes = crashes;
   }
 
-  /** Like `work`, but also rejects with a stray error. */
-  run<T>(work: () => Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.#interrupt = reject;
-      ownedBy(this.#crashed, work).then(resolve, reject);
-    });
+  /**
+   * Like `work`, but also rejects with a stray error.
+   * @param onLate receives the error of a request that nothing awaited, if it fails after `work` has ended
+   */
+  async run<T>(work: () => Promise<T>, onLate: LateErrorListener): Promise<T> {
+    const call = (this.#call = new UserCall(onLate));
+    try {
+      const result = await new Promise<T>((resolve, reject) => {
+        this.#interrupt = reject;
+        ownedBy(this, work).then(resolve, reject);
+      });
+      await call.verify();
+      call.end('succeeded');
+      return result;
+    } catch (error) {
+      call.end('failed');
+      throw error;
+    }
   }
 
-  readonly #crashed = (error: unknown): void => {
+  caught(error: unknown, promise: Promise<unknown> | undefined): void {
+    // A failed request of our own `http` does not mean that the client is broken.
+    if (promise !== undefined && isHandedOver(error)) return this.#call?.caught(error, promise);
     this.hasCrashed = true;
     this.#crashes.add(error);
     this.#interrupt?.(error);
     this.onCrash?.();
-  };
+  }
+
+  handled(promise: Promise<unknown>): void {
+    this.#call?.handled(promise);
+  }
+
+  rejecting(): void {
+    this.#call?.rejecting();
+  }
+
+  /** Ignores the errors of requests from now on, because we cancel them. */
+  close(): void {
+    this.#call = undefined;
+  }
 }

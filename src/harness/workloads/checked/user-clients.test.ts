@@ -226,6 +226,28 @@ describe('requests of a client', () => {
     expect(sent).toEqual([undefined, cookie]);
   });
 
+  test('that nothing awaits fail their operation, or one more if that has ended', async () => {
+    const nowhere = `http://${await closedPort()}/`;
+    const client = ({ http }: ClientContext) => ({
+      read: async () => void http.get(nowhere),
+      async write(key: string) {
+        const request = http.put(nowhere);
+        if (key === '1') void request.then(() => {});
+        await request.catch(() => {});
+      },
+    });
+    const clients = await clientsOf(registers(client));
+    const late: unknown[] = [];
+    clients.watchFailures?.(({ operation }, failure) => void late.push({ operation, ...failure }));
+    const call = calling(clients);
+    const unhandled = { outcome: 'info', code: 'ECONNREFUSED', message: expect.stringContaining('no code awaited') as string };
+    expect(await call('write', { key: 1, value: 1 }, 60_000)).toMatchObject(unhandled);
+    expect(await call('write', { key: 2, value: 2 }, 60_000)).toEqual({ outcome: 'ok' });
+    await call('read');
+    await vi.waitFor(() => expect(late).toMatchObject([{ operation: 'read', ...unhandled }]), 30_000);
+    expect(clients.notes?.()).toEqual([]);
+  });
+
   test('end with their operation, and then may have been carried out', async () => {
     const server = await httpServer(() => {});
     cleanup.push(() => server.close());

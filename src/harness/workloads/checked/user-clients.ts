@@ -8,7 +8,7 @@ import type { Answer } from '../operation.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { Call } from '../action.ts';
 import { addressBook, servicesOf } from '../addresses.ts';
-import type { Driver, DriverContext, KnownMember, MemberReader } from '../driver.ts';
+import type { Driver, DriverContext, FailureListener, KnownMember, MemberReader } from '../driver.ts';
 import type { CheckedParts } from './client-operation.ts';
 import type { ClientContext, ClientFactory, ClientLife } from './client.ts';
 import { call, definitionOf } from './call.ts';
@@ -20,7 +20,9 @@ import { ClientHttp } from '../clients/http-client.ts';
 import { type SharedHttp, sharedHttp } from '../clients/shared-http.ts';
 import { failureOf, isDefinite, StackTraces } from '../function-errors.ts';
 import { DEADLINE_EXCEEDED } from '../http/answer.ts';
-import { catchStrayErrors } from '../stray-errors.ts';
+import { LateFailures } from '../late-failures.ts';
+import { Abandoned, catchStrayErrors } from '../stray-errors.ts';
+import type { LateErrorListener } from '../user-call.ts';
 import { type Pin, PinnedHttp, pinnedTo, placesOf } from './members.ts';
 import { OutOfTime, within } from '../within.ts';
 
@@ -71,14 +73,17 @@ class UserClients implements Driver<Call> {
   readonly #all = new Set<Live>();
   readonly #closing = new Set<Promise<unknown>>();
   readonly #crashes: ClientCrashes;
+  readonly #late: LateFailures<Call>;
   readonly #stopCatching: () => void;
   readonly #pin: Pin | undefined;
   /** The clients that read single members. */
   readonly #pinned: UserClients[] = [];
+  readonly runsUserCode: boolean = true;
   without: readonly string[] = [];
 
   constructor(make: ClientFactory<object>, http: SharedHttp, context: DriverContext, crashes: ClientCrashes, pin?: Pin) {
     this.#crashes = crashes;
+    this.#late = new LateFailures(context.load);
     this.#stopCatching = catchStrayErrors(crashes.add);
     this.#pin = pin;
     this.#load = context.load;
@@ -103,7 +108,7 @@ class UserClients implements Driver<Call> {
         if (!this.without.includes(name)) await prepareWith(live.client, workload, this.#nameOf);
     };
     try {
-      await within({ clock, timeoutMs: SETUP_TIMEOUT_MS }, () => guard.run(prepare));
+      await within({ clock, timeoutMs: SETUP_TIMEOUT_MS }, () => guard.run(prepare, (error) => this.#late.add(error)));
     } catch (error) {
       if (error instanceof ScenarioError) throw error;
       const { code, message } = failureOf(error);
@@ -130,6 +135,7 @@ class UserClients implements Driver<Call> {
   async #call(operation: Call, signal: AbortSignal, timeoutMs: number, calling?: () => void): Promise<Answer> {
     const { user = NOBODY } = operation;
     const { isRead = false } = definitionOf(operation);
+    this.#late.began(operation);
     let live = this.#idle.get(user);
     this.#idle.delete(user);
     if (live?.guard.hasCrashed === true) live = undefined;
@@ -151,7 +157,8 @@ class UserClients implements Driver<Call> {
     };
     try {
       const limits = { clock: this.#context.clock, timeoutMs, signal, giveUp };
-      const answer = await within(limits, () => guard.run(() => asParentOfUserSpans(carryOut)));
+      const onLate: LateErrorListener = (error) => this.#late.add(error, operation);
+      const answer = await within(limits, () => guard.run(() => asParentOfUserSpans(carryOut), onLate));
       this.#giveBack(user, live);
       return answer;
     } catch (error) {
@@ -181,8 +188,12 @@ class UserClients implements Driver<Call> {
     });
   }
 
+  watchFailures(listener: FailureListener<Call> | undefined): void {
+    this.#late.watch(listener);
+  }
+
   notes(): string[] {
-    return this.#crashes.notes;
+    return [...this.#crashes.notes, ...this.#late.notes()];
   }
 
   async close(): Promise<void> {
@@ -229,7 +240,8 @@ class UserClients implements Driver<Call> {
       use,
       discard: () => {
         if (!this.#all.delete(live)) return;
-        abort.abort(new Error('the client is no longer used'));
+        guard.close();
+        abort.abort(new Abandoned('the client is no longer used'));
         use.cancel();
         this.#close(client);
       },

@@ -1,6 +1,7 @@
 // What the clients of one virtual user have in common: their defaults, and their requests under way.
 
 import { isDefinite } from '../function-errors.ts';
+import { handOver } from '../stray-errors.ts';
 import type { GrpcClient, FlowHttp } from './inputs.ts';
 
 export interface UserClients {
@@ -28,7 +29,7 @@ export class ClientUse implements ClientDefaults {
   mistake: Error | undefined = undefined;
   /** Whether a request may have changed something. A checked workload resets it for each operation. */
   mayHaveWritten = false;
-  /** The promises that the user got, as long as one of them may be pending. */
+  /** The promises of the requests, as long as one of them may be pending. */
   #promises: Promise<unknown>[] = [];
 
   constructor({ load, timeoutMs, isFlow }: ClientDefaults) {
@@ -37,13 +38,11 @@ export class ClientUse implements ClientDefaults {
     this.isFlow = isFlow;
   }
 
-  /** Returns the promise of a request that has just begun. */
+  /** Returns the user's promise for a request that has just begun. If nothing handles its rejection, that is a stray error. */
   keep<T>(promise: Promise<T>): Promise<T> {
-    // A request may fail while the user waits for another one. That must not end the thread.
-    promise.catch(this.#rejected);
     if (this.underWay.size <= 1 || this.#promises.length >= MOST_KEPT) this.#promises = [promise];
     else this.#promises.push(promise);
-    return promise;
+    return handOver(promise, this.#rejected);
   }
 
   readonly #rejected = (error: unknown): void => {

@@ -1,5 +1,6 @@
 // Cuts a streamed answer into events.
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { createParser } from 'eventsource-parser';
 import { AnswerRoom, AnswerTooLarge } from '../http/answer-limits.ts';
 import { INVALID_RESPONSE } from '../http/answer.ts';
@@ -21,6 +22,7 @@ export class EventStream {
   /** What `onEvent` has thrown. */
   thrown: { readonly error: unknown } | undefined;
   readonly #options: StreamOptions;
+  readonly #onEvent: StreamOptions['onEvent'];
   readonly #times: StreamTimes;
   readonly #mostBytes: number;
   readonly #room: AnswerRoom;
@@ -31,6 +33,8 @@ export class EventStream {
 
   constructor(options: StreamOptions, times: StreamTimes, mostBytes: number) {
     this.#options = options;
+    // The connection would call it in the context of the iteration that opened the connection.
+    this.#onEvent = typeof options.onEvent === 'function' ? AsyncLocalStorage.bind(options.onEvent) : options.onEvent;
     this.#times = times;
     this.#mostBytes = mostBytes;
     this.#room = new AnswerRoom(mostBytes);
@@ -92,7 +96,7 @@ export class EventStream {
 
   #emit(data: string, event = 'message', id?: string): void {
     if (this.isStopped || this.thrown !== undefined) return;
-    const { onEvent, events } = this.#options;
+    const [onEvent, { events }] = [this.#onEvent, this.#options];
     const found = { data, event, id, atMs: this.#times.event() };
     if (onEvent === undefined) {
       this.#room.take(data.length + BYTES_PER_EVENT);

@@ -5,7 +5,7 @@ import type { NumberedAction } from '../action.ts';
 import { addressBook, servicesOf } from '../addresses.ts';
 import type { UserClients } from '../clients/client-use.ts';
 import type { ClientSource } from '../clients/clients.ts';
-import type { Driver, DriverContext } from '../driver.ts';
+import type { Driver, DriverContext, FailureListener } from '../driver.ts';
 import type { IterationContext } from '../inputs.ts';
 import type { Answer } from '../operation.ts';
 import type { connectSql } from '../sql/driver.ts';
@@ -15,14 +15,26 @@ import { finishResponses } from './fetched-answer.ts';
 import { FlowTimes } from './flow-times.ts';
 import { type OwnMetrics, ownMetrics } from './own-metrics.ts';
 import { failureOf, isDefinite, StackTraces } from '../function-errors.ts';
+import { LateFailures } from '../late-failures.ts';
+import { handOver } from '../stray-errors.ts';
+import { UserCall } from '../user-call.ts';
+
+interface Iteration {
+  readonly flow: FlowTimes;
+  readonly use: UserClients['use'];
+  readonly call: UserCall;
+}
 
 export class FunctionDriver implements Driver<NumberedAction> {
+  readonly runsUserCode: boolean = true;
   readonly #workload: FunctionWorkload;
   readonly #context: DriverContext;
   readonly #makeClients: () => UserClients;
   readonly #address: FlowContext['address'];
   readonly #metrics: OwnMetrics;
-  readonly #flows = new Map<NumberedAction, { readonly flow: FlowTimes; readonly use: UserClients['use'] }>();
+  readonly #flows = new Map<NumberedAction, Iteration>();
+  readonly #late: LateFailures<NumberedAction>;
+  readonly close: () => void;
   readonly #stacks = new StackTraces();
   readonly #stepNames = new Set<string>();
   #sql: Promise<{ readonly connectSql: typeof connectSql }> | undefined;
@@ -34,46 +46,93 @@ export class FunctionDriver implements Driver<NumberedAction> {
     this.#makeClients = () => clients({ load, timeoutMs, isFlow: true });
     this.#address = addressBook(servicesOf(context));
     this.#metrics = ownMetrics(load, measures);
+    this.#late = new LateFailures(load);
+    this.close = this.#late.catchStrayErrors();
   }
 
   answerOfPausing(operation: NumberedAction): Answer | undefined {
-    const flow = this.#flows.get(operation)?.flow;
-    return flow?.isPausing === true ? { outcome: 'ok', ...flow.times } : undefined;
+    const iteration = this.#flows.get(operation);
+    if (iteration?.flow.isPausing !== true) return undefined;
+    const { flow, use, call } = iteration;
+    const error = use.mistake ?? call.unhandled;
+    return error === undefined ? { outcome: 'ok', ...flow.times } : this.#describeFailure(error, flow);
   }
 
   cutOff(operation: NumberedAction): void {
-    this.#flows.get(operation)?.use.cancel();
+    const iteration = this.#flows.get(operation);
+    iteration?.call.end('closed');
+    iteration?.use.cancel();
+  }
+
+  watchFailures(listener: FailureListener<NumberedAction> | undefined): void {
+    this.#late.watch(listener);
+  }
+
+  notes(): string[] {
+    return this.#late.notes();
   }
 
   async invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
-    const { load, clock, users } = this.#context;
-    const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
+    const { clock, users } = this.#context;
+    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
     const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes }, this.#stepNames);
     const clients = users.clientsOf(operation.user, this.#makeClients);
     const context = this.#contextOf(users.contextOf(operation), clients, flow, signal);
     const { use } = clients;
+    const call = new UserCall((error) => this.#late.add(error, operation));
+    const iteration = { flow, use, call };
     use.mistake = undefined;
-    this.#flows.set(operation, { flow, use });
+    this.#late.began(operation);
+    this.#flows.set(operation, iteration);
     try {
-      const result = await asParentOfUserSpans(() => run(context));
-      flow.finish();
+      const result = await this.#run(context, iteration);
       if (use.mistake !== undefined) throw use.mistake;
+      flow.finish();
       if (use.underWay.size > 0)
         throw new Error('the function returned before one of its requests had ended: await each request');
       if (result !== undefined) await finishResponses(result, { signal, keptBytes: undefined });
+      const verified = call.verify();
+      if (verified !== undefined) await verified;
+      call.end('succeeded');
       return { outcome: 'ok', ...flow.times };
     } catch (error) {
       const isUnderWay = use.underWay.size > 0;
       // Otherwise a closed loop would begin requests without end.
       if (isUnderWay) await use.settle();
+      call.end('failed');
       // A promise that is taken for its answer causes a TypeError. Our own ones name their cause.
       const lacksAwait = isUnderWay && error instanceof TypeError && !isDefinite(error);
-      const failure = failureOf(error, lacksAwait ? 'a request was still under way: is an await missing before it?' : undefined);
-      const stack = this.#stacks.first(load, failure, error);
-      return { ...failure, ...(stack !== undefined && { stack }), ...flow.times };
+      return this.#describeFailure(
+        error,
+        flow,
+        lacksAwait ? 'a request was still under way: is an await missing before it?' : undefined,
+      );
     } finally {
       this.#flows.delete(operation);
     }
+  }
+
+  /** Calls the function. After an uncaught exception, which may have kept a promise from settling, it has a time limit. */
+  #run(context: FlowContext, { use, call }: Iteration): Promise<unknown> {
+    const { run } = this.#workload;
+    return new Promise((resolve, reject) => {
+      const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context))));
+      result.then(resolve, reject);
+      call.onException = () => {
+        const cancelTimer = this.#context.clock.schedule(this.#context.timeoutMs, () => {
+          reject(call.unhandled);
+          call.end('closed');
+          use.cancel();
+        });
+        result.then(cancelTimer, cancelTimer);
+      };
+    });
+  }
+
+  #describeFailure(error: unknown, flow: FlowTimes, hint?: string): Answer {
+    const failure = failureOf(error, hint);
+    const stack = this.#stacks.first(this.#context.load, failure, error);
+    return { ...failure, ...(stack !== undefined && { stack }), ...flow.times };
   }
 
   /** Names each field, because spreading would take longer than the rest of a short flow. */
@@ -93,7 +152,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
       data,
       files,
       setup,
-      token,
+      token: (renew, options) => handOver(token(renew, options)),
       http,
       grpc,
       check,
@@ -105,13 +164,13 @@ export class FunctionDriver implements Driver<NumberedAction> {
       httpEndpoints,
       execute: this.#executeBelow,
       signal,
-      step: (name, carryOut) => flow.step(name, carryOut),
-      pause: (duration) => flow.pause(duration),
+      step: (name, carryOut) => handOver(flow.step(name, carryOut)),
+      pause: (duration) => handOver(flow.pause(duration)),
     };
   }
 
   /** Spans that the function makes lie between those of the operation and of its calls. */
-  readonly #executeBelow: FlowContext['execute'] = (...statement) => belowUserSpan(() => this.#execute(...statement));
+  readonly #executeBelow: FlowContext['execute'] = (...statement) => handOver(belowUserSpan(() => this.#execute(...statement)));
 
   /** Connects on demand, because most functions execute nothing. */
   async #execute(...statement: Parameters<FlowContext['execute']>): ReturnType<FlowContext['execute']> {

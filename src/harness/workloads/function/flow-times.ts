@@ -15,7 +15,6 @@ const MOST_NAMES = 100;
 
 interface OpenStep {
   readonly name: string;
-  ended?: Promise<unknown>;
 }
 
 export class FlowTimes {
@@ -66,9 +65,7 @@ export class FlowTimes {
   step<T>(name: string, carryOut: () => T | Promise<T>): Promise<T> {
     const open: OpenStep = { name };
     this.#open.add(open);
-    const ended = this.#carryOut(name, carryOut).finally(() => this.#open.delete(open));
-    open.ended = ended;
-    return ended;
+    return this.#carryOut(name, carryOut).finally(() => this.#open.delete(open));
   }
 
   /**
@@ -76,10 +73,8 @@ export class FlowTimes {
    * @throws Error if a step still runs, because its time and its errors would be lost
    */
   finish(): void {
-    const [first, ...others] = this.#open;
+    const [first] = this.#open;
     if (first === undefined) return;
-    // Without a handler, a later failure would end the whole process.
-    for (const { ended } of [first, ...others]) ended?.catch(() => undefined);
     throw new Error(`the function returned before its step '${first.name}' had ended: await the step`);
   }
 

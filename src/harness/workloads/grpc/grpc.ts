@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { NumberedAction } from '../action.ts';
+import { countStrayErrors } from '../late-failures.ts';
 import { codesOfFunctions, serviceProblems } from '../request-options.ts';
 import { pemFiles, tlsAt } from '../tls-options.ts';
 import { numbered, type WorkloadKind } from '../workload-kind.ts';
@@ -57,7 +58,9 @@ export const grpc: WorkloadKind<GrpcWorkload, z.output<typeof schema>, ValidGrpc
   plan: ({ method }, context) => numbered({ operation: method }, context),
   async connect(workload, context, written) {
     const { transcript } = context;
-    if (transcript !== undefined) return (await import('./shown-calls.ts')).connectShown(workload, context, written, transcript);
-    return (await import('./driver.ts')).connectGrpc(workload, context, written);
+    const driver = await (transcript === undefined
+      ? (await import('./driver.ts')).connectGrpc(workload, context, written)
+      : (await import('./shown-calls.ts')).connectShown(workload, context, written, transcript));
+    return grpc.hasFunctions(workload) ? countStrayErrors(driver, context.load) : driver;
   },
 };

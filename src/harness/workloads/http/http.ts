@@ -2,6 +2,7 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
 import type { z } from 'zod';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import type { NumberedAction } from '../action.ts';
+import { countStrayErrors } from '../late-failures.ts';
 import { serviceProblems } from '../request-options.ts';
 import { pemFiles, tlsAt } from '../tls-options.ts';
 import { numbered, type WorkloadKind } from '../workload-kind.ts';
@@ -48,7 +49,10 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
     // Identical requests share one object, because there are so many.
     return isMade === true ? numbered(every, context) : { every, next: () => every };
   },
-  connect: async (...given) => new (await import('./driver.ts')).HttpDriver(...given),
+  async connect(workload, context, written) {
+    const driver = new (await import('./driver.ts')).HttpDriver(workload, context, written);
+    return http.hasFunctions(workload) ? countStrayErrors(driver, context.load) : driver;
+  },
 };
 
 function isHeader(name: string, value: string): boolean {

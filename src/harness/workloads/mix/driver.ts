@@ -44,6 +44,12 @@ export async function connectMix(
     },
     answerOfPausing: (operation) => choiceOf(operation).driver.answerOfPausing?.(operation),
     cutOff: (operation) => choiceOf(operation).driver.cutOff?.(operation),
+    watchFailures(listener) {
+      for (const [name, { driver }] of connected)
+        driver.watchFailures?.(listener && ((operation, failure) => listener({ ...operation, operation: name }, failure)));
+    },
+    runsUserCode: [...connected.values()].some(({ driver }) => driver.runsUserCode === true),
+    notes: () => [...connected.values()].flatMap(({ driver }) => driver.notes?.() ?? []),
     loadEnded: () => connected.forEach(({ driver }) => driver.loadEnded?.()),
     close,
   };

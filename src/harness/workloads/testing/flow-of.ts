@@ -35,9 +35,11 @@ export async function flowOf(run: FunctionWorkload['run'], more: Partial<DriverC
 
 /** Returns the driver of a function at once, which tests in virtual time need. It has no gRPC. */
 export function functionDriverOf(workload: FunctionWorkload, context: DriverContext): FunctionDriver {
-  return new FunctionDriver(workload, context, (defaults) => {
+  const driver = new FunctionDriver(workload, context, (defaults) => {
     const use = new ClientUse(defaults);
     const grpc = grpcClient(() => Promise.reject(new Error('this driver has no gRPC')), use);
     return { http: new ClientHttp(sharedHttp(context), use), grpc, use };
   });
+  onTestFinished(driver.close);
+  return driver;
 }

@@ -4,6 +4,7 @@ import { shownUrl } from '../../../runtime/hidden-values.ts';
 import type { NumberedAction } from '../action.ts';
 import { ANSWER_TOO_LARGE } from '../http/answer-limits.ts';
 import { CANCELLED, DEADLINE_EXCEEDED } from '../http/answer.ts';
+import { countStrayErrors } from '../late-failures.ts';
 import { codesOfFunctions, serviceProblems } from '../request-options.ts';
 import { pemFiles, tlsAt } from '../tls-options.ts';
 import { numbered, type WorkloadKind } from '../workload-kind.ts';
@@ -45,5 +46,8 @@ export const websocket: WorkloadKind<WebSocketWorkload, z.output<typeof schema>,
         },
   requestSpan: undefined,
   plan: ({ operation }, context) => numbered({ operation, isRead: operation !== 'round-trip' }, context),
-  connect: async (...given) => new (await import('./driver.ts')).WebSocketDriver(...given),
+  async connect(workload, context, written) {
+    const driver = new (await import('./driver.ts')).WebSocketDriver(workload, context, written);
+    return websocket.hasFunctions(workload) ? countStrayErrors(driver, context.load) : driver;
+  },
 };

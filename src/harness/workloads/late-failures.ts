@@ -1,0 +1,93 @@
+// Turns stray errors that no running operation can take into failed operations of their load.
+
+import type { Driver, FailureListener } from './driver.ts';
+import { failureOf, stackOf, StackTraces } from './function-errors.ts';
+import { catchStrayErrors, ownedBy, type StrayErrorListener, type StrayErrorOwner } from './stray-errors.ts';
+import { UnhandledError } from './user-call.ts';
+
+/** Time after the last operation of a run in which its stray errors still count. */
+export const LATE_FAILURE_WAIT_MS = 100;
+
+export class LateFailures<Operation> implements StrayErrorOwner {
+  readonly #load: string;
+  readonly #stacks = new StackTraces();
+  #listener: FailureListener<Operation> | undefined;
+  /** The operation that began last. Errors of an unknown origin are listed under its name. */
+  #latest: Operation | undefined;
+  /** The first error that could not be counted, because no load was running. */
+  #uncounted: UnhandledError | undefined;
+
+  constructor(load: string) {
+    this.#load = load;
+  }
+
+  /** Call it when an operation begins. An error from before the load is counted with the first one. */
+  began(operation: Operation): void {
+    const early = this.#latest === undefined ? this.#uncounted : undefined;
+    this.#latest = operation;
+    if (early === undefined) return;
+    this.#uncounted = undefined;
+    this.add(early);
+  }
+
+  add(error: UnhandledError, given?: Operation): void {
+    const operation = given ?? this.#latest;
+    if (this.#listener === undefined || operation === undefined) {
+      this.#uncounted ??= error;
+      return;
+    }
+    const failure = failureOf(error);
+    const stack = this.#stacks.first(this.#load, failure, error);
+    this.#listener(operation, { ...failure, ...(stack !== undefined && { stack }) });
+  }
+
+  readonly caught: StrayErrorListener = (error, promise) =>
+    this.add(error instanceof UnhandledError ? error : new UnhandledError(error, promise !== undefined));
+
+  /** See `Driver.watchFailures`. */
+  watch(listener: FailureListener<Operation> | undefined): void {
+    this.#listener = listener;
+  }
+
+  /** Catches the stray errors of this thread, until the returned function is called. */
+  catchStrayErrors(): () => void {
+    // Clients of checked workloads expect the errors of their module's connections during faults.
+    return catchStrayErrors(this.caught, 'last');
+  }
+
+  notes(): string[] {
+    if (this.#uncounted === undefined) return [];
+    const place = stackOf(this.#uncounted)?.split('\n')[0];
+    const error = `${this.#uncounted.message}${place === undefined ? '' : ` (${place})`}`;
+    return [`a function of loads.${this.#load} threw after the load had ended, which no figure counts: ${error}`];
+  }
+}
+
+/** Wraps the driver of a workload with functions such as `request` or `check`. Each stray error fails one more operation. */
+export function countStrayErrors<Operation>(driver: Driver<Operation>, load: string): Driver<Operation> {
+  const late = new LateFailures<Operation>(load);
+  const stopCatching = late.catchStrayErrors();
+  const begin = <T>(operation: Operation, work: () => T): T => {
+    late.began(operation);
+    return ownedBy(late, work);
+  };
+  const send: Driver<Operation>['send'] = (operation, caller) => begin(operation, () => driver.send?.(operation, caller));
+  return {
+    invoke: (operation, signal, timeoutMs) => begin(operation, () => driver.invoke(operation, signal, timeoutMs)),
+    ...(driver.send !== undefined && { send }),
+    saturate: driver.saturate,
+    answerOfPausing: (operation) => driver.answerOfPausing?.(operation),
+    cutOff: (operation) => driver.cutOff?.(operation),
+    loadEnded: () => driver.loadEnded?.(),
+    runsUserCode: true,
+    watchFailures(listener) {
+      late.watch(listener);
+      driver.watchFailures?.(listener);
+    },
+    notes: () => [...late.notes(), ...(driver.notes?.() ?? [])],
+    async close() {
+      await driver.close?.();
+      stopCatching();
+    },
+  };
+}

@@ -1,0 +1,95 @@
+// One call of a user's function, such as an iteration, and the stray errors of the code that it starts.
+
+import { setImmediate } from 'node:timers/promises';
+import { failureOf, stackOf } from './function-errors.ts';
+import { findCallSite, isHandedOver, ownedBy, type StrayErrorOwner } from './stray-errors.ts';
+
+/** Wraps an error that no code handled. It has that error's code and place, and a hint in its message. */
+export class UnhandledError extends Error {
+  override readonly name = 'UnhandledError';
+  readonly code: string;
+
+  /** @param isRejection false for an uncaught exception */
+  constructor(error: unknown, isRejection: boolean) {
+    const { code, message } = failureOf(error);
+    const hasPlace = error instanceof Error && stackOf(error) !== undefined;
+    const place = hasPlace ? error : findCallSite(error);
+    super(`${message}; ${hintFor(isRejection, place !== undefined)}`);
+    this.code = code;
+    this.stack = place?.stack ?? '';
+  }
+}
+
+/** Results keep only the first stack trace of a message, so a message without one must differ. */
+function hintFor(isRejection: boolean, hasPlace: boolean): string {
+  if (!isRejection) return 'it was thrown in a timer or callback: wrap that in a promise, and await it';
+  return `no code awaited or caught this error: ${hasPlace ? 'is an await missing?' : 'await each request, step and async function'}`;
+}
+
+export type LateErrorListener = (error: UnhandledError) => void;
+
+export class UserCall implements StrayErrorOwner {
+  /** Called at an uncaught exception, after which the function may wait for ever. */
+  onException: (() => void) | undefined = undefined;
+  readonly #onLate: LateErrorListener;
+  /** By promise. The function may still await a rejected one, so they count only at its end. */
+  #errors: Map<Promise<unknown> | undefined, unknown> | undefined = undefined;
+  #mayHaveRejections = false;
+  #state: 'running' | 'succeeded' | 'failed' | 'closed' = 'running';
+
+  /** @param onLate receives the first stray error after `end` */
+  constructor(onLate: LateErrorListener) {
+    this.#onLate = onLate;
+  }
+
+  run<T>(work: () => T): T {
+    return ownedBy(this, work);
+  }
+
+  caught(error: unknown, promise: Promise<unknown> | undefined): void {
+    if (this.#state === 'running') {
+      this.#errors ??= new Map();
+      if (this.#errors.has(promise)) return;
+      this.#errors.set(promise, error);
+      if (promise === undefined) this.onException?.();
+      return;
+    }
+    // A call that has failed is not counted again for the requests and steps that it left behind.
+    if (this.#state === 'closed' || (this.#state === 'failed' && isHandedOver(error))) return;
+    this.#state = 'closed';
+    this.#onLate(new UnhandledError(error, promise !== undefined));
+  }
+
+  handled(promise: Promise<unknown>): void {
+    this.#errors?.delete(promise);
+  }
+
+  rejecting(): void {
+    this.#mayHaveRejections = true;
+  }
+
+  /** The first error that no code has handled so far. */
+  get unhandled(): UnhandledError | undefined {
+    const [first] = this.#errors ?? [];
+    return first && new UnhandledError(first[1], first[0] !== undefined);
+  }
+
+  /**
+   * Call it when the function has returned. The promise rejects with UnhandledError. There is none
+   * if nothing has failed, so that such a call loses no time.
+   */
+  verify(): Promise<void> | undefined {
+    if (!this.#mayHaveRejections && this.#errors === undefined) return undefined;
+    // Node reports rejections and their handlers only when it has run all microtasks.
+    return setImmediate().then(() => {
+      const { unhandled } = this;
+      if (unhandled !== undefined) throw unhandled;
+    });
+  }
+
+  /** Later errors go to `onLate`. After 'closed' they are ignored, as when we have cancelled the call's work. */
+  end(how: 'succeeded' | 'failed' | 'closed'): void {
+    if (this.#state === 'running') this.#state = how;
+    this.#errors = undefined;
+  }
+}
