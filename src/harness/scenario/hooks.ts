@@ -6,8 +6,10 @@ import { formatDuration } from '../../runtime/duration.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { addressBook, servicesOf } from '../workloads/addresses.ts';
-import type { DriverContext, SharedContext } from '../workloads/driver.ts';
+import type { Closable, DriverContext, SharedContext } from '../workloads/driver.ts';
 import { failureOf, stackOf } from '../workloads/function-errors.ts';
+import { Abandoned, catchStrayErrors, disown } from '../workloads/stray-errors.ts';
+import { UserCall } from '../workloads/user-call.ts';
 import { OutOfTime, within } from '../workloads/within.ts';
 import { writtenScenario } from './discover.ts';
 import type { SetupContext } from './hook-inputs.ts';
@@ -37,7 +39,10 @@ export async function runHook(
   const { clock, endpoints, httpEndpoints } = context;
   const abort = new AbortController();
   setMaxListeners(0, abort.signal);
+  const call = new UserCall(disown);
+  const giveUp = () => abort.abort(new Abandoned(`${name} has ended`));
   try {
+    await context.shared(catchErrorsOfHooks);
     const hook = (await writtenScenario(scenario))[name];
     const { connectClients } = await import('../workloads/clients/clients.ts');
     const { http, grpc, use } = (await connectClients(context))({ load: undefined, timeoutMs, isFlow: true });
@@ -50,18 +55,33 @@ export async function runHook(
       httpEndpoints,
       signal: abort.signal,
     };
-    const value = await within({ clock, timeoutMs, giveUp: () => abort.abort() }, async () => hook?.({ ...given, setup }));
+    const value = await within({ clock, timeoutMs, giveUp }, async () => call.run(() => hook?.({ ...given, setup })));
     if (use.mistake !== undefined) throw use.mistake;
     if (use.underWay.size > 0) return { problem: `${name} returned before one of its requests had ended: await each request` };
+    // An async function that nothing awaited may have thrown just now.
+    call.rejecting();
+    await call.verify();
+    call.end('succeeded');
     return name === 'setup' ? copyOf(value) : {};
-  } catch (error) {
+  } catch (thrown) {
+    // An uncaught exception explains why the hook has not ended.
+    const error = thrown instanceof OutOfTime ? (call.unhandled ?? thrown) : thrown;
     if (error instanceof OutOfTime)
       return { problem: `${name} took longer than ${formatDuration(timeoutMs)} (setupTimeout raises the limit)` };
     const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;
     return { problem: hideSecrets(`${name} failed: ${failureOf(error).message}${place === undefined ? '' : `, ${place}`}`) };
   } finally {
-    abort.abort();
+    call.end('closed');
+    giveUp();
   }
+}
+
+/** Catches stray errors until the drivers close. A load with functions counts those after the hook. Otherwise they end the run. */
+function catchErrorsOfHooks(): Closable {
+  const rethrow = (error: unknown) => {
+    throw error;
+  };
+  return { close: catchStrayErrors(rethrow, 'last') };
 }
 
 function copyOf(value: unknown): HookOutcome {
