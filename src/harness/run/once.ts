@@ -2,6 +2,7 @@
 // or saved, so all of it runs on this thread.
 
 import { rm } from 'node:fs/promises';
+import { sleep } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
@@ -11,6 +12,7 @@ import { exchangeLines, shownText } from '../report/exchange-lines.ts';
 import { rememberSecretsOf } from '../result/secrets.ts';
 import { secretOptions, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
+import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';
 import type { Measures } from '../workloads/measures.ts';
 import { type Answer, isRefusal, type PlannedOperation } from '../workloads/operation.ts';
 import { workloadKind } from '../workloads/registry.ts';
@@ -71,11 +73,19 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   };
   if (!(await passes('setup'))) return false;
   const loads = Object.entries(drivers.loads ?? scenario.loads);
+  const all = [...(drivers.byLoad?.values() ?? [])];
+  for (const driver of all)
+    driver.watchFailures?.(({ load }, failure) => {
+      isGood = false;
+      printFailure(`load ${load} failed outside its operation`, failure, print);
+    });
   for (const [at, [name, load]] of loads.entries())
     for (const operation of operationsOf(name, load, random, { index: at, of: loads.length })) {
       if (signal.aborted) break;
       if (!(await carryOut(operation, drivers, options))) isGood = false;
     }
+  if (all.some(({ runsUserCode }) => runsUserCode === true)) await sleep(clock, LATE_FAILURE_WAIT_MS);
+  for (const driver of all) driver.loadEnded?.();
   return (await passes('teardown')) && isGood;
 }
 
@@ -107,8 +117,16 @@ async function carryOut(operation: PlannedOperation, drivers: Drivers, { clock, 
     print(`✓ ${what} succeeded in ${time}\n`);
     return true;
   }
-  print(`✗ ${what} failed after ${time}: ${shownText([answer.code, answer.message].filter(Boolean).join(': '))}`);
-  for (const frame of answer.stack?.split('\n') ?? []) print(`    ${shownText(frame)}`);
-  print('');
+  printFailure(`${what} failed after ${time}`, answer, print);
   return false;
+}
+
+function printFailure(
+  heading: string,
+  { code, message, stack }: Exclude<Answer, { outcome: 'ok' }>,
+  print: OnceOptions['print'],
+): void {
+  print(`✗ ${heading}: ${shownText([code, message].filter(Boolean).join(': '))}`);
+  for (const frame of stack?.split('\n') ?? []) print(`    ${shownText(frame)}`);
+  print('');
 }
