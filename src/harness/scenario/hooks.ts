@@ -65,7 +65,7 @@ export async function runHook(
     return name === 'setup' ? copyOf(value) : {};
   } catch (thrown) {
     // An uncaught exception explains why the hook has not ended.
-    const error = thrown instanceof OutOfTime ? (call.unhandled ?? thrown) : thrown;
+    const error = thrown instanceof OutOfTime ? (call.error ?? thrown) : thrown;
     if (error instanceof OutOfTime)
       return { problem: `${name} took longer than ${formatDuration(timeoutMs)} (setupTimeout raises the limit)` };
     const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;

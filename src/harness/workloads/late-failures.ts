@@ -15,7 +15,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
   /** The operation that began last. Errors of an unknown origin are listed under its name. */
   #latest: Operation | undefined;
   /** The first error that could not be counted, because no load was running. */
-  #uncounted: UnhandledError | undefined;
+  #uncounted: Error | undefined;
 
   constructor(load: string) {
     this.#load = load;
@@ -30,7 +30,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
     this.add(early);
   }
 
-  add(error: UnhandledError, given?: Operation): void {
+  add(error: Error, given?: Operation): void {
     const operation = given ?? this.#latest;
     if (this.#listener === undefined || operation === undefined) {
       this.#uncounted ??= error;

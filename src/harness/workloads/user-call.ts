@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { failureOf, stackOf } from './function-errors.ts';
-import { findCallSite, isHandedOver, ownedBy, type StrayErrorOwner } from './stray-errors.ts';
+import { currentOwner, findCallSite, isHandedOver, markHandedOver, ownedBy, type StrayErrorOwner } from './stray-errors.ts';
 
 /** Wraps an error that no code handled. It has that error's code and place, and a hint in its message. */
 export class UnhandledError extends Error {
@@ -26,7 +26,14 @@ function hintFor(isRejection: boolean, hasPlace: boolean): string {
   return `no code awaited or caught this error: ${hasPlace ? 'is an await missing?' : 'await each request, step and async function'}`;
 }
 
-export type LateErrorListener = (error: UnhandledError) => void;
+export type LateErrorListener = (error: Error) => void;
+
+/** Fails the call whose code is running with `error`, even if that code catches it. Returns `error`. */
+export function failCurrentCall(error: Error): Error {
+  const owner = currentOwner();
+  if (owner instanceof UserCall) owner.fail(error);
+  return markHandedOver(error);
+}
 
 export class UserCall implements StrayErrorOwner {
   /** Called at an uncaught exception, after which the function may wait for ever. */
@@ -34,6 +41,7 @@ export class UserCall implements StrayErrorOwner {
   readonly #onLate: LateErrorListener;
   /** By promise. The function may still await a rejected one, so they count only at its end. */
   #errors: Map<Promise<unknown> | undefined, unknown> | undefined = undefined;
+  #mistake: Error | undefined = undefined;
   #mayHaveRejections = false;
   #state: 'running' | 'succeeded' | 'failed' | 'closed' = 'running';
 
@@ -60,6 +68,13 @@ export class UserCall implements StrayErrorOwner {
     this.#onLate(new UnhandledError(error, promise !== undefined));
   }
 
+  fail(mistake: Error): void {
+    if (this.#state === 'running') this.#mistake ??= mistake;
+    if (this.#state !== 'succeeded') return;
+    this.#state = 'closed';
+    this.#onLate(mistake);
+  }
+
   handled(promise: Promise<unknown>): void {
     this.#errors?.delete(promise);
   }
@@ -68,22 +83,24 @@ export class UserCall implements StrayErrorOwner {
     this.#mayHaveRejections = true;
   }
 
-  /** The first error that no code has handled so far. */
-  get unhandled(): UnhandledError | undefined {
+  /** The mistake that `fail` got, or else the first error that no code has handled so far. */
+  get error(): Error | undefined {
+    if (this.#mistake !== undefined) return this.#mistake;
     const [first] = this.#errors ?? [];
     return first && new UnhandledError(first[1], first[0] !== undefined);
   }
 
   /**
-   * Call it when the function has returned. The promise rejects with UnhandledError. There is none
+   * Call it when the function has returned. The promise rejects with `error`. There is none
    * if nothing has failed, so that such a call loses no time.
    */
   verify(): Promise<void> | undefined {
+    if (this.#mistake !== undefined) return Promise.reject(this.#mistake);
     if (!this.#mayHaveRejections && this.#errors === undefined) return undefined;
     // Node reports rejections and their handlers only when it has run all microtasks.
     return setImmediate().then(() => {
-      const { unhandled } = this;
-      if (unhandled !== undefined) throw unhandled;
+      const { error } = this;
+      if (error !== undefined) throw error;
     });
   }
 

@@ -54,7 +54,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     const iteration = this.#flows.get(operation);
     if (iteration?.flow.isPausing !== true) return undefined;
     const { flow, use, call } = iteration;
-    const error = use.mistake ?? call.unhandled;
+    const error = use.mistake ?? call.error;
     return error === undefined ? { outcome: 'ok', ...flow.times } : this.#describeFailure(error, flow);
   }
 
@@ -69,7 +69,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
   }
 
   notes(): string[] {
-    return this.#late.notes();
+    return [...this.#metrics.notes(), ...this.#late.notes()];
   }
 
   async invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
@@ -120,7 +120,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
       result.then(resolve, reject);
       call.onException = () => {
         const cancelTimer = this.#context.clock.schedule(this.#context.timeoutMs, () => {
-          reject(call.unhandled);
+          reject(call.error);
           call.end('closed');
           use.cancel();
         });

@@ -28,7 +28,7 @@ export function finishResponses(result: unknown, limits: BodyLimits): Promise<un
 }
 
 /** The package undici has a class of its own. */
-function isResponse(value: unknown): value is Response {
+export function isResponse(value: unknown): value is Response {
   return typeof value === 'object' && value !== null && Symbol.toStringTag in value && value[Symbol.toStringTag] === 'Response';
 }
 

@@ -12,7 +12,10 @@ export interface FlowContext extends IterationContext {
   readonly http: FlowHttp;
   /** Makes gRPC calls. Each is measured and traced under its name. */
   readonly grpc: GrpcClient;
-  /** Counts whether something holds, and returns that. The flow goes on either way. */
+  /**
+   * Counts whether something holds, and returns that. The flow goes on either way. A value that cannot
+   * be false, such as a function, a response or an object of conditions, fails the iteration.
+   */
   readonly check: (name: string, holds: unknown) => boolean;
   /** Raises a counter of your own by a number >= 0. Default 1. */
   readonly count: (name: string, by?: number) => void;

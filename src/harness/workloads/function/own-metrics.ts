@@ -2,13 +2,20 @@
 
 import { cut } from '../../result/text-limits.ts';
 import type { Measures, OwnKind } from '../measures.ts';
-import { isThenable } from '../http/check.ts';
+import { failCurrentCall } from '../user-call.ts';
+import { findConditionProblem, isDoubtful } from './conditions.ts';
 import type { FlowContext } from './inputs.ts';
 
 /** Each name gets a row in the result. Names with an id in them would make thousands. */
 const MOST_NAMES = 100;
 
-export type OwnMetrics = Pick<FlowContext, 'check' | 'count' | 'rate' | 'trend'>;
+/** Error code of a `check` or `rate` that is written wrongly. */
+const INVALID_CHECK = 'INVALID_CHECK';
+
+export interface OwnMetrics extends Pick<FlowContext, 'check' | 'count' | 'rate' | 'trend'> {
+  /** Sentences about checks and rates that got objects, and so may be unable to fail. */
+  notes(): string[];
+}
 
 export function ownMetrics(load: string, measures: Measures | undefined): OwnMetrics {
   const names: Record<OwnKind, Set<string>> = { check: new Set(), rate: new Set(), counter: new Set(), trend: new Set() };
@@ -20,20 +27,32 @@ export function ownMetrics(load: string, measures: Measures | undefined): OwnMet
       );
     measures?.sample(load, kind, cut(name, 'name'), value);
   };
-  const share = (kind: OwnKind, name: string, value: unknown) => {
-    // These would always pass.
-    if (typeof value === 'function' || isThenable(value))
-      throw new TypeError(
-        `the ${kind} '${name}' takes true or false, not a ${typeof value === 'function' ? 'function: call it' : 'promise: await it'}`,
-      );
-    record(kind, name, value ? 1 : 0);
+  const wasFalse = { check: new Set<string>(), rate: new Set<string>() };
+  const gotObject = { check: new Set<string>(), rate: new Set<string>() };
+  const share = (kind: 'check' | 'rate', name: string, value: unknown) => {
+    try {
+      const problem = typeof value === 'boolean' ? undefined : findConditionProblem(kind, name, value);
+      if (problem !== undefined) throw new TypeError(problem);
+      record(kind, name, value ? 1 : 0);
+    } catch (error) {
+      // A flow that catches this error would pass without its check.
+      throw failCurrentCall(Object.assign(error as Error, { code: INVALID_CHECK }));
+    }
+    if (!value) wasFalse[kind].add(name);
+    else if (isDoubtful(value)) gotObject[kind].add(name);
     return Boolean(value);
   };
+  const notesOn = (kind: 'check' | 'rate') =>
+    [...gotObject[kind].difference(wasFalse[kind])].map(
+      (name) =>
+        `the ${kind} '${cut(name, 'name')}' of loads.${load} was given an object, which always counts as true, and was never false: if it should test the object's content, give it a condition`,
+    );
   return {
     check: (name, holds) => share('check', name, holds),
     rate: (name, isTrue) => void share('rate', name, isTrue),
     count: (name, by = 1) => record('counter', name, by),
     trend: (name, value) => record('trend', name, value),
+    notes: () => [...notesOn('check'), ...notesOn('rate')],
   };
 }
 

@@ -15,6 +15,7 @@ import { driverOf } from './driver-of.ts';
 export interface TestFlow {
   /** Runs the flow once as a user. Default 0. */
   readonly as: (user?: number) => Promise<Answer>;
+  readonly notes: () => readonly string[];
   readonly requests: readonly { readonly name: string; readonly answer: Answer }[];
   readonly samples: readonly { readonly kind: SampleKind; readonly name: string; readonly value: number }[];
 }
@@ -30,7 +31,12 @@ export async function flowOf(run: FunctionWorkload['run'], more: Partial<DriverC
   onTestFinished(() => driver.close());
   const { signal } = new AbortController();
   let iteration = 0;
-  return { as: (user = 0) => driver.invoke({ operation: 'function', iteration: iteration++, user }, signal), requests, samples };
+  return {
+    as: (user = 0) => driver.invoke({ operation: 'function', iteration: iteration++, user }, signal),
+    notes: () => driver.notes?.() ?? [],
+    requests,
+    samples,
+  };
 }
 
 /** Returns the driver of a function at once, which tests in virtual time need. It has no gRPC. */

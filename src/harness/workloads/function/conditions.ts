@@ -1,0 +1,59 @@
+// Recognizes arguments of `check` and `rate` that cannot fail, or that are ambiguous.
+
+import { isThenable } from '../http/check.ts';
+import { isResponse } from './fetched-answer.ts';
+
+type Kind = 'check' | 'rate';
+
+/** Says why a value is no condition, and what to write. Undefined if its truthiness counts. */
+export function findConditionProblem(kind: Kind, name: unknown, value: unknown): string | undefined {
+  // k6 has check(response, { name: condition }).
+  if (typeof name !== 'string' && isObject(value) && Object.values(value).some(isUnevaluated))
+    return `a ${kind} takes a name and true or false, not a value and an object of conditions: write ${kind}('status is 200', response.status === 200) for each`;
+  const problem = describeProblem(kind, value);
+  return problem === undefined || typeof name !== 'string'
+    ? undefined
+    : `the ${kind} '${name}' takes true or false, not ${problem}`;
+}
+
+function describeProblem(kind: Kind, value: unknown): string | undefined {
+  if (typeof value === 'function') return 'a function: call it';
+  if (!isObject(value)) return undefined;
+  if (isThenable(value)) return 'a promise: await it';
+  if (isResponse(value) || isReply(value)) return 'a response: write a condition, such as response.status === 200';
+  const isArray = Array.isArray(value);
+  // The fields of other objects, such as a Date or a Buffer, say nothing about what was meant.
+  if (!isArray && !isPlain(value)) return undefined;
+  const values: readonly unknown[] = isArray ? value : Object.values(value);
+  if (values.length === 0)
+    return isArray
+      ? 'an empty array, which counts as true: write list.length > 0'
+      : 'an empty object, which counts as true: test one of its fields';
+  if (!values.some(isUnevaluated) && !values.every((each) => typeof each === 'boolean')) return undefined;
+  return isArray
+    ? `an array of conditions: call ${kind} for each, or join them with &&`
+    : `an object of conditions: call ${kind}(name, condition) for each`;
+}
+
+/** Whether a value that counts as true may be so by mistake. A match of a regular expression is not. */
+export function isDoubtful(value: unknown): boolean {
+  return isObject(value) && !(Array.isArray(value) && 'index' in value && 'input' in value);
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function isPlain(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
+}
+
+function isUnevaluated(value: unknown): boolean {
+  return typeof value === 'function' || isThenable(value);
+}
+
+/** Whether it is the result of a request or a stream of `http`. */
+function isReply(value: object): boolean {
+  return 'status' in value && 'headers' in value && 'url' in value && ('json' in value || 'events' in value);
+}
