@@ -66,6 +66,62 @@ test('a stream that breaks or is refused has failed', async () => {
   expect([await as(), await as()]).toMatchObject([{ code: 'ECONNRESET' }, { code: 'HTTP_429', message: 'GET /: slow down' }]);
 });
 
+const [EVENTS, JSON_LINES] = ['text/event-stream', 'application/x-ndjson'];
+
+test.each<[type: string, body: string, code: string | undefined]>([
+  [EVENTS, '', 'EMPTY_STREAM'],
+  [EVENTS, ': ping\n\n', 'EMPTY_STREAM'],
+  [EVENTS, 'data: [DONE]\n\n', 'EMPTY_STREAM'],
+  [JSON_LINES, '\n', 'EMPTY_STREAM'],
+  ['text/plain', '', 'EMPTY_STREAM'],
+  ...['data: b', 'data: b\n', 'data: b\r\n', 'data: b\r', 'data:', 'da', 'event: delta\n', 'data: [DO', 'data: b\n: ping'].map(
+    (end): [string, string, string] => [EVENTS, `data: a\n\n${end}`, 'TRUNCATED_STREAM'],
+  ),
+  ...[
+    '',
+    '\n',
+    'data: [DONE]',
+    'data: [DONE]\n',
+    'event: end\ndata: [DONE]\r\n',
+    ': no more data',
+    ': bye\n',
+    'retry: 5\n',
+    'id: 2',
+  ].map((end): [string, string, undefined] => [EVENTS, `data: a\n\n${end}`, undefined]),
+  [EVENTS, 'data: a\r\r', undefined],
+  [EVENTS, 'data: a', 'TRUNCATED_STREAM'],
+  [JSON_LINES, '{"a":1}\n{"a":', 'TRUNCATED_STREAM'],
+  [JSON_LINES, '{"a":', 'TRUNCATED_STREAM'],
+  [JSON_LINES, '{"a":1}\n{"a":2}', undefined],
+  [JSON_LINES, '{"a":1}\n[DONE]', undefined],
+  ['application/json', '{\n  "a": 1\n}', undefined],
+  ['application/json', '[{"a":1},\n{"a":2}]', undefined],
+])('a stream of %s that is %j has the problem %s', (type, body, code) => {
+  for (const pieces of [[body], body.split('')]) {
+    const stream = new EventStream({}, new StreamTimes(undefined, undefined, '', systemClock), 10_000);
+    stream.began({ 'content-type': type });
+    for (const piece of pieces) stream.received(Buffer.from(piece));
+    expect([stream.end(true), stream.problem?.code]).toEqual([code === undefined, code]);
+  }
+});
+
+test.each<[status: number, body: string, options: StreamOptions, answer: object]>([
+  [200, '', {}, { outcome: 'fail', code: 'EMPTY_STREAM' }],
+  [200, '', { allowEmpty: true }, { outcome: 'ok' }],
+  [200, '', { method: 'HEAD' }, { outcome: 'ok' }],
+  [204, '', {}, { outcome: 'ok' }],
+  [404, '', { expect: 404 }, { outcome: 'ok' }],
+  [200, 'data: a', { allowEmpty: true, json: {} }, { outcome: 'info', code: 'TRUNCATED_STREAM' }],
+  [200, 'data: a\n\ndata: b', { events: 1 }, { outcome: 'ok' }],
+])(
+  'a request for a stream with the status %i, the body %j and the options %j ends with %j',
+  async (status, body, options, answer) => {
+    const server = await serving((response) => response.writeHead(status, SSE).end(body));
+    const { as, requests } = await flowOf(({ http }) => http.stream('/', options), { httpEndpoints: [server.address] });
+    expect([await as(), requests[0]?.answer]).toMatchObject([answer, answer]);
+  },
+);
+
 function eventsOf(type: string, body: string, bytesAtOnce: number, mostBytes = 10_000) {
   const stream = new EventStream({}, new StreamTimes(undefined, undefined, '', systemClock), mostBytes);
   const bytes = Buffer.from(body);

@@ -1,7 +1,8 @@
 // Cuts a streamed answer into events.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { createParser } from 'eventsource-parser';
+import { createParser, type EventSourceMessage } from 'eventsource-parser';
+import { attempt } from '../../../runtime/attempt.ts';
 import { AnswerRoom, AnswerTooLarge } from '../http/answer-limits.ts';
 import { INVALID_RESPONSE } from '../http/answer.ts';
 import type { Headers } from '../http/read-exchange.ts';
@@ -12,6 +13,18 @@ import type { StreamTimes } from './stream-times.ts';
 const DONE = '[DONE]';
 /** What a kept event takes in memory besides its data, so that empty ones count too. */
 const BYTES_PER_EVENT = 100;
+/** Characters that show whether a stream ended inside the name of a field. */
+const TAIL_LENGTH = '\nevent'.length;
+
+/** Error code of a stream that ended without any event. */
+const EMPTY_STREAM = 'EMPTY_STREAM';
+/** Error code of a stream that ended inside an event. */
+const TRUNCATED_STREAM = 'TRUNCATED_STREAM';
+
+export interface StreamProblem {
+  readonly code: string;
+  readonly message: string;
+}
 
 export const FORMATS: readonly unknown[] = ['sse', 'lines', 'pieces'] satisfies StreamOptions['format'][];
 
@@ -21,6 +34,8 @@ export class EventStream {
   isStopped = false;
   /** What `onEvent` has thrown. */
   thrown: { readonly error: unknown } | undefined;
+  /** Set by `end` if the response was complete, but its events were not. */
+  problem: StreamProblem | undefined;
   readonly #options: StreamOptions;
   readonly #onEvent: StreamOptions['onEvent'];
   readonly #times: StreamTimes;
@@ -28,8 +43,12 @@ export class EventStream {
   readonly #room: AnswerRoom;
   readonly #decoder = new TextDecoder();
   #feed: (text: string) => void = () => {};
+  /** Handles the end of a complete response. Returns what is missing, if that came inside an event. */
+  #finish: () => string | undefined = () => undefined;
+  #needsEvents = true;
   /** Beginning of a line whose end has not arrived. */
   #rest = '';
+  #firstLine: string | undefined;
 
   constructor(options: StreamOptions, times: StreamTimes, mostBytes: number) {
     this.#options = options;
@@ -40,7 +59,9 @@ export class EventStream {
     this.#room = new AnswerRoom(mostBytes);
   }
 
-  began(headers: Headers): void {
+  /** @param needsEvents false for a response that is no stream by its status or method */
+  began(headers: Headers, needsEvents = true): void {
+    this.#needsEvents = needsEvents;
     const coding = /gzip|deflate|br|zstd/i.exec(String(headers['content-encoding']))?.[0];
     if (coding !== undefined)
       throw Object.assign(new Error(`the stream is compressed with ${coding}, so its events cannot be timed`), {
@@ -48,9 +69,11 @@ export class EventStream {
       });
     const type = String(headers['content-type']);
     const { format = /text\/event-stream/i.test(type) ? 'sse' : /json/i.test(type) ? 'lines' : 'pieces' } = this.#options;
-    if (format === 'sse') this.#feed = this.#serverSentEvents();
-    else if (format === 'lines') this.#feed = (text) => this.#lines(text);
-    else this.#feed = (text) => void (text !== '' && this.#emit(text));
+    if (format === 'sse') this.#readServerSentEvents();
+    else if (format === 'lines') {
+      this.#feed = (text) => this.#lines(text);
+      this.#finish = () => this.#finishLines(/json/i.test(type));
+    } else this.#feed = (text) => void (text !== '' && this.#emit(text));
   }
 
   /** Throws to end the request. */
@@ -63,33 +86,71 @@ export class EventStream {
   /** Call it when the answer has ended, however it did. Returns whether all went well. */
   end(isWhole: boolean): boolean {
     try {
-      // The last line needs no line break.
-      if (isWhole && this.#rest.trim() !== '') this.#emit(this.#rest);
+      if (isWhole && !this.isStopped) this.problem = this.#findProblem(this.#finish());
     } catch (error) {
       this.thrown = { error };
     }
     this.#room.release();
-    const isGood = (isWhole || this.isStopped) && this.thrown === undefined;
+    const isGood = (isWhole || this.isStopped) && this.thrown === undefined && this.problem === undefined;
     if (isGood) this.#times.succeeded();
     return isGood;
   }
 
-  #serverSentEvents(): (text: string) => void {
+  #findProblem(missing: string | undefined): StreamProblem | undefined {
+    if (!this.#needsEvents) return undefined;
+    if (missing !== undefined) return { code: TRUNCATED_STREAM, message: `the stream ended inside an event: ${missing}` };
+    if (this.#times.count > 0 || this.#options.allowEmpty === true) return undefined;
+    return { code: EMPTY_STREAM, message: 'the stream ended without any event; the option allowEmpty accepts that' };
+  }
+
+  #readServerSentEvents(): void {
+    let isDone = false;
+    let receive = ({ data, event, id }: EventSourceMessage): void => {
+      isDone = data === DONE;
+      if (!isDone) this.#emit(data, event, id);
+    };
     const parser = createParser({
       maxBufferSize: this.#mostBytes,
-      onEvent: ({ data, event, id }) => void (data !== DONE && this.#emit(data, event, id)),
+      onEvent: (message) => receive(message),
       // Browsers ignore unknown fields too.
       onError: ({ type }) => {
         if (type === 'max-buffer-size-exceeded') throw new AnswerTooLarge('an event has', this.#mostBytes);
       },
     });
-    return (text) => parser.feed(text);
+    let tail = '';
+    this.#feed = (text) => {
+      tail = (text.length < TAIL_LENGTH ? tail + text : text).slice(-TAIL_LENGTH);
+      parser.feed(text);
+    };
+    // Clients discard an event without its blank line (WHATWG HTML, "Interpreting an event stream").
+    this.#finish = () => {
+      if (isDone) return undefined;
+      const lastLine = tail.split(/[\r\n]/).at(-1) as string;
+      let isInside = lastLine !== '' && ['data', 'event'].some((field) => field.startsWith(lastLine));
+      // The parser hides an unfinished event, so complete it with an empty line of data. Comments, id and retry lose nothing.
+      receive = ({ data, event }) => void (isInside ||= data === '' ? event !== undefined : data !== `${DONE}\n`);
+      parser.feed(`${lastLine === '' ? '' : '\n'}data:\n\n`);
+      return isInside ? 'the blank line after it is missing' : undefined;
+    };
+  }
+
+  /** The last line needs no line break. Only in JSON Lines can we tell that it is incomplete. */
+  #finishLines(isJsonType: boolean): string | undefined {
+    const [first, last] = [this.#firstLine, this.#rest.trim()];
+    if (last === '') return undefined;
+    // The lines of one indented JSON document are not JSON by themselves.
+    const isJsonLines =
+      first === undefined ? (isJsonType ? /^[{["]/ : /^\{"/).test(last) : /^\s*[{[]/.test(first) && isJson(first);
+    if (this.#needsEvents && isJsonLines && !last.endsWith(DONE) && !isJson(last)) return 'its last line is incomplete JSON';
+    this.#emit(this.#rest);
+    return undefined;
   }
 
   #lines(text: string): void {
     const lines = text.split('\n');
     lines[0] = this.#rest + lines[0];
     this.#rest = lines.pop() as string;
+    this.#firstLine ??= lines.find((line) => line.trim() !== '');
     for (const line of lines) if (line.trim() !== '') this.#emit(line.endsWith('\r') ? line.slice(0, -1) : line);
     if (this.#rest.length > this.#mostBytes) throw new AnswerTooLarge('a line has', this.#mostBytes);
   }
@@ -108,4 +169,8 @@ export class EventStream {
       this.thrown = { error };
     }
   }
+}
+
+function isJson(text: string): boolean {
+  return attempt(() => JSON.parse(text) as unknown) !== undefined;
 }

@@ -88,7 +88,7 @@ export class Hop implements Caller, AnswerReader {
     if (!isExpected(this.#outgoing, status)) {
       if (follows && REDIRECTS.has(status)) this.location = [headers['location']].flat()[0];
     } else if (stream === undefined) this.#kept = new KeptBody(maxAnswerBytes);
-    else (this.#stream = stream).began(headers);
+    else (this.#stream = stream).began(headers, hasContent(this.#outgoing.method, status));
   }
 
   received(piece: Buffer): void {
@@ -130,8 +130,15 @@ export class Hop implements Caller, AnswerReader {
 
   #ofStream(stream: EventStream, answer: Answer): Answer {
     if (stream.end(answer.outcome === 'ok')) return { outcome: 'ok' };
+    if (stream.problem !== undefined && stream.thrown === undefined)
+      return unanswered(this.#outgoing, stream.problem.code, true, stream.problem.message);
     return stream.thrown === undefined
       ? answer
       : unanswered(this.#outgoing, 'CHECK_FAILED', true, errorMessage(stream.thrown.error));
   }
+}
+
+/** Whether a response can be a stream. With 204, a server of events says that there are no more. */
+function hasContent(method: string, status: number): boolean {
+  return method !== 'HEAD' && status < 300 && status !== 204 && status !== 205;
 }

@@ -34,7 +34,7 @@ const OF_REQUESTS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'service',
   'maxAnswerBytes',
 ]);
-const OF_STREAMS: ReadonlySet<string> = new Set([...OF_REQUESTS, 'method', 'format', 'events', 'onEvent']);
+const OF_STREAMS: ReadonlySet<string> = new Set([...OF_REQUESTS, 'method', 'format', 'events', 'onEvent', 'allowEmpty']);
 
 const STREAM_TIMEOUT_MS = 120_000;
 const NO_OPTIONS: RequestOptions = {};

@@ -76,6 +76,8 @@ export interface StreamOptions extends RequestOptions {
   readonly format?: 'sse' | 'lines' | 'pieces';
   /** Number of events after which the stream is closed and counts as ok, for endless ones. */
   readonly events?: number;
+  /** Lets a stream that ends without any event succeed. Default false: it fails with EMPTY_STREAM. */
+  readonly allowEmpty?: boolean;
   /** Receives each event, which is then not kept. Returning true closes the stream as ok. */
   readonly onEvent?: (event: StreamEvent) => unknown;
   /** Time limit of the whole stream. Default '2m'. */
