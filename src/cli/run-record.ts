@@ -20,6 +20,7 @@ import {
   type ScenarioResult,
 } from '../harness/result/schema.ts';
 import { commandWithoutSecrets, runWithoutSecrets } from '../harness/result/secrets.ts';
+import { decide } from '../harness/verdict/decide.ts';
 import { makeReport } from './reports.ts';
 
 /** Which files could be written. */
@@ -92,7 +93,8 @@ export class RunRecord {
 
   /** @param underWay unfinished scenarios */
   soFar(status: Run['status'], underWay: readonly ScenarioResult[] = []): Run {
-    const { yardstick, scenarios, observerCost } = this;
+    const { yardstick, observerCost } = this;
+    const scenarios = this.scenarios.map((scenario) => ({ ...scenario, reasons: decide(scenario) }));
     const microbenchmarks = [...this.microbenchmarks];
     return runWithoutSecrets({
       schema: 'windtunnel-run',

@@ -5,6 +5,7 @@ import type { Comparison, Measurement, Quantity } from '../result/comparison.ts'
 import { failingCasualties, isAboutFailures } from '../result/evidence.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { ScenarioResult, Statistic } from '../result/schema.ts';
+import { findFailedSubject } from '../verdict/decide.ts';
 import { configurationDifferences, loadOf } from './configurations.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
@@ -68,10 +69,11 @@ export function moreFailuresOf(base: ScenarioResult, head: ScenarioResult): NonN
 
 /** Why the results cannot be compared, whatever machines they come from. */
 function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefined {
-  for (const [side, { status, invalid, thresholds, casualties }] of [
+  for (const [side, scenario] of [
     ['BASE', base],
     ['HEAD', head],
   ] as const) {
+    const { status, invalid, thresholds, casualties } = scenario;
     if (status !== 'complete') return `${status} in ${side}`;
     const [casualty] = failingCasualties({ casualties });
     if (casualty !== undefined) return `a member did not survive in ${side}: ${casualty.reason}`;
@@ -79,6 +81,7 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
     // Only successes are timed, and a system that refuses much of its load does the rest quickly.
     const failures = thresholds.find((each) => !each.passed && isAboutFailures(each));
     if (failures !== undefined) return `too many failures in ${side}: ${failures.metric} ${failures.threshold} did not hold`;
+    if (findFailedSubject(scenario) !== undefined) return `too many failures of one operation in ${side}`;
   }
   // A system that loses answers or makes them up is quick, too.
   const [before, after] = [base, head].map(({ verdicts }) => verdicts.correct === 'violated');

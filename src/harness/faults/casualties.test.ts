@@ -79,3 +79,13 @@ test('a member that may have done its work is accused only if it ends after a fa
   const done = { expected: true, mayBeDone: true, how: 'exit code 0' };
   expect(judge([exit(2_000, done), exit(3_500, done)]).casualties).toMatchObject([{ what: 'ended', atMs: 3_500 }]);
 });
+
+test.for([
+  [8_500, 'during the partition at 8.0s'],
+  [9_500, '500ms after the end of the partition at 8.0s'],
+  [3_600, 'during the power-failure at 3.0s'],
+] as const)('a member that ends at %i ms is tied to the fault that was in force, or ended last', ([atMs, words]) => {
+  const partition = { kind: 'partition', nodes: ['api'], startMs: 8_000, endMs: 9_000 };
+  const pause = { kind: 'pause', nodes: ['cache'], startMs: 3_500, endMs: 3_700 };
+  expect(judge([exit(atMs)], [power, pause, partition]).casualties[0]?.reason).toBe(`db ended by itself (exit code 1) ${words}`);
+});

@@ -59,9 +59,17 @@ function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs
   const excuse = own.findLast(({ excuses, startMs }) => excuses !== undefined && startMs > wipedMs);
   const excused = excuse?.excuses?.includes(what) === true;
   const starter = failedStart === undefined ? undefined : own.findLast(({ restarts }) => restarts === true);
-  const cause = (excused ? excuse : starter) ?? own.at(-1) ?? earlier.at(-1);
+  const suspect = failedStart === undefined ? nearestFault(earlier, member, atMs) : (starter ?? own.at(-1) ?? earlier.at(-1));
+  const cause = excused ? excuse : suspect;
   if (failedStart === 'late' && mayHaveWaited(starter ?? cause, earlier)) return undefined;
   return { member, what, atMs, reason: reasonOf(exit, atMs, cause), lastLines: lastWords?.split('\n') ?? [], excused };
+}
+
+/** Returns a fault that was in force, preferably one on the member itself, or else the one that ended last. */
+function nearestFault(earlier: readonly Cause[], member: string, atMs: number): Cause | undefined {
+  const inForce = earlier.filter(({ endMs }) => atMs <= endMs);
+  const byEnd = earlier.toSorted((a, b) => a.endMs - b.endMs);
+  return inForce.findLast(({ nodes }) => nodes.includes(member)) ?? inForce.at(-1) ?? byEnd.at(-1);
 }
 
 /** A sound member may wait for peers that another fault keeps from it. */

@@ -2,7 +2,6 @@ import { attempt } from '../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { BEGAN_SLOWLY, CUT_SHORT } from '../result/evidence.ts';
 import type { Casualty, FaultWindow, SkippedFault } from '../result/schema.ts';
 import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from './fault-kind.ts';
@@ -176,7 +175,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   options.onEnd(endMs, scheduled);
   const proof = (await active?.proof()) ?? { proven: false, observations: [] };
   const observations = [...proof.observations, doubt, problem].filter((each) => each !== undefined);
-  if (signal.aborted) observations.push(CUT_SHORT);
+  if (signal.aborted) observations.push('the fault was cut short');
   const kind = faultKind(fault.kind);
   const excuses = kind.excuses?.(fault);
   return {
@@ -186,14 +185,19 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
     nodes: [...(active?.members ?? [])],
     startMs,
     endMs,
-    proof: { proven: proof.proven && problem === undefined, observations, ...(doubt !== undefined && { doubt }) },
+    proof: {
+      proven: proof.proven && problem === undefined,
+      observations,
+      ...(doubt !== undefined && { doubt, doubtKind: 'slow-start' }),
+      ...(signal.aborted && { cutShort: true }),
+    },
   };
 }
 
 /** The proof of a fault on the network covers only the time after its rules were in force. */
 function doubtAbout({ kind, durationMs }: ValidFault, beginningMs: number): string | undefined {
   if (!faultKind(kind).needs.includes('network') || beginningMs <= Math.max(SLOW_BEGINNING_MS, durationMs / 2)) return undefined;
-  return `${BEGAN_SLOWLY} ${formatDuration(beginningMs)} to begin, so requests in that time may not have met it`;
+  return `the fault took ${formatDuration(beginningMs)} to begin, so requests in that time may not have met it`;
 }
 
 /** Returns false if the signal was aborted first. */

@@ -11,7 +11,12 @@ const crash: FaultWindow = { kind: 'crash', target: 'api-1', nodes: ['api-1'], s
 
 test('a fault on one of several pods that no request noticed stays proven, with a doubt', () => {
   const doubt = expect.stringMatching(/^no request failed, but api-1 may have had none: .* pod of api .*connection: close/);
-  expect(withUnseenLoad(crash, facts).proof).toEqual({ proven: true, observations: ['it ended', doubt], doubt });
+  expect(withUnseenLoad(crash, facts).proof).toEqual({
+    proven: true,
+    observations: ['it ended', doubt],
+    doubt,
+    doubtKind: 'unseen-load',
+  });
 });
 
 test.each<[string, Partial<FaultWindow>]>([

@@ -15,5 +15,5 @@ export function withUnseenLoad(fault: FaultWindow, facts: Pick<SystemFacts, 'mem
   if (unseen.length === 0) return fault;
   const [names, services] = [unseen.map(({ id }) => id), [...new Set(unseen.map(({ service }) => service))]];
   const doubt = `no request failed, but ${names.join(', ')} may have had none: the run cannot see which pod of ${services.join(', ')} gets the load. ${ADVICE}`;
-  return { ...fault, proof: { ...proof, observations: [...proof.observations, doubt], doubt } };
+  return { ...fault, proof: { ...proof, observations: [...proof.observations, doubt], doubt, doubtKind: 'unseen-load' } };
 }

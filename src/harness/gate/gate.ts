@@ -10,7 +10,6 @@ import { known } from '../../runtime/assert.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { ContestError, isMemory, type Metric, type Surroundings } from './contest.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { exitFor, type Reason } from '../report/exit.ts';
 import { perOperation } from '../result/comparison.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/files.ts';
@@ -326,10 +325,10 @@ function ratiosOf(
 }
 
 /** Exit codes, most serious first. A slowdown outranks anything undecided. */
-const SERIOUSNESS = [EXIT.violated, EXIT.interrupted, EXIT.regression, EXIT.error, EXIT.invalid];
+const SERIOUSNESS: readonly number[] = [EXIT.violated, EXIT.interrupted, EXIT.regression, EXIT.error, EXIT.invalid];
 
 export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean): Gate['exit'] {
-  const reasons: Reason[] = [];
+  const reasons: { readonly code: number; readonly text: string }[] = [];
   for (const subject of gate.subjects) {
     const { id, verdict, reason, violated, harmless } = subject;
     if (verdict === 'slower') reasons.push({ code: EXIT.regression, text: worseText(subject) });
@@ -353,7 +352,8 @@ export function gateExit(gate: Omit<Gate, 'exit'>, strict: boolean): Gate['exit'
   if (gate.status === 'interrupted') reasons.push({ code: EXIT.interrupted, text: 'interrupted before the end' });
   else if (gate.subjects.length + gate.added.length + gate.broken.length === 0 && gate.shard === undefined)
     reasons.push({ code: EXIT.error, text: 'HEAD has no benchmark any more' });
-  return exitFor(reasons, SERIOUSNESS);
+  reasons.sort((a, b) => SERIOUSNESS.indexOf(a.code) - SERIOUSNESS.indexOf(b.code));
+  return { code: reasons[0]?.code ?? EXIT.passed, reasons: reasons.map(({ text }) => text) };
 }
 
 /** 'orders/total is slower: x2.10', 'orders/total allocated: x3.00'. */

@@ -13,9 +13,11 @@ import { failingCasualties, isAboutFailures, loadsWithoutSuccess, nameOfCheck } 
 import type { Growth } from '../result/growth.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { noSuccessWords } from '../report/loads-table.ts';
+import { describeReason } from '../report/reason-sentences.ts';
 import { observedText } from '../report/threshold-table.ts';
 import type { TraceOptions } from '../run/run-traces.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { findFailedSubject } from '../verdict/decide.ts';
 import {
   type Contest,
   ContestError,
@@ -122,6 +124,8 @@ export class ScenarioContest implements Contest {
     const failures = result.thresholds.find((threshold) => !threshold.passed && isAboutFailures(threshold));
     if (failures !== undefined)
       throw new DisturbedError(`${name}: ${failures.metric} ${failures.threshold} did not hold: ${observedText(failures)}`);
+    const failed = findFailedSubject(result);
+    if (failed !== undefined) throw new DisturbedError(`${name}: ${describeReason(failed, result)}`);
     return this.#figures.map(({ id, of }) => {
       const value = of(result);
       if (value === undefined || value <= 0) throw new DisturbedError(`${name} has no ${id}`);

@@ -96,7 +96,7 @@ export function variantOf(quarry: Quarry, plan: Plan): Omit<Variant<string>, 'ba
     warmupLimit: '0s',
     loads: loadChanges(quarry, plan),
     faults: faults as unknown as NonNullable<Variant<string>['faults']>,
-    // Operations may fail, and may be slow. Only wrong answers and dead members count.
+    // Operations may fail, and may be slow. Only wrong results, dead members and failures that last count.
     thresholds: { operations_failed: ['rate<1'] },
   };
 }

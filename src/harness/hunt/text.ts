@@ -79,7 +79,9 @@ function nothingLines({ status, tries }: Hunt, style: Style, width: number): str
   return [
     style.good(`  nothing found in ${count(passed.length, 'run')}`),
     ...(isBlind
-      ? hang('  ', 'No answer was checked, only that members survive. Use a checked workload.', width).map(style.doubtful)
+      ? hang('  ', 'No answer was checked, only that members survive and operations recover. Use a checked workload.', width).map(
+          style.doubtful,
+        )
       : []),
   ];
 }

@@ -2,8 +2,8 @@
 // lie in a range. The threshold is then decided if the whole range agrees, and otherwise undecided.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { holds, type Observation } from '../statistics/threshold-verdicts.ts';
-import type { ThresholdExpression } from '../scenario/thresholds.ts';
+import type { Observation } from '../statistics/threshold-verdicts.ts';
+import { holds, type ThresholdExpression } from '../scenario/thresholds.ts';
 import { growthOf, type Step, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, valuesOf } from './member-series.ts';
 import { TIMEOUT_MS } from './scraper.ts';

@@ -1,6 +1,7 @@
 // Shows the faults of a scenario, with their proof and effect.
 
 import { formatDuration } from '../../runtime/duration.ts';
+import { describeCosts } from '../report/fault-cost.ts';
 import { formatCount } from '../report/numbers.ts';
 import { targetWords } from '../report/reasons.ts';
 import { operationFacts, recoveryTimes, recoveryWords, SHARED_FIGURES } from '../report/scenario-sections.ts';
@@ -35,7 +36,7 @@ function faultDetails(fault: FaultWindow, scenario: ScenarioResult, isOpen: bool
 <summary><span class="${mood}"><span aria-hidden="true">${proof.proven ? '✓' : '✗'}</span><span class="unseen">${proof.proven ? 'proven' : 'not proven'}:</span></span> <strong>${kind}</strong> of ${targetWords(fault)} <span class="note">${formatDuration(startMs)} to ${formatDuration(endMs)}</span></summary>
 <p class="${mood} label">${proof.proven ? 'proven by' : 'NOT PROVEN'}</p><ul class="proof">${observations.map((text) => markup`<li>${text}</li>`)}</ul>
 ${figures(recoveryTimes(fault, scenario))}
-<ul class="facts">${[...operationFacts(fault), recoveryWords(fault), fault.overlaps === true && SHARED_FIGURES].map((text) => text !== undefined && text !== false && markup`<li>${text}</li>`)}</ul></details>`;
+<ul class="facts">${[...operationFacts(fault), ...describeCosts(fault, scenario), recoveryWords(fault), fault.overlaps === true && SHARED_FIGURES].map((text) => text !== undefined && text !== false && markup`<li>${text}</li>`)}</ul></details>`;
 }
 
 function skippedTable(skipped: readonly SkippedFault[]): Markup {

@@ -54,12 +54,11 @@ ${scenarios.map((scenario, at) => markup`<article class="verdicts">${!isOne && i
 const UNDER_WAY = markup`<p class="note">under way: the verdicts come when its load has ended and its answers have been checked</p>`;
 
 function outcome(run: Run): Markup {
-  const { passed, words, reasons } = outcomeOf(run);
   const { exit, status, scenarios } = run;
   // The only scenario begins with the reasons why it is invalid.
-  const below = scenarios.length === 1 ? scenarios.flatMap(({ invalid }) => invalid) : [];
+  const { passed, words, reasons } = outcomeOf(run, scenarios.length === 1 ? 'invalid' : undefined);
   return outcomeBanner(passed ? 'good' : 'bad', words, exit.code, [
-    reasonList(reasons.filter((reason) => !below.some((each) => reason.endsWith(each)))),
+    reasonList(reasons),
     run.unfinished === true && markup`<p>Unfinished: the run was killed, or still goes on. This is what it had measured.</p>`,
     status === 'interrupted' &&
       exit.code !== EXIT.interrupted &&
@@ -71,7 +70,8 @@ function outcome(run: Run): Markup {
 const MOST_REASONS = 3;
 
 function reasonList(reasons: readonly string[]): Part {
-  const list = (some: readonly string[]): Markup => markup`<ul>${some.map((reason) => markup`<li>${reason}</li>`)}</ul>`;
+  const list = (some: readonly string[]): Markup =>
+    markup`<ul>${some.map((reason) => markup`<li>${withNames(reason)}</li>`)}</ul>`;
   const more = reasons.slice(MOST_REASONS);
   return [
     reasons.length > 0 && list(reasons.slice(0, MOST_REASONS)),

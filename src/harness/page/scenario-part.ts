@@ -4,6 +4,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import { mostFrequentFailure } from '../report/failures.ts';
 import { noSuccessWords } from '../report/loads-table.ts';
 import { formatCount, formatRate } from '../report/numbers.ts';
+import { describeWarnings } from '../report/reason-sentences.ts';
 import { reasonsOf } from '../report/reasons.ts';
 import { boundOfLosses, loadsWithoutSuccess } from '../result/evidence.ts';
 import { redirectedLoads } from '../report/redirects.ts';
@@ -139,6 +140,9 @@ function alarms(scenario: ScenarioResult): Part {
       markup`<div class="alarm" role="note"><p><strong>${status}</strong> not all of this scenario was run</p>${statusReason !== undefined && reasonParts(statusReason)}</div>`,
     invalid.length > 0 &&
       markup`<div class="alarm" role="note"><p><strong>invalid</strong> do not use the numbers of this scenario:</p><ul>${invalid.map((reason) => markup`<li>${reason}</li>`)}</ul></div>`,
+    describeWarnings(scenario).map(
+      (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>warning</strong> ${withNames(sentence)}</p></div>`,
+    ),
     notes.length > 0 &&
       markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> on what was not seen or kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
     redirectedLoads(scenario).map(

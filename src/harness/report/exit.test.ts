@@ -120,11 +120,11 @@ test('a lost generator decides the exit code, even beside failures', () => {
 });
 
 test.each([
-  [['it ended by SIGKILL', 'the fault was cut short'], 'was cut short before it could be proven'],
-  [[], 'was cut short before it could be proven'],
-  [['not one byte passed'], 'had no observed effect'],
-])('in an interrupted run, an unproven fault with %j %s', (observations, words) => {
-  const seen: Change = ({ faults }) => Object.assign(faults[0]?.proof as object, { observations });
+  [{ observations: ['it ended by SIGKILL'], cutShort: true }, 'was cut short before it could be proven'],
+  [{ observations: [] }, 'was cut short before it could be proven'],
+  [{ observations: ['not one byte passed'] }, 'had no observed effect'],
+])('in an interrupted run, an unproven fault with %j %s', (proof, words) => {
+  const seen: Change = ({ faults }) => Object.assign(faults[0]?.proof as object, proof);
   expect(exitOf(runWith(oneInterrupted, unproven, seen))).toEqual({
     code: 105,
     reasons: ['interrupted before the end', `leader-crash: invalid: the fault crash of leader ${words}`],

@@ -21,7 +21,7 @@ test('a row for each load and code, that with most failures first, with its most
     failure('b', 7),
     failure('a', 9, { code: 'HTTP_503' }),
   ];
-  const rows = failureRows({ configuration: {}, errors: [], failures });
+  const rows = failureRows({ configuration: {}, faults: [], errors: [], failures });
   expect(rows.map(({ load, code, count, sample }) => [load, code, count, sample])).toEqual([
     ['b', 'ECONNREFUSED', 22, 'often (and at least 1 other message); nothing listens there: does the service run?'],
     ['a', 'HTTP_503', 9, 'Service Unavailable'],
@@ -31,6 +31,7 @@ test('a row for each load and code, that with most failures first, with its most
   expect(rows[0]?.phases.get('fault')).toBe(5);
   const [thrown] = failureRows({
     configuration: {},
+    faults: [],
     errors: [],
     failures: [failure('a', 1, { message: 'one', stack: 'at buy (shop.ts:7:5)' })],
   });
@@ -43,14 +44,14 @@ test.each([
   ['ENOENT', /no such socket/],
   ['invalid-response', /HTTP\/2 alone/],
 ])('%s comes with advice', (code, advice) => {
-  const [row] = failureRows({ configuration: {}, errors: [], failures: [failure('a', 1, { code, message: 'why' })] });
+  const [row] = failureRows({ configuration: {}, faults: [], errors: [], failures: [failure('a', 1, { code, message: 'why' })] });
   expect(row?.sample).toMatch(/^why; /);
   expect(row?.sample).toMatch(advice);
 });
 
 test('what a service says with an error status stands alone, without the name of the status', () => {
   const failures = [failure('a', 3, { code: 'HTTP_500', message: 'ECONNRESET' })];
-  expect(failureRows({ configuration: {}, errors: [], failures })[0]?.sample).toBe('ECONNRESET');
+  expect(failureRows({ configuration: {}, faults: [], errors: [], failures })[0]?.sample).toBe('ECONNRESET');
 });
 
 test('the option that ends an operation is named', () => {
@@ -85,6 +86,22 @@ test.each([
   ['function', 'HTTP_403', /^why; run --once shows each request and answer$/],
 ])('the advice in a workload %s on %s', (kind, code, advice) => {
   const failures = [failure('a', 1, { code, message: 'why' })];
-  const [row] = failureRows({ configuration: {}, errors: [], failures, stepFailures: kind === 'function' ? failures : [] });
+  const [row] = failureRows({
+    configuration: {},
+    faults: [],
+    errors: [],
+    failures,
+    stepFailures: kind === 'function' ? failures : [],
+  });
   expect(row?.sample).toMatch(advice);
+});
+
+test.for([
+  ['fault', [{ kind: 'crash', target: 'db' }], [], 'nothing listened there during or after the crash of db'],
+  ['after', [{ kind: 'crash' }, { kind: 'pause' }], [], 'nothing listened there during or after a fault'],
+  ['baseline', [], [{ member: 'db' }], 'nothing listened there, and db had ended'],
+  ['baseline', [{ kind: 'crash', target: 'db' }], [], 'nothing listens there: does the service run?'],
+])('a connection that is refused in the phase %s is explained by what the run did: %#', ([phase, faults, casualties, advice]) => {
+  const failures = [failure('a', 1, { phase } as Partial<Failure>)];
+  expect(failureRows({ configuration: {}, errors: [], failures, faults, casualties } as never)[0]?.sample).toBe(advice);
 });

@@ -20,7 +20,10 @@ export interface FailureRow {
 }
 
 export function failureRows(
-  scenario: Pick<ScenarioResult, 'configuration' | 'errors' | 'errorsByPhase' | 'failures' | 'stepFailures'>,
+  scenario: Pick<
+    ScenarioResult,
+    'configuration' | 'errors' | 'errorsByPhase' | 'failures' | 'stepFailures' | 'faults' | 'casualties'
+  >,
 ): FailureRow[] {
   const { errors, errorsByPhase = [], failures } = scenario;
   if (failures !== undefined) return grouped(failures).map((row) => withAdvice(row, scenario));
@@ -36,7 +39,7 @@ export function failureRows(
   }));
 }
 
-type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures'>;
+type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'faults' | 'casualties'>;
 
 function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
   const advice = adviceOn(row, scenario);
@@ -63,7 +66,9 @@ const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
 const TRUST = 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate';
 
 /** Explains a code if its engine has no message, and names the option that changes it. */
-function adviceOn({ code, load, sample }: FailureRow, { configuration, stepFailures = [] }: Circumstances): string | undefined {
+function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined {
+  const { code, load, sample } = row;
+  const { configuration, stepFailures = [] } = scenario;
   // A default deadline can look like a broken service.
   if (/^deadline.exceeded$/i.test(code)) {
     const ownMs = timeoutOf(load, configuration);
@@ -72,6 +77,7 @@ function adviceOn({ code, load, sample }: FailureRow, { configuration, stepFailu
     const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
     return `${LATE} ${option} (${formatDuration(limitMs)}): raise it if answers may take longer`;
   }
+  if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
   if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
   if (UNTRUSTED.test(code)) return TRUST;
   const status = Number(/^HTTP_(\d{3})$/.exec(code)?.[1]);
@@ -87,6 +93,14 @@ function adviceOn({ code, load, sample }: FailureRow, { configuration, stepFailu
     ...(isInFlow ? ['run --once shows each request and answer'] : []),
   ];
   return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+/** Returns undefined if nothing that the run did or saw explains it. */
+function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Circumstances): string | undefined {
+  const [[fault, ...others], [casualty]] = [faults, casualties];
+  if (casualty !== undefined) return `nothing listened there, and ${casualty.member} had ended`;
+  if (fault === undefined || phases.has('warmup') || phases.has('baseline')) return undefined;
+  return `nothing listened there during or after ${others.length === 0 ? `the ${fault.kind} of ${fault.target}` : 'a fault'}`;
 }
 
 /** Returns a load's own timeout in milliseconds. Other versions may lack it. */

@@ -48,7 +48,9 @@ describe('in a few sentences', () => {
   });
 
   test('a fault that nobody noticed', () => {
-    const [fault] = of(({ faults: [first] }) => Object.assign(first as object, { unavailableMs: 0, electionMs: undefined }));
+    const [fault] = of(({ faults: [first] }) =>
+      Object.assign(first as object, { unavailableMs: 0, electionMs: undefined, errors: 0 }),
+    );
     expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: requests kept succeeding');
   });
 

@@ -1,10 +1,11 @@
 // Explains in a few sentences what happened to a scenario, and why.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { BEGAN_SLOWLY, isUnexplained, loadsWithoutSuccess, tailPaths } from '../result/evidence.ts';
+import { isUnexplained, loadsWithoutSuccess, tailPaths } from '../result/evidence.ts';
 import type { CriticalPath, FaultWindow, Headline, ScenarioResult } from '../result/schema.ts';
 import { neverSyncedWords } from './disks.ts';
 import { type FailureRow, failureRows } from './failures.ts';
+import { describeFailedSubjects } from './fault-cost.ts';
 import { percentileText, phaseWords } from './headline.ts';
 import { formatCount, formatShare } from './numbers.ts';
 import { mostOf } from './path-table.ts';
@@ -47,24 +48,31 @@ export function unavailableWords(unavailableMs: number, { longestWriteGapMs = In
   return `${formatDuration(unavailableMs)}${unavailableMs >= 2 * longestWriteGapMs ? ' in all, in several gaps' : ''}`;
 }
 
-/** Describes the fault that caused the longest outage. */
-function faultWords({ faults }: ScenarioResult): string | undefined {
-  const cost = ({ unavailableMs = 0 }: FaultWindow) => unavailableMs;
-  const [worst] = faults.toSorted((a, b) => cost(b) - cost(a));
+/** Describes the fault that caused the longest outage, or else the most errors. */
+function faultWords(scenario: ScenarioResult): string | undefined {
+  const { faults } = scenario;
+  const [worst] = faults.toSorted((a, b) => (b.unavailableMs ?? 0) - (a.unavailableMs ?? 0) || (b.errors ?? 0) - (a.errors ?? 0));
   if (worst?.unavailableMs === undefined) return undefined;
   const { kind, startMs, endMs, unavailableMs, electionMs } = worst;
   const what = `${kind} of ${targetWords(worst)} at ${formatDuration(startMs)}, for ${formatDuration(endMs - startMs)}`;
   const effect =
-    unavailableMs === 0 ? withoutOutageWords(worst) : `no request succeeded for ${unavailableWords(unavailableMs, worst)}`;
+    unavailableMs === 0
+      ? withoutOutageWords(worst, scenario)
+      : `no request succeeded for ${unavailableWords(unavailableMs, worst)}`;
   const leader = electionMs === undefined ? '' : `, new leader after ${formatDuration(electionMs)}`;
-  const doubt = (worst.proof.doubt?.startsWith(BEGAN_SLOWLY) ?? true) ? '' : ', perhaps all on other pods';
+  const doubt = worst.proof.doubtKind === 'unseen-load' ? ', perhaps all on other pods' : '';
   return `${faults.length === 1 ? '' : `the worst of ${faults.length} faults, `}${what}: ${effect}${doubt}${leader}`;
 }
 
 /** Idle time and short stretches are no outage, so its absence shows no success. */
-function withoutOutageWords({ operations, errors }: FaultWindow): string {
+function withoutOutageWords(fault: FaultWindow, scenario: ScenarioResult): string {
+  const { operations, errors = 0 } = fault;
   if (operations === 0) return 'no request was due';
-  return operations !== undefined && errors === operations ? 'no request succeeded' : 'requests kept succeeding';
+  if (errors === operations) return 'no request succeeded';
+  return (
+    describeFailedSubjects(fault, scenario) ??
+    (errors > 0 ? `${formatCount(errors)} requests failed` : 'requests kept succeeding')
+  );
 }
 
 /** Describes a system that stopped serving, and did not come back. */

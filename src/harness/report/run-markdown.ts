@@ -6,6 +6,7 @@ import { codeSpan, folded, grid } from './markdown.ts';
 import { formatCount, formatNanoseconds, formatRate } from './numbers.ts';
 import { outcomeOf } from './outcome.ts';
 import { ownFigures } from './own-metric-lines.ts';
+import { describeWarnings } from './reason-sentences.ts';
 import { briefReasonsOf, faultDoubts } from './reasons.ts';
 import { failureName, scenarioFacts, shownFailures } from './screen-parts.ts';
 import { redirectedLoads } from './redirects.ts';
@@ -75,6 +76,7 @@ function scenarioBlocks(scenario: ScenarioResult): string[] {
     ),
     list([
       ...askedVerdicts(scenario).map(({ symbol, words }) => `${symbol} ${quoted(words)}`),
+      ...describeWarnings(scenario).map((sentence) => `**Warning:** ${quoted(sentence)}`),
       ...(diagnosis?.findings ?? []).map(({ sentence }) => `**Finding:** ${quoted(sentence)}`),
       ...sentences.map(quoted),
       ...ownFigures(scenario).map((each) => `${each.symbol} ${quoted(each.name)}: ${each.facts.join(', ')}`),

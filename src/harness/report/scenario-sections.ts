@@ -7,6 +7,7 @@ import { boundOfLosses, loadsWithoutSuccess, nameOfCheck, promiseWords } from '.
 import { workloadKind, workloadKinds } from '../workloads/registry.ts';
 import { casualtyLines, diskTable } from './disks.ts';
 import { failureRows, mostFrequentFailure, phasesOfFailures } from './failures.ts';
+import { describeCosts } from './fault-cost.ts';
 import { findingLines } from './finding-lines.ts';
 import { loadsTable, noSuccessWords } from './loads-table.ts';
 import { latencyTable } from './latency-table.ts';
@@ -15,6 +16,7 @@ import { hottestLines, logLines, resourceTable } from './member-sections.ts';
 import { networkTable } from './network-table.ts';
 import { ownMetricSection } from './own-metric-lines.ts';
 import { pathTable } from './path-table.ts';
+import { describeWarnings } from './reason-sentences.ts';
 import { targetWords, unavailableWords } from './reasons.ts';
 import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
@@ -92,6 +94,11 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
   if (invalid.length > 0) {
     lines.push(`  ${style.alarm(' INVALID ')} ${style.bad('do not use the numbers of this scenario:')}`);
     for (const reason of invalid) lines.push(...hang('    - ', reason, width));
+  }
+  const warnings = describeWarnings(scenario);
+  if (warnings.length > 0) {
+    lines.push(`  ${style.alarm(' WARNING ')} ${style.doubtful('this does not fail the run:')}`);
+    for (const sentence of warnings) lines.push(...hang('    - ', sentence, width));
   }
   const redirected = redirectedLoads(scenario);
   if (redirected.length > 0) {
@@ -231,12 +238,8 @@ function skippedLines({ kind, target, atMs, reason }: SkippedFault, style: Style
 /** Shown for a fault that overlaps another one. */
 export const SHARED_FIGURES = "the window of another fault overlaps this one's, so these are the figures of both";
 
-function faultLines(
-  { kind, target, nodes, startMs, endMs, proof, ...times }: FaultWindow,
-  scenario: ScenarioResult,
-  style: Style,
-  width: number,
-): string[] {
+function faultLines(fault: FaultWindow, scenario: ScenarioResult, style: Style, width: number): string[] {
+  const { kind, target, nodes, startMs, endMs, proof, ...times } = fault;
   const window = `    ${proof.proven ? '✓' : '✗'} ${kind} of ${targetWords({ target, nodes })}, ${formatDuration(startMs)} to ${formatDuration(endMs)}`;
   const observations = proof.observations.length === 0 ? 'no observed effect' : proof.observations;
   const recovery = recoveryTimes(times, scenario).map(([name, value]) => `${name} ${value}`);
@@ -247,6 +250,7 @@ function faultLines(
     ),
     ...hang('      recovery:   ', recovery, width),
     ...hang('      operations: ', operationFacts(times), width),
+    ...hang('      each:       ', describeCosts(fault, scenario), width),
     ...hang('      latency:    ', recoveryWords(times) ?? '', width),
     ...(times.overlaps === true ? hang('      shared:     ', SHARED_FIGURES, width) : []),
   ];

@@ -11,6 +11,7 @@ import { clip, RANK, type ScreenPart } from './fit-screen.ts';
 import { memberScreenParts } from './member-sections.ts';
 import { formatBytes, formatCount } from './numbers.ts';
 import { ownFigureLines, ownFigures } from './own-metric-lines.ts';
+import { describeWarnings } from './reason-sentences.ts';
 import { briefReasonsOf, faultDoubts } from './reasons.ts';
 import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
@@ -39,6 +40,12 @@ export function scenarioParts(scenario: ScenarioResult, style: Style, width: num
     SPACE,
     ...thresholds(scenario, style, width),
     { rank: RANK.cause, items: verdicts(scenario, style, width) },
+    {
+      rank: RANK.cause,
+      items: sentences('!', describeWarnings(scenario)).map((lines) => lines.map(style.doubtful)),
+      keep: 1,
+      more: (count) => style.doubtful(`    ! ${counted(count, 'more warning')} on the page`),
+    },
     {
       rank: RANK.cause,
       items: sentences('!', [...redirected, ...faultDoubts(scenario)]).map((lines) => lines.map(style.doubtful)),

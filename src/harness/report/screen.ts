@@ -59,15 +59,14 @@ function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: nu
 }
 
 function verdict(run: Run, style: Style, width: number): ScreenPart[] {
-  const { passed, words, reasons } = outcomeOf(run);
-  const outcome = passed ? style.good(`✓ ${words}`) : style.bad(`✗ ${words}`);
   // Thresholds have their rows above. But a row does not show that it made the run invalid.
-  const others = reasons.filter((reason) => !/^([a-z\d-]+: )?threshold .* did not hold: /.test(reason));
+  const { passed, words, reasons } = outcomeOf(run, 'threshold');
+  const outcome = passed ? style.good(`✓ ${words}`) : style.bad(`✗ ${words}`);
   return [
     { rank: RANK.fixed, items: [[`  ${outcome} ${style.faint(`(exit code ${run.exit.code})`)}`]] },
     {
       rank: RANK.verdict,
-      items: others.map((reason) => clip(hang('    - ', reason, width), REASON_LINES, width)),
+      items: reasons.map((reason) => clip(hang('    - ', reason, width), REASON_LINES, width)),
       keep: 1,
       more: (count) => `    - and ${formatCount(count)} more`,
     },

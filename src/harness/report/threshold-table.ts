@@ -1,9 +1,10 @@
 // Table of a scenario's thresholds with observed values and notes.
 
 import { isAboutFailures } from '../result/evidence.ts';
+import { metricNameOf } from '../result/metric-names.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
-import { NO_SUCCESS } from '../scenario/default-thresholds.ts';
-import { formatObserved } from './numbers.ts';
+import { NO_SUCCESS } from '../verdict/default-thresholds.ts';
+import { formatCount, formatObserved } from './numbers.ts';
 import { type Cell, hang, type Style, table } from './text.ts';
 
 export function thresholdTable(scenario: ScenarioResult, style: Style, width: number): string[] {
@@ -69,11 +70,21 @@ export function observedText({ metric, threshold, observed, bound }: ThresholdRe
 }
 
 /** Explains a threshold's value, or how to change a default. Undefined if no note is needed. */
-export function thresholdNote({ metric, threshold, note, isDefault, passed }: ThresholdResult): string | undefined {
-  if (isDefault === true && threshold === NO_SUCCESS)
-    return 'a load without any success after its warm-up fails the run, whatever else holds';
-  if (isDefault === true && !passed && metric.includes('phase:warmup'))
+export function thresholdNote(result: ThresholdResult): string | undefined {
+  const parts = [result.note, untimedNote(result), defaultNote(result)].filter((part) => part !== undefined);
+  return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
+  if (untimed === undefined) return undefined;
+  const [what, why] = metricNameOf(metric) === 'first_event' ? ['stream', 'had no event'] : ['operation', 'failed'];
+  return `${formatCount(untimed)} ${what}${untimed === 1 ? '' : 's'} ${why}, and ${untimed === 1 ? 'has' : 'have'} no time`;
+}
+
+function defaultNote({ metric, threshold, isDefault, passed }: ThresholdResult): string | undefined {
+  if (isDefault !== true || passed) return undefined;
+  if (threshold === NO_SUCCESS) return 'a load without any success after its warm-up fails the run, whatever else holds';
+  if (metric.includes('phase:warmup'))
     return 'a default: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';
-  if (isDefault === true && !passed) return 'a default: set operations_failed in the thresholds of the scenario to allow more';
-  return note;
+  return `a default: set ${metricNameOf(metric)} in the thresholds of the scenario to allow more`;
 }

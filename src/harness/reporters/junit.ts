@@ -5,9 +5,13 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { noSuccessWords } from '../report/loads-table.ts';
 import { formatNanoseconds } from '../report/numbers.ts';
 import { outcomeOf } from '../report/outcome.ts';
+import { describeReason } from '../report/reason-sentences.ts';
+import { nameSubject } from '../report/subject-sentences.ts';
 import { observedText, shownThresholds, thresholdNote } from '../report/threshold-table.ts';
-import { failingCasualties, loadsWithoutSuccess, nameOfCheck } from '../result/evidence.ts';
+import { nameOfCheck } from '../result/evidence.ts';
+import type { Reason } from '../result/reasons.ts';
 import type { CheckResult, FaultWindow, Microbenchmark, Run, ScenarioResult, ThresholdResult } from '../result/schema.ts';
+import { isWarning, reasonsFor } from '../verdict/decide.ts';
 import type { Reporter } from './reporter.ts';
 
 interface Case {
@@ -55,21 +59,17 @@ function runSuite(run: Run): Suite {
 
 function scenarioSuite(scenario: ScenarioResult): Suite {
   const { name, status, statusReason, invalid, startedAt, durationMs, seed } = scenario;
-  const silent = loadsWithoutSuccess(scenario);
+  const reasons = reasonsFor(scenario);
   const judged = [
-    ...(scenario.loads ?? []).map((load): Case => {
-      const outcome = silent.includes(load) ? 'failure' : 'passed';
+    ...(scenario.loads ?? []).map((load, at): Case => {
+      const outcome = reasons.some((each) => each.kind === 'load-without-success' && each.load === at) ? 'failure' : 'passed';
       const words = outcome === 'failure' ? noSuccessWords(load) : `${load.ok} of ${load.ended} operations succeeded`;
       return { name: `load ${load.load} has successes`, outcome, lines: [words] };
     }),
     ...shownThresholds(scenario).map(thresholdCase),
     ...scenario.checks.map(checkCase),
     ...scenario.faults.map(faultCase),
-    ...failingCasualties(scenario).map(({ member, reason, lastLines }): Case => ({
-      name: `member ${member} survives`,
-      outcome: 'failure',
-      lines: [reason, ...lastLines],
-    })),
+    ...reasons.flatMap((reason) => reasonCase(reason, scenario) ?? []),
     ...(scenario.skippedFaults ?? []).map((fault): Case => ({
       name: faultName(fault),
       outcome: 'skipped',
@@ -89,6 +89,39 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
     ...judged.map(doubted),
   ];
   return { name, startedAt, durationMs, properties: { system: scenario.target, seed }, cases };
+}
+
+/** Returns a case for a reason or warning that no other case shows. A warning is a skipped case. */
+function reasonCase(reason: Reason, scenario: ScenarioResult): Case | undefined {
+  const name = reasonCaseName(reason, scenario);
+  if (name === undefined) return undefined;
+  const lastLines = reason.kind === 'casualty' ? (scenario.casualties?.[reason.casualty]?.lastLines ?? []) : [];
+  const outcome = isWarning(reason) ? 'skipped' : reason.exitCode === EXIT.invalid ? 'error' : 'failure';
+  return { name, outcome, lines: [describeReason(reason, scenario), ...lastLines] };
+}
+
+function reasonCaseName(reason: Reason, scenario: ScenarioResult): string | undefined {
+  switch (reason.kind) {
+    case 'casualty':
+      return `member ${scenario.casualties?.[reason.casualty]?.member} survives`;
+    case 'never-succeeded':
+    case 'too-many-failures':
+      return `successes of ${nameSubject(reason.subject, scenario)}`;
+    case 'not-recovered':
+    case 'still-waiting':
+      return `recovery of ${nameSubject(reason.subject, scenario)}`;
+    case 'recovery-unknown':
+      return 'recovery after the last fault';
+    case 'ambiguous-threshold':
+    case 'low-percentile':
+      return `threshold ${scenario.thresholds[reason.threshold]?.metric} is unambiguous`;
+    case 'cut-off':
+      return `load ${scenario.loads?.[reason.load]?.load} finishes its iterations`;
+    case 'out-of-rows':
+      return `load ${scenario.loads?.[reason.load]?.load} has enough rows`;
+    default:
+      return undefined;
+  }
 }
 
 function thresholdCase(result: ThresholdResult): Case {

@@ -4,8 +4,8 @@ import { medianOf } from '../../runtime/median.ts';
 import type { MemberResources } from '../result/members.ts';
 import type { PhaseInterval } from '../scenario/phases.ts';
 import { RESOURCE_METRICS } from '../scenario/resource-metrics.ts';
-import type { Aggregation } from '../scenario/thresholds.ts';
-import { holds, type ResourceFigures } from '../statistics/threshold-verdicts.ts';
+import { type Aggregation, holds } from '../scenario/thresholds.ts';
+import type { ResourceFigures } from '../statistics/threshold-verdicts.ts';
 
 interface Sample {
   readonly atMs: number;

@@ -85,9 +85,3 @@ export function failingCasualties({ casualties = [] }: Pick<ScenarioResult, 'cas
 export function isAboutFailures({ metric }: Pick<ThresholdResult, 'metric'>): boolean {
   return countsFailures(metricNameOf(metric));
 }
-
-/** Last observation of a fault that lasted when its run was stopped. Stored results have these words. */
-export const CUT_SHORT = 'the fault was cut short';
-
-/** First words of the doubt about a fault that took long to be in force. */
-export const BEGAN_SLOWLY = 'the fault took';

@@ -8,7 +8,9 @@ export const HUNT_VERSION = 1;
 
 const finding = z.strictObject({
   kind: z.string().describe("What must stay the same while a failure is shrunk, such as 'acknowledged-writes of set: lost'"),
-  what: z.enum(['violation', 'casualty']).describe('A check failed, or a member did not survive'),
+  what: z
+    .enum(['violation', 'casualty', 'failure'])
+    .describe('A checker failed, a member did not survive, or an operation or a check of a flow failed for good'),
   reason: z.string(),
   atMs: z.number().optional().describe('Milliseconds from the start of the scenario'),
 });

@@ -45,6 +45,9 @@ export const thresholdResult = z.strictObject({
     .optional()
     .describe('`observed` is only a bound of what was asked for, because arrivals were dropped or operations were too few'),
   note: z.string().optional().describe('Why it is only a bound, undecided or not measured'),
+  untimed: count
+    .optional()
+    .describe('Operations or streams that a threshold on times selects, and that have no time. Absent without any'),
   undecided: z.literal(true).optional().describe('The evidence does not say whether it holds; it has not passed'),
   passed: z.boolean(),
   aborted: z.boolean(),

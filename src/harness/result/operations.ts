@@ -94,6 +94,13 @@ export const loadResult = z.strictObject({
     .describe('Phases in which there were such arrivals. Absent without any, and in older results'),
   runningMs: ms.describe('How long the load began operations'),
   okPerSecond: z.number().min(0).describe('Successes in that time, per second'),
+  endMs: ms.optional().describe('When it stopped beginning operations; absent in results of older versions'),
+  cutOffInPause: count
+    .optional()
+    .describe(
+      'Iterations that were in a pause when the load ended. They count as ok, but their rest never ran. Absent without any',
+    ),
+  rowsRanOutAtMs: ms.optional().describe('When it took its last row of data, if that ended it early'),
 });
 export type LoadResult = z.infer<typeof loadResult>;
 

@@ -15,6 +15,8 @@ import { observerCost } from './observer-cost.ts';
 import { operationTimelines } from './operation-timelines.ts';
 import { failure, headline, loadResult, networkResult, second, statistic } from './operations.ts';
 import { ownMetric, streamResult } from './own-metrics.ts';
+import { reason } from './reasons.ts';
+import { subject } from './subjects.ts';
 import { scenarioTraces } from './traces.ts';
 
 // Readers of a result name its parts through this file.
@@ -113,6 +115,10 @@ const scenarioResult = z.strictObject({
   stepFailures: z.array(failure).optional().describe('Errors of `steps`, also those that a flow caught; absent without any'),
   ownMetrics: z.array(ownMetric).optional().describe('Checks, counters, rates and trends of flows; absent without any'),
   streams: z.array(streamResult).optional().describe('Streamed answers, by the name of their request; absent without any'),
+  subjects: z
+    .array(subject)
+    .optional()
+    .describe('Everything that can fail, with its counts in each entry of `phases`; absent in results of older versions'),
   timeline: z.array(second),
   operationTimelines: operationTimelines.optional().describe('The same by operation; absent with one operation only'),
   faults: z.array(faultWindow),
@@ -173,6 +179,10 @@ const scenarioResult = z.strictObject({
     explained: z.enum(['complete', 'partial']),
     changed: z.enum(['unchecked', 'same', 'faster', 'slower', 'inconclusive', 'incomparable']),
   }),
+  reasons: z
+    .array(reason)
+    .optional()
+    .describe('Why it did not pass, and warnings; absent while it runs, and in results of older versions'),
   historyFiles: z.array(z.string()).describe('The operation histories, relative to the folder of run.json'),
   metricsFile: z
     .string()

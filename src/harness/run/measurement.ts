@@ -23,6 +23,7 @@ import { Recorder, type RecorderSnapshot } from '../statistics/recorder.ts';
 import type { RequestLog } from '../statistics/request-log.ts';
 import { silenceProblems } from '../statistics/silences.ts';
 import { StepRecorder } from '../statistics/step-recorder.ts';
+import { SubjectRecorder } from '../statistics/subject-recorder.ts';
 import { LiveThresholds } from '../statistics/threshold-verdicts.ts';
 import type { MetricsSource } from '../metrics/metrics-server.ts';
 import type { ScraperOptions } from '../metrics/scraper.ts';
@@ -35,7 +36,7 @@ import { faultsOf } from '../scenario/nemesis.ts';
 import { phaseOfOperation, PhaseTracker } from '../scenario/phases.ts';
 import { rateStepsOf } from '../scenario/rate-steps.ts';
 import { impossibleOn } from '../scenario/system-consistency.ts';
-import { operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { isFlow, operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
@@ -108,6 +109,7 @@ class Measurement {
   readonly #times: LoadTimes;
   readonly #medians = new ResponseMedians();
   readonly #network: NetworkRecorder;
+  readonly #subjects: SubjectRecorder;
   readonly #recorder: Recorder;
   readonly #live: LiveThresholds;
   /** Aborted by a threshold with abortOnFail. */
@@ -133,7 +135,8 @@ class Measurement {
     this.#times = new LoadTimes(scenario);
     this.#network = new NetworkRecorder(phaseAt);
     const requests = options.requests?.listener(scenario.name, () => this.#startedWallMs);
-    const listeners = [this.#steps, this.#metrics.harness, this.#medians, this.#network, requests];
+    this.#subjects = subjectRecorderOf(scenario, tracker);
+    const listeners = [this.#steps, this.#metrics.harness, this.#medians, this.#network, this.#subjects, requests];
     this.#recorder = new Recorder(
       phaseAt,
       scenario.recoveryMs,
@@ -337,6 +340,7 @@ class Measurement {
       medians: this.#medians,
       recorder: this.#recorder,
       network: this.#network,
+      subjects: this.#subjects.subjects(),
       tracker: this.#tracker,
       times: this.#times,
       live: this.#live,
@@ -370,6 +374,11 @@ class Measurement {
       ...new SystemWatch(others).surprises,
     ];
   }
+}
+
+function subjectRecorderOf({ loads, thresholds }: ValidScenario, tracker: PhaseTracker): SubjectRecorder {
+  const entries = Object.entries(loads).map(([name, { workload }]) => [name, { isFlow: isFlow(workload) }] as const);
+  return new SubjectRecorder(tracker, Object.fromEntries(entries), judgedBy(thresholds));
 }
 
 function stepRecorderOf(scenario: ValidScenario): StepRecorder | undefined {

@@ -8,8 +8,8 @@ import { withUnseenLoad } from '../faults/unseen-load.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../statistics/fault-figures.ts';
 import { headlineOf } from '../statistics/headline.ts';
-import { loadResults, loadsByPhase } from '../statistics/load-results.ts';
-import type { LoadTimes, RunningTime } from '../statistics/load-times.ts';
+import { loadResults } from '../statistics/load-results.ts';
+import type { LoadTimes } from '../statistics/load-times.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
 import type { NetworkRecorder } from '../statistics/network-recorder.ts';
 import type { Recorder } from '../statistics/recorder.ts';
@@ -25,6 +25,7 @@ import type {
   CheckResult,
   FaultWindow,
   Instrument,
+  LoadResult,
   Saturation,
   ScenarioResult,
   ScenarioTraces,
@@ -34,13 +35,14 @@ import type {
   WarmUp,
 } from '../result/schema.ts';
 import { withoutSecrets } from '../result/secrets.ts';
+import type { Subject } from '../result/subjects.ts';
 import { saturationProblems } from '../generators/saturation.ts';
 import { type ResponseMedians, steadinessOf } from '../generators/steadiness.ts';
-import { type DefaultThreshold, defaultCheckThresholds, defaultThresholds, NO_SUCCESS } from '../scenario/default-thresholds.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
 import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
+import { defaultThresholds } from '../verdict/default-thresholds.ts';
 
 /** Everything measured while the load ran. */
 export interface Measured {
@@ -60,6 +62,7 @@ export interface Measured {
   readonly medians: ResponseMedians;
   readonly recorder: Recorder;
   readonly network: NetworkRecorder;
+  readonly subjects: Subject[];
   readonly tracker: PhaseTracker;
   readonly times: LoadTimes;
   readonly live: LiveThresholds;
@@ -98,7 +101,8 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const phases = tracker.windows(durationMs);
   const lost = operationsLost(checks);
   const metrics = memberMetrics(parts.memberSeries, scenario.thresholds);
-  const { own, thresholds } = judgeThresholds(scenario, parts, phases);
+  const counted = countedOf(scenario, parts, phases);
+  const { own, thresholds } = judgeThresholds(scenario, parts, phases, counted.loads ?? []);
   const invalid = [...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
   const checked = checkedOperations(scenario, recorder);
   const nodes = nodesVerdict(checks);
@@ -117,7 +121,8 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     phases,
     ...(parts.warmUp && { warmUp: parts.warmUp }),
     steadiness: steadinessOf(scenario.loads, phases, parts.medians),
-    ...countedOf(scenario, parts, phases),
+    ...counted,
+    subjects: parts.subjects,
     timeline: recorder.timeline(),
     faults: parts.faults.map((fault) => withUnseenLoad(windowOf(fault, parts), factsOf(scenario.system))),
     ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
@@ -184,8 +189,13 @@ function countedOf(
 }
 
 /** `own` has the results of the scenario's thresholds. `thresholds` adds those of the defaults. */
-function judgeThresholds(scenario: ValidScenario, parts: ResultParts, phases: ScenarioResult['phases']) {
-  const { recorder, times, saturation, checks, failure } = parts;
+function judgeThresholds(
+  scenario: ValidScenario,
+  parts: ResultParts,
+  phases: ScenarioResult['phases'],
+  loads: readonly LoadResult[],
+) {
+  const { recorder, times, saturation, checks, failure, subjects } = parts;
   const findings = {
     faults: parts.figures,
     operationsLost: operationsLost(checks),
@@ -195,12 +205,10 @@ function judgeThresholds(scenario: ValidScenario, parts: ResultParts, phases: Sc
   };
   const own = evaluateThresholds(scenario.thresholds, recorder, times.during(phases), findings, parts.live.aborted);
   const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;
-  const hasChecks = recorder.samples.cells().some(({ kind }) => kind === 'check');
-  const defaults = [
-    ...defaultThresholds(scenario, loadsByPhase(recorder)),
-    ...(hasChecks ? defaultCheckThresholds(scenario) : []),
+  const all = [
+    ...own,
+    ...defaultThresholds({ loads, subjects, thresholds: own, saturatedLoad: scenario.saturation?.load, isWhole }),
   ];
-  const all = [...own, ...defaultResults(defaults, own, recorder, times.during(phases), isWhole)];
   // A run that was interrupted, or lost a generator, never reached some thresholds. They have not failed.
   const isCutShort = parts.interrupted || (failure !== undefined && parts.invalid.length > 0);
   const thresholds = isCutShort ? all.filter(({ observed }) => observed !== undefined) : all;
@@ -229,30 +237,6 @@ function checkedOperations({ loads }: ValidScenario, recorder: Recorder): Checke
 function kneeOf({ outcome, knee = 0 }: Saturation): Knee | undefined {
   if (outcome === 'not-measured') return undefined;
   return { rate: knee, exact: outcome === 'found' || outcome === 'below-first-step' };
-}
-
-/**
- * Keeps a quiet default threshold only if it failed and no other one on failures did.
- * @param isWhole whether every load ran for its full time; one that never began has not failed
- */
-function defaultResults(
-  defaults: readonly DefaultThreshold[],
-  own: readonly ThresholdResult[],
-  recorder: Recorder,
-  runningTime: RunningTime,
-  isWhole: boolean,
-): ThresholdResult[] {
-  const results = evaluateThresholds(defaults, recorder, runningTime).map((result): ThresholdResult => ({
-    ...result,
-    isDefault: true,
-  }));
-  const loud = results.filter((_, at) => defaults[at]?.isQuiet === false);
-  const isKnown = [...own, ...loud].some((result) => !result.passed && result.undecided !== true && isAboutFailures(result));
-  const quiet = results.filter(
-    ({ passed, observed }, at) => defaults[at]?.isQuiet === true && !passed && (observed !== undefined || isWhole),
-  );
-  const crossed = quiet.filter(({ threshold }) => threshold !== NO_SUCCESS);
-  return isKnown ? loud : [...loud, ...(crossed.length > 0 ? crossed : quiet)];
 }
 
 /** Judges speed. Thresholds on failures do not count: few failures do not prove speed. */

@@ -12,6 +12,7 @@ import type { Check } from '../workloads/checks.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { problemsOf, ScenarioError } from '../options/options.ts';
 import { bareNumberWarnings } from './bare-numbers.ts';
+import { percentileWarning } from './thresholds.ts';
 import { checkLoadFiles } from './data-consistency.ts';
 import { modernised } from './old-options.ts';
 import type { Scenario } from './scenario.ts';
@@ -81,6 +82,10 @@ export async function acceptScenario(
   const scenario = validateScenario(exported, origin, module, basedOn);
   const { advice } = modernised(exported);
   if (advice !== undefined) process.stderr.write(`windtunnel: ${origin}: ${advice}\n`);
+  for (const { metric, expression } of scenario.thresholds) {
+    const warning = percentileWarning(expression);
+    if (warning !== undefined) process.stderr.write(`windtunnel: ${origin}: thresholds['${metric}']: ${warning}\n`);
+  }
   await checkFiles(scenario, origin);
   return scenario;
 }

@@ -83,11 +83,23 @@ export class PhaseTracker {
 
   /** Returns the phase of an instant. An ongoing fault counts as endless. */
   phaseAt(ms: number): PhaseName {
-    for (let at = this.#segments.length - 1; at > 0; at--) {
+    return (this.#segments[this.#indexAt(ms)] as Segment).phase;
+  }
+
+  /** Returns the stretch of a phase in which something began, or that of the first fault that began before it ended. */
+  periodOf(beganMs: number, endedMs: number): Segment {
+    const first = this.#indexAt(beganMs);
+    for (let at = first; (this.#segments[at]?.startMs ?? Infinity) <= endedMs; at++) {
       const segment = this.#segments[at] as Segment;
-      if (ms >= segment.startMs) return segment.phase;
+      if (segment.phase === 'fault') return segment;
     }
-    return (this.#segments[0] as Segment).phase;
+    return this.#segments[first] as Segment;
+  }
+
+  #indexAt(ms: number): number {
+    let at = this.#segments.length - 1;
+    while (at > 0 && ms < (this.#segments[at] as Segment).startMs) at--;
+    return at;
   }
 
   /** Returns the phases of [0, untilMs), like `phasesOf`. */

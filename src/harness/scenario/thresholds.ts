@@ -266,12 +266,37 @@ export function parseExpression(text: string, metric: MetricName): ThresholdExpr
   return expression;
 }
 
+/** Whether an observed value meets the expression. */
+export function holds(observed: number, { operator, limit }: ThresholdExpression): boolean {
+  switch (operator) {
+    case '<':
+      return observed < limit;
+    case '<=':
+      return observed <= limit;
+    case '>':
+      return observed > limit;
+    case '>=':
+      return observed >= limit;
+    case '==':
+      return observed === limit;
+    case '!=':
+      return observed !== limit;
+  }
+}
+
 /** Reports expressions whose result does not depend on measurements, such as a share above 1. */
 function limitProblem({ aggregation, operator, limit }: ThresholdExpression, metric: MetricName): string | undefined {
   if (aggregation.kind === 'rate' && hasShare(metric) && limit > 1)
     return `the rate of ${metric} is a share from 0 to 1: write ${limit}% or ${limit / 100}`;
   if (limit < 0 || (limit === 0 && operator === '<')) return `no value is below 0; write '==0' where there must be none`;
   return undefined;
+}
+
+/** Warns of a percentile such as `p(0.95)`, which nearly every run meets, and which was probably meant as `p(95)`. */
+export function percentileWarning({ aggregation }: ThresholdExpression): string | undefined {
+  if (aggregation.kind !== 'percentile' || !(aggregation.percentile >= 0.5 && aggregation.percentile < 1)) return undefined;
+  const { percentile } = aggregation;
+  return `p(${percentile}) judges only the lowest ${percentile}% of the values; did you mean p(${Number(`${percentile}e2`)})?`;
 }
 
 /** Returns the reason if a threshold cannot be crossed before the end of a run. */

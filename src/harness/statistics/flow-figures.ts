@@ -2,6 +2,7 @@
 
 import type { Aggregation, ThresholdTags } from '../scenario/thresholds.ts';
 import type { SampleKind } from '../workloads/measures.ts';
+import type { Measured } from './ended.ts';
 import type { RunningTime } from './load-times.ts';
 import { listed, matches, type Measurements, type Observation, runningMsOf } from './operation-figures.ts';
 import { isEvent, type SampleCell, totalOf } from './sample-recorder.ts';
@@ -48,6 +49,24 @@ export function missingSample(
   const names = [...new Set(cells.map((cell) => cell.name))];
   if (name === undefined || names.includes(name)) return undefined;
   return { note: `no ${kind} was called '${name}'${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
+}
+
+/** Counts the streams that ended without an event. Only a name that had an event is known to be a stream. */
+export function streamsWithoutEvent(measurements: Measurements, tags: ThresholdTags): number {
+  const { phase: _, ...ofAnyPhase } = tags;
+  const firstEvents = samplesFor(measurements, ({ kind }) => kind === 'first_event', ofAnyPhase);
+  const requests = (measurements.steps?.() ?? []).filter(
+    (cell) => cell.isRequest === true && firstEvents.some(({ load, name }) => load === cell.load && name === cell.operation),
+  );
+  const count = (cells: readonly Measured[]): number => cells.reduce((sum, cell) => sum + cell.count, 0);
+  // A stream may begin in one phase, and have its first event in the next.
+  const inPhase =
+    count(requests.filter((cell) => matches(cell, tags))) -
+    totalOf(
+      samplesFor(measurements, ({ kind }) => kind === 'first_event', tags),
+      'count',
+    );
+  return Math.max(0, Math.min(inPhase, count(requests) - totalOf(firstEvents, 'count')));
 }
 
 /** The metrics `checks` and `rate`. */

@@ -1,11 +1,16 @@
 import type { LoadResult } from '../result/schema.ts';
-import type { LoadsByPhase } from '../scenario/default-thresholds.ts';
 import type { PhaseInterval } from '../scenario/phases.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { LoadTimes } from './load-times.ts';
 import type { Recorder } from './recorder.ts';
 
-export function loadsByPhase(recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>): LoadsByPhase {
+/** The loads that had operations in the warm-up, and those that had some after it. */
+interface LoadsByPhase {
+  readonly inWarmup: ReadonlySet<string>;
+  readonly later: ReadonlySet<string>;
+}
+
+function loadsByPhase(recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>): LoadsByPhase {
   const ended = recorder.measured().filter(({ count }) => count > 0);
   const later = [...ended, ...recorder.droppedByPhase()].filter(({ phase }) => phase !== 'warmup');
   return {
@@ -41,6 +46,7 @@ export function loadResults(
       ...(drops.length > 0 && { droppedIn: drops.map(({ phase }) => phase) }),
       runningMs,
       okPerSecond: runningMs > 0 ? (sum(timed, ({ completed }) => completed) * 1_000) / runningMs : 0,
+      endMs: times.endMs(load),
     };
   });
 }

@@ -72,6 +72,11 @@ export class LoadTimes {
     );
   }
 
+  /** When the load stopped beginning operations, or is planned to. */
+  endMs(load: string): number {
+    return this.#spanOf(load)?.endMs ?? 0;
+  }
+
   #spanOf(load: string): Span | undefined {
     const planned = this.#planned.get(load);
     if (planned === undefined) return undefined;

@@ -25,7 +25,7 @@ export interface Measurements {
  * What is known about a threshold's value. With `undecided`, the threshold has neither passed nor
  * failed, and `note` says why. Otherwise it is judged by `observed`, and fails without it.
  */
-export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided'>;
+export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided' | 'untimed'>;
 
 /** Returns the names and codes that these thresholds count. */
 export function judgedBy(thresholds: readonly Threshold[]): Judged {
@@ -122,6 +122,11 @@ function doubtAbout(tag: string, failures: readonly Failure[]): Observation | un
   if (hidden === undefined) return codes.length === 0 ? undefined : { note: `errors had other codes: ${listed(codes)}` };
   const note = `no error has the code '${tag}', but errors with the code '${hidden.code}' mention it: set \`code\` on what the function throws`;
   return { undecided: true, note };
+}
+
+/** Counts the failed operations that a threshold on the times of successes leaves out. */
+export function untimedOperations(measurements: Measurements, tags: ThresholdTags): number {
+  return tags.outcome === undefined ? sumOf(cellsFor(measurements, tags).filter(({ outcome }) => outcome !== 'ok')) : 0;
 }
 
 function ofAnyOutcome(measurements: Measurements, tags: ThresholdTags): readonly Measured[] {

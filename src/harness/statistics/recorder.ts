@@ -48,6 +48,10 @@ export interface Listener {
   dropped(load: string, atMs: number): void;
   /** A request inside an operation has ended. Its name is its `operation`. */
   requestEnded?(request: Ended): void;
+  /** A step or a request inside an operation has ended. */
+  stepEnded?(step: Ended): void;
+  /** The error of a step or request has failed its operation. */
+  uncaught?(load: string, name: string, atMs: number): void;
   sampled?(sample: Sample): void;
 }
 
@@ -148,6 +152,7 @@ export class Recorder {
     const operation = this.#flow.ended(step);
     const named = operation === step.operation ? step : { ...step, operation };
     this.operations.stepEnded(named);
+    for (const listener of this.#listeners) listener.stepEnded?.(named);
     if (step.exchange !== undefined) for (const listener of this.#listeners) listener.requestEnded?.(named);
   }
 

@@ -115,7 +115,28 @@ describe('thresholds', () => {
     ['dropped_iterations{phase:after}', 'rate==0'],
     ['response_time{operation:cas,phase:baseline}', 'avg<500'],
   ])('%s %s: nothing was measured, so it failed', (metric, threshold) => {
-    expect(observed(metric, threshold, recorder)).toEqual({ metric, threshold, passed: false, aborted: false });
+    const { untimed: _, ...result } = observed(metric, threshold, recorder) ?? {};
+    expect(result).toEqual({ metric, threshold, passed: false, aborted: false });
+  });
+
+  test('a threshold on times says how many of its operations have no time', () => {
+    const some = new Recorder(phaseAt);
+    add(some, 1_000, 100, { times: 20 });
+    add(some, 1_000, 100, { times: 3, type: 'fail' });
+    expect(observed('response_time', 'max<500', some)).toMatchObject({ passed: true, untimed: 3 });
+    expect(observed('first_byte', 'max<500', some)).toMatchObject({ untimed: 3 });
+    expect(observed('response_time{outcome:fail}', 'max<500', some)).not.toHaveProperty('untimed');
+    expect(observed('response_time{load:other}', 'max<500', some)).not.toHaveProperty('untimed');
+  });
+
+  test('a threshold on the first event says how many streams had none', () => {
+    const streams = new Recorder(phaseAt);
+    const request = { load: 'a', isRead: true, outcome: 'ok', code: undefined, exchange: {} } as const;
+    for (const operation of ['chat', 'chat', 'chat', 'chat', 'login'])
+      streams.stepEnded({ ...request, operation, scheduledMs: 1_000, sentMs: 1_000, atMs: 1_007 });
+    streams.sampled({ load: 'a', kind: 'first_event', name: 'chat', value: 5, atMs: 1_005 });
+    expect(observed('first_event', 'max<500', streams)).toMatchObject({ passed: true, untimed: 3 });
+    expect(observed('event_gap', 'max<500', streams)).not.toHaveProperty('untimed');
   });
 
   test('a step is an operation to those that name it, and part of one to all others', () => {

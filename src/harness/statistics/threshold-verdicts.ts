@@ -5,6 +5,7 @@ import type { ThresholdResult } from '../result/schema.ts';
 import {
   type Aggregation,
   type FaultMetric,
+  holds,
   isFaultMetric,
   type Threshold,
   type ThresholdExpression,
@@ -12,7 +13,7 @@ import {
 } from '../scenario/thresholds.ts';
 import { isResourceMetric, type ResourceMetric } from '../scenario/resource-metrics.ts';
 import type { FaultFigures } from './fault-figures.ts';
-import { asRequests, missingSample, samplesFor, shareFigure, sumFigure } from './flow-figures.ts';
+import { asRequests, missingSample, samplesFor, shareFigure, streamsWithoutEvent, sumFigure } from './flow-figures.ts';
 import { valuesOf } from './sample-recorder.ts';
 import type { RunningTime } from './load-times.ts';
 import {
@@ -25,6 +26,7 @@ import {
   missingOperation,
   type Observation,
   operationsFigure,
+  untimedOperations,
   withoutWarmup,
 } from './operation-figures.ts';
 
@@ -188,19 +190,23 @@ function figureOf(
     case 'service_time': {
       const time = selector.name === 'response_time' ? 'responseTime' : 'serviceTime';
       const times = cellsFor(measurements, { outcome: 'ok', ...tags }).map((cell) => cell[time]);
-      return withDrops(trend(times, expression), droppedFor(measurements, tags));
-    }
-    case 'first_byte':
-      return trend(
-        cellsFor(measurements, { outcome: 'ok', ...tags }).flatMap((cell) => cell.firstByte ?? []),
-        expression,
+      return withUntimed(
+        withDrops(trend(times, expression), droppedFor(measurements, tags)),
+        untimedOperations(measurements, tags),
       );
+    }
+    case 'first_byte': {
+      const times = cellsFor(measurements, { outcome: 'ok', ...tags }).flatMap((cell) => cell.firstByte ?? []);
+      return withUntimed(trend(times, expression), untimedOperations(measurements, tags));
+    }
     case 'trend':
     case 'first_event':
     case 'event_gap':
     case 'event_rate': {
       const values = valuesOf(samplesFor(measurements, ({ kind }) => kind === selector.name, tags));
-      return missingSample(measurements, selector.name, tags) ?? figureOfTrend(values, expression, { per: 1, what: 'value' });
+      const figure =
+        missingSample(measurements, selector.name, tags) ?? figureOfTrend(values, expression, { per: 1, what: 'value' });
+      return selector.name === 'first_event' ? withUntimed(figure, streamsWithoutEvent(measurements, tags)) : figure;
     }
     case 'checks':
     case 'rate':
@@ -337,26 +343,13 @@ function percentileOrBound(
   return { ...proving, undecided: true, note: `${proving.note}: a run ${times} times as long decides it` };
 }
 
+function withUntimed(observation: Observation | undefined, untimed: number): Observation | undefined {
+  return untimed === 0 ? observation : { ...observation, untimed };
+}
+
 /** Dropped arrivals would have waited as long or longer, so a percentile becomes a lower bound. */
 function withDrops(observation: Observation | undefined, dropped: number): Observation | undefined {
   if (observation === undefined || dropped === 0) return observation;
   const { bound, note, ...rest } = observation;
   return { ...rest, ...(bound !== 'at most' && { bound: 'at least' }), note: notes(note, `${dropped} arrivals were never sent`) };
-}
-
-export function holds(observed: number, { operator, limit }: ThresholdExpression): boolean {
-  switch (operator) {
-    case '<':
-      return observed < limit;
-    case '<=':
-      return observed <= limit;
-    case '>':
-      return observed > limit;
-    case '>=':
-      return observed >= limit;
-    case '==':
-      return observed === limit;
-    case '!=':
-      return observed !== limit;
-  }
 }

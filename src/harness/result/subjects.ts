@@ -1,0 +1,65 @@
+// The subjects of a scenario in run.json: everything that can fail, with its counts over time.
+
+import { z } from 'zod';
+import { count, ms, phase } from './fields.ts';
+
+/** Code of an operation that was still under way when its load's graceful stop was over. */
+export const CUT_OFF = 'cut-off';
+
+export const subjectId = z.strictObject({
+  kind: z
+    .enum(['operation', 'iteration', 'request', 'step', 'check', 'connection'])
+    .describe(
+      'iteration: a whole flow. operation: what any other workload does. Either may be a choice of a mix. request: a request or stream inside an operation',
+    ),
+  load: z.string(),
+  name: z.string(),
+});
+export type SubjectId = z.infer<typeof subjectId>;
+
+const period = z.strictObject({
+  phase,
+  startMs: ms.describe('Start of the entry of `phases` in which these began. One that a fault began in counts in that fault'),
+  succeeded: count,
+  failures: z
+    .array(z.strictObject({ code: z.string(), outcome: z.enum(['fail', 'info']), count }))
+    .describe(`By error code. Operations with the code '${CUT_OFF}' were unfinished`),
+  uncaught: count.optional().describe('Errors of a request or step that failed its operation. Absent without any'),
+  lastSuccessMs: ms.optional().describe('When the last success ended, milliseconds from the start of the scenario'),
+  lastFailureMs: ms.optional().describe('When the last failure ended'),
+});
+export type Period = z.infer<typeof period>;
+
+export const subject = z.strictObject({
+  ...subjectId.shape,
+  longestMs: ms.describe('Duration of the longest success, with its pauses'),
+  periods: z.array(period).describe('In order of time, without those in which it was not tried'),
+});
+export type Subject = z.infer<typeof subject>;
+
+/** Counts of some periods together. */
+export interface Tally {
+  readonly succeeded: number;
+  readonly failed: number;
+  readonly tried: number;
+}
+
+export function tally(periods: readonly Pick<Period, 'succeeded' | 'failures'>[]): Tally {
+  const succeeded = periods.reduce((sum, each) => sum + each.succeeded, 0);
+  const failed = periods.flatMap(({ failures }) => failures).reduce((sum, each) => sum + each.count, 0);
+  return { succeeded, failed, tried: succeeded + failed };
+}
+
+/** Whether the subject is a whole operation of its load, and not a part of one. */
+export function isOperation({ kind }: Pick<SubjectId, 'kind'>): boolean {
+  return kind === 'operation' || kind === 'iteration';
+}
+
+/** Whether a fault lasts in the phase, or the system has time to recover from one. */
+export function isDisturbed({ phase: name }: Pick<Period, 'phase'>): boolean {
+  return name === 'fault' || name === 'recovery';
+}
+
+export function identify({ kind, load, name }: SubjectId): SubjectId {
+  return { kind, load, name };
+}

@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest';
+import { exitOf } from '../report/exit.ts';
+import type { OwnMetric } from '../result/own-metrics.ts';
+import type { LoadResult, ScenarioResult } from '../result/schema.ts';
+import { findFailedSubject, reasonsFor } from './decide.ts';
+import { countedScenario } from './testing/counted-scenario.ts';
+import { decideInWords } from './testing/sentences.ts';
+
+const healthy = (thresholds = {}) => countedScenario({ tries: [{ kind: 'iteration', ok: 20 }], thresholds });
+const exitCode = (scenario: ScenarioResult) => exitOf({ status: 'complete', microbenchmarks: [], scenarios: [scenario] }).code;
+const own = (name: string, kind = 'rate') => [{ kind, load: 'a', name, count: 20, passed: 20 } as OwnMetric];
+
+test('a threshold on a built-in metric that is named like an own one fails the run', () => {
+  expect(decideInWords({ ...healthy({ errors: 'rate<0.1' }), ownMetrics: own('errors') })).toEqual([
+    "99 the threshold on errors is ambiguous: it selects the built-in metric, but the load a has its own rate 'errors'. Write 'rate{name:errors}' to judge that one, or rename it",
+  ]);
+});
+
+test.each([
+  [{ 'errors {load:a,phase:baseline}': 'rate<0.1' }, own('errors'), 99],
+  [{ iterations: 'count>1' }, own('iterations', 'counter'), 99],
+  [{ errors: 'rate<0.1', 'rate{name:other}': 'rate<0.1' }, own('errors'), 99],
+  [{ errors: 'rate<0.1', 'counter{name:errors}': 'count<1' }, own('errors'), 99],
+  [{ errors: 'rate<0.1', 'rate{name:errors}': 'rate<0.1' }, own('errors'), 0],
+  [{ 'errors{load:a,code:500}': 'rate<0.1' }, own('errors'), 0],
+  [{ 'errors{load:b}': 'rate<0.1' }, own('errors'), 0],
+  [{ errors: 'rate<0.1' }, own('errors', 'check'), 0],
+  [{ errors: 'rate<0.1' }, own('refusals'), 0],
+  [{}, own('operations_failed'), 0],
+])('the thresholds %j beside %j give the exit code %i', (thresholds, ownMetrics, expected) => {
+  expect(exitCode({ ...healthy(thresholds), ownMetrics })).toBe(expected);
+});
+
+test('a percentile that looks like a share gets a warning', () => {
+  expect(decideInWords(healthy({ response_time: 'p(0.95)<500' }))).toEqual([
+    '0 threshold response_time: p(0.95) judges only the lowest 0.95% of the values; did you mean p(95)?',
+  ]);
+  expect(decideInWords(healthy({ response_time: 'p(0.5)<500' }))).toHaveLength(1);
+  for (const threshold of ['p(95)<500', 'p(1)<500', 'p(0.1)>5', 'p(0)>0', 'max<5'])
+    expect(decideInWords(healthy({ response_time: threshold }))).toEqual([]);
+});
+
+test('iterations that were cut off, and rows that ran out, get warnings', () => {
+  const scenario = healthy();
+  Object.assign(scenario.loads?.[0] as LoadResult, { cutOffInPause: 4, rowsRanOutAtMs: 2_500 });
+  expect(decideInWords(scenario)).toEqual([
+    expect.stringMatching(/^0 4 of 20 iterations of the load a were cut off in a pause\. .* raise gracefulStop/),
+    expect.stringMatching(/^0 the load a ended early, after 20 iterations: its rows of data ran out at 2\.5s/),
+  ]);
+  expect(exitCode(scenario)).toBe(0);
+  expect(decideInWords({ ...scenario, status: 'interrupted' })).toHaveLength(1);
+});
+
+test('a result keeps the reasons that it has recorded, and one without subjects gets no new ones', () => {
+  const broken = countedScenario({ tries: [{ ok: 5_000 }, { name: 'buy', failed: 9 }], thresholds: { errors: 'rate<0.1' } });
+  expect(findFailedSubject(broken)).toMatchObject({ kind: 'never-succeeded' });
+  expect(reasonsFor({ ...broken, reasons: [] })).toEqual([]);
+  expect(reasonsFor({ ...broken, subjects: undefined, ownMetrics: own('errors') })).toEqual([]);
+});
+
+test('a warning or a threshold is no failed subject', () => {
+  expect(findFailedSubject(countedScenario({ tries: [{ ok: 50 }, { name: 'buy', failed: 1 }] }))).toBeUndefined();
+});

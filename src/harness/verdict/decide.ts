@@ -1,0 +1,133 @@
+// Decides whether a scenario has passed. The exit code, every report and `hunt` rest on these reasons.
+
+import { EXIT } from '../../runtime/exit-code.ts';
+import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
+import type { Reason } from '../result/reasons.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import { isOperation } from '../result/subjects.ts';
+import { hasTooManyFailures } from './default-thresholds.ts';
+import { doubtfulThresholds } from './doubtful-thresholds.ts';
+import { findLimits } from './limits.ts';
+import { judgeRecovery } from './recovery.ts';
+import { neverSucceeded, tooManyFailures } from './subject-failures.ts';
+
+/** Returns the reasons that a result has recorded. Results of earlier releases have only their sentences. */
+export function reasonsFor(scenario: ScenarioResult): readonly Reason[] {
+  return scenario.reasons ?? decide(scenario);
+}
+
+export function isWarning({ exitCode }: Reason): boolean {
+  return exitCode === EXIT.passed;
+}
+
+/** Returns the first reason that is about the failures of a single subject. */
+export function findFailedSubject(scenario: ScenarioResult): Reason | undefined {
+  return reasonsFor(scenario).find((reason) => 'subject' in reason && !isWarning(reason));
+}
+
+/** Returns every reason why the scenario has not passed, and its warnings. Reads nothing but the result. */
+export function decide(scenario: ScenarioResult): Reason[] {
+  const violations = judgeChecks(scenario, 'violated');
+  const invalid = scenario.invalid.map((_, at): Reason => ({ kind: 'invalid', exitCode: EXIT.invalid, invalid: at }));
+  // What a scenario that broke down has counted proves no failure of the system.
+  if (scenario.status === 'failed') return [...violations, ...invalid, { kind: 'failed', exitCode: EXIT.error }];
+  const found = [...judgeMembers(scenario), ...judgeLoads(scenario), ...judgeSubjects(scenario), ...doubtfulThresholds(scenario)];
+  const missed = judgeThresholds(scenario);
+  const doubts = [...(invalid.length > 0 ? invalid : unprovenFaults(scenario)), ...judgeChecks(scenario, 'unknown')];
+  const all = [...doubts, ...found, ...missed, ...judgeEnding(scenario, missed)];
+  const hasFailures = found.some(({ exitCode }) => exitCode === EXIT.thresholds) || scenario.thresholds.some(hasTooManyFailures);
+  return [...violations, ...(hasFailures ? failuresFirst(all) : all)];
+}
+
+/** A late generator does not excuse a failure, so its exit code must not take precedence. */
+function failuresFirst(reasons: readonly Reason[]): Reason[] {
+  const doubts = reasons.filter(({ exitCode }) => exitCode === EXIT.invalid);
+  const others = reasons.filter(({ exitCode }) => exitCode !== EXIT.invalid);
+  return [...others, ...doubts.map((reason) => ({ ...reason, exitCode: EXIT.thresholds }))];
+}
+
+function judgeChecks({ checks, verdicts }: ScenarioResult, verdict: 'violated' | 'unknown'): Reason[] {
+  const reason =
+    verdict === 'violated'
+      ? ({ kind: 'violation', exitCode: EXIT.violated } as const)
+      : ({ kind: 'undecided-check', exitCode: EXIT.invalid } as const);
+  const found = checks.flatMap((check, at) => (check.verdict === verdict ? [{ ...reason, check: at }] : []));
+  return found.length === 0 && verdicts.correct === verdict ? [reason] : found;
+}
+
+function judgeMembers({ casualties = [] }: ScenarioResult): Reason[] {
+  return casualties.flatMap(({ excused }, at) =>
+    excused ? [] : [{ kind: 'casualty', exitCode: EXIT.thresholds, casualty: at }],
+  );
+}
+
+/** A fault without an observed effect proves nothing. */
+function unprovenFaults({ faults, status }: ScenarioResult): Reason[] {
+  return faults.flatMap(({ proof }, at) => {
+    // A run that was killed has stored its faults without observations.
+    const isUnfinished = proof.cutShort === true || (proof.observations.length === 0 && status !== 'complete');
+    return proof.proven
+      ? []
+      : [{ kind: isUnfinished ? 'unfinished-fault' : 'unproven-fault', exitCode: EXIT.invalid, fault: at }];
+  });
+}
+
+function judgeLoads(scenario: ScenarioResult): Reason[] {
+  const withoutSuccess = loadsWithoutSuccess(scenario);
+  const isComplete = scenario.status === 'complete';
+  return (scenario.loads ?? []).flatMap((load, at): Reason[] => {
+    if (withoutSuccess.includes(load)) return [{ kind: 'load-without-success', exitCode: EXIT.thresholds, load: at }];
+    const warning = { exitCode: EXIT.passed, load: at };
+    return [
+      ...(isComplete && load.cutOffInPause !== undefined ? [{ kind: 'cut-off', ...warning } as const] : []),
+      ...(load.rowsRanOutAtMs === undefined ? [] : [{ kind: 'out-of-rows', ...warning } as const]),
+    ];
+  });
+}
+
+/** Gives each subject at most one reason: the most specific. */
+function judgeSubjects(scenario: ScenarioResult): Reason[] {
+  // Ctrl-C may have reached the members too.
+  if (scenario.subjects === undefined || scenario.status === 'interrupted') return [];
+  const limits = findLimits(scenario.thresholds);
+  const withoutSuccess = loadsWithoutSuccess(scenario).map(({ load }) => load);
+  const subjects = scenario.subjects.filter(({ load }) => !withoutSuccess.includes(load));
+  const recovery = judgeRecovery(scenario, subjects, limits);
+  const unrecovered = recovery.flatMap((reason) => ('subject' in reason ? [reason.subject] : []));
+  const isKnown = scenario.thresholds.some(hasTooManyFailures);
+  const own = subjects.flatMap((subject) => {
+    const ofLoad = unrecovered.filter(({ load }) => load === subject.load);
+    if (ofLoad.some(({ kind, name }) => kind === subject.kind && name === subject.name)) return [];
+    const operations = subjects.filter((each) => isOperation(each) && each.load === subject.load);
+    // The default thresholds judge a load as a whole.
+    const isWholeLoad = isOperation(subject) && operations.length === 1;
+    const never = isWholeLoad ? undefined : neverSucceeded(subject, limits);
+    if (never !== undefined && !isWarning(never)) return [never];
+    // Operations fail beyond the knee of a saturation.
+    const isExempt = isKnown || ofLoad.length > 0 || scenario.saturation?.load === subject.load;
+    return (isExempt ? undefined : tooManyFailures(subject, limits, operations)) ?? never ?? [];
+  });
+  return [...recovery, ...own];
+}
+
+function judgeThresholds(scenario: ScenarioResult): Reason[] {
+  // If nothing succeeded, a threshold on failures adds nothing.
+  const isDown = hasNoSuccess(scenario);
+  return scenario.thresholds.flatMap((result, threshold): Reason[] => {
+    if (result.passed || (isDown && isAboutFailures(result))) return [];
+    return [
+      result.undecided === true
+        ? { kind: 'undecided-threshold', exitCode: EXIT.invalid, threshold }
+        : { kind: 'threshold', exitCode: EXIT.thresholds, threshold },
+    ];
+  });
+}
+
+/** A threshold that ended the run may hold again when the operations under way have ended. */
+function judgeEnding(scenario: ScenarioResult, missed: readonly Reason[]): Reason[] {
+  const isUnexplained = scenario.status === 'aborted' && missed.length + loadsWithoutSuccess(scenario).length === 0;
+  return [
+    ...(isUnexplained ? [{ kind: 'aborted', exitCode: EXIT.thresholds } as const] : []),
+    ...(scenario.verdicts.changed === 'slower' ? [{ kind: 'slower', exitCode: EXIT.regression } as const] : []),
+  ];
+}

@@ -1,0 +1,44 @@
+// Finds thresholds that probably do not judge what their author meant.
+
+import { EXIT } from '../../runtime/exit-code.ts';
+import type { Reason } from '../result/reasons.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import { type MetricSelector, parseExpression, parseMetric, percentileWarning } from '../scenario/thresholds.ts';
+
+interface Written extends MetricSelector {
+  /** Index into the scenario's thresholds. */
+  readonly at: number;
+  /** The metric as it was written, without its tags. */
+  readonly writtenName: string;
+  readonly threshold: string;
+}
+
+export function doubtfulThresholds(scenario: Pick<ScenarioResult, 'thresholds' | 'subjects' | 'ownMetrics'>): Reason[] {
+  // Results without subjects are of releases that did not have these rules.
+  if (scenario.subjects === undefined) return [];
+  const written = scenario.thresholds.flatMap(({ metric, threshold, isDefault }, at): Written[] =>
+    isDefault === true ? [] : [{ at, writtenName: metric.replace(/\{.*/s, '').trim(), threshold, ...parseMetric(metric) }],
+  );
+  const low = written.filter(({ name, threshold }) => percentileWarning(parseExpression(threshold, name)) !== undefined);
+  return [
+    ...ambiguous(written, scenario.ownMetrics ?? []),
+    ...low.map(({ at }): Reason => ({ kind: 'low-percentile', exitCode: EXIT.passed, threshold: at })),
+  ];
+}
+
+/**
+ * Finds thresholds such as `errors: ['rate<0.1']` beside a flow's own rate 'errors'. The author knows
+ * the difference if another threshold selects the flow's metric, or if a tag fits only the built-in one.
+ */
+function ambiguous(written: readonly Written[], ownMetrics: NonNullable<ScenarioResult['ownMetrics']>): Reason[] {
+  return ownMetrics.flatMap(({ kind, load, name }, ownMetric): Reason[] => {
+    if (kind === 'check' || written.some((each) => each.name === kind && each.tags.name === name)) return [];
+    const mistaken = written.find(({ writtenName, tags }) => {
+      const fitsOwnMetric = Object.keys(tags).every((tag) => tag === 'load' || tag === 'phase');
+      return writtenName === name && (tags.load ?? load) === load && fitsOwnMetric;
+    });
+    return mistaken === undefined
+      ? []
+      : [{ kind: 'ambiguous-threshold', exitCode: EXIT.thresholds, threshold: mistaken.at, ownMetric }];
+  });
+}

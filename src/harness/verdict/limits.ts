@@ -1,0 +1,92 @@
+// Finds the scenario's own thresholds that judge a subject's failures. A threshold replaces the
+// defaults only for the subjects, phases and errors that it selects.
+
+import { countsFailures } from '../result/metric-names.ts';
+import type { Phase, ThresholdResult } from '../result/schema.ts';
+import { isDisturbed, isOperation, type Period, type SubjectId } from '../result/subjects.ts';
+import { codesMeantBy } from '../scenario/code-tag.ts';
+import { holds, parseExpression, parseMetric, type Threshold } from '../scenario/thresholds.ts';
+
+/** A threshold that limits failures. */
+export type Limit = Pick<Threshold, 'threshold' | 'selector' | 'expression'>;
+
+/** Share of failures that a subject may have if no threshold selects it. */
+export const DEFAULT_SHARE = 0.01;
+
+/** Returns the scenario's own thresholds on failures. The count of `checks` is none: it counts all checks. */
+export function findLimits(thresholds: readonly Pick<ThresholdResult, 'metric' | 'threshold' | 'isDefault'>[]): Limit[] {
+  return thresholds.flatMap(({ metric, threshold, isDefault }) => {
+    if (isDefault === true) return [];
+    const selector = parseMetric(metric);
+    const expression = parseExpression(threshold, selector.name);
+    const isLimit = selector.name === 'checks' ? expression.aggregation.kind === 'rate' : countsFailures(selector.name);
+    return isLimit ? [{ threshold, selector, expression }] : [];
+  });
+}
+
+/** Returns the limits that count failures of the subject, in any phase. */
+export function limitsOn({ kind, load, name }: SubjectId, limits: readonly Limit[]): Limit[] {
+  return limits.filter(({ selector: { name: metric, tags } }) => {
+    if ((metric === 'checks') !== (kind === 'check') || (tags.load ?? load) !== load) return false;
+    // A flow can also fail between its requests.
+    if (metric === 'requests_failed' && (kind === 'iteration' || kind === 'step')) return false;
+    const named = tags.operation ?? tags.name;
+    return named === undefined || named === name;
+  });
+}
+
+/** Whether the limit counts only errors with some code or outcome. */
+export function isPartial({ selector: { tags } }: Limit): boolean {
+  return tags.code !== undefined || tags.outcome !== undefined;
+}
+
+/** Whether the limit names one operation, request, step or check. */
+export function isNamed({ selector: { tags } }: Limit): boolean {
+  return (tags.operation ?? tags.name) !== undefined;
+}
+
+/** Whether the limit holds even if everything fails, as `rate<=1` does. */
+export function allowsAll({ selector, expression }: Limit): boolean {
+  return expression.aggregation.kind === 'rate' && holds(selector.name === 'checks' ? 0 : 1, expression);
+}
+
+function covers({ selector: { tags } }: Limit, phase: Phase): boolean {
+  return (tags.phase ?? phase) === phase;
+}
+
+/** Returns the periods and failures that none of these limits counts. */
+export function withoutJudged(periods: readonly Period[], limits: readonly Limit[]): Period[] {
+  return periods.flatMap((period) => {
+    const inPhase = limits.filter((limit) => covers(limit, period.phase));
+    if (!inPhase.every(isPartial)) return [];
+    const isJudged = ({ code, outcome }: Period['failures'][number]): boolean =>
+      inPhase.some(
+        ({ selector: { tags } }) =>
+          (tags.outcome ?? outcome) === outcome && (tags.code === undefined || codesMeantBy(tags.code)(code)),
+      );
+    return [{ ...period, failures: period.failures.filter((failure) => !isJudged(failure)) }];
+  });
+}
+
+/**
+ * Returns the periods and failures that are left to the defaults. A scenario that limits the
+ * failures of chosen phases has said when the subject must work, so it may fail during faults and
+ * their recovery. A limit on the warm-up does not say that.
+ * @param limits those on the subject
+ */
+export function leftToDefaults(periods: readonly Period[], limits: readonly Limit[]): Period[] {
+  const choosesPhases = limits.some((limit) => !isPartial(limit) && limit.selector.tags.phase !== 'warmup');
+  return withoutJudged(periods, limits).filter((period) => !(choosesPhases && isDisturbed(period)));
+}
+
+/** Returns the limit on the baseline that allows some failures. The warm-up and the phase `after` may have as many. */
+export function baselineLimit(limits: readonly Limit[]): Limit | undefined {
+  const allowsSome = ({ selector, expression }: Limit): boolean =>
+    expression.operator.startsWith(selector.name === 'checks' ? '>' : '<');
+  return limits.find((limit) => !isPartial(limit) && covers(limit, 'baseline') && allowsSome(limit));
+}
+
+/** Whether a failure of the subject fails the operation that it belongs to, unless a flow catches it. */
+export function isInsideOperation(subject: SubjectId): boolean {
+  return !isOperation(subject) && subject.kind !== 'check';
+}

@@ -1,0 +1,43 @@
+// Decides the exit code of a run from the reasons of its scenarios, and from its other parts.
+
+import { EXIT } from '../../runtime/exit-code.ts';
+import type { Reason } from '../result/reasons.ts';
+import type { Microbenchmark, ObserverCost, Run, ScenarioResult } from '../result/schema.ts';
+import { isWarning, reasonsFor } from './decide.ts';
+
+export type JudgedRun = Pick<Run, 'status' | 'microbenchmarks' | 'scenarios' | 'observerCost'>;
+
+export type RunReason = { readonly exitCode: number } & (
+  | { readonly kind: 'scenario'; readonly scenario: ScenarioResult; readonly reason: Reason }
+  | { readonly kind: 'microbenchmark'; readonly microbenchmark: Microbenchmark }
+  | { readonly kind: 'observer-cost'; readonly observerCost: ObserverCost }
+  | { readonly kind: 'interrupted' | 'nothing-measured' }
+);
+
+/** Exit codes by seriousness. In an interrupted run, only a violation is certain. */
+const SERIOUSNESS: readonly number[] = [
+  EXIT.violated,
+  EXIT.interrupted,
+  EXIT.invalid,
+  EXIT.thresholds,
+  EXIT.regression,
+  EXIT.error,
+];
+
+/** Returns every reason why a run has not passed. The first has the run's exit code. */
+export function decideRun({ status, scenarios, microbenchmarks, observerCost }: JudgedRun): RunReason[] {
+  const reasons = scenarios.flatMap((scenario) =>
+    reasonsFor(scenario)
+      .filter((reason) => !isWarning(reason))
+      .map((reason): RunReason => ({ kind: 'scenario', exitCode: reason.exitCode, scenario, reason })),
+  );
+  for (const microbenchmark of microbenchmarks)
+    if (microbenchmark.status === 'failed') reasons.push({ kind: 'microbenchmark', exitCode: EXIT.error, microbenchmark });
+  if (observerCost !== undefined && observerCost.invalidRuns > 0)
+    reasons.push({ kind: 'observer-cost', exitCode: EXIT.invalid, observerCost });
+  if (status === 'interrupted' || scenarios.some((scenario) => scenario.status === 'interrupted'))
+    reasons.push({ kind: 'interrupted', exitCode: EXIT.interrupted });
+  else if (scenarios.length + microbenchmarks.length === 0 && observerCost === undefined)
+    reasons.push({ kind: 'nothing-measured', exitCode: EXIT.error });
+  return reasons.toSorted((a, b) => SERIOUSNESS.indexOf(a.exitCode) - SERIOUSNESS.indexOf(b.exitCode));
+}

@@ -1,0 +1,85 @@
+// Judges each subject by itself, so that the successes of others cannot hide its failures.
+
+import { EXIT } from '../../runtime/exit-code.ts';
+import type { ReasonOf } from '../result/reasons.ts';
+import { CUT_OFF, identify, isDisturbed, type Period, type Subject, tally } from '../result/subjects.ts';
+import { exceeds } from './chance.ts';
+import {
+  allowsAll,
+  baselineLimit,
+  DEFAULT_SHARE,
+  isInsideOperation,
+  isNamed,
+  leftToDefaults,
+  type Limit,
+  limitsOn,
+  withoutJudged,
+} from './limits.ts';
+
+/** Number of failures without a success that fails a run. Fewer give a warning. */
+export const MIN_FAILURES = 5;
+
+/**
+ * Reports a subject that had no success. Only a threshold that names it, or that allows every
+ * failure, switches this off. Failures during faults and their recovery give only a warning.
+ */
+export function neverSucceeded(subject: Subject, limits: readonly Limit[]): ReasonOf<'never-succeeded'> | undefined {
+  // A connection that worked for long counts as failed when it is lost.
+  if (subject.kind === 'connection') return undefined;
+  const later = subject.periods.filter(({ phase }) => phase !== 'warmup');
+  // A success in the warm-up does not excuse a subject that has none afterwards.
+  const periods = later.length > 0 && tally(subject.periods).succeeded > 0 ? later : subject.periods;
+  const { succeeded, tried } = tally(periods);
+  const excusing = limitsOn(subject, limits).filter((limit) => isNamed(limit) || allowsAll(limit));
+  const unexcused = withoutJudged(periods, excusing);
+  if (succeeded > 0 || tally(unexcused).failed === 0) return undefined;
+  const undisturbed = unexcused.filter((period) => !isDisturbed(period));
+  const isCaught = isInsideOperation(subject) && periods.every(({ uncaught }) => uncaught === undefined);
+  return {
+    kind: 'never-succeeded',
+    exitCode: countUncaught(subject, undisturbed) >= MIN_FAILURES ? EXIT.thresholds : EXIT.passed,
+    subject: identify(subject),
+    failed: tried,
+    tried,
+    ...(isCaught && { isCaught }),
+  };
+}
+
+/**
+ * Reports a subject that no threshold selects, and that failed significantly more often than the
+ * default allows.
+ * @param operations the operations of the subject's load
+ */
+export function tooManyFailures(
+  subject: Subject,
+  limits: readonly Limit[],
+  operations: readonly Subject[],
+): ReasonOf<'too-many-failures'> | undefined {
+  // The counts do not say which operation of a mix a request belongs to.
+  const owners = isInsideOperation(subject)
+    ? operations.filter(({ kind }) => kind === 'iteration' || operations.length === 1)
+    : [];
+  const own = [subject, ...owners].flatMap((each) => limitsOn(each, limits));
+  const periods = leftToDefaults(subject.periods, own).map(withoutUnfinished);
+  const allowed = allowedShare(baselineLimit(own));
+  const counts = { failed: countUncaught(subject, periods), tried: tally(periods).tried };
+  if (!exceeds(counts, allowed)) return undefined;
+  return { kind: 'too-many-failures', exitCode: EXIT.thresholds, subject: identify(subject), ...counts, allowed };
+}
+
+/** The end of a load cuts off operations that might have succeeded. */
+export function withoutUnfinished(period: Period): Period {
+  return { ...period, failures: period.failures.filter(({ code }) => code !== CUT_OFF) };
+}
+
+/** Counts the failures, but not those of requests and steps whose errors a flow caught. */
+function countUncaught({ kind }: Subject, periods: readonly Period[]): number {
+  if (kind !== 'request' && kind !== 'step') return tally(periods).failed;
+  return periods.reduce((sum, period) => sum + Math.min(tally([period]).failed, period.uncaught ?? 0), 0);
+}
+
+function allowedShare(ofBaseline: Limit | undefined): number {
+  if (ofBaseline?.expression.aggregation.kind !== 'rate') return DEFAULT_SHARE;
+  const { limit } = ofBaseline.expression;
+  return Math.max(DEFAULT_SHARE, ofBaseline.selector.name === 'checks' ? 1 - limit : limit);
+}
