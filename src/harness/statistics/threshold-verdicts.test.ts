@@ -126,7 +126,7 @@ describe('thresholds', () => {
     expect(observed('response_time', 'max<500', some)).toMatchObject({ passed: true, untimed: 3 });
     expect(observed('first_byte', 'max<500', some)).toMatchObject({ untimed: 3 });
     expect(observed('response_time{outcome:fail}', 'max<500', some)).not.toHaveProperty('untimed');
-    expect(observed('response_time{load:other}', 'max<500', some)).not.toHaveProperty('untimed');
+    expect(observed('response_time{load:b}', 'max<500', some)).not.toHaveProperty('untimed');
   });
 
   test('a threshold on the first event says how many streams had none', () => {
