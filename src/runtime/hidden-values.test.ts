@@ -1,5 +1,15 @@
 import { expect, test } from 'vitest';
-import { secretsOfEnvironment, secretsOfRequest, shownBody, shownHeader, shownUrl } from './hidden-values.ts';
+import {
+  rememberCookie,
+  rememberSecretsOfRow,
+  rememberSecretsOfSetup,
+  secretsOfEnvironment,
+  secretsOfRequest,
+  shownBody,
+  shownHeader,
+  shownUrl,
+} from './hidden-values.ts';
+import { hideSecrets } from './secrets.ts';
 
 test.each([
   ['http://a/items?page=2&sort=name&q=tea&k=abc&pin=1234&debug', 'http://a/items?page=2&sort=name&q=***&k=***&pin=***&debug'],
@@ -70,5 +80,28 @@ test('the secrets of an environment', () => {
   };
   expect(new Set(secretsOfEnvironment(environment, ['TENANT', 'BASE', 'READS']))).toEqual(
     new Set(['sk_live_1', 'hunter2', 'p@ss1', 'abcdefgh1234', 'team-1234', 'acme-7f3a90']),
+  );
+});
+
+test('the secrets of a row are those under a secret name', () => {
+  rememberSecretsOfRow({ email: 'row@shop.example', Password: 'row-1', login: { apiKey: 'row-2', tokens: [{ a: 'row-3' }] } });
+  expect(hideSecrets('row@shop.example row-1 row-2 row-3')).toBe('row@shop.example *** *** ***');
+});
+
+test('the secrets of `setup` are all that may be tokens, but not ids, names or addresses', () => {
+  const shown = { id: 'setup-id-1', orderIds: ['setup-id-2'], name: 'Setup-3x', home: '/setup/4444', state: 'confirmed' };
+  const hidden = { jwt: 'setup-a', admin: 'setup-b-1x', users: new Map([['ann', 'Bearer setup-c-1x']]), cookie: 'sid=setup-d' };
+  const result = { ...shown, ...hidden, db: 'postgres://ann:setup-e@db/shop', self: {} };
+  rememberSecretsOfSetup(Object.assign(result, { self: result }));
+  rememberSecretsOfSetup('setup-f-1x');
+  expect(hideSecrets('setup-a setup-b-1x setup-c-1x setup-d setup-e setup-f-1x')).toBe('*** *** *** *** *** ***');
+  expect(hideSecrets(JSON.stringify(shown))).toBe(JSON.stringify(shown));
+});
+
+test('a signed cookie is hidden as it is sent, decoded, and without its signature', () => {
+  rememberCookie('connect.sid', 's%3AZQsession0123456789.c2ln%2Bbg');
+  rememberCookie('theme', 'sepia');
+  expect(hideSecrets('s%3AZQsession0123456789.c2ln%2Bbg s:ZQsession0123456789.c2ln+bg ZQsession0123456789 sepia')).toBe(
+    '*** *** *** sepia',
   );
 });

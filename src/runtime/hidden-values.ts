@@ -3,10 +3,13 @@
 
 import { existsSync } from 'node:fs';
 import { attempt } from './attempt.ts';
-import { HIDDEN } from './secrets.ts';
+import { HIDDEN, rememberLoadSecret } from './secrets.ts';
 
-/** Receives the hidden values that are distinct enough to be looked for in other texts. */
-export type OnSecret = (secret: string) => void;
+/**
+ * Receives the hidden values that are distinct enough to be looked for in other texts.
+ * @param name of the value's field, or ''
+ */
+export type OnSecret = (secret: string, name: string) => void;
 const ignore: OnSecret = () => {};
 
 const SECRET_PART = /passw|passphrase|secret|token(?!i)|credential|cookie|api_?key|authorization|signature|session_?id/i;
@@ -20,9 +23,23 @@ const HARMLESS_VALUE = /^(true|false|null|-?\d{0,5}(\.\d{1,6})?)$/i;
 const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|postgres|redis|root|secret|test|token|user)$/i;
 /** Longer values keep their size, so that runs with other payloads are not taken for the same. */
 const LARGE = 4_096;
+const MIN_COOKIE_PART = 16;
+/** Ids and names explain errors, so those that `setup` returns are shown. */
+const NAMES_A_THING = /(^|[_-])(ids?|names?|ID)$|[a-z](Ids?|IDs?|Names?)$|^(username|tenant)$/;
+/** A number, words, a sentence, a path, a URL or an e-mail address. */
+const NO_TOKEN = /^(-?[\d.]+|[A-Z]?[a-z_-]{1,19}|\/[a-z\d/_.-]*|[^@]+@[^@]+\.[a-z]+)$|\s|:\/\//;
+
+/** A load asks about the same few names in every iteration. */
+const knownNames = new Map<string, boolean>();
+const MAX_KNOWN_NAMES = 1_000;
 
 export function isSecretName(name: string): boolean {
-  return SECRET_PART.test(name) || SECRET_WORD.test(name.replaceAll(/([a-z])([A-Z])/g, '$1_$2'));
+  let isSecret = knownNames.get(name);
+  if (isSecret !== undefined) return isSecret;
+  isSecret = SECRET_PART.test(name) || SECRET_WORD.test(name.replaceAll(/([a-z])([A-Z])/g, '$1_$2'));
+  if (knownNames.size === MAX_KNOWN_NAMES) knownNames.clear();
+  knownNames.set(name, isSecret);
+  return isSecret;
 }
 
 function hide(name: string, value: string, onSecret: OnSecret): string {
@@ -31,7 +48,7 @@ function hide(name: string, value: string, onSecret: OnSecret): string {
   // A short number under such a name is more often a status or an id than a PIN.
   const isId = /^\d{1,5}$/.test(value) && /(code|key)$/i.test(name);
   const shortest = isSecretName(name) && !isId ? 4 : 8;
-  if (value.length >= shortest && !COMMON_WORD.test(value) && !/^(true|false|null)$/i.test(value)) onSecret(value);
+  if (value.length >= shortest && !COMMON_WORD.test(value) && !/^(true|false|null)$/i.test(value)) onSecret(value, name);
   return HIDDEN;
 }
 
@@ -127,6 +144,50 @@ export function secretsOfEnvironment(environment: Readonly<Record<string, unknow
     }
   }
   return found;
+}
+
+/** Remembers a value of the load under its name, unless it is too short or too common to look for. */
+export function rememberValue(name: string, value: string): void {
+  if (value.length > LARGE) rememberLoadSecret(value);
+  else hide(name, value, rememberLoadSecret);
+}
+
+/** Remembers the value of a cookie, also as the server sees it: decoded, and without its signature. */
+export function rememberCookie(name: string, value: string): void {
+  rememberValue(name, value);
+  if (!/[%".:|]/.test(value)) return;
+  const plain = attempt(() => decodeURIComponent(value.replaceAll('"', ''))) ?? value;
+  if (plain !== value) rememberValue(name, plain);
+  for (const part of plain.split(/[.:|]/)) if (part.length >= MIN_COOKIE_PART && part !== plain) rememberLoadSecret(part);
+}
+
+/** Remembers the values of a row that are under a secret name, at any depth. */
+export function rememberSecretsOfRow(row: unknown): void {
+  forEachValue(row, '', new Set(), (name, value) => {
+    if (isSecretName(name)) rememberValue(name, value);
+  });
+}
+
+/** Remembers the result of `setup`: values under a secret name, and others that may be tokens. */
+export function rememberSecretsOfSetup(result: unknown): void {
+  forEachValue(result, '', new Set(), (name, value) => {
+    if (/^[a-z][a-z\d+.-]*:\/\//i.test(value)) shownUrl(value, rememberLoadSecret);
+    const [, credentials] = /^(?:Bearer|Basic|Token) (\S+)$/i.exec(value) ?? [];
+    if (credentials !== undefined) rememberValue(name, credentials);
+    else if (/cookie/i.test(name) && value.includes('=')) shownHeader(name, value, rememberLoadSecret);
+    else if (isSecretName(name) || (!NAMES_A_THING.test(name) && !NO_TOKEN.test(value))) rememberValue(name, value);
+  });
+}
+
+/** Visits texts and numbers with their names. All that is below a secret name gets that name. */
+function forEachValue(data: unknown, name: string, seen: Set<object>, visit: (name: string, value: string) => void): void {
+  if (typeof data === 'string' || typeof data === 'number' || typeof data === 'bigint') return visit(name, String(data));
+  if (typeof data !== 'object' || data === null || ArrayBuffer.isView(data) || seen.has(data)) return;
+  seen.add(data);
+  if (Array.isArray(data) || data instanceof Set) for (const item of data) forEachValue(item, name, seen, visit);
+  else
+    for (const [key, item] of data instanceof Map ? data : Object.entries(data))
+      forEachValue(item, isSecretName(name) ? name : String(key), seen, visit);
 }
 
 /** Returns the secrets of one request. */

@@ -1,7 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { hideSecrets, rememberSecrets } from './secrets.ts';
+import { errorMessage } from './error-message.ts';
+import { hideSecrets, rememberLoadSecret, rememberSecrets, shareLoadSecrets } from './secrets.ts';
 
 const SECRET = 'plüm/4471 "&" lantern';
 
@@ -36,10 +37,40 @@ test.each([
   ['{"user":"ada","password":"a\\"b"}', '{"user":"ada","password":"***"}'],
   ['"GET /ok?page=2&sig=ZQdynsig1234 HTTP/1.1" 200', '"GET /ok?page=2&sig=*** HTTP/1.1" 200'],
   ["{ cookie: 'sid=ZQdyncookie1' }", "{ cookie: '***' }"],
+  ['ERROR refused x-api-key: ZQdynkey1234', 'ERROR refused x-api-key: ***'],
+  ['{"X-Api-Key":"ZQdynkey1234"}', '{"X-Api-Key":"***"}'],
+  ['ERROR refused authorization: ZQdynkey1234', 'ERROR refused authorization: ***'],
   ['refused Bearer eyJhbGciOi.x1 today', 'refused Bearer *** today'],
   ...['Basic authentication failed', 'Unexpected token: }', 'mail ada@example.com at http://a/b@c'].map((text) => [text, text]),
 ])('credentials that nobody announced: %s', (text, hidden) => {
   expect(hideSecrets(text)).toBe(hidden);
+});
+
+test.each([
+  ['ZQ-body', "Unexpected token 'Z', *** is not valid JSON"],
+  ['{"name":"Ada Lovelace",\n"a":ZQ-body,"more":"and much more"}', "Unexpected token 'Z', *** is not valid JSON"],
+  ['<!DOCTYPE html><title>Bad gateway</title>', `Unexpected token '<', "<!DOCTYPE "... is not valid JSON`],
+])('an error of JSON.parse quotes no body but a page: %s', async (body, message) => {
+  expect(hideSecrets(await new Response(body).json().then(String, errorMessage))).toBe(message);
+});
+
+test.each(['ZQ.load-1', 'ZQ/load+2==', 'ZQ!load(3)', 'ZQ "löad" 4'])(
+  'the secret %s of a load is hidden in each encoding',
+  (secret) => {
+    rememberLoadSecret(secret);
+    const json = JSON.stringify(secret).slice(1, -1);
+    const form = new URLSearchParams({ a: secret }).toString().slice(2);
+    for (const spelling of [secret, json, json.replaceAll('/', '\\/'), encodeURIComponent(secret), form])
+      expect(hideSecrets(`got ${spelling}, twice`)).toBe('got ***, twice');
+  },
+);
+
+test('a secret that a thread finds in its load is hidden in this one', async () => {
+  shareLoadSecrets();
+  const code = `import { rememberLoadSecret } from '${new URL('./secrets.ts', import.meta.url).href}';
+    rememberLoadSecret('shared-55e0a1');`;
+  await once(new Worker(new URL(`data:text/javascript,${encodeURIComponent(code)}`), { execArgv: [] }), 'exit');
+  expect(hideSecrets('it is shared-55e0a1.')).toBe('it is ***.');
 });
 
 test('a thread knows the secrets that were remembered before it started', async () => {

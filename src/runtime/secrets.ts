@@ -2,11 +2,13 @@
 // error may repeat them. `hidden-values.ts` decides which values are secrets.
 
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { fingerprint, FingerprintTable, type OnEntry } from './fingerprint-table.ts';
 
 export const HIDDEN = '***';
 
 /** Threads inherit what was remembered before they started. */
 const INHERITED = 'windtunnel.secrets';
+const INHERITED_TABLE = 'windtunnel.fingerprints';
 /** Bounds the time that a text takes. A large body can have any number of values. */
 const MOST_SECRETS = 1_000;
 /** Shorter secrets are hidden only as whole words. */
@@ -21,10 +23,18 @@ const NAMED = [
   /(\b(?:Bearer|Basic) )(?![a-z][a-z-]*(?:[\s.,:=]|$))[\w.~+/-]{8,}=*/g,
   /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private)[-_]?key)=)[^\s&;,"'<>]+/gi,
   /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private)[-_]?key)": ?")(?:[^"\\\n]|\\.){1,4000}/gi,
+  // V8 quotes the text around a syntax error in JSON. The start of a page is harmless, and explains it.
+  /(Unexpected token '.{1,2}', )(?!\\?"<(?:!doctype|html|\?xml))(?:\.\.\.)?\\?".{1,120}?(?= is not valid JSON)/gis,
 ];
 
 const secrets = new Set<string>(getEnvironmentData(INHERITED) as string[] | undefined);
 let spellings = spellingsOf(secrets);
+
+const inheritedMemory = getEnvironmentData(INHERITED_TABLE) as SharedArrayBuffer | undefined;
+/** Secrets of the load. Undefined until one is remembered, or a generator starts. */
+let table = inheritedMemory && new FingerprintTable(inheritedMemory);
+/** Entries that another process has yet to get. Undefined if none wants them. */
+let unreported: number[] | undefined;
 
 /** From now on, `hideSecrets` hides these values, also in threads that start later. */
 export function rememberSecrets(values: Iterable<string>): void {
@@ -35,6 +45,55 @@ export function rememberSecrets(values: Iterable<string>): void {
   setEnvironmentData(INHERITED, [...secrets]);
 }
 
+/** Call it before a thread starts. Both threads then hide the secrets that either finds in the load. */
+export function shareLoadSecrets(): FingerprintTable {
+  if (table === undefined) setEnvironmentData(INHERITED_TABLE, (table = new FingerprintTable()).memory);
+  return table;
+}
+
+const addEntry: OnEntry = (bucketHash, checkHash) => {
+  shareLoadSecrets().add(bucketHash, checkHash);
+  unreported?.push(bucketHash, checkHash);
+};
+
+/**
+ * Like `rememberSecrets`, for the values of which a load has any number: those of data files, tokens
+ * and cookies. They are hidden as whole words, and in all threads at once.
+ */
+export function rememberLoadSecret(value: string): void {
+  // A load may call this in every iteration, and most values have only one spelling or a few.
+  if (/[^!-~]|["\\<>&]/.test(value)) {
+    for (const spelling of spellingsOf([value.trim()])) fingerprint(spelling, addEntry);
+    return;
+  }
+  fingerprint(value, addEntry);
+  if (/[^\w.!'()*~-]/.test(value)) fingerprint(encodeURIComponent(value), addEntry);
+  if (/[!'()~]/.test(value)) fingerprint(formEncoded(value), addEntry);
+  if (value.includes('/')) fingerprint(value.replaceAll('/', '\\/'), addEntry);
+}
+
+/** Returns a function that takes the fingerprints that this thread has made since its last call. */
+export function collectFingerprints(): () => Int32Array {
+  const entries = (unreported ??= []);
+  return () => Int32Array.from(entries.splice(0));
+}
+
+/** Remembers the secrets that `collectFingerprints` has found in another process. */
+export function addFingerprints(entries: Int32Array): void {
+  const { add } = shareLoadSecrets();
+  for (let at = 0; at < entries.length; at += 2) add(entries[at] as number, entries[at + 1] as number);
+}
+
+/** Whether any thread has remembered a secret of the load. */
+export function hasLoadSecrets(): boolean {
+  return table?.isEmpty === false;
+}
+
+/** Hides only the secrets of the load. The text never gets longer. */
+export function hideLoadSecrets(text: string): string {
+  return table?.isEmpty === false ? table.replace(text, HIDDEN) : text;
+}
+
 /**
  * Replaces remembered secrets and named credentials by '***', also a secret that is cut off at the
  * end of the text.
@@ -42,7 +101,7 @@ export function rememberSecrets(values: Iterable<string>): void {
  */
 export function hideSecrets(text: string, more: readonly string[] = []): string {
   const all = more.length === 0 ? spellings : [...spellingsOf(more), ...spellings];
-  const withoutKnown = all.reduce(hideOne, text);
+  const withoutKnown = hideLoadSecrets(all.reduce(hideOne, text));
   return NAMED.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), withoutKnown);
 }
 
@@ -62,6 +121,10 @@ function hideOne(text: string, secret: string): string {
   return done + text.slice(from);
 }
 
+function formEncoded(value: string): string {
+  return new URLSearchParams([['', value]]).toString().slice(1);
+}
+
 /** The forms in which programs repeat a value, the longest first. */
 function spellingsOf(values: Iterable<string>): string[] {
   const all = [...values].flatMap((value) => {
@@ -76,7 +139,7 @@ function spellingsOf(values: Iterable<string>): string[] {
       json.replaceAll('/', '\\/'),
       json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
       percent,
-      new URLSearchParams({ value }).toString().slice('value='.length),
+      formEncoded(value),
       value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
       // Messages are put on one line, and logs are read line by line.
       value.replaceAll(/\s+/g, ' '),

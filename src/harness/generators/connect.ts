@@ -1,6 +1,7 @@
 // Connects the driver of each load to the system under test.
 
 import { known } from '../../runtime/assert.ts';
+import { rememberSecretsOfSetup } from '../../runtime/hidden-values.ts';
 import type { Random } from '../../runtime/random.ts';
 import { workloadsWithFunctions } from '../scenario/discover.ts';
 import { type HookName, type HookOutcome, runHook } from '../scenario/hooks.ts';
@@ -81,7 +82,12 @@ export async function connectDrivers({ scenario, setup, ...options }: ConnectOpt
   }
   const invoke: Invoke = (operation, signal, timeoutMs) =>
     known(byLoad.get(operation.load), 'every load has a driver').invoke(operation, signal, timeoutMs);
-  return { invoke, byLoad, loads, close, runHook: (name) => runHook(name, scenario, context, setup?.value) };
+  const runOwnHook = async (name: HookName): Promise<HookOutcome> => {
+    const outcome = await runHook(name, scenario, context, setup?.value);
+    rememberSecretsOfSetup(outcome.value);
+    return outcome;
+  };
+  return { invoke, byLoad, loads, close, runHook: runOwnHook };
 }
 
 /** Connects on first use. After a failure, the next use tries again. */

@@ -3,6 +3,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { exitWithoutThreads } from '../../runtime/exit-at-once.ts';
+import { shareLoadSecrets } from '../../runtime/secrets.ts';
 import type { GeneratorWire } from './generator.ts';
 import type { FromGenerator, GeneratorData } from './protocol.ts';
 
@@ -10,6 +11,7 @@ import type { FromGenerator, GeneratorData } from './protocol.ts';
 const EXIT_WITHIN_MS = 2_000;
 
 export function generatorThread(data: GeneratorData): GeneratorWire {
+  shareLoadSecrets();
   const worker = new Worker(entryPoint(new URL('./generator-worker.ts', import.meta.url), import.meta.url), {
     workerData: data,
     // Flags of this process, such as --input-type and --inspect, are not for its threads.

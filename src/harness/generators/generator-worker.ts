@@ -6,7 +6,9 @@ import { known } from '../../runtime/assert.ts';
 import { Alarms } from '../../runtime/alarms.ts';
 import { type Cancel, sharedTimeOffsetMs, sleep, systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { rememberSecretsOfSetup } from '../../runtime/hidden-values.ts';
 import { Random } from '../../runtime/random.ts';
+import { collectFingerprints } from '../../runtime/secrets.ts';
 import { generatorResource } from '../../telemetry/resource.ts';
 import { Tracing } from '../../telemetry/tracing.ts';
 import { takeUserSpans } from '../../telemetry/user-spans.ts';
@@ -133,6 +135,8 @@ class GeneratorHost {
       case 'hook':
         return this.#post({ type: 'hook-ended', ...(await this.#drivers.runHook?.(message.name)) });
       case 'set-up':
+        // Another agent may have run `setup`.
+        if (this.#data.isRemote === true) rememberSecretsOfSetup(message.value);
         this.#setup.value = frozen(message.value);
         return;
       case 'warm-up':
@@ -263,7 +267,13 @@ async function importDrivers({ module, export: name }: DriversModule) {
 
 async function main(): Promise<void> {
   const port = known(parentPort, 'generator-worker.ts runs in a worker thread');
-  const post = (message: FromGenerator, transfer: ArrayBuffer[] = []) => port.postMessage(message, transfer);
+  const data = workerData as GeneratorData;
+  const takeFingerprints = data.isRemote === true ? collectFingerprints() : undefined;
+  const post: Post = (message, transfer = []) => {
+    const fingerprints = takeFingerprints?.();
+    if (fingerprints?.length) port.postMessage({ type: 'secrets', fingerprints } satisfies FromGenerator, []);
+    port.postMessage(message, transfer);
+  };
   const attempt = async (work: () => Promise<void>): Promise<void> => {
     try {
       await work();
@@ -272,7 +282,7 @@ async function main(): Promise<void> {
     }
   };
   await attempt(async () => {
-    const host = await GeneratorHost.connect(workerData as GeneratorData, post);
+    const host = await GeneratorHost.connect(data, post);
     port.on('message', (message: ToGenerator) => void attempt(() => host.handle(message)));
     post({ type: 'ready' });
   });

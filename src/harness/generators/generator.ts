@@ -5,6 +5,7 @@ import { ExpectedError } from '../../runtime/exit-code.ts';
 import { assert } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
+import { addFingerprints } from '../../runtime/secrets.ts';
 import type { Span } from '../../telemetry/span.ts';
 import type { OperationIds } from '../load/operation-ids.ts';
 import type { FromGenerator, GeneratorBatch, ToGenerator } from './protocol.ts';
@@ -149,6 +150,7 @@ export class Generator {
     if (message.type === 'failed') this.#fail(`failed: ${message.reason}`);
     else if (message.type === 'batch') this.#onBatch(message);
     else if (message.type === 'metrics') this.#metrics = message.text;
+    else if (message.type === 'secrets') addFingerprints(message.fingerprints);
     else if (message.type === 'spans') this.#hearSpans(message.spans);
     else {
       const question = this.#question;

@@ -33,6 +33,8 @@ export interface GeneratorData {
   readonly drivers: DriversModule | undefined;
   /** Undefined: nothing is traced. */
   readonly tracing: GeneratorTracing | undefined;
+  /** Whether it runs in an agent, and so shares no memory with the run. Default false. */
+  readonly isRemote?: boolean;
 }
 
 export interface GeneratorTracing {
@@ -80,6 +82,8 @@ export type FromGenerator =
   | { readonly type: 'spans'; readonly spans: readonly Span[] }
   /** Metrics of the generator and its client, in Prometheus text format. Sent once a second. */
   | { readonly type: 'metrics'; readonly text: string }
+  /** Fingerprints of the secrets that an agent's load has met. They precede messages that may quote them. */
+  | { readonly type: 'secrets'; readonly fingerprints: Int32Array }
   /** Every operation has ended and was reported. */
   | { readonly type: 'loaded'; readonly durationMs: number; readonly finalReads: readonly PlannedOperation[] }
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }

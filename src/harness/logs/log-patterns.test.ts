@@ -85,6 +85,12 @@ test('a line counts once, however many numbers it has', async () => {
   expect(await counts('five', 'six', 'seven', 'eight')).toEqual([4]);
 });
 
+test('a pattern and its example hide an API key', async () => {
+  expect(await patterns([[1_000, 'ERROR refused x-api-key: ZQkeyWithoutDigits']])).toMatchObject([
+    { pattern: 'refused x-api-key: ***', example: 'ERROR refused x-api-key: ***' },
+  ]);
+});
+
 describe('a pattern goes with', () => {
   test('the fault in which it is new, and steady noise with nothing', async () => {
     const refused = repeated(

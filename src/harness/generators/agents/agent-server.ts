@@ -165,7 +165,7 @@ class AgentRun {
   }
 
   #start(generator: number, data: Extract<ToAgent, { type: 'start' }>['data']): void {
-    const wire = generatorThread({ ...located(data, join(this.#folder, FILES)), folder: this.#folder });
+    const wire = generatorThread({ ...located(data, join(this.#folder, FILES)), folder: this.#folder, isRemote: true });
     this.#generators.set(generator, wire);
     wire.listen({
       message: (message) => {

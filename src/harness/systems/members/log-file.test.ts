@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { rememberSecrets } from '../../../runtime/secrets.ts';
+import { afterAll, expect, test, vi } from 'vitest';
+import { rememberLoadSecret, rememberSecrets } from '../../../runtime/secrets.ts';
 import { LogFile } from './log-file.ts';
 import { onLinux } from '../../../runtime/testing/loud-skips.ts';
 
@@ -22,6 +22,19 @@ test('a log adds to its file', async () => {
   const path = join(folder, 'new/a.log');
   expect([...(await notesOf(path, ['a', 'b'])), ...(await notesOf(path, ['c']))]).toEqual([]);
   expect(readFileSync(path, 'utf8')).toBe('a\nb\nc\n');
+});
+
+test('a log hides a cookie that became known after its line was written', async () => {
+  const path = join(folder, 'late.log');
+  const log = new LogFile(path);
+  // The rest is longer than the part that is rewritten at once.
+  const linesWith = (cookie: string) =>
+    [`began ${cookie}`, ...Array<string>(600).fill('é'.repeat(999)), `ended ${cookie}`, ''].join('\n');
+  log.write(linesWith('late-cookie-1'));
+  await vi.waitFor(() => expect(readFileSync(path, 'utf8').includes('ended late-cookie-1')).toBe(true));
+  rememberLoadSecret('late-cookie-1');
+  await log.close();
+  expect(readFileSync(path, 'utf8') === `${linesWith('***')}\n`).toBe(true);
 });
 
 test('a log hides secrets, before and after a cut', async () => {

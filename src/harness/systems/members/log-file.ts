@@ -4,7 +4,7 @@
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
+import { hasLoadSecrets, hideLoadSecrets, hideSecrets } from '../../../runtime/secrets.ts';
 
 export interface LogFileOptions {
   /** Receives a sentence, once, when the log is cut. Default: `sayCut`. */
@@ -21,6 +21,8 @@ const MOST_BYTES = 100 << 20;
 const KEPT_END = 65_536;
 /** Bytes that a log gives back to a full disk, so that the result of the run finds room. */
 const ROOM_BYTES = 16 << 20;
+/** Longer than any line that `readLines` passes on. */
+const CHUNK_BYTES = 1 << 20;
 
 export function sayCut(note: string): void {
   process.stderr.write(`windtunnel: ${note}\n`);
@@ -60,13 +62,14 @@ export class LogFile {
     if (this.#end.length > 2 * KEPT_END) this.#end = lastLinesOf(this.#end);
   }
 
-  /** Adds the last lines to a log that was cut, if there is room. Never rejects. */
+  /** Adds the last lines to a log that was cut, and hides secrets that became known late. Never rejects. */
   async close(): Promise<void> {
     await this.#writing;
     const file = this.#file;
     this.#file = undefined;
     await file?.appendFile(hideSecrets(lastLinesOf(this.#end))).catch(() => {});
     await file?.close().catch(() => {});
+    if (file !== undefined && hasLoadSecrets()) await hideLateSecrets(this.#path, this.#foundBytes).catch(() => {});
   }
 
   get #mark(): string {
@@ -110,6 +113,34 @@ export class LogFile {
   #cut(reason: string): void {
     if (this.#reason === undefined) this.#onCut(`the log ${this.#path} is cut, because ${reason}`);
     this.#reason = reason;
+  }
+}
+
+/**
+ * Hides the tokens and cookies that a member had logged before the load received them. The text only
+ * shrinks, so it is rewritten in place, which also works on a full disk.
+ */
+async function hideLateSecrets(path: string, fromByte: number): Promise<void> {
+  const file = await open(path, 'r+');
+  try {
+    const { size } = await file.stat();
+    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+    let [readAt, writeAt] = [fromByte, fromByte];
+    while (readAt < size) {
+      const { bytesRead } = await file.read(buffer, 0, CHUNK_BYTES, readAt);
+      if (bytesRead === 0) break;
+      const lines = buffer.subarray(0, buffer.lastIndexOf('\n', bytesRead - 1) + 1 || bytesRead);
+      const text = lines.toString();
+      const hidden = hideLoadSecrets(text);
+      // A character that a cut has torn apart would grow by decoding.
+      const bytes = hidden === text ? lines : Buffer.from(hidden).subarray(0, lines.length);
+      if (bytes !== lines || writeAt !== readAt) await file.write(bytes, 0, bytes.length, writeAt);
+      readAt += lines.length;
+      writeAt += bytes.length;
+    }
+    if (writeAt < readAt) await file.truncate(writeAt);
+  } finally {
+    await file.close();
   }
 }
 

@@ -1,6 +1,7 @@
 // The cookies of one virtual user. tough-cookie has the rules of RFC 6265.
 
 import { Cookie, CookieJar } from 'tough-cookie';
+import { rememberCookie } from '../../../runtime/hidden-values.ts';
 import { machineTime } from '../../../runtime/machine-time.ts';
 
 /** Limits as in browsers. A server may set a new name with every answer. */
@@ -64,6 +65,7 @@ export class UserCookies {
   }
 
   #add(given: Cookie, url: string): void {
+    rememberCookie(given.key, given.value);
     const jar = (this.#jar ??= new CookieJar());
     const cookie = jar.setCookieSync(given, url, { ignoreError: true });
     if (cookie === undefined) return;

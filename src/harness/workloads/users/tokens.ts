@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { parseDuration } from '../../../runtime/duration.ts';
+import { rememberValue } from '../../../runtime/hidden-values.ts';
 import type { Token, TokenOptions } from './inputs.ts';
 
 /** Share of its life after which a token is renewed, so that no request carries an expired one. */
@@ -31,6 +32,7 @@ export class Tokens {
     const askedMs = this.#clock.now();
     const promise = (async () => checked(await renew()))().then(
       ({ value, lifeMs }) => {
+        rememberValue('token', value);
         fresh.renewAtMs = askedMs + lifeMs * RENEW_AFTER;
         return (fresh.value = value);
       },
