@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
-import { HIDDEN } from '../../runtime/secrets.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { HIDDEN, hideSecrets } from '../../runtime/secrets.ts';
 import { commandWithoutSecrets, rememberSecretsOf, runWithoutSecrets, withoutSecrets } from './secrets.ts';
 import type { Run } from './schema.ts';
 
@@ -69,6 +69,17 @@ test('a result hides a secret where it quotes a server, and keeps its own words'
       exit: { reasons: [`failed: ${secret}`] },
     }) as unknown as Run;
   expect(runWithoutSecrets(run('result-7c21'))).toEqual(run('***'));
+});
+
+test('a description shows what is hidden only as a precaution, but no credential', () => {
+  const variables = { ZONE: 'zone-west-1', OTHER: 'other-west-2', SHOP_TOKEN: 'described-3' };
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const description = 'zone-west-1 described-3 described-4 described-5 /a?k=described-6';
+  const workload = { url: '/a?k=described-6', headers: { 'x-mode': 'described-4', authorization: 'Bearer described-5' } };
+  rememberSecretsOf({ description, loads: { a: { workload } } }, Object.keys(variables));
+  expect(withoutSecrets({ description }).description).toBe('zone-west-1 *** described-4 *** /a?k=***');
+  expect(hideSecrets('other-west-2 described-6')).toBe('*** ***');
 });
 
 test('the options that a protocol names as secret are hidden too', () => {

@@ -1,6 +1,7 @@
 // Keeps credentials out of results, which are committed, sent around and shown as pages.
 
 import {
+  isSecretName,
   type OnSecret,
   secretsOfEnvironment,
   shownBody,
@@ -26,13 +27,17 @@ export function withoutSecrets<T>(configuration: T, sent: readonly string[] = []
 
 /**
  * Remembers the secrets of a scenario and of the environment, so that they are hidden where a
- * server repeats them.
+ * server repeats them. Some values are hidden only as a precaution, because nothing says what they
+ * are. If the scenario's description has such a value, its author wants it shown.
  * @param variables names of the environment variables that the scenario reads
  */
 export function rememberSecretsOf(configuration: unknown, variables: readonly string[] = [], sent: readonly string[] = []): void {
-  const found = secretsOfEnvironment(process.env, variables);
-  shownConfiguration(JSON.parse(JSON.stringify(configuration)), (secret) => found.push(secret), sent);
-  rememberSecrets(found);
+  const plain = JSON.parse(JSON.stringify(configuration)) as { readonly description?: string };
+  const [named, others] = [secretsOfEnvironment(process.env), secretsOfEnvironment(process.env, variables)];
+  shownConfiguration(plain, (secret, name) => (isSecretName(name) ? named : others).push(secret), sent);
+  rememberSecrets(named);
+  const description = hideSecrets(plain.description ?? '');
+  rememberSecrets(others.filter((value) => !description.includes(value)));
 }
 
 function shownConfiguration(value: unknown, onSecret: OnSecret, sent: readonly string[], name = ''): unknown {
