@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXIT } from '../runtime/exit-code.ts';
 import { scenarioFolder } from './testing/scenario-folder.ts';
+import type { Running } from './testing/windtunnel.ts';
 
 const folder = scenarioFolder('secrets');
 
@@ -44,9 +45,7 @@ test('no file of the result and no output has a secret or a control sequence', a
   });
   expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
 
-  const paths = globSync(['results/**', '*.csv', '*.jsonl'], { cwd: folder.path }).map((path) => join(folder.path, path));
-  const texts: Record<string, string> = { output: running.out() + running.err() };
-  for (const path of paths) if (statSync(path).isFile()) texts[basename(path)] = readFileSync(path, 'utf8');
+  const texts = textsOf(['results/**', '*.csv', '*.jsonl'], running);
   for (const name of ['output', 'run.json', 'report.html', 'api.log', 'requests.csv', 'traces.jsonl', 'spans.jsonl'])
     expect(texts[name]?.replaceAll('&amp;', '&'), name).toContain('/***?page=2&k=***');
   const leaks = Object.entries(texts).flatMap(([name, text]) =>
@@ -56,3 +55,65 @@ test('no file of the result and no output has a secret or a control sequence', a
   expect(texts['output']).toContain('printed');
   expect(texts['output']).not.toContain('\u001b');
 });
+
+/** Logs a cookie before it sends it, and later all that it gets. It dies in the teardown. */
+const SHOP = `let made = 0;
+require('node:http').createServer(async (request, response) => {
+  const got = await require('node:stream/consumers').text(request);
+  if (request.url === '/token') {
+    console.log('ERROR issued ZQtoken' + ++made + 'x');
+    return response.end(JSON.stringify({ value: 'ZQtoken' + made + 'x' }));
+  }
+  if (request.url === '/broken') return response.end('{"a":ZQbody}');
+  const session = got.includes('last@') ? 'nothing' : 'ZQcookie' + ++made + 'x';
+  console.log('ERROR began ' + session + ' for ' + got + ' after ' + request.headers.cookie?.slice(4));
+  if (got.includes('last@')) process.exit(3);
+  setTimeout(() => response.setHeader('set-cookie', 'sid=' + session).writeHead(400).end(got + ' ' + session), 30);
+}).listen(process.env.PORT, '127.0.0.1');`;
+
+test.each(['threads', 'an agent'])('values of data files, tokens and cookies are hidden, with %s', async (where) => {
+  writeFileSync(join(folder.path, 'shop.cjs'), SHOP);
+  const rows = Array.from({ length: 30_000 }, (_, at) => `u${at}@shop.example,ZQ word/${at}!\n`);
+  writeFileSync(join(folder.path, 'accounts.csv'), `email,password\n${rows.join('')}`);
+  const file = folder.writeOwn(`
+    description: 'The shop in ' + process.env.REGION, generators: 2,
+    system: { kind: 'processes', services: { api: { command: [process.execPath, 'shop.cjs'] } } },
+    setup: async ({ http }) => ({ admin: (await http.post('/token')).json().value }),
+    teardown: ({ http, setup }) => http.post('/login', { body: 'last@shop.example ' + setup.admin }).catch(() => {}),
+    loads: {
+      users: { executor: 'per-vu-iterations', vus: 2, iterations: 5, data: { account: { file: 'accounts.csv', order: 'random' } },
+        workload: { kind: 'function', async run({ http, data, setup, token }) {
+          const own = await token(async () => (await http.post('/token')).json());
+          await http.post('/login', { body: [data.account.email, data.account.password, setup.admin, own].join(' ') });
+        } } },
+      parsers: { executor: 'shared-iterations', vus: 2, iterations: 2,
+        workload: { kind: 'function', run: async ({ http }) => (await http.get('/broken')).json() } },
+    }`);
+  const env = { REGION: 'eu-west-1', XDG_STATE_HOME: join(folder.path, 'state') };
+  const agent = where === 'an agent' ? folder.start(['agent', '--listen', '127.0.0.1:0'], { env }) : undefined;
+  await agent?.printed(/agent on /);
+  const agents = agent === undefined ? [] : ['--agents', /agent on ([\d.:]+)/.exec(agent.err())?.[1] ?? ''];
+  const results = join(folder.path, 'results');
+  const running = folder.start(['run', file, '--results', results, '--requests', join(folder.path, 'requests.csv'), ...agents], {
+    env,
+  });
+  expect((await running.ended).code, running.err()).not.toBe(EXIT.passed);
+
+  const texts = textsOf(['results/**', 'requests.csv'], running);
+  expect(
+    Object.entries(texts).flatMap(([name, text]) => text.match(/ZQ[a-z ]{4}.{0,9}/g)?.map((leak) => `${leak} in ${name}`) ?? []),
+  ).toEqual([]);
+  for (const name of ['run.json', 'report.html', 'api.log'])
+    expect(texts[name], name).toMatch(/began \*\*\* for u\d+@shop\.example \*\*\* \*\*\* \*\*\* after/);
+  expect(texts['run.json']).toContain("Unexpected token 'Z', *** is not valid JSON");
+  expect(texts['run.json']).toContain('last@shop.example ***');
+  expect(texts['run.json']).toContain('The shop in eu-west-1');
+});
+
+/** Returns the output of a command and the texts of files, by their names. */
+function textsOf(globs: readonly string[], running: Running): Record<string, string> {
+  const paths = globSync([...globs], { cwd: folder.path }).map((path) => join(folder.path, path));
+  const texts: Record<string, string> = { output: running.out() + running.err() };
+  for (const path of paths) if (statSync(path).isFile()) texts[basename(path)] = readFileSync(path, 'utf8');
+  return texts;
+}

@@ -66,7 +66,7 @@ export async function connectDrivers({ scenario, setup, ...options }: ConnectOpt
   try {
     for (const [name, load] of inOrder) {
       const { workload, executor, inputs = {} } = load;
-      const files = await readLoadFiles(name, inputs, folderOf(scenario.basedOn ?? scenario.module));
+      const files = readLoadFiles(name, inputs, folderOf(scenario.basedOn ?? scenario.module));
       const users = new LoadUsers({ ...files, load: name, clock: options.clock, random: functionRandom, setup });
       const own = { ...context, load: name, executor, users };
       const driver = await workloadKind(workload.kind).connect(workload, own, written.get(name));

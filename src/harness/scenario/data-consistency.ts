@@ -27,7 +27,7 @@ export function dataProblems({ loads, module, basedOn }: ScenarioData): string[]
 
 /** Reads the files before anything starts. @throws ScenarioError */
 export async function checkLoadFiles(name: string, load: ValidLoad, module: string | undefined): Promise<void> {
-  const { tables } = await readLoadFiles(name, load.inputs ?? {}, folderOf(module));
+  const { tables } = readLoadFiles(name, load.inputs ?? {}, folderOf(module));
   const executor = executorOf(load);
   const problems = rowProblems(name, tables, executor.demand(load).users, executor.iterations?.(load));
   if (problems.length > 0) throw new ScenarioError(problems);

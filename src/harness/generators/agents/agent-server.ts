@@ -10,6 +10,7 @@ import { type Cancel, type Clock, machineTimeMs } from '../../../runtime/clock.t
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { OUR_FOLDER } from '../../../runtime/user-modules.ts';
 import { mayCall, serverCredentials, type ServerTls } from '../../../runtime/grpc-access.ts';
+import { forgetDataFiles, shareDataFiles } from './agent-data.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
 import { located } from './agent-files.ts';
 import { linkPackages } from './agent-packages.ts';
@@ -103,6 +104,7 @@ class AgentRun {
   readonly #stream: Stream;
   readonly #folder = makeTemporaryFolder('agent');
   readonly #generators = new Map<number, GeneratorWire>();
+  #isClosed = false;
   /** Resolves when the run's threads and files are gone, and tells whether the end was orderly. */
   readonly over: Promise<'is over' | 'broke off'>;
 
@@ -164,8 +166,11 @@ class AgentRun {
     this.#say({ type: 'packages', ...report });
   }
 
-  #start(generator: number, data: Extract<ToAgent, { type: 'start' }>['data']): void {
-    const wire = generatorThread({ ...located(data, join(this.#folder, FILES)), folder: this.#folder, isRemote: true });
+  async #start(generator: number, data: Extract<ToAgent, { type: 'start' }>['data']): Promise<void> {
+    const here = located(data, join(this.#folder, FILES));
+    if (this.#generators.size === 0) await shareDataFiles(here.scenario);
+    if (this.#isClosed) return forgetDataFiles(this.#folder);
+    const wire = generatorThread({ ...here, folder: this.#folder, isRemote: true });
     this.#generators.set(generator, wire);
     wire.listen({
       message: (message) => {
@@ -185,7 +190,9 @@ class AgentRun {
   }
 
   async #close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([...this.#generators.values()].map((generator) => generator.terminate()));
+    forgetDataFiles(this.#folder);
     await rm(this.#folder, { recursive: true, force: true });
   }
 }

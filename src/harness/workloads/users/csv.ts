@@ -1,65 +1,116 @@
-// Reads CSV as spreadsheets and people save it. csv-parse has the syntax. This finds the delimiter
-// and the header, and refuses what could be read in two ways. Messages quote no row, because rows
-// hold passwords.
+// Reads CSV as spreadsheets and people save it. `csv-records.ts` has the syntax. This finds the
+// delimiter and the header, and refuses what could be read in two ways. Messages quote no row,
+// because rows hold passwords.
 
-import { CsvError, parse } from 'csv-parse/sync';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { numberOf } from './csv-number.ts';
+import { type Dialect, QuoteError, RecordReader } from './csv-records.ts';
+import { allocateIndex, nextLine } from './file-text.ts';
 import type { RowOptions } from './options.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
-/** Number of records by which the delimiter is chosen. */
+/** Number of lines by which the delimiter is chosen. */
 const SAMPLE = 200;
 
 interface Line {
   readonly cells: readonly string[];
   /** Number of the line on which the record ends, from 1. */
   readonly line: number;
+  /** Offset of its first byte. */
+  readonly start: number;
 }
 
-interface Dialect {
-  readonly delimiter: string;
-  readonly fromLine: number;
-  /** Whether blanks around values are layout. */
-  readonly trims: boolean;
+/** How the records of a file become rows. */
+export interface CsvLayout extends Dialect {
+  /** '' for a column that is left out. */
+  readonly names: readonly string[];
+  /** Names of the columns whose values are numbers. */
+  readonly numbers: readonly string[];
+  readonly decimal: RowOptions['decimal'];
 }
 
-export function csvRows(text: string, options: RowOptions): readonly object[] {
+/** Checks every row, and returns their offsets. */
+export function indexCsv(bytes: Buffer, options: RowOptions): { readonly starts: Uint32Array; readonly csv: CsvLayout } {
   // Excel reads the delimiter from such a first line.
-  const named = /^"?sep=(.)"?[ \t,;]*(?:\r|\n)/i.exec(text)?.[1];
+  const named = /^"?sep=(.)"?[ \t,;]*(?:\r|\n)/i.exec(bytes.toString('utf8', 0, Math.min(nextLine(bytes, 0), 1 << 16)))?.[1];
   const fromLine = options.headerLine ?? (named === undefined ? 1 : 2);
-  const delimiter = options.delimiter ?? named ?? delimiterOf(text, fromLine);
-  const sample = linesOf(text, { delimiter, fromLine, trims: false }, SAMPLE);
+  const delimiter = options.delimiter ?? named ?? delimiterOf(bytes, fromLine);
+  const sample = sampleOf(bytes, delimiter, fromLine);
   const at = options.columns === undefined && options.headerLine === undefined ? headerAt(sample) : 0;
   const trims = options.columns === undefined && sample[at]?.cells.some((cell) => cell !== cell.trim()) === true;
-  const lines = linesOf(text, { delimiter, fromLine, trims }).slice(at);
+  const lines = readLines(bytes, { delimiter, trims }, fromLine);
+  for (let title = 0; title < at; title++) lines.next();
   const hasHeader = options.columns === undefined || options.headerLine !== undefined;
-  const header = hasHeader ? lines.shift() : undefined;
-  const names = options.columns ?? (header === undefined ? [] : namesOf(header, lines));
-  const { decimal } = options;
-  const numbers = (options.numbers ?? []).map((name) => {
-    const column = columnOf(name, names);
-    if (column === undefined) throw new Error(`numbers: ${noColumn(name, names)}`);
-    return column;
-  });
-  const last = lines.at(-1);
+  const header = hasHeader ? lines.next().value : undefined;
+  const names = options.columns ?? header?.cells.map((cell) => cell.trim()) ?? [];
+  const numbers = (options.numbers ?? []).flatMap((name) => columnOf(name, names) ?? []);
+  const csv = { delimiter, trims, names, numbers, decimal: options.decimal };
+  const { starts, filledColumns, last, problem } = scanRows(lines, header, csv, allocateIndex(bytes));
+  // A wrong header explains the problems of rows, so it is reported first.
+  if (options.columns === undefined && header !== undefined) checkNames(names, header.line, filledColumns);
+  const unknown = options.numbers?.find((name) => columnOf(name, names) === undefined);
+  if (unknown !== undefined) throw new Error(`numbers: ${noColumn(unknown, names)}`);
   if (last !== undefined && isTotal(last)) throw new Error(`line ${last.line} is a total, not a row: remove it`);
-  const prototype = refusingUnknownColumns(options.file, names);
+  if (problem !== undefined) throw problem;
+  return { starts, csv };
+}
+
+interface Scan {
+  readonly starts: Uint32Array;
+  /** Whether each column has a value in any row. */
+  readonly filledColumns: readonly boolean[];
+  readonly last: Line | undefined;
+  /** The error of the first row that is wrong. */
+  readonly problem: Error | undefined;
+}
+
+function scanRows(lines: Iterable<Line>, header: Line | undefined, csv: CsvLayout, index: Uint32Array): Scan {
+  const { names, numbers, decimal, delimiter } = csv;
   const needed = names.findLastIndex((name) => name !== '') + 1;
-  // Files that were joined repeat their header.
-  const isHeader = ({ cells }: Line) => needed > 1 && header?.cells.every((cell, column) => cell === cells[column]) === true;
-  return lines
-    .filter((each) => !isHeader(each))
-    .map(({ cells, line }) => {
-      if (cells.length < needed || cells.slice(needed).some(isFilled)) throw widthProblem(line, cells, needed, delimiter);
-      const entries = names.flatMap((name, column) => {
-        if (name === '') return [];
-        // Exports write ="007" to keep Excel from making a number of it.
-        const value = (cells[column] as string).replace(/^="([^"]*)"$/, '$1');
-        return [[name, numbers.includes(name) ? numberOf(value, { line, name, decimal, delimiter }) : value] as const];
-      });
-      return Object.setPrototypeOf(Object.fromEntries(entries), prototype) as object;
+  const filledColumns = names.map(() => false);
+  const numeric = names.flatMap((name, column) => (numbers.includes(name) ? [{ name, column }] : []));
+  let count = 0;
+  let last: Line | undefined;
+  let problem: Error | undefined;
+  for (last of lines) {
+    const { cells, line, start } = last;
+    for (let column = 0; column < names.length; column++) filledColumns[column] ||= isFilled(cells[column] ?? '');
+    // Files that were joined repeat their header.
+    if (problem !== undefined || (needed > 1 && header?.cells.every((cell, column) => cell === cells[column]) === true)) continue;
+    try {
+      if (cells.length < needed || cells.findLastIndex(isFilled) >= needed) throw widthProblem(line, cells, needed, delimiter);
+      for (const { name, column } of numeric) numberOf(valueOf(cells[column] as string), { line, name, decimal, delimiter });
+      index[count++] = start;
+    } catch (error) {
+      problem = error as Error;
+    }
+  }
+  return { starts: index.subarray(0, count), filledColumns, last, problem };
+}
+
+/** Returns a function that makes the row at an offset that `indexCsv` has found. */
+export function csvRowReader(bytes: Buffer, csv: CsvLayout, file: string): (start: number) => object {
+  const { names, numbers, decimal, delimiter } = csv;
+  const reader = new RecordReader(bytes, csv);
+  const prototype = refusingUnknownColumns(file, names);
+  // A copy of this has its columns as own properties, even one named __proto__.
+  const empty: Record<string, unknown> = Object.fromEntries(names.filter((name) => name !== '').map((name) => [name, '']));
+  return (start) => {
+    reader.at = start;
+    const cells = reader.read();
+    const row = { ...empty };
+    names.forEach((name, column) => {
+      if (name === '') return;
+      const value = valueOf(cells[column] as string);
+      row[name] = numbers.includes(name) ? numberOf(value, { line: 0, name, decimal, delimiter }) : value;
     });
+    return Object.setPrototypeOf(row, prototype) as object;
+  };
+}
+
+/** Exports write ="007" to keep Excel from making a number of it. */
+function valueOf(cell: string): string {
+  return cell.startsWith('=') ? cell.replace(/^="([^"]*)"$/, '$1') : cell;
 }
 
 /** The last line of a spreadsheet: a word such as 'Total', and nothing below columns of text. */
@@ -71,44 +122,33 @@ function isFilled(cell: string): boolean {
   return cell.trim() !== '';
 }
 
-/** Leaves out records without any value. @param most default: all */
-function linesOf(text: string, { delimiter, fromLine, trims }: Dialect, most?: number): Line[] {
-  const lines: Line[] = [];
+/** Leaves out records without any value. */
+function* readLines(bytes: Buffer, dialect: Dialect, fromLine: number, toLine = Infinity): Generator<Line, undefined> {
+  const reader = new RecordReader(bytes, dialect);
+  let lastLine = 0;
   try {
-    parse(text, {
-      delimiter,
-      from_line: fromLine,
-      record_delimiter: ['\r\n', '\n', '\r'],
-      relax_column_count: true,
-      // For 5" disks.
-      relax_quotes: true,
-      skip_empty_lines: true,
-      trim: trims,
-      ...(most !== undefined && { to_line: fromLine + most }),
-      on_record(cells: string[], context) {
-        // A line break inside a value is the same, however the file ends its lines.
-        if (cells.some(isFilled))
-          lines.push({ cells: cells.map((cell) => cell.replaceAll(/\r\n?/g, '\n')), line: context.lines });
-        return null;
-      },
-    });
+    while (!reader.isDone && reader.line < toLine) {
+      const start = reader.at;
+      const isWanted = reader.line + 1 >= fromLine;
+      const cells = reader.read();
+      if (isWanted && cells.some(isFilled)) yield { cells, line: (lastLine = reader.line), start };
+    }
   } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    // A sample may end inside a value.
-    if (most !== undefined) return lines;
-    const problem =
-      error.code === 'CSV_QUOTE_NOT_CLOSED'
-        ? 'a quotation mark is never closed'
-        : `the quotation marks are wrong (${error.code})`;
-    throw new Error(`after line ${lines.at(-1)?.line ?? 0}, ${problem}; inside a value, write it twice`, { cause: error });
+    if (!(error instanceof QuoteError)) throw error;
+    // A sample may have been read with the wrong delimiter.
+    if (toLine === Infinity)
+      throw new Error(`after line ${lastLine}, ${error.message}; inside a value, write it twice`, { cause: error });
   }
-  return lines;
+}
+
+function sampleOf(bytes: Buffer, delimiter: string, fromLine: number): Line[] {
+  return [...readLines(bytes, { delimiter, trims: false }, fromLine, fromLine + SAMPLE)];
 }
 
 /** Chooses the delimiter with which most records have the same number of values, above one. */
-function delimiterOf(text: string, fromLine: number): string {
+function delimiterOf(bytes: Buffer, fromLine: number): string {
   const scored = DELIMITERS.map((delimiter) => {
-    const lines = linesOf(text, { delimiter, fromLine, trims: false }, SAMPLE);
+    const lines = sampleOf(bytes, delimiter, fromLine);
     const [usual = []] = [...Map.groupBy(lines, ({ cells }) => cells.length).values()].sort(
       (a, b) => b.length - a.length || (b[0] as Line).cells.length - (a[0] as Line).cells.length,
     );
@@ -141,22 +181,18 @@ function headerAt(lines: readonly Line[]): number {
   );
 }
 
-/** Returns '' for a column without a name: an empty one, or the row numbers that pandas writes. */
-function namesOf({ cells, line }: Line, rows: readonly Line[]): string[] {
-  const names = cells.map((cell) => cell.trim());
+/** Only an empty column may lack a name, or the first one, where pandas writes row numbers. */
+function checkNames(names: readonly string[], line: number, filledColumns: readonly boolean[]): void {
   const advice = 'name the line of the header with headerLine, or the columns of a file without one with columns';
   if (names.some((name) => /^[^\s@]+@[^\s@]+\.\w+$/.test(name)) || isNumeric(names))
     throw new Error(`line ${line} looks like values, not like names of columns: ${advice}`);
-  const nameless = names.findIndex(
-    (name, column) => name === '' && column > 0 && rows.some((row) => isFilled(row.cells[column] ?? '')),
-  );
+  const nameless = names.findIndex((name, column) => name === '' && column > 0 && filledColumns[column]);
   if (nameless >= 0) throw new Error(`column ${nameless + 1} has values, but no name in line ${line}: ${advice}`);
   const twice = names.findIndex((name, column) => name !== '' && names.indexOf(name) < column);
   if (twice >= 0)
     throw new Error(
       `line ${line} has the same name for the columns ${names.indexOf(names[twice] as string) + 1} and ${twice + 1}: ${advice}`,
     );
-  return names;
 }
 
 /** Later columns may be named after years. */

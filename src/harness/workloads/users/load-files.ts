@@ -1,12 +1,15 @@
 // Reads the files that a load names in `data` and `files`.
 
-import { readFile, stat } from 'node:fs/promises';
+import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } from 'node:fs';
 import { basename, extname, resolve } from 'node:path';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ScenarioError } from '../../options/options.ts';
-import type { ValidDataFile, ValidLoadFiles } from './options.ts';
+import { sharedBytes } from './file-text.ts';
+import type { RowOptions, ValidDataFile, ValidLoadFiles } from './options.ts';
+import { type FileContent, type IndexedFile, openRows, readContent, type Rows } from './rows.ts';
 
-/** Every generator holds all rows, and a run sends each file to every agent. */
+/** A run sends each file to every agent, in one message. */
 const MOST_BYTES = 48 * 2 ** 20;
 
 /** Servers judge an upload by its type. */
@@ -32,7 +35,7 @@ const TYPES: Readonly<Record<string, string>> = {
 export interface Table extends Pick<ValidDataFile, 'file' | 'order' | 'per'> {
   readonly name: string;
   /** At least one. */
-  readonly rows: readonly unknown[];
+  readonly rows: Rows;
 }
 
 export interface LoadFiles {
@@ -40,39 +43,74 @@ export interface LoadFiles {
   readonly files: Readonly<Record<string, File>>;
 }
 
-/** @param folder of the scenario @throws ScenarioError */
-export async function readLoadFiles(load: string, { data = {}, files = {} }: ValidLoadFiles, folder: string): Promise<LoadFiles> {
-  const read = async <T>(option: string, file: string, convert: (bytes: Buffer) => T | Promise<T>): Promise<T> => {
+interface KnownFile {
+  readonly path: string;
+  /** Changes when the file does. */
+  readonly version: string;
+  readonly content: IndexedFile;
+}
+
+const INHERITED = 'windtunnel.data-files';
+/** Files that this thread or its parent has indexed, by path and options. Their memory is shared. */
+export const knownDataFiles =
+  (getEnvironmentData(INHERITED) as Map<string, KnownFile> | undefined) ?? new Map<string, KnownFile>();
+setEnvironmentData(INHERITED, knownDataFiles);
+
+/**
+ * Threads that start later share the CSV and JSON Lines files that this has read.
+ * @param folder of the scenario
+ * @throws ScenarioError
+ */
+export function readLoadFiles(load: string, { data = {}, files = {} }: ValidLoadFiles, folder: string): LoadFiles {
+  const read = <T>(option: string, file: string, convert: (path: string, found: Stats) => T): T => {
+    const path = resolve(folder, file);
     try {
-      return await convert(await bytesOf(resolve(folder, file)));
+      return convert(path, checkFile(path));
     } catch (error) {
       throw new ScenarioError([`loads.${load}.${option}: ${file}: ${errorMessage(error)}`], { cause: error });
     }
   };
-  const tables = Object.entries(data).map(async ([name, options]): Promise<Table> => {
-    const { file, order, per } = options;
-    const { rowsOf } = await import('./rows.ts');
-    return { name, file, order, per, rows: await read(`data.${name}`, file, (bytes) => rowsOf(bytes, options)) };
+  const tables = Object.entries(data).map(([name, { order, per, ...options }]): Table => {
+    const { file } = options;
+    const content = read(`data.${name}`, file, (path, found) => readDataFile(path, found, options));
+    return { name, file, order, per, rows: openRows(content, file) };
   });
-  const uploads = Object.entries(files).map(async ([name, file]) => {
+  const uploads = Object.entries(files).map(([name, file]) => {
     const type = TYPES[extname(file).toLowerCase()] ?? '';
-    return [
-      name,
-      await read(`files.${name}`, file, (bytes) => new File([bytes as Buffer<ArrayBuffer>], basename(file), { type })),
-    ] as const;
+    return [name, read(`files.${name}`, file, (path) => new File([readFileSync(path)], basename(file), { type }))] as const;
   });
-  const [allTables, allUploads] = await Promise.all([Promise.all(tables), Promise.all(uploads)]);
-  return { tables: allTables, files: Object.freeze(Object.fromEntries(allUploads)) };
+  return { tables, files: Object.freeze(Object.fromEntries(uploads)) };
 }
 
-async function bytesOf(path: string): Promise<Buffer> {
-  const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
-    throw error.code === 'ENOENT' ? new Error(`there is no file ${path}; paths start from the folder of the scenario`) : error;
-  });
+function checkFile(path: string): Stats {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) throw new Error(`there is no file ${path}; paths start from the folder of the scenario`);
   if (!found.isFile()) throw new Error('it is not a regular file');
   if (found.size > MOST_BYTES)
     throw new Error(`it has ${Math.ceil(found.size / 2 ** 20)} MiB; the limit is ${MOST_BYTES / 2 ** 20} MiB`);
-  return readFile(path);
+  return found;
+}
+
+function readDataFile(path: string, { size, ino, ctimeMs }: Stats, options: RowOptions): FileContent {
+  const [key, version] = [JSON.stringify({ ...options, file: path }), `${size} ${ino} ${ctimeMs}`];
+  const known = knownDataFiles.get(key);
+  if (known?.version === version) return known.content;
+  knownDataFiles.delete(key);
+  const content = readContent(readShared(path, size), options);
+  if (!('list' in content)) knownDataFiles.set(key, { path, version, content });
+  return content;
+}
+
+function readShared(path: string, size: number): Buffer {
+  const bytes = sharedBytes(size);
+  const file = openSync(path, 'r');
+  try {
+    let length = 0;
+    for (let read = 1; read > 0 && length < size; length += read) read = readSync(file, bytes, length, size - length, length);
+    return bytes.subarray(0, length);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Number of iterations for which there are rows, or undefined if they never run out. */

@@ -59,7 +59,8 @@ export class LoadUsers {
     const data: Record<string, unknown> = {};
     for (const { name, rows, order, per } of tables) {
       const number = per === 'user' ? user : iteration;
-      data[name] = order === 'random' ? random.fork(`${load}/data/${name}/${number}`).pick(rows) : rows[number % rows.length];
+      const index = order === 'random' ? random.fork(`${load}/data/${name}/${number}`).integer(0, rows.length - 1) : number;
+      data[name] = rows.at(index % rows.length);
     }
     return data;
   }

@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { RowOptions } from './options.ts';
-import { rowsOf } from './rows.ts';
+import { openRows, readContent } from './rows.ts';
+
+function rowsOf(bytes: Buffer, options: RowOptions): unknown[] {
+  const all = openRows(readContent(bytes, options), options.file);
+  return Array.from({ length: all.length }, (_, index) => all.at(index));
+}
 
 function rows(content: string | Buffer, options: Partial<RowOptions> = {}) {
   return JSON.parse(JSON.stringify(rowsOf(Buffer.from(content), { file: 'users.csv', ...options })));
@@ -62,6 +68,8 @@ describe('CSV', () => {
     [`${CLEAN}011,Bo,Bonn, Beuel\n`, 'line 4 has 4 values, but there are 3 columns'],
     [`${CLEAN}Total: 2\n`, 'line 4 has 1 value, but there are 3 columns'],
     [`${CLEAN}011,"Bo,Rome\n`, 'after line 3, a quotation mark is never closed'],
+    ['a,b\r\n"1\r\n2",3\r\n4\r\n', 'line 4 has 1 value'],
+    ['a, b\n"1" 2, 3\n', 'after line 1, the quotation marks are wrong'],
     [CLEAN.slice(13), 'line 1 looks like values'],
     ['ann@shop.example,hunter2\nbo@shop.example,hunter3\n', 'line 1 looks like values'],
     [`${CLEAN}Total,,\n`, 'line 4 is a total, not a row'],
@@ -85,6 +93,17 @@ describe('CSV', () => {
     expect(() => (row['name'] = 'Bo')).toThrow(TypeError);
     expect(['nmae' in row, { ...row }]).toEqual([false, ROWS[0]]);
   });
+});
+
+test.each([
+  ['a.csv', 'id,password\n', (id: number) => `${id},"csv-${id}"`, 'csv'],
+  ['a.jsonl', '', (id: number) => `{"id":"${id}","password":"jsonl-${id}"}`, 'jsonl'],
+])('a late row of %s is made when it is used, and its secret is hidden from then on', (file, header, line, prefix) => {
+  const text = header + Array.from({ length: 10_010 }, (_, id) => line(id)).join('\n');
+  const all = openRows(readContent(Buffer.from(text), { file }), file);
+  expect([all.length, { ...(all.at(10_009) as object) }]).toEqual([10_010, { id: '10009', password: `${prefix}-10009` }]);
+  expect(Object.isFrozen(all.at(10_009))).toBe(true);
+  expect(hideSecrets(`${prefix}-0 ${prefix}-10008 ${prefix}-10009`)).toBe(`*** ${prefix}-10008 ***`);
 });
 
 describe('JSON', () => {

@@ -1,78 +1,118 @@
-// Turns the bytes of a data file into rows. Errors say what is wrong, and where, for people.
+// Turns the bytes of a data file into rows. Errors say what is wrong, and where, for people. CSV and
+// JSON Lines stay bytes, because objects take some thirty times as much memory.
 
-import { isUtf8 } from 'node:buffer';
 import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { decodeSavedText, encodingOf } from '../../../runtime/saved-text.ts';
-import { csvRows } from './csv.ts';
+import { rememberSecretsOfRow } from '../../../runtime/hidden-values.ts';
+import { type CsvLayout, csvRowReader, indexCsv } from './csv.ts';
+import { allocateIndex, endOfLine, nextLine, skipBlanks, toUtf8 } from './file-text.ts';
 import { frozen } from './frozen.ts';
 import type { RowOptions } from './options.ts';
 
 const OF_CSV = ['numbers', 'decimal', 'delimiter', 'columns', 'headerLine'] as const;
 
-/** Returns at least one row. Rows are frozen, because users share them. */
-export function rowsOf(bytes: Buffer, options: RowOptions): readonly unknown[] {
-  const { file, format = /\.(jsonl|ndjson)$/i.test(file) ? 'jsonl' : /\.json$/i.test(file) ? 'json' : 'csv' } = options;
-  const misplaced = format === 'csv' ? undefined : OF_CSV.find((option) => options[option] !== undefined);
-  if (misplaced !== undefined) throw new Error(`the option ${misplaced} is for CSV, and this is JSON`);
-  // Old tools end a file with Ctrl-Z, and files that were joined have a mark at the start of each.
-  const text = textOf(bytes, options.encoding)
-    // oxlint-disable-next-line no-control-regex
-    .replace(/\x1a\s*$/, '')
-    .replaceAll(/^\uFEFF+/gm, '');
-  // A list may have been saved under the ending of JSON Lines.
-  const isList = format === 'json' || /^\s*\[\s*[{\r\n]/.test(text);
-  const rows = text.trim() === '' ? [] : format === 'csv' ? csvRows(text, options) : isList ? jsonRows(text) : jsonLines(text);
-  if (rows.length === 0) throw new Error('it has no rows');
-  return rows.map(frozen);
+/** The first rows are made once, before the load begins. All others are made at each use. */
+const MAX_KEPT_ROWS = 10_000;
+const MAX_KEPT_BYTES = 2 ** 20;
+
+/** A file whose rows have been checked. Threads share it without a copy. */
+export interface IndexedFile {
+  /** UTF-8. */
+  readonly bytes: Uint8Array;
+  /** Offset of each row. */
+  readonly starts: Uint32Array;
+  /** Undefined for JSON Lines. */
+  readonly csv?: CsvLayout;
 }
 
-function textOf(bytes: Buffer, encoding: string | undefined): string {
-  const start = bytes.toString('hex', 0, 4);
-  if (start === '504b0304' || start === 'd0cf11e0') throw new Error('it is a workbook or an archive: save it as "CSV UTF-8"');
-  if (start.startsWith('1f8b')) throw new Error('it is compressed with gzip: unpack it');
-  if (start === 'fffe0000' || start === '0000feff') throw new Error('it is UTF-32: save it as UTF-8');
-  if (encodingOf(bytes) !== 'utf-8' || (start.startsWith('efbbbf') && isUtf8(bytes))) return decodeSavedText(bytes);
-  // Decoding as a stream avoids a shortcut of some Node versions, which read windows-1252 as Latin-1.
-  if (encoding !== undefined) return new TextDecoder(encoding).decode(bytes, { stream: true });
-  // UTF-16 without a mark has a zero beside each character of ASCII.
-  const zero = bytes.indexOf(0);
-  if (zero >= 0 && zero < 16 && bytes.length % 2 === 0)
-    return new TextDecoder(zero % 2 === 1 ? 'utf-16le' : 'utf-16be').decode(bytes);
-  if (isUtf8(bytes)) return decodeSavedText(bytes);
-  const text = bytes.toString();
-  const line = text.slice(0, text.indexOf('\uFFFD')).split(/\r\n|\r|\n/).length;
-  throw new Error(
-    `line ${line} is not UTF-8: save the file as "CSV UTF-8", or name its encoding, such as encoding: 'windows-1252'`,
-  );
+export type FileContent = IndexedFile | { readonly list: readonly unknown[] };
+
+/** Rows are frozen, because users share them. Their secrets are remembered before they are used. */
+export interface Rows {
+  readonly length: number;
+  /** @param index from 0 to `length` - 1 */
+  at(index: number): unknown;
+}
+
+/** Checks a whole file, which must have a row. It may change `file`, and keeps it. */
+export function readContent(file: Buffer, options: RowOptions): FileContent {
+  const { format = /\.(jsonl|ndjson)$/i.test(options.file) ? 'jsonl' : /\.json$/i.test(options.file) ? 'json' : 'csv' } = options;
+  const misplaced = format === 'csv' ? undefined : OF_CSV.find((option) => options[option] !== undefined);
+  if (misplaced !== undefined) throw new Error(`the option ${misplaced} is for CSV, and this is JSON`);
+  const bytes = toUtf8(file, options.encoding);
+  const first = skipBlanks(bytes, 0);
+  if (first === bytes.length) throw new Error('it has no rows');
+  // A list may have been saved under the ending of JSON Lines.
+  const isList = format === 'json' || /^\[\s*[{\r\n]/.test(bytes.toString('utf8', first, first + 1_024));
+  const content =
+    format === 'csv'
+      ? { bytes, ...indexCsv(bytes, options) }
+      : isList
+        ? readJson(bytes)
+        : { bytes, starts: indexJsonLines(bytes) };
+  if (('list' in content ? content.list : content.starts).length === 0) throw new Error('it has no rows');
+  return content;
+}
+
+/** @param file its name in messages */
+export function openRows(content: FileContent, file: string): Rows {
+  const all = 'list' in content ? content.list : indexedRows(content, file);
+  const make = (index: number): unknown => {
+    const row = frozen(all.at(index));
+    rememberSecretsOfRow(row);
+    return row;
+  };
+  const isKept = (index: number): boolean =>
+    index < Math.min(all.length, MAX_KEPT_ROWS) && ('list' in content || (content.starts[index] as number) < MAX_KEPT_BYTES);
+  const kept: unknown[] = [];
+  while (isKept(kept.length)) kept.push(make(kept.length));
+  return { length: all.length, at: (index) => (index < kept.length ? kept[index] : make(index)) };
+}
+
+function indexedRows({ bytes: view, starts, csv }: IndexedFile, file: string): Rows {
+  // A Buffer arrives in another thread as a plain Uint8Array.
+  const bytes = Buffer.from(view.buffer, view.byteOffset, view.length);
+  const read = csv === undefined ? (start: number) => parsed(lineAt(bytes, start)) : csvRowReader(bytes, csv, file);
+  return { length: starts.length, at: (index) => read(starts[index] as number) };
 }
 
 /** Takes a list, an object with one list in it, or JSON Lines under the wrong ending. */
-function jsonRows(text: string): readonly unknown[] {
+function readJson(bytes: Buffer): FileContent {
   let value: unknown;
   try {
-    value = parsed(text);
+    value = parsed(bytes.toString());
   } catch (error) {
-    const rows = attempt(() => jsonLines(text));
-    if (rows !== undefined) return rows;
+    const starts = attempt(() => indexJsonLines(bytes));
+    if (starts !== undefined) return { bytes, starts };
     throw new Error(`it is not JSON: ${withoutQuote(error)}`, { cause: error });
   }
-  if (Array.isArray(value)) return value;
+  if (Array.isArray(value)) return { list: value };
   const lists = typeof value === 'object' && value !== null ? Object.values(value).filter(Array.isArray) : [];
-  if (lists.length === 1) return lists[0] as unknown[];
+  if (lists.length === 1) return { list: lists[0] as unknown[] };
   throw new Error(
     `it must be a list of rows, or an object with one such list, not ${lists.length === 0 ? 'a single value' : 'several'}`,
   );
 }
 
-function jsonLines(text: string): readonly unknown[] {
-  return text.split(/\r\n|\r|\n/).flatMap((line, at) => {
+/** Checks every line, and returns the offsets of those that are not empty. */
+function indexJsonLines(bytes: Buffer): Uint32Array {
+  const starts = allocateIndex(bytes);
+  let count = 0;
+  for (let at = 0, line = 1; at < bytes.length; at = nextLine(bytes, at), line++) {
+    const text = lineAt(bytes, at);
+    if (text.trim() === '') continue;
     try {
-      return line.trim() === '' ? [] : [parsed(line)];
+      JSON.parse(text);
     } catch (error) {
-      throw new Error(`line ${at + 1} is not one value of JSON: ${withoutQuote(error)}`, { cause: error });
+      throw new Error(`line ${line} is not one value of JSON: ${withoutQuote(error)}`, { cause: error });
     }
-  });
+    starts[count++] = at;
+  }
+  return starts.subarray(0, count);
+}
+
+function lineAt(bytes: Buffer, start: number): string {
+  return bytes.toString('utf8', start, endOfLine(bytes, start));
 }
 
 /** An integer that a number cannot hold, such as a long id, stays text. */
