@@ -5,6 +5,7 @@ import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import { beforeDashes, type Command, parseInvocation, UsageError } from './command.ts';
 import { COMMANDS } from './commands/registry.ts';
+import { endProcess } from './end-process.ts';
 import { helpOf } from './help.ts';
 import { outliveReaders } from './output.ts';
 import { allowRestart } from './restart.ts';
@@ -16,7 +17,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   outliveReaders();
   guardTerminal();
   allowRestart();
-  process.exitCode = await execute(argv);
+  endProcess(await execute(argv));
 }
 
 export async function execute(argv: readonly string[]): Promise<number> {
