@@ -2,6 +2,7 @@
 // What was added since is optional in them. A function written inside a scenario gets the full type.
 
 import type { Released } from '../options/released.ts';
+import type { ComposeMember as FullComposeMember } from '../systems/compose/options.ts';
 import type { ProcessMember as FullProcessMember } from '../systems/processes/options.ts';
 import type { Member as FullMember } from '../systems/services/options.ts';
 import type { FlowContext, FunctionWorkload as FullFunctionWorkload } from '../workloads/function/inputs.ts';
@@ -31,6 +32,8 @@ export type HttpWorkload = Calling<FullHttpWorkload, 'request', RequestContext>;
 export type GrpcWorkload = Calling<FullGrpcWorkload, 'request', RequestContext>;
 
 /** What the functions of a service know about one of its members. */
-export type Member = Released<FullMember, 'endpoints'>;
+export type Member = Released<FullMember, 'endpoints' | 'onStop'>;
 /** The same for a member that is a process. */
-export type ProcessMember = Released<FullProcessMember, 'endpoints' | 'host'>;
+export type ProcessMember = Released<FullProcessMember, 'endpoints' | 'host' | 'onStop'>;
+/** The same for a member of a compose file's service. */
+export type ComposeMember = Released<FullComposeMember, 'onStop'>;

@@ -34,13 +34,7 @@ export type {
 export * from './loads.ts';
 export { processes, type Processes, type ProcessesSettings, type Service } from '../systems/processes/options.ts';
 export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers/options.ts';
-export {
-  compose,
-  type ComposeFile,
-  type ComposeFiles,
-  type ComposeMember,
-  type ComposeService,
-} from '../systems/compose/options.ts';
+export { compose, type ComposeFile, type ComposeFiles, type ComposeService } from '../systems/compose/options.ts';
 export type { ForMember, Readiness } from '../systems/services/options.ts';
 export { external, type External, type ExternalOptions } from '../systems/external/options.ts';
 export { kubernetes, type Kubernetes, type KubernetesOptions, type KubernetesService } from '../systems/kubernetes/options.ts';
@@ -52,6 +46,7 @@ export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';
 // By name, so that they replace the types of the same names below.
 export type {
+  ComposeMember,
   FunctionContext,
   FunctionWorkload,
   GrpcWorkload,

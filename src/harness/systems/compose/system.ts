@@ -107,6 +107,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the system is stopped'));
     this.#options.project.cancel();
+    await this.closeClients();
     await this.#switchStart?.catch(() => {});
     await this.#switch?.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.kill()));

@@ -27,6 +27,11 @@ export interface Member {
   readonly address: (to: string, port?: string) => string;
   /** Addresses of all other members of a service, except spare ones and those that have left. */
   readonly addresses: (service: string, port?: string) => readonly string[];
+  /**
+   * Registers a function that closes a client that `ready` or `role` keeps. It is called once, when
+   * the run stops the system, and has 5 s. If it fails, the run prints a warning.
+   */
+  readonly onStop: (cleanUp: () => unknown) => void;
 }
 
 /** A value, or a function that is called for each member at every start. */

@@ -9,6 +9,7 @@ import { LaunchError, memberAt } from '../running-system.ts';
 import { Guard } from '../members/guard.ts';
 import { LINKS_LISTEN, LocalSystem, type LocalSystemOptions, pausingOf } from '../members/launched-system.ts';
 import { reportedRoles } from '../members/reported-roles.ts';
+import { Cleanups } from './cleanups.ts';
 import { valueFor } from './member-values.ts';
 import { RoleWatch } from './role-watch.ts';
 import type { ServerProcess } from '../members/server-process.ts';
@@ -52,6 +53,7 @@ export abstract class ServiceSystem<
   /** For each service, the services that must be ready first. */
   #order = new Map<string, string[]>();
   #roles: RoleWatch | undefined;
+  readonly #cleanups = new Cleanups(this.clock, (warning) => process.stderr.write(`windtunnel: ${warning}\n`));
   #isStopping = false;
 
   constructor(options: LocalSystemOptions, places: readonly P[]) {
@@ -114,13 +116,19 @@ export abstract class ServiceSystem<
 
   /** Stops members in reverse dependency order. */
   override async stop(): Promise<void> {
-    this.#isStopping = true;
-    this.#roles?.stop();
-    for (const member of this.servers.values()) member.expectEnd();
+    await this.closeClients();
     const reversed = new Map([...this.#order.keys()].map((service) => [service, this.#neededBy(service)]));
     await this.#inOrder(reversed, (service) => this.#each(service, (member) => member.stop()));
     await super.stop();
     await this.guard.close();
+  }
+
+  /** Stops asking for roles, and calls the functions of `onStop`. Members should still run then. */
+  protected async closeClients(): Promise<void> {
+    this.#isStopping = true;
+    this.#roles?.stop();
+    for (const member of this.servers.values()) member.expectEnd();
+    await this.#cleanups.run();
   }
 
   async #openLinks(): Promise<ReadonlyMap<string, string>> {
@@ -176,6 +184,7 @@ export abstract class ServiceSystem<
         this.#membersOf(service)
           .filter((to) => to !== place && !this.absent.has(to.name))
           .map((to) => address(to, at)),
+      onStop: (cleanUp) => this.#cleanups.add(name, cleanUp),
     });
   }
 

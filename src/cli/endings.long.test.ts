@@ -1,0 +1,33 @@
+// A scenario leaves timers open in the main thread, as the heartbeats of database drivers do.
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { EXIT } from '../runtime/exit-code.ts';
+import { scenarioFolder } from './testing/scenario-folder.ts';
+
+const folder = scenarioFolder('endings');
+
+test.each([
+  ['a run', () => ['--results', join(folder.path, 'results'), '--traces', 'off']],
+  ['--once', () => ['--once']],
+])('%s ends, and calls the functions of onStop while the member still serves', async (_, args) => {
+  const server = "require('node:http').createServer((_, response) => response.end('up')).listen(process.env.PORT, '127.0.0.1')";
+  writeFileSync(join(folder.path, 'server.cjs'), server);
+  const keeping = (name: string) => `async ({ endpoint, onStop }) => {
+    globalThis.${name} ??= (onStop(async () => console.error('${name} closed:', await (await fetch('http://' + endpoint)).text())), setInterval(() => {}, 500));
+    await fetch('http://' + endpoint);
+    return 'leader';
+  }`;
+  const file = folder.writeOwn(`
+    system: { kind: 'processes', services: { api: { command: [process.execPath, 'server.cjs'], ready: ${keeping('ready')}, role: ${keeping('role')} } } },
+    loads: { main: { executor: 'shared-iterations', vus: 1, iterations: 3, workload: { kind: 'http', url: '/' } } }`);
+  const running = folder.start(['run', file, ...args()]);
+  expect((await running.ended).code, running.err()).toBe(EXIT.passed);
+  expect(
+    running
+      .err()
+      .match(/\w+ closed: .*/g)
+      ?.sort(),
+  ).toEqual(['ready closed: up', 'role closed: up']);
+});

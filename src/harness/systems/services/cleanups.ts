@@ -1,0 +1,58 @@
+// The functions that a scenario has given to `onStop`, to close what `ready` and `role` keep open.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+
+/** A driver may wait for a member that a fault has paused or killed. */
+const CLEANUP_TIMEOUT_MS = 5_000;
+
+export class Cleanups {
+  readonly #clock: Clock;
+  readonly #warn: (warning: string) => void;
+  /** Each with the name of its member. A function that is given again counts once. */
+  readonly #waiting = new Map<() => unknown, string>();
+  readonly #warnings = new Set<string>();
+  #isOver = false;
+
+  constructor(clock: Clock, warn: (warning: string) => void) {
+    this.#clock = clock;
+    this.#warn = warn;
+  }
+
+  add(member: string, cleanUp: () => unknown): void {
+    // Errors of `role` are ignored, so throwing would hide the mistake.
+    if (typeof cleanUp !== 'function')
+      return this.#warnOnce(`onStop of ${member} takes a function, such as onStop(() => client.close())`);
+    this.#waiting.set(cleanUp, member);
+    // A call of `role` may still have been connecting when the system stopped.
+    if (this.#isOver) void this.run();
+  }
+
+  /** Calls all functions at once, and waits a limited time for them. Never rejects. */
+  async run(): Promise<void> {
+    this.#isOver = true;
+    const all = [...this.#waiting];
+    this.#waiting.clear();
+    await Promise.all(all.map(([cleanUp, member]) => this.#runOne(member, cleanUp)));
+  }
+
+  async #runOne(member: string, cleanUp: () => unknown): Promise<void> {
+    const late = Promise.withResolvers<never>();
+    const cancel = this.#clock.schedule(CLEANUP_TIMEOUT_MS, () =>
+      late.reject(new Error(`it did not end within ${formatDuration(CLEANUP_TIMEOUT_MS)}`)),
+    );
+    try {
+      await Promise.race([cleanUp(), late.promise]);
+    } catch (error) {
+      this.#warnOnce(`a function given to onStop of ${member} failed: ${errorMessage(error)}`);
+    } finally {
+      cancel();
+    }
+  }
+
+  #warnOnce(warning: string): void {
+    if (!this.#warnings.has(warning)) this.#warn(warning);
+    this.#warnings.add(warning);
+  }
+}
