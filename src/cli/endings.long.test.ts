@@ -1,4 +1,4 @@
-// A scenario leaves timers open in the main thread, as the heartbeats of database drivers do.
+// A scenario leaves sockets open in the main thread, as database drivers do.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ test.each([
   const server = "require('node:http').createServer((_, response) => response.end('up')).listen(process.env.PORT, '127.0.0.1')";
   writeFileSync(join(folder.path, 'server.cjs'), server);
   const keeping = (name: string) => `async ({ endpoint, onStop }) => {
-    globalThis.${name} ??= (onStop(async () => console.error('${name} closed:', await (await fetch('http://' + endpoint)).text())), setInterval(() => {}, 500));
+    globalThis.${name} ??= (onStop(async () => console.error('${name} closed:', await (await fetch('http://' + endpoint)).text())), process.getBuiltinModule('node:net').createServer().listen(0, '127.0.0.1'));
     await fetch('http://' + endpoint);
     return 'leader';
   }`;

@@ -57,7 +57,8 @@ test('no file of the result and no output has a secret or a control sequence', a
 });
 
 /** Logs a cookie before it sends it, and later all that it gets. It dies in the teardown. */
-const SHOP = `let made = 0;
+const SHOP = `const { systemClock } = require('${join(import.meta.dirname, '../runtime/clock.ts')}');
+let made = 0;
 require('node:http').createServer(async (request, response) => {
   const got = await require('node:stream/consumers').text(request);
   if (request.url === '/token') {
@@ -68,7 +69,7 @@ require('node:http').createServer(async (request, response) => {
   const session = got.includes('last@') ? 'nothing' : 'ZQcookie' + ++made + 'x';
   console.log('ERROR began ' + session + ' for ' + got + ' after ' + request.headers.cookie?.slice(4));
   if (got.includes('last@')) process.exit(3);
-  setTimeout(() => response.setHeader('set-cookie', 'sid=' + session).writeHead(400).end(got + ' ' + session), 30);
+  systemClock.schedule(30, () => response.setHeader('set-cookie', 'sid=' + session).writeHead(400).end(got + ' ' + session));
 }).listen(process.env.PORT, '127.0.0.1');`;
 
 test.each(['threads', 'an agent'])('values of data files, tokens and cookies are hidden, with %s', async (where) => {
