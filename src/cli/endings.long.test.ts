@@ -21,9 +21,9 @@ test.each([
   }`;
   const file = folder.writeOwn(`
     system: { kind: 'processes', services: { api: { command: [process.execPath, 'server.cjs'], ready: ${keeping('ready')}, role: ${keeping('role')} } } },
-    loads: { main: { executor: 'shared-iterations', vus: 1, iterations: 3, workload: { kind: 'http', url: '/' } } }`);
+    loads: { main: { executor: 'shared-iterations', vus: 1, iterations: 3, workload: { kind: 'function', run: ({ http, pause }) => http.get('/').then(() => pause('100ms')) } } }`);
   const running = folder.start(['run', file, ...args()]);
-  expect((await running.ended).code, running.err()).toBe(EXIT.passed);
+  expect((await running.ended).code, running.out() + running.err()).toBe(EXIT.passed);
   expect(
     running
       .err()
