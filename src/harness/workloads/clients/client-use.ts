@@ -1,5 +1,6 @@
 // What the clients of one virtual user have in common: their defaults, and their requests under way.
 
+import { type Duration, parseDuration } from '../../../runtime/duration.ts';
 import { isDefinite } from '../function-errors.ts';
 import { handOver } from '../stray-errors.ts';
 import type { GrpcClient, FlowHttp } from './inputs.ts';
@@ -19,6 +20,17 @@ export interface ClientDefaults {
   readonly isFlow: boolean;
 }
 
+/** A time limit of a request, and the name of the option that sets it. */
+export interface RequestTimeout {
+  readonly ms: number;
+  readonly option: string;
+}
+
+/** Ends the message of a request that has timed out. */
+export function adviseOnTimeout({ option }: RequestTimeout): string {
+  return `to wait longer, raise ${option}`;
+}
+
 export class ClientUse implements ClientDefaults {
   readonly load: string | undefined;
   readonly timeoutMs: number;
@@ -36,6 +48,13 @@ export class ClientUse implements ClientDefaults {
     this.load = load;
     this.timeoutMs = timeoutMs;
     this.isFlow = isFlow;
+  }
+
+  /** Chooses the time limit of a request: its own, that of its client in `clients`, or the scenario's. */
+  chooseTimeout(protocol: 'http' | 'grpc', own: Duration | undefined, clientMs: number | undefined): RequestTimeout {
+    if (own !== undefined) return { ms: parseDuration(own), option: 'the option timeout of the call' };
+    if (clientMs !== undefined) return { ms: clientMs, option: `clients.${protocol}.timeout` };
+    return { ms: this.timeoutMs, option: this.load === undefined ? 'setupTimeout' : 'operationTimeout' };
   }
 
   /** Returns the user's promise for a request that has just begun. If nothing handles its rejection, that is a stray error. */

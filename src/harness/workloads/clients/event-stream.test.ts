@@ -50,7 +50,11 @@ test.each<[string, StreamOptions, object]>([
   ['after a number of events', { events: 2 }, { outcome: 'ok' }],
   ['when onEvent says so', { onEvent: ({ data }) => data === 'b' }, { outcome: 'ok' }],
   ['when onEvent throws', { onEvent: ({ data }) => JSON.parse(data) }, { code: 'SyntaxError' }],
-  ['at its timeout', { timeout: 30 }, { code: 'deadline-exceeded' }],
+  [
+    'at its timeout',
+    { timeout: 30 },
+    { code: 'deadline-exceeded', message: expect.stringMatching(/within 30.0ms; .* option timeout of the call$/) },
+  ],
   ['when its events take too much room', { maxAnswerBytes: 250 }, { code: 'ANSWER_TOO_LARGE' }],
 ])('an endless stream is closed %s', async (_, options, answer) => {
   const server = await serving((response) => response.writeHead(200, SSE).write('data: a\n\ndata: b\n\ndata: c\n\n'));

@@ -19,7 +19,7 @@ import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { shownJson } from '../measures.ts';
 import type { RequestSpan } from '../request-span.ts';
 import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
-import type { ClientUse } from './client-use.ts';
+import { adviseOnTimeout, type ClientUse } from './client-use.ts';
 import type { CallOptions } from './inputs.ts';
 import { RequestError, unsendable, unsent } from './request-error.ts';
 import { RequestTrace } from './request-trace.ts';
@@ -31,7 +31,6 @@ const BYTES_PER_REPLY = 100;
 interface CallUse {
   readonly use: ClientUse;
   readonly signal: AbortSignal;
-  readonly timeoutMs: number | undefined;
 }
 
 /** For `DriverContext.shared`. @throws ScenarioError */
@@ -64,8 +63,9 @@ export class GrpcCalls {
   }
 
   /** Rejects with RequestError, or with a TypeError if the call cannot be made. */
-  async call(path: string, request: unknown, options: CallOptions, { use, signal, timeoutMs }: CallUse): Promise<unknown> {
+  async call(path: string, request: unknown, options: CallOptions, { use, signal }: CallUse): Promise<unknown> {
     const { clock, tracer, measures, transcript, clients } = this.#context;
+    const timeout = use.chooseTimeout('grpc', options.timeout, clients?.grpc?.timeoutMs);
     const channel = this.#channelOf(options.service);
     const method = await this.#methodOf(path, channel);
     const frames = usable(() => encodeRequest('the request', method, request).map(frameOf));
@@ -99,12 +99,15 @@ export class GrpcCalls {
         times?.event();
         return messages.push(message) === options.replies;
       },
-      timeoutMs: timeoutMs ?? clients?.grpc?.timeoutMs ?? use.timeoutMs,
+      timeoutMs: timeout.ms,
       signal,
     });
     const endMs = clock.now();
     const exchange = { ...result.exchange, line: { method: path, url: channel.endpoint } };
-    const answer = answerOf({ ...result, exchange }, messages.length, method);
+    let answer = answerOf({ ...result, exchange }, messages.length, method);
+    // A server may report a deadline of its own, which no option of ours changes.
+    if (answer.outcome !== 'ok' && answer.code === 'DEADLINE_EXCEEDED' && !result.isStated)
+      answer = { ...answer, message: `${result.message}; ${adviseOnTimeout(timeout)}` };
     const code = answer.outcome === 'ok' ? undefined : answer.code;
     trace?.end(code, exchange);
     if (use.load !== undefined) measures?.request(use.load, name, beganMs, endMs, answer);

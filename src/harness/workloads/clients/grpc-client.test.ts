@@ -19,8 +19,11 @@ async function run(flow: (context: FlowContext) => Promise<unknown>) {
   const metadata: unknown[] = [];
   const http2 = createServer().on('stream', (_stream, { a, b }) => metadata.push([a, b]));
   const server = await listenGrpc(http2, (stream, _call, path) => {
+    const [, b] = metadata.at(-1) as unknown[];
     if (path.endsWith('Nothing')) refuse(stream, 5, 'no such thing');
-    else reply(stream, ...(path.endsWith('Watch') ? ['one', 'two'] : ['hello']));
+    else if (b === 'late') refuse(stream, 4, 'the database was late');
+    else if (b === 'empty') refuse(stream, 0, '');
+    else if (b !== 'silent') reply(stream, ...(path.endsWith('Watch') ? ['one', 'two'] : ['hello']));
   });
   onTestFinished(server.close);
   let result: unknown;
@@ -69,4 +72,19 @@ test('a transcript has the call of a grpc workload and its reply', async () => {
   onTestFinished(() => driver.close());
   await driver.invoke({ operation: workload.method, iteration: 0, user: 0 }, new AbortController().signal);
   expect(shown).toMatchObject([{ sent: { body: '{"text":"hi"}' }, status: 'OK', received: { body: '{"text":"hello"}' } }]);
+});
+
+test("a call names the time limit that has ended it, but not for the server's own deadline", async () => {
+  const call = async (b: string, timeout: number) =>
+    (await run(({ grpc }) => grpc.call(`${CALLS}/Unary`, {}, { metadata: { b }, timeout }))).answer;
+  expect(await call('silent', 20)).toMatchObject({ message: expect.stringMatching(/raise the option timeout of the call$/) });
+  expect(await call('late', 60_000)).toMatchObject({
+    code: 'DEADLINE_EXCEEDED',
+    message: `${CALLS}/Unary: the database was late`,
+  });
+});
+
+test('an empty stream with the status OK succeeds', async () => {
+  const watch = ({ grpc }: FlowContext) => grpc.call(`${CALLS}/Watch`, {}, { metadata: { b: 'empty' } });
+  expect(await run(watch)).toMatchObject({ answer: { outcome: 'ok' }, result: [] });
 });

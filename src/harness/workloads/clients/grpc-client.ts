@@ -1,6 +1,5 @@
 // The `grpc` of one virtual user: calls with promises, on the engine of the grpc workload.
 
-import { parseDuration } from '../../../runtime/duration.ts';
 import { CANCELLED } from '../http/answer.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ClientUse } from './client-use.ts';
@@ -32,12 +31,11 @@ export function grpcClient(source: GrpcSource, use: ClientUse): GrpcClient {
   const call: GrpcClient['call'] = async (method, request = {}, options = {}) => {
     refuseUnknown(options, OF_CALLS);
     if (use.isCancelled) throw unsent('nobody waits for this operation any more', CANCELLED);
-    const timeoutMs = options.timeout === undefined ? undefined : parseDuration(options.timeout);
     const { signal } = (abort ??= new AbortController());
     const underWay = { cancel: () => abort?.abort() };
     use.underWay.add(underWay);
     try {
-      return await (await source()).call(method, request, options, { use, signal, timeoutMs });
+      return await (await source()).call(method, request, options, { use, signal });
     } finally {
       use.underWay.delete(underWay);
     }

@@ -1,16 +1,18 @@
 // One request of the HTTP client and its answer. A redirect leads to another hop.
 
+import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
 import type { Caller } from '../driver.ts';
 import { AnswerTooLarge, KeptBody } from '../http/answer-limits.ts';
-import { INVALID_RESPONSE, isExpected, unanswered } from '../http/answer.ts';
+import { DEADLINE_EXCEEDED, INVALID_RESPONSE, isExpected, unanswered } from '../http/answer.ts';
 import { decompressed } from '../http/decoding.ts';
 import type { Outgoing } from '../http/outgoing.ts';
 import { type AnswerReader, type Headers, ReadExchange, ShownAnswer } from '../http/read-exchange.ts';
 import { REDIRECTS } from '../http/redirect-rules.ts';
 import { httpSpan } from '../http/span.ts';
 import type { Answer } from '../operation.ts';
+import { adviseOnTimeout, type RequestTimeout } from './client-use.ts';
 import type { EventStream } from './event-stream.ts';
 import { RequestTrace } from './request-trace.ts';
 import type { SharedHttp } from './shared-http.ts';
@@ -24,7 +26,7 @@ const NEVER = new AbortController().signal;
 export interface HopOptions {
   /** Name of its span. Default: its method. */
   readonly name: string | undefined;
-  readonly timeoutMs: number;
+  readonly timeout: RequestTimeout;
   readonly maxAnswerBytes: number;
   readonly follows: boolean;
   /** Receives the body, which is then not kept. */
@@ -68,7 +70,7 @@ export class Hop implements Caller, AnswerReader {
     const context = { clock, check: undefined, maxAnswerBytes: options.maxAnswerBytes, loop: tracer?.loop };
     this.#exchange = new ReadExchange(
       context,
-      shared.deadlinesOf(options.timeoutMs),
+      shared.deadlinesOf(options.timeout.ms),
       shared.connectionsTo(origin),
       outgoing,
       this,
@@ -99,11 +101,18 @@ export class Hop implements Caller, AnswerReader {
   answered(given: Answer): void {
     this.#isOver = true;
     this.endMs = this.#shared.context.clock.now();
-    const answer = this.#judged(given);
+    const answer = this.#judged(this.#explainTimeout(given));
     this.#kept?.release();
     this.#trace?.end(answer.outcome === 'ok' ? undefined : answer.code, given.exchange);
     this.#shown?.ended(answer);
     this.#resolve(answer === given || given.exchange === undefined ? answer : { ...answer, exchange: given.exchange });
+  }
+
+  #explainTimeout(answer: Answer): Answer {
+    if (answer.outcome === 'ok' || answer.code !== DEADLINE_EXCEEDED) return answer;
+    const { timeout, stream } = this.#options;
+    const problem = stream !== undefined && this.status !== 0 ? 'the stream did not end' : (answer.message ?? 'no response');
+    return { ...answer, message: `${problem} within ${formatDuration(timeout.ms)}; ${adviseOnTimeout(timeout)}` };
   }
 
   #judged(answer: Answer): Answer {

@@ -1,10 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { DriverContext } from '../driver.ts';
 import type { FlowContext } from '../function/inputs.ts';
 import { flowOf } from '../testing/flow-of.ts';
+import { clientsOptions } from './options.ts';
 import { httpServer } from '../testing/servers.ts';
 import { UserCookies } from './cookies.ts';
 import type { FlowReply } from './inputs.ts';
@@ -228,4 +229,19 @@ test('a request without a name is called after its path, without ids', () => {
     'GET /oauth2callback',
     'GET /u/:id',
   ]);
+});
+
+test.each([
+  [{ timeout: 20 }, 60_000, 'the option timeout of the call'],
+  [{}, 20, 'clients.http.timeout'],
+  [{}, undefined, 'operationTimeout'],
+])('a request with the options %j names the time limit that has ended it', async (options, timeout, option) => {
+  const silent = await httpServer(() => {});
+  onTestFinished(() => silent.close());
+  const clients = clientsOptions.parse({ http: { timeout } });
+  const { as } = await flowOf(({ http }) => http.get('/', options), { httpEndpoints: [silent.address], clients, timeoutMs: 20 });
+  expect(await as()).toMatchObject({
+    code: 'deadline-exceeded',
+    message: `GET /: no response within 20.0ms; to wait longer, raise ${option}`,
+  });
 });

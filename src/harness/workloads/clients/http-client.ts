@@ -1,6 +1,5 @@
 // The `http` of one virtual user: requests with promises, on the engine of the http workload.
 
-import { parseDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
@@ -96,12 +95,15 @@ export class ClientHttp implements FlowHttp {
     const { clock, measures, clients } = this.#shared.context;
     let target = this.#firstTarget(method, given, options, isStream);
     const name = options.name ?? (use.isFlow ? defaultName(target.method, target.url.pathname) : undefined);
-    const { timeout, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MOST_REDIRECTS : 0 } = options;
-    const usualMs = isStream ? STREAM_TIMEOUT_MS : (clients?.http?.timeoutMs ?? use.timeoutMs);
-    const timeoutMs = timeout === undefined ? usualMs : parseDuration(timeout);
+    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MOST_REDIRECTS : 0 } = options;
+    const timeout = use.chooseTimeout(
+      'http',
+      options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined),
+      clients?.http?.timeoutMs,
+    );
     const times = isStream ? new StreamTimes(measures, use.load, name ?? target.method, clock) : undefined;
     const stream = times && new EventStream(options, times, maxAnswerBytes);
-    const hopOptions = { name, timeoutMs, maxAnswerBytes, follows: redirects > 0, stream };
+    const hopOptions = { name, timeout, maxAnswerBytes, follows: redirects > 0, stream };
     const startMs = clock.now();
     let earlier: Exchange | undefined;
     let hasWritten = false;
