@@ -25,6 +25,8 @@ export function coded(code: string, message: string): Error {
 }
 
 export class Connection {
+  /** Called when the connection has ended, for whatever reason. */
+  onEnd: (() => void) | undefined;
   /** Whether messages that nobody awaits are kept for a later `receive`. */
   #keepsUnread = true;
   readonly #socket: WebSocket;
@@ -54,6 +56,15 @@ export class Connection {
         this.end(error.code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH' ? coded(ANSWER_TOO_LARGE, TOO_LARGE) : error),
       )
       .on('close', (code, reason) => this.end(coded(WS_CLOSED, `closed with the code ${code} ${reason.toString()}`.trim())));
+  }
+
+  get hasUnread(): boolean {
+    return this.#unread.length > 0;
+  }
+
+  /** The reason why the connection has ended. A server's close frame counts even if its socket is still open. */
+  get endReason(): Error | undefined {
+    return this.#ended ?? (this.#socket.readyState === WebSocket.CLOSING ? coded(WS_CLOSED, 'closed by the server') : undefined);
   }
 
   async open(): Promise<void> {
@@ -102,6 +113,7 @@ export class Connection {
     this.#socket.terminate();
     for (const { reject } of this.#waiters) reject(this.#ended);
     this.#waiters.clear();
+    this.onEnd?.();
   }
 
   /** Tells the server that the load is over, without waiting for its reply. */

@@ -4,6 +4,9 @@ import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
+import { Random } from '../../../runtime/random.ts';
+import { runLoads } from '../../load/run-loads.ts';
+import { arrivals, closedLoop, recorderOf, scenarioOf } from '../../load/testing/fake-server.ts';
 import { driverOf } from '../testing/driver-of.ts';
 
 const signal = new AbortController().signal;
@@ -98,6 +101,56 @@ test('an idle connection that was lost fails one ping, and the next one connects
   await vi.waitFor(() => expect(closes).toHaveLength(1), 30_000);
   expect(await invoke()).toMatchObject({ outcome: 'fail', code: 'WS_CLOSED' });
   expect(await invoke()).toMatchObject({ outcome: 'ok', steps: [{ name: 'connect', outcome: 'ok' }] });
+});
+
+test.each([
+  ['a pause that the end of the load cuts off', closedLoop(2, '1m', { gracefulStop: '0s' }), { pause: '1h' }],
+  ['no pause and no further arrival', arrivals(0.01, '10m', { preAllocatedVUs: 1 }), {}],
+])('each idle connection that the server closes fails one operation, with %s', async (_, load, workload) => {
+  for (const isClosing of [true, false]) {
+    const { driver, sockets, closes } = await against(() => {}, workload);
+    const scenario = scenarioOf({ a: { ...load, workload: { kind: 'websocket', url: 'ws://127.0.0.1/', ...workload } } });
+    const [recorder, stop, invoke] = [recorderOf(scenario), new AbortController(), vi.spyOn(driver, 'invoke')];
+    const drivers = new Map([['a', driver]]);
+    const running = runLoads({ scenario, recorder, drivers, invoke, random: new Random(1), signal: stop.signal });
+    const users = load.vus ?? 1;
+    const pausing = () => invoke.mock.calls.filter(([operation]) => driver.answerOfPausing(operation) !== undefined).length;
+    await vi.waitFor(() => expect(recorder.snapshot().ok + pausing()).toBe(users), 30_000);
+    if (isClosing) {
+      for (const socket of sockets) socket.terminate();
+      await vi.waitFor(() => expect(recorder.snapshot().failed).toBe(users), 30_000);
+    }
+    stop.abort();
+    await running;
+    await vi.waitFor(() => expect(closes).toHaveLength(users), 30_000);
+    expect(recorder.snapshot().ok).toBe(users);
+    expect(recorder.failures()).toMatchObject(isClosing ? [{ operation: 'ping', code: 'WS_CLOSED', count: users }] : []);
+  }
+});
+
+test('a loss that was counted does not fail the next operation too', async () => {
+  const { invoke, sockets, driver } = await against(() => {}, {});
+  const lost = vi.fn();
+  driver.watchFailures(lost);
+  await invoke();
+  sockets[0].close(1001);
+  await vi.waitFor(() => expect(lost).toHaveBeenCalled(), 30_000);
+  expect(await invoke()).toMatchObject({ outcome: 'ok', steps: [{ name: 'connect' }] });
+  driver.loadEnded();
+  expect(lost.mock.calls).toMatchObject([[{ user: 0 }, { message: 'closed with the code 1001 while the connection was idle' }]]);
+});
+
+test('a close behind unread messages is counted when the load ends', async () => {
+  const { invoke, sockets, closes, driver } = await against((socket) => socket.send('a'), { until: () => true });
+  const lost = vi.fn();
+  driver.watchFailures(lost);
+  await invoke();
+  for (const text of ['b', 'c']) sockets[0].send(text);
+  sockets[0].close();
+  await vi.waitFor(() => expect(closes).toHaveLength(1), 30_000);
+  expect([(await invoke()).outcome, lost.mock.calls.length]).toEqual(['ok', 0]);
+  driver.loadEnded();
+  expect(lost.mock.calls).toMatchObject([[{ user: 0 }, { code: 'WS_CLOSED' }]]);
 });
 
 test.each([

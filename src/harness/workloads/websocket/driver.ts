@@ -8,7 +8,7 @@ import { sentTraceparent } from '../../../telemetry/sent-context.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { NumberedAction } from '../action.ts';
 import { inTurn, serversOf } from '../addresses.ts';
-import type { Driver, DriverContext } from '../driver.ts';
+import type { Driver, DriverContext, FailureListener } from '../driver.ts';
 import { failureOf } from '../function-errors.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { CANCELLED, DEADLINE_EXCEEDED } from '../http/answer.ts';
@@ -35,6 +35,9 @@ export class WebSocketDriver implements Driver<NumberedAction> {
   readonly #nextUrl: () => string;
   /** By user. */
   readonly #connections = new Map<number, Connection>();
+  /** The last operation of each user whose connection is between two operations. */
+  readonly #idle = new Map<number, NumberedAction>();
+  #onFailure: FailureListener<NumberedAction> | undefined;
   readonly #pausing = new Map<NumberedAction, () => Answer>();
   /** Ends the wait of each operation under way. */
   readonly #stops = new Set<(reason: Error) => void>();
@@ -74,11 +77,28 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     return this.#pausing.get(operation)?.();
   }
 
+  watchFailures(listener: FailureListener<NumberedAction> | undefined): void {
+    this.#onFailure = listener;
+  }
+
   loadEnded(): void {
+    for (const user of this.#idle.keys()) this.#reportIfLost(user);
     this.close();
   }
 
+  /** Counts an idle connection that has ended. Its user may have no further operation that would notice. */
+  #reportIfLost(user: number): void {
+    const [operation, reason] = [this.#idle.get(user), this.#connections.get(user)?.endReason];
+    if (operation === undefined || reason === undefined || this.#onFailure === undefined) return;
+    this.#idle.delete(user);
+    this.#connections.get(user)?.end(reason);
+    this.#connections.delete(user);
+    const { code, message } = failureOf(reason);
+    this.#onFailure(operation, { outcome: 'fail', code, message: `${message} while the connection was idle` });
+  }
+
   close(): void {
+    this.#idle.clear();
     for (const connection of this.#connections.values()) connection.close();
     this.#connections.clear();
     for (const stop of this.#stops) stop(coded(CANCELLED, 'the load has ended'));
@@ -95,9 +115,11 @@ export class WebSocketDriver implements Driver<NumberedAction> {
       stop(coded(DEADLINE_EXCEEDED, `no ${isNew && progress.connect === undefined ? 'connection' : awaited} in time`));
     });
     this.#stops.add(stop);
+    this.#idle.delete(operation.user);
     let answer: Answer = { outcome: 'ok' };
     try {
       await Promise.race([this.#carryOut(operation, progress, startMs), stopped]);
+      this.#idle.set(operation.user, operation);
     } catch (error) {
       answer = { ...failureOf(error), outcome: progress.isSent ? 'info' : 'fail' };
       // Its late answer could be taken for that of the next operation.
@@ -133,6 +155,8 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     const options = { ...this.#options, headers: { ...(traceparent !== undefined && { traceparent }), ...headers } };
     const connection = new Connection(this.#nextUrl(), protocols, options);
     this.#connections.set(user, (progress.connection = connection));
+    // Unread messages can still be received. The operation after them fails.
+    connection.onEnd = () => void (connection.hasUnread || this.#reportIfLost(user));
     await connection.open();
     await this.#written.opened?.({
       user,
