@@ -156,10 +156,10 @@ export class Http1Client implements Controller, AnswerListener {
   }
 
   #use(socket: Socket): Socket {
-    const broke = (error: Error & { readonly code?: unknown }): void => {
+    const broke = (error: Error): void => {
       if (this.#socket !== socket) return;
-      const isClosed = error instanceof errors.SocketError || error.code === 'ECONNRESET';
-      if (isClosed && this.#reader.endsByClosing) this.#end(false);
+      // A body without a length is complete only if the connection reports no error (RFC 9112, section 8).
+      if (error instanceof errors.SocketError && this.#reader.endsByClosing) this.#end(false);
       else this.abort(error);
     };
     const closed = (): void => broke(new errors.SocketError('other side closed'));
