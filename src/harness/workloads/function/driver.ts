@@ -13,6 +13,7 @@ import type { FlowContext, FunctionWorkload } from './inputs.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { finishResponses } from './fetched-answer.ts';
 import { FlowTimes } from './flow-times.ts';
+import { OpenStreams } from './open-streams.ts';
 import { type OwnMetrics, ownMetrics } from './own-metrics.ts';
 import { failureOf, isDefinite, StackTraces } from '../function-errors.ts';
 import { LateFailures } from '../late-failures.ts';
@@ -34,7 +35,8 @@ export class FunctionDriver implements Driver<NumberedAction> {
   readonly #metrics: OwnMetrics;
   readonly #flows = new Map<NumberedAction, Iteration>();
   readonly #late: LateFailures<NumberedAction>;
-  readonly close: () => void;
+  readonly #stopCatching: () => void;
+  readonly #streams = new OpenStreams();
   readonly #stacks = new StackTraces();
   readonly #stepNames = new Set<string>();
   #sql: Promise<{ readonly connectSql: typeof connectSql }> | undefined;
@@ -47,7 +49,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     this.#address = addressBook(servicesOf(context));
     this.#metrics = ownMetrics(load, measures);
     this.#late = new LateFailures(load);
-    this.close = this.#late.catchStrayErrors();
+    this.#stopCatching = this.#late.catchStrayErrors();
   }
 
   answerOfPausing(operation: NumberedAction): Answer | undefined {
@@ -72,10 +74,20 @@ export class FunctionDriver implements Driver<NumberedAction> {
     return [...this.#metrics.notes(), ...this.#late.notes()];
   }
 
+  loadEnded(): void {
+    this.#streams.close();
+  }
+
+  close(): void {
+    this.#streams.close();
+    this.#stopCatching();
+  }
+
   async invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
     const { clock, users } = this.#context;
     const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
-    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes }, this.#stepNames);
+    const onStream = (response: Response) => this.#streams.add(operation, response);
+    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes, onStream }, this.#stepNames);
     const clients = users.clientsOf(operation.user, this.#makeClients);
     const context = this.#contextOf(users.contextOf(operation), clients, flow, signal);
     const { use } = clients;
@@ -90,7 +102,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
       flow.finish();
       if (use.underWay.size > 0)
         throw new Error('the function returned before one of its requests had ended: await each request');
-      if (result !== undefined) await finishResponses(result, { signal, keptBytes: undefined });
+      if (result !== undefined) await finishResponses(result, { signal, keptBytes: undefined, onStream });
       const verified = call.verify();
       if (verified !== undefined) await verified;
       call.end('succeeded');

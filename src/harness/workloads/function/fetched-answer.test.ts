@@ -1,11 +1,12 @@
 // A step or a function that returns a Response ends with its body.
 
 import { Response as OtherResponse } from 'undici';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { FunctionWorkload } from './inputs.ts';
 import { contextOf } from '../testing/driver-of.ts';
 import { functionDriverOf } from '../testing/flow-of.ts';
+import { httpServer } from '../testing/servers.ts';
 
 /** Starts an operation whose Response has begun. The test ends the body. */
 function begin(use: (response: Response) => FunctionWorkload['run'], status = 200) {
@@ -96,4 +97,58 @@ test('the status of an error counts more than its broken body', async () => {
   const { body, answer } = begin(inStep, 503);
   body.error(new TypeError('terminated'));
   expect(await answer).toMatchObject({ code: 'HTTP_503' });
+});
+
+describe('an event stream', () => {
+  async function subscribing(run: (subscribe: () => Promise<Response>) => FunctionWorkload['run'], status = 200) {
+    let open = 0;
+    const server = await httpServer((_, response) => {
+      open++;
+      response.once('close', () => open--);
+      response.writeHead(status, { 'content-type': 'text/event-stream; charset=utf-8' }).write('data: hello\n\n');
+    });
+    onTestFinished(() => server.close());
+    const driver = functionDriverOf({ kind: 'function', run: run(() => fetch(`http://${server.address}/`)) }, contextOf());
+    const answers = [];
+    for (let iteration = 0; iteration < 5; iteration++)
+      answers.push(await driver.invoke({ operation: 'function', iteration, user: 0 }, new AbortController().signal));
+    return { driver, answers, untilOpen: (count: number) => vi.waitFor(() => expect(open).toBe(count), 30_000) };
+  }
+
+  test.each<[string, Parameters<typeof subscribing>[0]]>([
+    [
+      'a step',
+      (subscribe) =>
+        async ({ step }) =>
+          void (await step('subscribe', subscribe)),
+    ],
+    ['a function', (subscribe) => subscribe],
+    [
+      'both',
+      (subscribe) =>
+        ({ step }) =>
+          step('subscribe', subscribe),
+    ],
+  ])('that %s returns succeeds once it is open, and only the last one stays open', async (_, run) => {
+    const { driver, answers, untilOpen } = await subscribing(run);
+    expect(answers.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok', 'ok', 'ok']);
+    await untilOpen(1);
+    driver.loadEnded();
+    await untilOpen(0);
+  });
+
+  test('can be read in a later iteration', async () => {
+    let [response, text]: [Response | undefined, string] = [undefined, ''];
+    await subscribing((subscribe) => async ({ step, iteration }) => {
+      response ??= await step('subscribe', subscribe);
+      if (iteration === 4) text = Buffer.from((await response.body?.getReader().read())?.value as Uint8Array).toString();
+    });
+    expect(text).toBe('data: hello\n\n');
+  });
+
+  test('with the status of an error fails, and is closed', async () => {
+    const { answers, untilOpen } = await subscribing((subscribe) => subscribe, 503);
+    expect(answers[0]).toMatchObject({ code: 'HTTP_503' });
+    await untilOpen(0);
+  });
 });

@@ -3,12 +3,15 @@
 
 import { AnswerRoom } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
+import { closeUnread } from './open-streams.ts';
 
 export interface BodyLimits {
   /** Aborting it abandons the body. */
   readonly signal: AbortSignal;
   /** Limit for a body that the user can read afterwards. Undefined to drop the body. */
   readonly keptBytes: number | undefined;
+  /** Receives each event stream, whose end is not awaited. It must close them in time. */
+  readonly onStream: (response: Response) => void;
 }
 
 /** A stream holds each piece as an object, so tiny ones count as this many bytes. */
@@ -18,7 +21,7 @@ const LEAST_PIECE_BYTES = 64;
 const clones = new WeakMap<Response, Response>();
 
 /**
- * Waits for the body of a Response, or of each in a list. Returns undefined for other results.
+ * Waits for the body of a Response, or of each in a list, except for event streams. Returns undefined for other results.
  * Rejects if a body breaks or exceeds a limit, or if a single Response has a status outside 200 to 299.
  */
 export function finishResponses(result: unknown, limits: BodyLimits): Promise<unknown> | undefined {
@@ -36,9 +39,18 @@ function refuseErrorStatus({ ok, status, statusText }: Response): void {
   if (!ok) throw failure(`HTTP_${status}`, `the response has the status ${status} ${statusText}`.trim());
 }
 
-async function endOfBody(response: Response, { signal, keptBytes }: BodyLimits): Promise<void> {
+/** Whether the body may never end, so that its end cannot be that of a step. */
+function isEventStream({ headers }: Response): boolean {
+  return (
+    /^\s*(text\/event-stream|multipart\/x-mixed-replace)\b/i.test(headers.get('content-type') ?? '') &&
+    !headers.has('content-length')
+  );
+}
+
+async function endOfBody(response: Response, { signal, keptBytes, onStream }: BodyLimits): Promise<void> {
   // The user's code has taken the body, or it is not a web stream, as with node-fetch.
   if (!(response.body instanceof ReadableStream) || response.bodyUsed || response.body.locked) return;
+  if (isEventStream(response)) return response.ok ? onStream(response) : closeUnread(response);
   const read = keptBytes === undefined ? response : response.clone();
   if (read !== response) clones.set(response, read);
   const reader = (read.body as ReadableStream<Uint8Array>).getReader();

@@ -38,7 +38,7 @@ export interface FlowContext extends IterationContext {
    * row in the statistics, a span, and thresholds: 'response_time{operation:login}'. At most 100
    * names are allowed. Await every step, because an operation that ends before one of its steps has
    * failed. If its result is a Response of `fetch`, the step ends with the body, which can still be
-   * read, and rejects for a status other than 200 to 299.
+   * read, and rejects for a status other than 200 to 299. An event stream ends it once it is open.
    */
   readonly step: <T>(name: string, carryOut: () => T | Promise<T>) => Promise<T>;
   /**

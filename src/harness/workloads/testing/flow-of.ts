@@ -46,6 +46,6 @@ export function functionDriverOf(workload: FunctionWorkload, context: DriverCont
     const grpc = grpcClient(() => Promise.reject(new Error('this driver has no gRPC')), use);
     return { http: new ClientHttp(sharedHttp(context), use), grpc, use };
   });
-  onTestFinished(driver.close);
+  onTestFinished(() => driver.close());
   return driver;
 }

@@ -1,0 +1,27 @@
+// Closes the event streams that flows have opened with `fetch` and do not read.
+
+/**
+ * Keeps the streams of each user's last iteration that opened any, because the user may have put one
+ * into its `state`. A stream with a reader belongs to the flow, and stays open.
+ */
+export class OpenStreams {
+  readonly #byUser = new Map<number, { readonly iteration: number; readonly responses: Response[] }>();
+
+  add({ user, iteration }: { readonly user: number; readonly iteration: number }, response: Response): void {
+    const last = this.#byUser.get(user);
+    if (last?.iteration === iteration) return void last.responses.push(response);
+    // An iteration may go on with the stream that an earlier one has opened.
+    for (const earlier of last?.responses ?? []) if (earlier !== response) closeUnread(earlier);
+    this.#byUser.set(user, { iteration, responses: [response] });
+  }
+
+  close(): void {
+    for (const { responses } of this.#byUser.values()) responses.forEach(closeUnread);
+    this.#byUser.clear();
+  }
+}
+
+export function closeUnread({ body }: Response): void {
+  // It rejects if the stream has a reader, or has broken.
+  body?.cancel().catch(() => {});
+}
