@@ -43,10 +43,12 @@ export function ownMetrics(load: string, measures: Measures | undefined): OwnMet
     return Boolean(value);
   };
   const notesOn = (kind: 'check' | 'rate') =>
-    [...gotObject[kind].difference(wasFalse[kind])].map(
-      (name) =>
-        `the ${kind} '${cut(name, 'name')}' of loads.${load} was given an object, which always counts as true, and was never false: if it should test the object's content, give it a condition`,
-    );
+    [...gotObject[kind]]
+      .filter((name) => !wasFalse[kind].has(name))
+      .map(
+        (name) =>
+          `the ${kind} '${cut(name, 'name')}' of loads.${load} was given an object, which always counts as true, and was never false: if it should test the object's content, give it a condition`,
+      );
   return {
     check: (name, holds) => share('check', name, holds),
     rate: (name, isTrue) => void share('rate', name, isTrue),

@@ -6,8 +6,8 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
-import type { Load } from '../../scenario/loads.ts';
 import { clientsOptions } from '../clients/options.ts';
 import type { Answer } from '../operation.ts';
 import { driverOf } from '../testing/driver-of.ts';
@@ -33,12 +33,12 @@ async function serve(scheme: string, end: Ending): Promise<string> {
 
 async function withAutocannon(url: string): Promise<Answer | undefined> {
   const workload = { kind: 'http', url } as const;
-  const { a: load } = scenarioOf({ a: { executor: 'autocannon', connections: 1, duration: '1m', workload } as Load }).loads;
+  const { a: load } = scenarioOf({ a: { executor: 'autocannon', connections: 1, duration: '1m', workload } }).loads;
   const driver = await driverOf(workload, { executor: 'autocannon' });
   onTestFinished(() => driver.close());
   let answer: Answer | undefined;
   const receivers = [(given: Answer) => void (answer = given)];
-  await driver.saturate?.(load!, () => receivers.pop(), new AbortController().signal);
+  await driver.saturate?.(known(load, 'the load'), () => receivers.pop(), new AbortController().signal);
   return answer;
 }
 

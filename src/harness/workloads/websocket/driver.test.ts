@@ -130,7 +130,7 @@ test.each([
 
 test('a loss that was counted does not fail the next operation too', async () => {
   const { invoke, sockets, driver } = await against(() => {}, {});
-  const lost = vi.fn();
+  const lost = vi.fn<() => void>();
   driver.watchFailures(lost);
   await invoke();
   sockets[0].close(1001);
@@ -142,7 +142,7 @@ test('a loss that was counted does not fail the next operation too', async () =>
 
 test('a close behind unread messages is counted when the load ends', async () => {
   const { invoke, sockets, closes, driver } = await against((socket) => socket.send('a'), { until: () => true });
-  const lost = vi.fn();
+  const lost = vi.fn<() => void>();
   driver.watchFailures(lost);
   await invoke();
   for (const text of ['b', 'c']) sockets[0].send(text);
