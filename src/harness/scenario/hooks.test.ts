@@ -31,7 +31,7 @@ test.each([
   "const seed = http.post('/seed'); seed.then(() => {}); await seed.catch(() => {});",
   "Promise.reject(new Error('no seed'));",
 ])('an error that setup does not handle fails it: %s', async (body) => {
-  expect(await problemOfSetup(body)).toMatch(/^setup failed: .*seed.*is an await missing\?, at .*hooks\.scenario\.mjs:1/);
+  expect(await problemOfSetup(body)).toMatch(/^setup failed: .*seed.*, at .*hooks\.scenario\.mjs:1.*is an await missing\?$/);
 });
 
 test('setup may catch a failed request, but not leave one behind', async () => {

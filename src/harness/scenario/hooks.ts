@@ -9,7 +9,7 @@ import { addressBook, servicesOf } from '../workloads/addresses.ts';
 import type { Closable, DriverContext, SharedContext } from '../workloads/driver.ts';
 import { failureOf, stackOf } from '../workloads/function-errors.ts';
 import { Abandoned, catchStrayErrors, disown } from '../workloads/stray-errors.ts';
-import { UserCall } from '../workloads/user-call.ts';
+import { UnhandledError, UserCall } from '../workloads/user-call.ts';
 import { OutOfTime, within } from '../workloads/within.ts';
 import { writtenScenario } from './discover.ts';
 import type { SetupContext } from './hook-inputs.ts';
@@ -68,7 +68,7 @@ export async function runHook(
     const error = thrown instanceof OutOfTime ? (call.error ?? thrown) : thrown;
     if (error instanceof OutOfTime)
       return { problem: `${name} took longer than ${formatDuration(timeoutMs)} (setupTimeout raises the limit)` };
-    const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;
+    const place = error instanceof Error && !(error instanceof UnhandledError) ? stackOf(error)?.split('\n')[0] : undefined;
     return { problem: hideSecrets(`${name} failed: ${failureOf(error).message}${place === undefined ? '' : `, ${place}`}`) };
   } finally {
     call.end('closed');

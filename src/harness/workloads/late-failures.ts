@@ -1,7 +1,7 @@
 // Turns stray errors that no running operation can take into failed operations of their load.
 
 import type { Driver, FailureListener } from './driver.ts';
-import { failureOf, stackOf, StackTraces } from './function-errors.ts';
+import { failureOf, StackTraces } from './function-errors.ts';
 import { catchStrayErrors, ownedBy, type StrayErrorListener, type StrayErrorOwner } from './stray-errors.ts';
 import { UnhandledError } from './user-call.ts';
 
@@ -57,9 +57,9 @@ export class LateFailures<Operation> implements StrayErrorOwner {
 
   notes(): string[] {
     if (this.#uncounted === undefined) return [];
-    const place = stackOf(this.#uncounted)?.split('\n')[0];
-    const error = `${this.#uncounted.message}${place === undefined ? '' : ` (${place})`}`;
-    return [`a function of loads.${this.#load} threw after the load had ended, which no figure counts: ${error}`];
+    return [
+      `a function of loads.${this.#load} threw after the load had ended, which no figure counts: ${this.#uncounted.message}`,
+    ];
   }
 }
 

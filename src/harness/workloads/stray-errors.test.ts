@@ -29,7 +29,7 @@ async function runLoad(load: Load, more: Partial<DriverContext> = {}) {
     response.writeHead(url === '/bad' ? 500 : 200).end();
   });
   onTestFinished(() => server.close());
-  const driver = (await driverOf(load.workload as Workload, { httpEndpoints: [server.address], ...more })) as Driver;
+  const driver = (await driverOf(load.workload, { httpEndpoints: [server.address], ...more })) as Driver;
   onTestFinished(() => driver.close?.());
   const scenario = scenarioOf({ a: load }, { system: { kind: 'external', services: { api: [server.address] } } });
   const recorder = recorderOf(scenario);
@@ -62,7 +62,7 @@ test.each<[string, Flow]>([
   ['a request with then', ({ http }, failed) => (void http.post('/bad').then(ignore), failed)],
   ['a request with finally', ({ http }, failed) => (void http.post('/bad').finally(ignore), failed)],
   ['a stream', ({ http }, failed) => (void http.stream('/bad'), failed)],
-  ['Promise.all', ({ http }, failed) => (void Promise.all([http.post('/bad')]), failed)],
+  ['Promise.all', ({ http }, failed) => (void Promise.all([http.post('/bad'), failed]), failed)],
   ['a step', ({ http, step }, failed) => (void step('buy', () => http.post('/bad')), failed)],
   // oxlint-disable-next-line typescript/no-misused-promises -- this is the mistake under test.
   ['forEach', ({ http }, failed) => (['/bad'].forEach(async (url) => void (await http.post(url))), failed)],
@@ -134,7 +134,13 @@ test('an error after the end of its iteration, even of the last, is one more fai
   });
   expect(ok).toBe(3);
   expect(failures).toMatchObject([
-    { operation: 'function', code: 'RangeError', count: 3, message: `sold out; ${AWAIT_HINT}`, stack: HERE },
+    {
+      operation: 'function',
+      code: 'RangeError',
+      count: 3,
+      message: expect.stringMatching(/^sold out, at .*stray-errors\.test\.ts:\d+.*is an await missing\?$/) as string,
+      stack: HERE,
+    },
   ]);
 });
 

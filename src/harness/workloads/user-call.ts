@@ -1,10 +1,15 @@
 // One call of a user's function, such as an iteration, and the stray errors of the code that it starts.
 
-import { setImmediate } from 'node:timers/promises';
+import { systemClock } from '../../runtime/clock.ts';
 import { failureOf, stackOf } from './function-errors.ts';
 import { currentOwner, findCallSite, isHandedOver, markHandedOver, ownedBy, type StrayErrorOwner } from './stray-errors.ts';
 
-/** Wraps an error that no code handled. It has that error's code and place, and a hint in its message. */
+const REJECTION_HINT = 'no code awaited or caught this error: is an await missing?';
+const EXCEPTION_HINT = 'it was thrown in a timer or callback: wrap that in a promise, and await it';
+/** Leaves room for the place and the hint within the limit of a message. */
+const MAX_QUOTED_LENGTH = 600;
+
+/** Wraps an error that no code handled. It has that error's code and stack, and its message adds the place and a hint. */
 export class UnhandledError extends Error {
   override readonly name = 'UnhandledError';
   readonly code: string;
@@ -12,18 +17,15 @@ export class UnhandledError extends Error {
   /** @param isRejection false for an uncaught exception */
   constructor(error: unknown, isRejection: boolean) {
     const { code, message } = failureOf(error);
-    const hasPlace = error instanceof Error && stackOf(error) !== undefined;
-    const place = hasPlace ? error : findCallSite(error);
-    super(`${message}; ${hintFor(isRejection, place !== undefined)}`);
+    const origin = error instanceof Error && stackOf(error) !== undefined ? error : findCallSite(error);
+    const place = origin && stackOf(origin)?.split('\n')[0];
+    // Results keep only the first stack trace of each message, so each place needs a message of its own.
+    super(
+      `${message.slice(0, MAX_QUOTED_LENGTH)}${place === undefined ? '' : `, ${place}`}; ${isRejection ? REJECTION_HINT : EXCEPTION_HINT}`,
+    );
     this.code = code;
-    this.stack = place?.stack ?? '';
+    this.stack = origin?.stack ?? '';
   }
-}
-
-/** Results keep only the first stack trace of a message, so a message without one must differ. */
-function hintFor(isRejection: boolean, hasPlace: boolean): string {
-  if (!isRejection) return 'it was thrown in a timer or callback: wrap that in a promise, and await it';
-  return `no code awaited or caught this error: ${hasPlace ? 'is an await missing?' : 'await each request, step and async function'}`;
 }
 
 export type LateErrorListener = (error: Error) => void;
@@ -97,8 +99,8 @@ export class UserCall implements StrayErrorOwner {
   verify(): Promise<void> | undefined {
     if (this.#mistake !== undefined) return Promise.reject(this.#mistake);
     if (!this.#mayHaveRejections && this.#errors === undefined) return undefined;
-    // Node reports rejections and their handlers only when it has run all microtasks.
-    return setImmediate().then(() => {
+    // Node reports rejections and their handlers only when it has run all microtasks, also in virtual time.
+    return new Promise<void>((resolve) => void systemClock.scheduleImmediate(resolve)).then(() => {
       const { error } = this;
       if (error !== undefined) throw error;
     });
