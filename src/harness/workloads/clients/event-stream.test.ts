@@ -53,7 +53,7 @@ test.each<[string, StreamOptions, object]>([
   [
     'at its timeout',
     { timeout: 30 },
-    { code: 'deadline-exceeded', message: expect.stringMatching(/within 30ms; .* option timeout of the call$/) },
+    { code: 'deadline-exceeded', message: expect.stringMatching(/within 30.0ms; .* option timeout of the call$/) },
   ],
   ['when its events take too much room', { maxAnswerBytes: 250 }, { code: 'ANSWER_TOO_LARGE' }],
 ])('an endless stream is closed %s', async (_, options, answer) => {
