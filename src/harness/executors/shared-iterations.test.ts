@@ -5,7 +5,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import type { Invoke } from '../workloads/driver.ts';
 import { arrivals, fakeServer, scenarioOf, shared } from '../load/testing/fake-server.ts';
 import { run } from '../load/testing/virtual-run.ts';
-import { CUT_OFF } from '../load/virtual-users.ts';
+import { CUT_OFF } from '../result/subjects.ts';
 
 describe('shared iterations', () => {
   test('are exactly as many as there should be, and the load ends with the last one', async () => {

@@ -175,7 +175,7 @@ class GeneratorHost {
     this.#probe = probe;
     const warmupEndsMs = originMs + scenario.warmupMs - systemClock.now();
     const cancelBegin = systemClock.schedule(Math.max(0, warmupEndsMs), () => probe.begin());
-    const { durationMs, finalReads } = await runLoads({
+    const { durationMs, finalReads, loads } = await runLoads({
       scenario,
       share,
       originMs,
@@ -191,7 +191,7 @@ class GeneratorHost {
     cancelBegin();
     this.#batch(true);
     this.#probe = undefined;
-    this.#post({ type: 'loaded', durationMs, finalReads });
+    this.#post({ type: 'loaded', durationMs, finalReads, loads });
   }
 
   #readBack({ reads, members, timeoutMs }: Extract<ToGenerator, { readonly type: 'read-back' }>): Promise<string | undefined> {

@@ -13,6 +13,7 @@ import { withoutRepetitions } from '../load/run-loads.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import type { KnownMember } from '../workloads/driver.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
+import type { LoadSummary } from '../load/running-load.ts';
 import { OperationIds } from '../load/operation-ids.ts';
 import type { Ended } from '../statistics/ended.ts';
 import type { Recorder } from '../statistics/recorder.ts';
@@ -77,6 +78,8 @@ export interface GenerateReport {
   readonly durationMs: number;
   /** Reads of everything that was changed, once for each object. */
   readonly finalReads: readonly PlannedOperation[];
+  /** One for each load of each generator. */
+  readonly loads: readonly LoadSummary[];
   readonly generators: readonly GeneratorInstrument[];
 }
 
@@ -317,6 +320,7 @@ class GenerateRun {
       return {
         durationMs: Math.max(this.#lastMs, ...reports.map(({ durationMs }) => durationMs)),
         finalReads: withoutRepetitions(reports.flatMap(({ finalReads }) => finalReads)),
+        loads: reports.flatMap(({ loads = [] }) => loads),
         generators: this.#running.map(({ watch }) => watch.instrument()),
       };
     } finally {

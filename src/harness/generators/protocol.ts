@@ -11,6 +11,7 @@ import type { Share } from '../executors/share.ts';
 import type { ThreadLoad } from '../load/instrument.ts';
 import type { WarmUp } from '../result/schema.ts';
 import type { HookName, HookOutcome } from '../scenario/hooks.ts';
+import type { LoadSummary } from '../load/running-load.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
 import type { EventBatch } from './event-batch.ts';
@@ -85,7 +86,12 @@ export type FromGenerator =
   /** Fingerprints of the secrets that an agent's load has met. They precede messages that may quote them. */
   | { readonly type: 'secrets'; readonly fingerprints: Int32Array }
   /** Every operation has ended and was reported. */
-  | { readonly type: 'loaded'; readonly durationMs: number; readonly finalReads: readonly PlannedOperation[] }
+  | {
+      readonly type: 'loaded';
+      readonly durationMs: number;
+      readonly finalReads: readonly PlannedOperation[];
+      readonly loads?: readonly LoadSummary[];
+    }
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }
   /** The histories are on disk, the spans are sent, and the connections are closed. */
   | {

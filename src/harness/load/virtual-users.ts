@@ -7,6 +7,7 @@ import type { User, Users } from '../executors/executor.ts';
 import { type Answer, isRefusal, type LoadEvent, type PlannedOperation, type Step } from '../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Caller, Driver } from '../workloads/driver.ts';
+import { CUT_OFF } from '../result/subjects.ts';
 import { cut, cutIfAny } from '../result/text-limits.ts';
 import type { OperationPlan } from './plan.ts';
 
@@ -26,9 +27,6 @@ interface Work {
   /** Whether an operation is a single request to the system. */
   readonly isRequest: boolean;
 }
-
-/** Code of an operation that was still under way after its graceful stop. */
-export const CUT_OFF = 'cut-off';
 
 /**
  * Invariants: (1) a user has at most one operation; (2) an operation that began is recorded as

@@ -71,6 +71,8 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
   const { configuration, stepFailures = [] } = scenario;
   // A default deadline can look like a broken service.
   if (/^deadline.exceeded$/i.test(code)) {
+    // The clients of flows name the limit that applied to each request.
+    if (stepFailures.some((each) => each.load === load && each.code === code)) return undefined;
     const ownMs = timeoutOf(load, configuration);
     const limitMs = ownMs ?? configuration['operationTimeoutMs'];
     if (typeof limitMs !== 'number') return undefined;

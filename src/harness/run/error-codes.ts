@@ -1,7 +1,7 @@
 // Finds error codes in a scenario's thresholds that no operation can have.
 
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { CUT_OFF } from '../load/virtual-users.ts';
+import { CUT_OFF } from '../result/subjects.ts';
 import { LONGEST } from '../result/text-limits.ts';
 import { codesMeantBy } from '../scenario/code-tag.ts';
 import type { Threshold } from '../scenario/thresholds.ts';

@@ -41,6 +41,7 @@ import type { RunningSystem } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { SpanSource } from '../traces/span-sources.ts';
+import { workloadKind } from '../workloads/registry.ts';
 
 export interface ScenarioProgress {
   readonly elapsedMs: number;
@@ -335,6 +336,7 @@ class Measurement {
       metricsPath: this.#metrics.path,
       metricsNotes: this.#metrics.notes,
       finalReads: load.finalReads,
+      loadSummaries: load.loads,
       aborted: this.#crossed.signal.aborted,
       warmUp: this.#parts.warmUp ?? this.#warmUp.report,
       medians: this.#medians,
@@ -377,7 +379,9 @@ class Measurement {
 }
 
 function subjectRecorderOf({ loads, thresholds }: ValidScenario, tracker: PhaseTracker): SubjectRecorder {
-  const entries = Object.entries(loads).map(([name, { workload }]) => [name, { isFlow: isFlow(workload) }] as const);
+  const entries = Object.entries(loads).map(
+    ([name, { workload }]) => [name, { isFlow: isFlow(workload), connections: workloadKind(workload.kind).connections }] as const,
+  );
   return new SubjectRecorder(tracker, Object.fromEntries(entries), judgedBy(thresholds));
 }
 

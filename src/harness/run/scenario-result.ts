@@ -5,6 +5,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
 import type { FaultRecord } from '../faults/schedule.ts';
 import { withUnseenLoad } from '../faults/unseen-load.ts';
+import type { LoadSummary } from '../load/running-load.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../statistics/fault-figures.ts';
 import { headlineOf } from '../statistics/headline.ts';
@@ -55,6 +56,7 @@ export interface Measured {
   /** What is missing in the record of the metrics, and why. */
   readonly metricsNotes: readonly string[];
   readonly finalReads: readonly PlannedOperation[];
+  readonly loadSummaries: readonly LoadSummary[];
   /** Whether a threshold with abortOnFail ended the run. */
   readonly aborted: boolean;
   /** Undefined if there was no warm-up, or if its end was not looked for. */
@@ -102,7 +104,8 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const lost = operationsLost(checks);
   const metrics = memberMetrics(parts.memberSeries, scenario.thresholds);
   const counted = countedOf(scenario, parts, phases);
-  const { own, thresholds } = judgeThresholds(scenario, parts, phases, counted.loads ?? []);
+  const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
+  const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
   const invalid = [...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
   const checked = checkedOperations(scenario, recorder);
   const nodes = nodesVerdict(checks);
@@ -122,6 +125,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...(parts.warmUp && { warmUp: parts.warmUp }),
     steadiness: steadinessOf(scenario.loads, phases, parts.medians),
     ...counted,
+    loads,
     subjects: parts.subjects,
     timeline: recorder.timeline(),
     faults: parts.faults.map((fault) => withUnseenLoad(windowOf(fault, parts), factsOf(scenario.system))),
@@ -185,6 +189,19 @@ function countedOf(
     ...(recorder.stepFailures().length > 0 && { stepFailures: recorder.stepFailures().toSorted((a, b) => b.count - a.count) }),
     ...(ownMetrics.length > 0 && { ownMetrics }),
     ...(streams.length > 0 && { streams }),
+  };
+}
+
+/** Adds what only the generators know of a load's end. Its rows have run out when those of all generators have. */
+function withEnding(result: LoadResult, summaries: readonly LoadSummary[]): LoadResult {
+  const own = summaries.filter(({ name }) => name === result.load);
+  const cutOffInPause = own.reduce((sum, each) => sum + each.cutOffInPause, 0);
+  const ranOutMs = own.flatMap(({ rowsRanOutAtMs }) => rowsRanOutAtMs ?? []);
+  const rowsRanOutAtMs = Math.max(...ranOutMs);
+  return {
+    ...result,
+    ...(cutOffInPause > 0 && { cutOffInPause }),
+    ...(ranOutMs.length > 0 && ranOutMs.length === own.length && { rowsRanOutAtMs, endMs: rowsRanOutAtMs }),
   };
 }
 

@@ -31,7 +31,7 @@ export class FlowRecorder {
   ended(step: Ended): string {
     const { load, outcome, scheduledMs, sentMs, atMs, exchange } = step;
     const isRequest = exchange !== undefined;
-    const operation = this.#nameOf(load, step.operation, isRequest);
+    const operation = this.nameOf(load, step.operation, isRequest);
     const phase = this.#phaseAt(scheduledMs);
     if (outcome !== 'ok') this.#failures.add({ ...step, operation }, phase);
     // Names of loads contain no blanks.
@@ -52,8 +52,8 @@ export class FlowRecorder {
     return operation;
   }
 
-  /** A step may have the name of its request, which ends first. Then the two would count as one. */
-  #nameOf(load: string, given: string, isRequest: boolean): string {
+  /** Returns the name under which a step or request is counted. A step may have the name of its request, which ends first. */
+  nameOf(load: string, given: string, isRequest: boolean): string {
     const name = this.#names.of(load, given);
     let kinds = this.#areRequests.get(load);
     if (kinds === undefined) this.#areRequests.set(load, (kinds = new Map<string, boolean>()));

@@ -51,7 +51,7 @@ export interface Listener {
   /** A step or a request inside an operation has ended. */
   stepEnded?(step: Ended): void;
   /** The error of a step or request has failed its operation. */
-  uncaught?(load: string, name: string, atMs: number): void;
+  uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void;
   sampled?(sample: Sample): void;
 }
 
@@ -157,6 +157,12 @@ export class Recorder {
   }
 
   sampled(given: Sample): void {
+    if (given.kind === 'uncaught-request' || given.kind === 'uncaught-step') {
+      const isRequest = given.kind === 'uncaught-request';
+      const name = this.#flow.nameOf(given.load, given.name, isRequest);
+      for (const listener of this.#listeners) listener.uncaught?.({ ...given, name }, isRequest);
+      return;
+    }
     const { name } = this.samples.add(given, this.#phaseAt(given.atMs));
     const sample = name === given.name ? given : { ...given, name };
     for (const listener of this.#listeners) listener.sampled?.(sample);

@@ -1,8 +1,9 @@
 // Counts the successes and failures of every subject in each period between the edges of faults.
 
 import { CHECK_FAILED } from '../result/evidence.ts';
-import { identify, type Period, type Subject, type SubjectId, tally } from '../result/subjects.ts';
+import { identify, type Period, type Subject, type SubjectId } from '../result/subjects.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
+import type { AnyWorkloadKind } from '../workloads/workload-kind.ts';
 import type { Ended } from './ended.ts';
 import { MOST_CODES } from './failure-counts.ts';
 import { type Judged, NameLimit } from './name-limit.ts';
@@ -13,8 +14,7 @@ import type { Sample } from './sample-recorder.ts';
 export interface LoadSubjects {
   /** Whether the operations are whole flows, unless they use the network themselves. */
   readonly isFlow: boolean;
-  /** For users that keep a connection: the step that opens it, and the error code of one that the server closed. */
-  readonly connections?: { readonly step: string; readonly lostCode: string } | undefined;
+  readonly connections?: AnyWorkloadKind['connections'];
 }
 
 type Attempt = Pick<Ended, 'outcome' | 'code' | 'atMs'>;
@@ -58,11 +58,9 @@ export class SubjectRecorder implements Listener {
     this.#count(findOrAdd(this.#checks, load, name, 'check'), atMs, attempt);
   }
 
-  uncaught(load: string, name: string, atMs: number): void {
-    const subject = this.#parts.get(load)?.get(name);
-    // The error may reach its operation in a later period than the one in which its request counts.
-    const period = subject?.periods.findLast((each) => each.startMs <= atMs && (each.uncaught ?? 0) < tally([each]).failed);
-    if (period !== undefined) period.uncaught = (period.uncaught ?? 0) + 1;
+  uncaught({ load, name, atMs }: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void {
+    const period = this.#periodOf(findOrAdd(this.#parts, load, name, isRequest ? 'request' : 'step'), atMs, atMs);
+    period.uncaught = (period.uncaught ?? 0) + 1;
   }
 
   dropped(): void {

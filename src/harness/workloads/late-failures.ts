@@ -1,7 +1,9 @@
 // Turns stray errors that no running operation can take into failed operations of their load.
 
 import type { Driver, FailureListener } from './driver.ts';
+import { reportUncaught } from './error-sources.ts';
 import { failureOf, StackTraces } from './function-errors.ts';
+import type { Measures } from './measures.ts';
 import { catchStrayErrors, ownedBy, type StrayErrorListener, type StrayErrorOwner } from './stray-errors.ts';
 import { UnhandledError } from './user-call.ts';
 
@@ -10,6 +12,7 @@ export const LATE_FAILURE_WAIT_MS = 100;
 
 export class LateFailures<Operation> implements StrayErrorOwner {
   readonly #load: string;
+  readonly #measures: Measures | undefined;
   readonly #stacks = new StackTraces();
   #listener: FailureListener<Operation> | undefined;
   /** The operation that began last. Errors of an unknown origin are listed under its name. */
@@ -17,8 +20,9 @@ export class LateFailures<Operation> implements StrayErrorOwner {
   /** The first error that could not be counted, because no load was running. */
   #uncounted: Error | undefined;
 
-  constructor(load: string) {
+  constructor(load: string, measures?: Measures) {
     this.#load = load;
+    this.#measures = measures;
   }
 
   /** Call it when an operation begins. An error from before the load is counted with the first one. */
@@ -36,6 +40,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
       this.#uncounted ??= error;
       return;
     }
+    reportUncaught(error, this.#load, this.#measures);
     const failure = failureOf(error);
     const stack = this.#stacks.first(this.#load, failure, error);
     this.#listener(operation, { ...failure, ...(stack !== undefined && { stack }) });

@@ -1,6 +1,7 @@
 // One call of a user's function, such as an iteration, and the stray errors of the code that it starts.
 
 import { systemClock } from '../../runtime/clock.ts';
+import { inheritSources } from './error-sources.ts';
 import { failureOf, stackOf } from './function-errors.ts';
 import { currentOwner, findCallSite, isHandedOver, markHandedOver, ownedBy, type StrayErrorOwner } from './stray-errors.ts';
 
@@ -24,6 +25,7 @@ export class UnhandledError extends Error {
       `${message.slice(0, MAX_QUOTED_LENGTH)}${place === undefined ? '' : `, ${place}`}; ${isRejection ? REJECTION_HINT : EXCEPTION_HINT}`,
     );
     this.code = code;
+    inheritSources(this, error);
     this.stack = origin?.stack ?? '';
   }
 }

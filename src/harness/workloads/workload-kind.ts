@@ -92,6 +92,8 @@ export interface WorkloadKind<
   hasFunctions(workload: Valid): boolean;
   /** Whether each operation is a user's function, which names its own steps and has no timeout. */
   isFlow?(workload: Valid): boolean;
+  /** For users that keep a connection: the step that opens it, and the error code of one that the server has closed. */
+  readonly connections?: { readonly step: string; readonly lostCode: string } | undefined;
   /** Whether operations count as writes, although nobody knows if they are. */
   readonly mayOnlyRead?: true;
   /** Whether the system stores its data through one of our clients. */

@@ -106,7 +106,8 @@ function record(recorder: SubjectRecorder, tries: Tries): number {
     if (kind === 'check') recorder.sampled({ load, kind, name, value: at < failed ? 0 : 1, atMs });
     else if (isOperation({ kind })) recorder.ended(ended);
     else recorder.stepEnded(ended);
-    if (at < failed && (kind === 'request' || kind === 'step') && tries.isCaught !== true) recorder.uncaught(load, name, atMs);
+    if (at < failed && (kind === 'request' || kind === 'step') && tries.isCaught !== true)
+      recorder.uncaught({ load, name, atMs }, kind === 'request');
   }
   return atMs;
 }

@@ -18,6 +18,7 @@ import { RequestError } from '../clients/request-error.ts';
 import { ClientUse } from '../clients/client-use.ts';
 import { ClientHttp } from '../clients/http-client.ts';
 import { type SharedHttp, sharedHttp } from '../clients/shared-http.ts';
+import { reportUncaught } from '../error-sources.ts';
 import { failureOf, isDefinite, StackTraces } from '../function-errors.ts';
 import { DEADLINE_EXCEEDED } from '../http/answer.ts';
 import { LateFailures } from '../late-failures.ts';
@@ -83,7 +84,7 @@ class UserClients implements Driver<Call> {
 
   constructor(make: ClientFactory<object>, http: SharedHttp, context: DriverContext, crashes: ClientCrashes, pin?: Pin) {
     this.#crashes = crashes;
-    this.#late = new LateFailures(context.load);
+    this.#late = new LateFailures(context.load, context.measures);
     this.#stopCatching = catchStrayErrors(crashes.add);
     this.#pin = pin;
     this.#load = context.load;
@@ -162,6 +163,7 @@ class UserClients implements Driver<Call> {
       this.#giveBack(user, live);
       return answer;
     } catch (error) {
+      reportUncaught(error, this.#load, this.#context.measures);
       const failure = failureOf(error);
       // The error of one request says nothing about the operation's other requests.
       const isOfOneRequest = error instanceof RequestError || error instanceof OutOfTime;

@@ -16,6 +16,7 @@ import { readProto } from '../grpc/protobuf-files.ts';
 import type { Method, Services } from '../grpc/protobuf-schema.ts';
 import { describeService, listServices } from '../grpc/reflection.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
+import { markSource } from '../error-sources.ts';
 import { shownJson } from '../measures.ts';
 import type { RequestSpan } from '../request-span.ts';
 import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
@@ -120,7 +121,7 @@ export class GrpcCalls {
       received: { headers: [], body: code === undefined ? shownJson(reply) : result.message },
       durationMs: endMs - beganMs,
     });
-    if (answer.outcome !== 'ok') throw new RequestError('Grpc', path, answer);
+    if (answer.outcome !== 'ok') throw markSource(new RequestError('Grpc', path, answer), 'uncaught-request', name);
     times?.succeeded();
     return reply;
   }

@@ -2,6 +2,7 @@
 
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { markSource } from '../error-sources.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
 import { textOf } from '../http/decoding.ts';
@@ -136,10 +137,10 @@ export class ClientHttp implements FlowHttp {
       use.mayHaveWritten ||= hasWritten || answer.outcome === 'info' || (answer.outcome === 'ok' && target.method !== 'GET');
       if (name !== undefined && use.load !== undefined) measures?.request(use.load, name, startMs, hop.endMs, answer);
       if (answer.outcome === 'ok') return reply({ hop, url: outgoing.line.url, stream });
-      throw (
+      const error =
         stream?.thrown?.error ??
-        new RequestError('Http', `${method} ${shownUrl(typeof given === 'string' ? given : outgoing.line.url)}`, answer)
-      );
+        new RequestError('Http', `${method} ${shownUrl(typeof given === 'string' ? given : outgoing.line.url)}`, answer);
+      throw markSource(error, 'uncaught-request', name);
     }
   }
 

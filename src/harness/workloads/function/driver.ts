@@ -15,6 +15,7 @@ import { finishResponses } from './fetched-answer.ts';
 import { FlowTimes } from './flow-times.ts';
 import { OpenStreams } from './open-streams.ts';
 import { type OwnMetrics, ownMetrics } from './own-metrics.ts';
+import { reportUncaught } from '../error-sources.ts';
 import { failureOf, isDefinite, StackTraces } from '../function-errors.ts';
 import { LateFailures } from '../late-failures.ts';
 import { handOver } from '../stray-errors.ts';
@@ -48,7 +49,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
     this.#makeClients = () => clients({ load, timeoutMs, isFlow: true });
     this.#address = addressBook(servicesOf(context));
     this.#metrics = ownMetrics(load, measures);
-    this.#late = new LateFailures(load);
+    this.#late = new LateFailures(load, measures);
     this.#stopCatching = this.#late.catchStrayErrors();
   }
 
@@ -142,6 +143,7 @@ export class FunctionDriver implements Driver<NumberedAction> {
   }
 
   #describeFailure(error: unknown, flow: FlowTimes, hint?: string): Answer {
+    reportUncaught(error, this.#context.load, this.#context.measures);
     const failure = failureOf(error, hint);
     const stack = this.#stacks.first(this.#context.load, failure, error);
     return { ...failure, ...(stack !== undefined && { stack }), ...flow.times };

@@ -8,6 +8,7 @@ import { inUserSpan } from '../../../telemetry/user-spans.ts';
 import type { Answer, Step } from '../operation.ts';
 import { warnOfBarePause } from './bare-pause.ts';
 import { type BodyLimits, finishResponses } from './fetched-answer.ts';
+import { markSource } from '../error-sources.ts';
 import { failureOf } from '../function-errors.ts';
 
 /** Each name gets a row in the result. Names with an id in them would make thousands. */
@@ -96,7 +97,7 @@ export class FlowTimes {
       return result;
     } catch (error) {
       end(failureOf(error));
-      throw error;
+      throw markSource(error, 'uncaught-step', name);
     }
   }
 

@@ -44,6 +44,7 @@ export const websocket: WorkloadKind<WebSocketWorkload, z.output<typeof schema>,
           pattern: /^(WS_ERR_|ERR_|EAI_|UNABLE_TO_|ENOTFOUND$)|CERT|Error$/,
           others: 'those of the operating system and TLS, and the status of a refused upgrade, such as 401',
         },
+  connections: { step: 'connect', lostCode: WS_CLOSED },
   requestSpan: undefined,
   plan: ({ operation }, context) => numbered({ operation, isRead: operation !== 'round-trip' }, context),
   async connect(workload, context, written) {

@@ -1,0 +1,38 @@
+// Remembers which requests and steps have thrown an error. If that error fails its operation, the
+// verdict can tell them from those whose errors the user's code has caught.
+
+import type { Measures, UncaughtKind } from './measures.ts';
+
+interface Source {
+  readonly kind: UncaughtKind;
+  readonly name: string;
+}
+
+const sources = new WeakMap<object, readonly Source[]>();
+
+/** Causes may form a cycle. */
+const MAX_CAUSES = 8;
+
+/** Returns `error`. */
+export function markSource<T>(error: T, kind: UncaughtKind, name: string | undefined): T {
+  if (name === undefined || typeof error !== 'object' || error === null) return error;
+  // A user may throw the same object in every iteration.
+  const others = (sources.get(error) ?? []).filter((source) => source.kind !== kind || source.name !== name);
+  sources.set(error, [...others, { kind, name }]);
+  return error;
+}
+
+/** Gives `wrapper` the sources of the error that it stands for. */
+export function inheritSources(wrapper: Error, error: unknown): void {
+  sources.set(wrapper, findSources(error));
+}
+
+/** Call it with the error that has failed an operation. */
+export function reportUncaught(error: unknown, load: string, measures: Measures | undefined): void {
+  for (const { kind, name } of findSources(error)) measures?.sample(load, kind, name, 1);
+}
+
+function findSources(error: unknown, depth = 0): readonly Source[] {
+  if (typeof error !== 'object' || error === null || depth > MAX_CAUSES) return [];
+  return [...(sources.get(error) ?? []), ...findSources((error as Error).cause, depth + 1)];
+}
