@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { sleep, systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { runLoads } from '../load/run-loads.ts';
-import { closedLoop, recorderOf, scenarioOf, shared } from '../load/testing/fake-server.ts';
+import { recorderOf, scenarioOf, shared } from '../load/testing/fake-server.ts';
 import type { Load } from '../scenario/loads.ts';
 import type { Driver, DriverContext } from './driver.ts';
 import type { FlowContext } from './function/inputs.ts';
@@ -22,7 +22,7 @@ const HERE = expect.stringMatching(/^at .*stray-errors\.test\.ts:\d+/) as string
 const nextTurn = () => sleep(systemClock, 0);
 
 /** Runs a load against a server on which only /bad fails. */
-async function runLoad(load: Load, more: Partial<DriverContext> = {}) {
+async function runLoad(load: Load, more: Partial<DriverContext> = {}, signal = new AbortController().signal) {
   let refused = 0;
   const server = await httpServer(({ url }, response) => {
     if (url === '/bad') refused++;
@@ -36,6 +36,7 @@ async function runLoad(load: Load, more: Partial<DriverContext> = {}) {
   const report = await runLoads({
     scenario,
     recorder,
+    signal,
     random: new Random(1),
     invoke: driver.invoke,
     drivers: new Map([['a', driver]]),
@@ -45,14 +46,20 @@ async function runLoad(load: Load, more: Partial<DriverContext> = {}) {
   return { refused, ok: totals.ok, failures: recorder.failures(), report, driver };
 }
 
-function runFlow(flow: Flow, load: (more: { workload: Workload }) => Load = (more) => shared(1, 3, more), timeoutMs = 30_000) {
+interface FlowOptions {
+  readonly timeoutMs?: number;
+  /** Ends the load, and cuts off its iteration. */
+  readonly signal?: AbortSignal;
+}
+
+function runFlow(flow: Flow, { timeoutMs = 30_000, signal }: FlowOptions = {}) {
   let onFailed = () => {};
   const run = (context: FlowContext) => flow(context, new Promise<void>((resolve) => (onFailed = resolve)).then(nextTurn));
   const measures: DriverContext['measures'] = {
     request: (_load, _name, _startMs, _endMs, { outcome }) => void (outcome !== 'ok' && onFailed()),
     sample() {},
   };
-  return runLoad(load({ workload: { kind: 'function', run } }), { measures, timeoutMs });
+  return runLoad(shared(1, 3, { workload: { kind: 'function', run }, gracefulStop: '0s' }), { measures, timeoutMs }, signal);
 }
 
 const ignore = () => {};
@@ -109,16 +116,19 @@ test('a gRPC call that nothing awaits fails its iteration', async () => {
 });
 
 test('a flow that is cut off in a pause has failed if one of its requests has', async () => {
-  const flow =
-    (url: string): Flow =>
-    async ({ http, pause }, failed) => {
+  const cutOff = (url: string) => {
+    const stop = new AbortController();
+    const flow: Flow = async ({ http, pause }, failed) => {
       void http.post(url);
       await (url === '/bad' ? failed : nextTurn());
+      stop.abort();
+      // The end of the load rejects both pauses, which is no error of the flow.
       void pause('1m');
       await pause('1m');
     };
-  const load = (more: { workload: Workload }) => closedLoop(1, '400ms', { ...more, gracefulStop: '0s' });
-  const [broken, healthy] = await Promise.all([runFlow(flow('/bad'), load), runFlow(flow('/'), load)]);
+    return runFlow(flow, { signal: stop.signal });
+  };
+  const [broken, healthy] = await Promise.all([cutOff('/bad'), cutOff('/')]);
   expect(broken).toMatchObject({ ok: 0, failures: [{ code: 'HTTP_500', count: 1 }], report: { loads: [{ cutOffInPause: 0 }] } });
   expect(healthy).toMatchObject({ ok: 1, failures: [], report: { loads: [{ cutOffInPause: 1 }] } });
 });
@@ -156,7 +166,7 @@ test.each<[string, Flow]>([
   ['goes on', () => new Promise((resolve) => systemClock.schedule(0, () => (resolve(nextTurn()), soldOut())))],
   ['waits for ever', () => new Promise(() => systemClock.schedule(0, soldOut))],
 ])('an exception in a timer fails an iteration that %s', async (_, flow) => {
-  const { ok, failures } = await runFlow(flow, undefined, 20);
+  const { ok, failures } = await runFlow(flow, { timeoutMs: 20 });
   expect(ok).toBe(0);
   expect(failures).toMatchObject([
     { code: 'RangeError', count: 3, message: expect.stringMatching(/timer.*await/) as string, stack: HERE },
