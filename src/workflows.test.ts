@@ -4,6 +4,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { AREAS } from '../tools/mutation/areas.ts';
 import { parseInvocation } from './cli/command.ts';
 import { publicCommands } from './cli/main.ts';
 import { gate } from './cli/commands/gate.ts';
@@ -106,6 +107,12 @@ test('the gate has the history that it needs, and arguments that exist', () => {
   const ofRecipe = String(named('benchmarks').jobs['measure']?.steps.at(-1)?.with?.['arguments']);
   for (const words of [ofRecipe, ...parts.map(({ what }) => what)])
     expect(() => parseInvocation(gate, words.split(' '))).not.toThrow();
+});
+
+test('the night mutates every area, and no other workflow installs Stryker', () => {
+  expect(named('nightly').jobs['mutation']).toMatchObject({ strategy: { matrix: { area: Object.keys(AREAS) } } });
+  const installing = workflows.filter(({ workflow }) => runsOf(workflow).includes('npm ci --prefix tools/mutation/.stryker'));
+  expect(installing.map(({ name }) => name)).toEqual(['nightly']);
 });
 
 test('the whole stack is checked with the metrics and traces that its Prometheus and Jaeger can have', () => {

@@ -89,3 +89,25 @@ jobs:
         with:
           node-version: 20
       - run: NIGHTLY=1 bash .ci/run
+
+  # Mutation tests. Each night draws another sample of the large areas.
+  mutation:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        area: [verdict, thresholds, checkers, proofs]
+    env:
+      AREA: ${{ matrix.area }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - run: npm ci
+      - run: npm ci --prefix tools/mutation/.stryker
+      - name: the score and the survivors
+        run: |
+          npm run --silent test:mutation -- "$AREA" --sample 1500 --seed "$GITHUB_RUN_NUMBER" --concurrency 2 > score.txt
+          sed 's/^/    /' score.txt | tee -a "$GITHUB_STEP_SUMMARY"

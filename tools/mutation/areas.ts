@@ -1,0 +1,44 @@
+// The areas of the mutation tests. The tests of an area must use fakes for processes, signals and
+// networks, because a mutant may do anything that its code can reach.
+
+/** Glob patterns, relative to `src/harness`. */
+export interface Area {
+  /** The code to mutate. Tests and their helpers are never mutated. */
+  readonly sources: readonly string[];
+  readonly tests: readonly string[];
+  /** Sources and tests to leave out. */
+  readonly exclude?: readonly string[];
+}
+
+export const AREAS: Readonly<Record<string, Area>> = {
+  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts'] },
+  thresholds: {
+    sources: ['scenario/thresholds.ts', 'statistics/{threshold-verdicts,operation-figures,flow-figures}.ts'],
+    tests: [
+      'scenario/{thresholds,default-thresholds}.test.ts',
+      'statistics/{threshold-verdicts,operation-figures,flow-figures}.test.ts',
+    ],
+  },
+  checkers: {
+    sources: ['check/**/*.ts'],
+    tests: ['check/**/*.test.ts'],
+    exclude: [
+      // These files describe a verdict that is already decided.
+      'check/{anomaly,explanation,operation-line,render,report,stored-pictures,violation-files,violation-page}.ts',
+      // These files start threads or programs, in which no mutant is active.
+      'check/{check-histories,judge-files,judge-worker,share-worker,shares}.ts',
+      'check/{reading-limits,scale,shares}.test.ts',
+    ],
+  },
+  proofs: {
+    sources: ['faults/*.ts'],
+    tests: ['faults/*.test.ts'],
+    exclude: [
+      // These files choose the time, the targets and the options of a fault, or judge the system.
+      'faults/{casualties,fault-kind,fault-options,giving-up,leaders,old-names,on-packets,partition-shape}.ts',
+      'faults/{presence,registry,selector,traffic-options}.ts',
+      // These files damage real files.
+      'faults/{corrupt-file,damaged-files,damaged-files.test}.ts',
+    ],
+  },
+};
