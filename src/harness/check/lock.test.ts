@@ -125,6 +125,19 @@ test.each<[string, Exclusion, string, string]>([
 });
 
 test.each([
+  [7, { verdict: 'violated', reason: 'a fencing token did not rise: that of owner 2 is not above that of owner 1' }],
+  [6, { verdict: 'valid' }],
+  [8, { verdict: 'valid' }],
+])('acquires that overlap may get their tokens in any order, but not the same one: 7 and %i', async (token, expected) => {
+  const history = `0 invoke acquire {"owner":1}
+    1 invoke acquire {"owner":2}
+    0 ok 7
+    ${release(1)}
+    1 ok ${token}`;
+  expect(await verdictOn(transcript(history), 'lock', 'exclusive')).toMatchObject(expected);
+});
+
+test.each([
   ['0 invoke acquire 1', 'acquire needs { owner }'],
   [turn(1, 'yes'), 'acquire answers false, true or a token'],
   [turn(1, true) + turn(1, true), 'owners must be unique'],

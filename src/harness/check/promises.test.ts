@@ -171,6 +171,14 @@ describe('replicas', () => {
     expect(await compared({ model }, '', ...reads)).toMatchObject({ verdict: 'violated', reason });
   });
 
+  test.each(['k', 'l', 'm'])('that differ only on the key %s are found', async (odd) => {
+    const reads = ['k', 'l', 'm'].flatMap((key) => [of('a', 1, { key }), of('b', key === odd ? 2 : 1, { key })]);
+    expect(await compared({ model: 'register-map' }, '', ...reads)).toMatchObject({
+      verdict: 'violated',
+      reason: `on key "${odd}", b has 2 instead of the 1 of a`,
+    });
+  });
+
   test('that cannot be read leave doubt, unless they point to a leader', async () => {
     expect(
       await compared({ model: 'set' }, adds, of('a', [1]), of('b', null, { type: 'info', error: 'ECONNRESET' })),

@@ -124,6 +124,17 @@ test.each<[string, string, object]>([
     `${append(1, null) + append(2, null)}1 invoke read-all\n1 ok [[5,2]]`,
     { verdict: 'violated', counts: { lost: 1 } },
   ],
+  [
+    'a record cannot be read before its append is called',
+    poll(null, [0, 1]) + append(1, 0),
+    { verdict: 'violated', reason: '1 unexpected: 1 at offset 0 was read before it was appended' },
+  ],
+  ['a record may be read before its append returns', `0 invoke append 1\n${poll(null, [0, 1])}0 ok 0`, { verdict: 'valid' }],
+  [
+    'a record whose append failed cannot be read',
+    `0 invoke append 1\n0 fail\n${poll(null, [0, 1])}`,
+    { verdict: 'violated', reason: '1 unexpected: 1 at offset 0 was read although its append failed' },
+  ],
   ['nothing read shows nothing', poll(null), { verdict: 'unknown' }],
 ])('%s', async (_, history, expected) => {
   expect(await verdictOn(transcript(history), 'log', 'exactly-once')).toMatchObject(expected);
