@@ -83,6 +83,15 @@ test('answers in any pieces are read as Node reads them whole, and so are answer
 const CHUNKED = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n';
 
 test.each([
+  ['A', 10],
+  ['1F', 31],
+  ['aB', 171],
+])('the chunk size %s, with upper case, is %i bytes', (size, length) => {
+  const body = 'x'.repeat(length);
+  expect(ours([`${CHUNKED}${size}\r\n${body}\r\n0\r\n\r\n`])).toMatchObject({ status: 200, body });
+});
+
+test.each([
   'SSH-2.0-OpenSSH',
   'HTTP/1.1 20 OK\r\n\r\n',
   'HTTP/1.1 200 OK\ncontent-length: 0\n\n',
