@@ -63,3 +63,65 @@ test('packets that pass before a partition is in force, or in other directions, 
   const during = { 'n1->n2': { blocked: 1 }, [`${CLIENT}->n1`]: { passed: 9 } };
   expect(await prove({ kind: 'partition', mode: 'hold' }, during, { 'n1->n2': { passed: 2 } })).toMatchObject({ proven: true });
 });
+
+test.each<[string, Rises, Rises, string]>([
+  [
+    'refused connections',
+    { 'n1->n2': { connectionsRefused: 2 } },
+    {},
+    'the kernel refused or dropped 2 packets from n1 to n2, and passed none',
+  ],
+  ['broke a connection', { 'n1->n2': { blocked: 1 } }, { 'n1->n2': { resets: 1 } }, '1 connection broke'],
+])('a cut that %s is proven', async (_, during, beginning, observation) => {
+  expect(await prove({ kind: 'partition', mode: 'cut' }, during, beginning)).toEqual(proofWith(true, observation));
+});
+
+test.each<[Counters, boolean, string]>([
+  [{ chunksLost: 1, passed: 3 }, true, 'the kernel dropped 1 of 4 packets (25.0 %)'],
+  [{ passed: 4 }, false, 'no packet was lost'],
+])('a loss with %j is proven: %s', async (counters, proven, observation) => {
+  const fault = { kind: 'loss', probability: 0.2, retransmit: 200 };
+  expect(await prove(fault, { 'n1->n2': counters })).toEqual(proofWith(proven, observation));
+});
+
+test.each<[Counters, boolean, string]>([
+  [{ chunksDelayed: 1 }, true, 'the kernel sent 1 packet of the system through the delay'],
+  [{ passed: 4 }, false, 'nothing of the system was delayed'],
+  [{ chunksDelayed: 100, overflowedRelay: 1 }, true, '1 packet came faster than the relay could take them, and got lost'],
+  [
+    { chunksDelayed: 100, overflowedRelay: 2 },
+    false,
+    '2 packets came faster than the relay could take them, and got lost: lower the load',
+  ],
+])('a latency with %j is proven: %s', async (counters, proven, observation) => {
+  // Every direction reports the overflow of the one relay.
+  const during = { 'n1->n2': counters, 'n2->n1': { overflowedRelay: counters.overflowedRelay ?? 0 } };
+  expect(await prove({ kind: 'latency', delay: 60, jitter: 0 }, during)).toEqual(proofWith(proven, observation));
+});
+
+test.each<[Counters, boolean, string]>([
+  [{ chunksThrottled: 1 }, true, 'the kernel held packets back 1 time'],
+  [
+    { chunksThrottled: 2, overflowedQueue: 3 },
+    true,
+    'the kernel held packets back 2 times, and dropped 3 packets at a full queue',
+  ],
+  [{ bytesForwarded: 500 }, false, 'nothing had to wait'],
+  [{ chunksThrottled: 1, bytesForwarded: 1_550, burstBytes: 500 }, true, '1,050 bytes/s at most (n2->n1) of 1,000 allowed'],
+  [
+    { chunksThrottled: 1, bytesForwarded: 1_551, burstBytes: 500 },
+    false,
+    '1,051 bytes/s at most (n2->n1), more than the 1,000 allowed',
+  ],
+])('a bandwidth limit with %j is proven: %s', async (counters, proven, observation) => {
+  expect(await prove({ kind: 'bandwidth', bytesPerSecond: 1_000 }, { 'n2->n1': counters })).toEqual(
+    proofWith(proven, observation),
+  );
+});
+
+test('the time that it takes to read the kernel counts towards a bandwidth limit', async () => {
+  const during = { 'n1->n2': { chunksThrottled: 1, bytesForwarded: 1_250 } };
+  expect(await prove({ kind: 'bandwidth', bytesPerSecond: 1_000 }, during, { 'n1->n2': { readingMs: 250 } })).toEqual(
+    proofWith(true, '1,000 bytes/s at most (n1->n2) of 1,000 allowed'),
+  );
+});
