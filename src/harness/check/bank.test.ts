@@ -66,6 +66,14 @@ describe('a bank', () => {
     expect(result.verdict === 'violated' && result.explanation.at(-1)).toContain('process 1: read-all -> ');
   });
 
+  test('does not explain a read by a transfer that began after it, while a longer read was under way', async () => {
+    const history = `1 invoke read-all \n 2 invoke read-all \n 2 ok [6, 14, 10] \n ${done} \n 1 ok [6, 14, 10]`;
+    expect(await check(history)).toMatchObject({
+      verdict: 'violated',
+      reason: 'no choice among the 0 transfers under way explains the balances after 0 that had succeeded',
+    });
+  });
+
   test('of which every read is explained has lost nothing', async () => {
     expect((await check(`${done} \n 1 invoke read-all \n 1 ok [6, 14, 10]`)).counts).toMatchObject({ unexplained: 0, lost: 0 });
     const violated = await check(`${done} \n 1 invoke read-all \n 1 ok [10, 10, 10]`);

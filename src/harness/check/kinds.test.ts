@@ -46,6 +46,7 @@ test.each<[model: string, verdict: string, history: string]>([
   ['versioned-register', 'valid', '0 write [nil 3] -> [1 3]; 0? write [nil 4]; 1 read [nil nil] -> [2 4]'],
   ['versioned-register', 'violated', '0 write [nil 3] -> [1 3]; 0 write [nil 4] -> [2 4]; 1 read [nil nil] -> [1 3]'],
   ['versioned-register', 'valid', '0 write [nil 3] -> [58 3]; 1 read [nil nil] -> [58 3]; 0 write [nil 4] -> [59 4]'],
+  ['versioned-register', 'valid', '0 write [nil 3] -> [1 3]; 0? write [nil 4]; 1 write [nil 5] -> [3 5]'],
   ['versioned-register', 'valid', '0 write [nil 3] -> [0 3]; 1 read [nil nil] -> [0 3]'],
   [
     'versioned-register',
@@ -213,6 +214,25 @@ test.each<[model: HistoryModel, verdict: string, history: string]>([
   expect(await check(asEdn(history), { model })).toMatchObject({ model, verdict });
 });
 
+test('a FIFO queue that is too long for the search still keeps its order', async () => {
+  const values = Array.from({ length: 1_001 }, (_, value) => value);
+  const verdictWith = async (dequeued: number[]) => {
+    const history = [...values.map((value) => `0 enqueue ${value}`), ...dequeued.map((value) => `1 dequeue -> ${value}`)];
+    return (await check(asEdn(history.join('; ')), { model: 'fifo-queue' })).verdict;
+  };
+  expect(await verdictWith(values)).toBe('valid');
+  expect(await verdictWith([1, 0, ...values.slice(2)])).toBe('violated');
+});
+
+test.each<[model: HistoryModel, history: string, message: string]>([
+  ['register', '0 write 1; 0 cas [1 2 3]', 'cas needs [from, to], not [1,2,3]'],
+  ['rw-register', '0 txn [[:r :x nil]] -> [[:w :x 1]]', 'does not match the request'],
+  ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:w :x]]', 'a step is [append, key, element]'],
+  ['rw-register', '0 txn [[:w :x 1]]; 0 txn [[:frob :x 1]]', 'a step is [append, key, element]'],
+])('a malformed operation of a %s is refused: %s', async (model, history, message) => {
+  await expect(check(asEdn(history), { model })).rejects.toThrow(message);
+});
+
 test('a model that has no such function refuses it', async () => {
   await expect(check(asEdn('0 enqueue 1; 1 dequeue -> 1'), { model: 'register' })).rejects.toThrow('not enqueue');
 });
@@ -223,6 +243,11 @@ test.each<[consistency: ConsistencyModel, verdict: string, history: string]>([
   ['read-uncommitted', 'valid', '0 txn [[:w :x 1] [:w :x 2]]; 1 txn [[:r :x nil]] -> [[:r :x 1]]'],
   ['read-committed', 'violated', '0 txn [[:w :x 1] [:w :x 2]]; 1 txn [[:r :x nil]] -> [[:r :x 1]]'],
   ['read-uncommitted', 'violated', '0 txn [[:w :x 1]]; 1 txn [[:r :x nil]] -> [[:r :x 7]]'],
+  ['read-uncommitted', 'valid', '0! add 1; 0 add 2; 1 read -> #{1 2}'],
+  ['read-committed', 'violated', '0! add 1; 0 add 2; 1 read -> #{1 2}'],
+  // An add with an unknown outcome is committed once a read has seen it.
+  ['monotonic-reads', 'violated', '0? add 1; 2 add 2; 1 read -> #{1 2}; 1 read -> #{2}'],
+  ['strict-serializable', 'violated', '1 read [0 nil] -> [0 #{1}]; 0? add [0 1]'],
 ])('values that were not committed, %s: %s, %s', async (consistency, verdict, history) => {
   expect(await check(asEdn(history), { consistency })).toMatchObject({ verdict });
 });

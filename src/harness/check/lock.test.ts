@@ -137,6 +137,24 @@ test.each([
   expect(await verdictOn(transcript(history), 'lock', 'exclusive')).toMatchObject(expected);
 });
 
+test('a token must be above the highest earlier one, not only above the last', async () => {
+  const history = `0 invoke acquire {"owner":1}
+    1 invoke acquire {"owner":2}
+    0 ok 9
+    ${release(1)}
+    1 ok 5
+    ${release(2) + turn(3, 7)}`;
+  expect(await verdictOn(transcript(history), 'lock', 'exclusive')).toMatchObject({
+    verdict: 'violated',
+    reason: 'a fencing token did not rise: that of owner 3 is not above that of owner 1',
+  });
+});
+
+test('a lock without a lease needs no times', async () => {
+  const events = transcript(turn(1, true) + release(1) + turn(2, true)).map((event) => ({ ...event, timeNs: Number.NaN }));
+  expect(await verdictOn(events, 'lock', 'exclusive')).toMatchObject({ verdict: 'valid' });
+});
+
 test.each([
   ['0 invoke acquire 1', 'acquire needs { owner }'],
   [turn(1, 'yes'), 'acquire answers false, true or a token'],

@@ -135,6 +135,11 @@ test.each<[string, string, object]>([
     `0 invoke append 1\n0 fail\n${poll(null, [0, 1])}`,
     { verdict: 'violated', reason: '1 unexpected: 1 at offset 0 was read although its append failed' },
   ],
+  [
+    'a record that was appended during the final read is not lost',
+    `${append(1, 0)}2 invoke read-all\n${append(2, 1)}2 ok [[0,1]]\n${poll(0, [1, 2])}`,
+    { verdict: 'valid', counts: { acknowledged: 2, lost: 0 } },
+  ],
   ['nothing read shows nothing', poll(null), { verdict: 'unknown' }],
 ])('%s', async (_, history, expected) => {
   expect(await verdictOn(transcript(history), 'log', 'exactly-once')).toMatchObject(expected);
@@ -144,6 +149,7 @@ test.each([
   [append(1, 'first'), 'append answers an offset or null'],
   [append(1, 1) + append(1, 2), 'values must be unique'],
   ['0 invoke poll 3', 'poll needs { after }'],
+  [poll(null, [0, 1, 2]), 'poll answers a list of [offset, value]'],
   [poll(null, 5), 'poll answers a list of [offset, value]'],
 ])('%j is refused', async (history, message) => {
   await expect(verdictOn(transcript(history), 'log', 'exactly-once')).rejects.toThrow(message);
