@@ -124,6 +124,18 @@ describe('a partition', () => {
     expect((await fault.proof()).observations).toContain(observation);
   });
 
+  test('that cuts is not proven if no connection broke', async () => {
+    const { context, state, change } = world();
+    const fault = await beginFault(partition({ mode: 'cut' }), context);
+    change('n1->n2', { connectionsTotal: 5 });
+    state.term = 4;
+    await fault.end();
+    expect(await fault.proof()).toEqual({
+      proven: false,
+      observations: expect.arrayContaining(['4 connections were tried', 'no connection broke when it was cut']),
+    });
+  });
+
   test('that leaves the leader its majority needs no election', async () => {
     const { context, change } = world();
     const fault = await beginFault(partition({ shape: 'majority' }), context);
@@ -272,6 +284,15 @@ test('a slow close is proven by connections that broke and ends that came late',
   change('n2->n1', { closesDelayed: 2 });
   await fault.end();
   expect(await fault.proof()).toMatchObject({ proven: true });
+});
+
+test('a slow close is not proven if no connection broke', async () => {
+  const { context, links, change } = world();
+  for (const direction of links.counts.keys()) change(direction, { connectionsOpen: 0 });
+  const fault = await beginFault({ kind: 'slow-close', ...onLinks, delay: 500 }, context);
+  change('n2->n1', { closesDelayed: 2 });
+  await fault.end();
+  expect(await fault.proof()).toEqual({ proven: false, observations: expect.arrayContaining(['no connection broke']) });
 });
 
 test('the rules are lifted also when the counters cannot be read any more', async () => {

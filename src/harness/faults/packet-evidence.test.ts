@@ -125,3 +125,13 @@ test('the time that it takes to read the kernel counts towards a bandwidth limit
     proofWith(true, '1,000 bytes/s at most (n1->n2) of 1,000 allowed'),
   );
 });
+
+test.each(['hold', 'cut'])(
+  'a partition in the mode %s names its busiest direction first, and no connection if none broke',
+  async (mode) => {
+    const { observations } = await prove({ kind: 'partition', mode }, { 'n1->n2': { blocked: 1 }, 'n2->n1': { blocked: 2 } });
+    expect(observations.slice(3, -1)).toEqual([
+      `the kernel ${mode === 'cut' ? 'refused or dropped' : 'dropped'} 3 packets (2 from n2 to n1, 1 from n1 to n2), and passed none`,
+    ]);
+  },
+);
