@@ -36,12 +36,11 @@ function runStryker(name: string, area: Area, sample: readonly Mutant[], concurr
   const tests = findFiles(area.tests, [...(area.exclude ?? []), '**/*.long.test.ts']);
   const config = {
     plugins: [join(PACKAGES, 'vitest-runner/dist/src/index.js'), join(HERE, 'sample-plugin.ts')],
-    testRunner: 'vitest',
+    testRunner: 'vitest-sample',
     vitest: { configFile: 'tools/mutation/vitest.config.ts', related: false },
     // Only the sample is instrumented, because instrumented code is several times slower.
     mutate: [...new Set(sample.map(formatRange))],
     mutator: { excludedMutations: EXCLUDED_MUTATORS },
-    checkers: ['sample'],
     sample: { root: ROOT, keys: sample.map(mutantKey) },
     // Stryker would rewrite tsconfig.json with the compiler's JavaScript API, which TypeScript 7 does not have.
     tsconfigFile: 'none',
@@ -92,7 +91,7 @@ for (const { name, area } of areas) {
   const scope = values.file ? `${name} (${values.file.join(', ')})` : name;
   if (mutants.length === 0) fail(`The area ${scope} has no code to mutate.`);
   const sample = drawSample(mutants, size, seed);
-  const score = computeScore(runStryker(name, area, sample, concurrency));
+  const score = computeScore(runStryker(name, area, sample, concurrency), sample);
   const drawn = sample.length < mutants.length ? `a sample of ${mutants.length} mutants with seed ${seed}` : 'all mutants';
   const percent = ((100 * score.killed) / score.mutants).toFixed(1);
   const heading = `${scope}: ${percent}%, ${score.killed} of ${score.mutants} killed, ${score.timeouts} of them by a timeout (${drawn})`;

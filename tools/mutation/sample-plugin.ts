@@ -1,32 +1,38 @@
 // Stryker selects mutants only by ranges of source, and the range of a block contains other mutants.
-// This checker plugin rejects those that are not in the sample, so that they are not run.
+// This plugin wraps the vitest runner, and skips the mutants that are not in the sample.
 
 import { relative } from 'node:path';
 import { type Mutant, mutantKey } from './mutants.ts';
 
-type NumberedMutant = Mutant & { readonly id: string };
-
-interface Checker {
-  init(): Promise<void>;
-  group(mutants: readonly NumberedMutant[]): Promise<string[][]>;
-  check(mutants: readonly NumberedMutant[]): Promise<Record<string, object>>;
+interface TestRunner {
+  mutantRun(options: { readonly activeMutant: Mutant }): Promise<object>;
 }
 
-function createChecker({ sample }: { readonly sample: { readonly root: string; readonly keys: readonly string[] } }): Checker {
+interface RunnerModule {
+  readonly strykerPlugins: readonly [{ factory(injector: unknown): TestRunner }];
+}
+
+interface SampleOptions {
+  readonly sample: { readonly root: string; readonly keys: readonly string[] };
+}
+
+/** The path is a variable, so that the type check passes without Stryker. */
+const VITEST_RUNNER = './.stryker/node_modules/@stryker-mutator/vitest-runner/dist/src/index.js';
+const [vitestPlugin] = ((await import(VITEST_RUNNER)) as RunnerModule).strykerPlugins;
+
+function createRunner(injector: unknown, { sample }: SampleOptions): TestRunner {
   const keys = new Set(sample.keys);
-  const check = (mutant: Mutant): object =>
-    keys.has(mutantKey({ ...mutant, fileName: relative(sample.root, mutant.fileName) }))
-      ? { status: 'passed' }
-      : { status: 'compileError', reason: 'The mutant is not in the sample.' };
-  return {
-    init: () => Promise.resolve(),
-    group: (mutants) => Promise.resolve([mutants.map(({ id }) => id)]),
-    check: (mutants) => Promise.resolve(Object.fromEntries(mutants.map((mutant) => [mutant.id, check(mutant)]))),
-  };
+  const runner = vitestPlugin.factory(injector);
+  const runMutant = runner.mutantRun.bind(runner);
+  runner.mutantRun = (options) =>
+    keys.has(mutantKey({ ...options.activeMutant, fileName: relative(sample.root, options.activeMutant.fileName) }))
+      ? runMutant(options)
+      : Promise.resolve({ status: 'error', errorMessage: 'The mutant is not in the sample.' });
+  return runner;
 }
 
 export const strykerPlugins: readonly object[] = [
-  { kind: 'Checker', name: 'sample', factory: Object.assign(createChecker, { inject: ['options'] }) },
+  { kind: 'TestRunner', name: 'vitest-sample', factory: Object.assign(createRunner, { inject: ['$injector', 'options'] }) },
 ];
 
 export const strykerValidationSchema: object = { properties: { sample: { type: 'object' } } };

@@ -1,6 +1,6 @@
 // Turns Stryker's JSON report into a score and a list of survivors.
 
-import type { Mutant } from './mutants.ts';
+import { type Mutant, mutantKey, type Position } from './mutants.ts';
 
 type ReportedMutant = Omit<Mutant, 'fileName'> & { readonly status: string };
 
@@ -31,9 +31,19 @@ function formatSurvivor(path: string, source: string, { location: { start, end }
   return `${path}:${start.line}:${start.column}${note}  ${shorten(original)}  ->  ${shorten(replacement)}`;
 }
 
-export function computeScore({ files }: MutationReport): Score {
+function isInSample(fileName: string, mutant: ReportedMutant, keys: ReadonlySet<string>): boolean {
+  const fromZero = ({ line, column }: Position): Position => ({ line: line - 1, column: column - 1 });
+  const { start, end } = mutant.location;
+  return keys.has(mutantKey({ ...mutant, fileName, location: { start: fromZero(start), end: fromZero(end) } }));
+}
+
+export function computeScore({ files }: MutationReport, sample: readonly Mutant[]): Score {
+  const keys = new Set(sample.map(mutantKey));
   const all = Object.entries(files).flatMap(([path, { source, mutants }]) =>
-    mutants.toSorted((a, b) => a.location.start.line - b.location.start.line).map((mutant) => ({ path, source, mutant })),
+    mutants
+      .filter((mutant) => isInSample(path, mutant, keys))
+      .toSorted((a, b) => a.location.start.line - b.location.start.line)
+      .map((mutant) => ({ path, source, mutant })),
   );
   const withStatus = (...statuses: string[]): typeof all => all.filter(({ mutant }) => statuses.includes(mutant.status));
   const survivors = withStatus('Survived', 'NoCoverage').map(({ path, source, mutant }) => formatSurvivor(path, source, mutant));
