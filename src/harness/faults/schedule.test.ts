@@ -14,6 +14,7 @@ function schedule(
   restart: (node: string) => Promise<void> = async () => {},
   by: PlannedFault['by'] = 'scenario',
   fallen: readonly string[] = [],
+  originMs = 0,
 ) {
   const clock = new VirtualClock();
   const [stop, interruption] = [new AbortController(), new AbortController()];
@@ -61,7 +62,7 @@ function schedule(
       interrupted: interruption.signal,
     },
     clock,
-    originMs: 0,
+    originMs,
     onStart: (atMs) => seen.push(`start@${atMs}`),
     onCarriedOut: (atMs) => carriedOut.push(atMs),
     onEnd: (atMs) => seen.push(`end@${atMs}`),
@@ -261,4 +262,18 @@ test('a fault on a member that has ended for good is skipped, and one on another
   await clock.advanceAsync(1_000);
   expect(records()).toMatchObject([{ nodes: ['n3'] }]);
   expect(skipped()).toMatchObject([{ target: 'n2', reason: 'n2 had not come back' }]);
+});
+
+test('a nemesis leaves all members alone once one has ended for good', async () => {
+  const { clock, records, skipped } = schedule([crashAt(100, 50, 'n3')], undefined, undefined, 'nemesis', ['n2']);
+  await clock.advanceAsync(1_000);
+  expect(records()).toEqual([]);
+  expect(skipped()).toMatchObject([{ target: 'n3', reason: 'n2 had not come back' }]);
+});
+
+test('the times of a fault count from the origin of the run, not from that of the clock', async () => {
+  const { clock, seen, carriedOut, records } = schedule([crashAt(100, 50)], undefined, undefined, 'scenario', [], 500);
+  await clock.advanceAsync(1_000);
+  expect(seen).toEqual(['start@100', 'crash n2@600', 'restart n2@650', 'end@150']);
+  expect([carriedOut, records()]).toMatchObject([[100], [{ startMs: 100, endMs: 150 }]]);
 });
