@@ -54,7 +54,7 @@ export class AcknowledgedAppends {
             `${describeValue(element)}${key === '' ? '' : ` of key ${key}`}, acknowledged, but not in the final read`,
         );
       const reason = `${lost.length} lost ${sampleOf(lost.map(({ element }) => element))}`;
-      return { ...examined, verdict: 'violated', reason, explanation };
+      return { ...examined, verdict: 'violated', reason, symptoms: ['lost'], explanation };
     }
     if (this.#counts.acknowledged === 0) return { ...examined, verdict: 'unknown', reason: 'no write was acknowledged' };
     if (this.#awaited.size === 0) return { ...examined, verdict: 'valid' };

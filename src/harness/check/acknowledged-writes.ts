@@ -37,7 +37,7 @@ interface Explained {
 
 export type AcknowledgedWritesResult =
   | (Examined & { readonly verdict: 'valid' })
-  | (Examined & Explained & { readonly verdict: 'violated'; readonly reason: string })
+  | (Examined & Explained & { readonly verdict: 'violated'; readonly reason: string; readonly symptoms: readonly string[] })
   | (Examined & { readonly verdict: 'unknown'; readonly reason: string });
 
 const SAMPLES = 10;
@@ -152,11 +152,12 @@ const WORDS = {
 
 function judge(examined: Examined, explain: () => Explained): AcknowledgedWritesResult {
   const { samples, counts } = examined;
-  const wrong = KINDS.filter((kind) => counts[kind] > 0).map(
+  const symptoms = KINDS.filter((kind) => counts[kind] > 0);
+  const wrong = symptoms.map(
     (kind) =>
       `${counts[kind]} ${kind} (${samples[kind].map((value) => describeValue(value)).join(', ')}${counts[kind] > SAMPLES ? ', ...' : ''})`,
   );
-  if (wrong.length > 0) return { ...examined, verdict: 'violated', reason: wrong.join('; '), ...explain() };
+  if (wrong.length > 0) return { ...examined, verdict: 'violated', reason: wrong.join('; '), symptoms, ...explain() };
   if (counts.attempted > 0 && counts.acknowledged === 0)
     return { ...examined, verdict: 'unknown', reason: 'no add was acknowledged' };
   return { ...examined, verdict: 'valid' };

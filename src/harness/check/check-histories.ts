@@ -94,6 +94,7 @@ function entryOf(result: CheckerResult, operations: number, durationMs: number):
     checker: result.checker,
     verdict: result.verdict,
     ...(result.verdict !== 'valid' && result.reason !== undefined && { reason: result.reason }),
+    ...('symptoms' in result && result.symptoms !== undefined && { symptoms: [...result.symptoms] }),
     ...atOf(result),
     operations,
     durationMs,

@@ -45,6 +45,7 @@ export function checkQueue(operations: readonly Operation[], promise: QueuePromi
       const more = duplicated.length > 1 ? `, and ${duplicated.length - 1} more came out too often` : '';
       return {
         breaks: ['strict-serializable', 'exactly-once', 'at-most-once'],
+        symptom: 'duplicated',
         reason: `${describeValue(value)} came out ${dequeues.length} times and went in ${enqueues.length} times${more}`,
         involved: [...enqueues, ...dequeues],
       };
@@ -125,6 +126,7 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
     findings.push({
       // Other queues may answer "empty" while a value waits for its next delivery.
       breaks: isDrained ? KEEPING : ['strict-serializable'],
+      symptom: 'lost',
       reason: excuses === 0 ? `${lost} lost: ${what}` : excused,
       involved: [...missing.slice(0, 9), empty],
       culprit: missing[0],

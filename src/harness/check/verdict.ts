@@ -29,6 +29,8 @@ export type CheckerVerdict =
       readonly verdict: 'violated';
       /** One sentence. */
       readonly reason: string;
+      /** Kinds of violations that were found, such as 'lost' or 'G-single', the gravest first. */
+      readonly symptoms?: readonly string[];
       /** The shortest explanation found, with times. */
       readonly explanation: readonly string[];
       readonly contradictions?: readonly Contradiction[];
@@ -61,6 +63,8 @@ export function sampleOf(values: readonly unknown[]): string {
 export interface Finding {
   readonly breaks?: readonly string[];
   readonly doubts?: readonly string[];
+  /** Its kind, such as 'lost'. */
+  readonly symptom?: string;
   readonly reason: string;
   readonly involved?: readonly Operation[];
   /** Default: the involved operation that began last. */
@@ -101,5 +105,6 @@ export function judged(
   });
   const reason = broken.map((finding) => finding.reason).join('; ');
   const culprit = first.culprit ?? culpritOf(first.involved ?? []);
-  return { ...examined, satisfies, verdict: 'violated', reason, explanation, contradictions, culprit };
+  const symptoms = broken.flatMap(({ symptom }) => symptom ?? []);
+  return { ...examined, satisfies, verdict: 'violated', reason, symptoms, explanation, contradictions, culprit };
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { exitOf } from '../report/exit.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { sampleRun } from '../result/testing/sample-run.ts';
+import { AFTER, countedScenario, CRASH, type Tries } from '../verdict/testing/counted-scenario.ts';
 import { outcomeOf } from './outcome.ts';
 
 function outcomeWith(changes: Partial<ScenarioResult>) {
@@ -26,17 +27,24 @@ test('a run that could not be decided counts as nothing', () => {
   expect(outcomeWith({ checks: [{ ...check, verdict: 'unknown' }] }).doubts).toEqual(['answers of set could not be decided']);
 });
 
-test('symptoms and anomalies are kinds of their own, unless the promise allows them', () => {
-  expect(kindsWith({ checks: [{ ...check, reason: '1 lost', counts: { lost: 1, duplicated: 2 } }] })).toEqual([
+test('each symptom that the checker names is a kind of its own', () => {
+  expect(kindsWith({ checks: [{ ...check, symptoms: ['lost'], counts: { lost: 1, duplicated: 2 } }] })).toEqual([
     'answers of set: lost',
   ]);
-  expect(kindsWith({ checks: [{ ...check, reason: '2 duplicated', counts: { lost: 0, duplicated: 2 } }] })).toEqual([
-    'answers of set: duplicated',
-  ]);
-  expect(kindsWith({ checks: [{ ...check, reason: 'not serializable: G-single-item, G2-item; 2s after' }] })).toEqual([
+  expect(kindsWith({ checks: [{ ...check, symptoms: ['G-single-item', 'G2-item'] }] })).toEqual([
     'answers of set: G-single-item',
     'answers of set: G2-item',
   ]);
+});
+
+test('an operation that does not recover, and a check that fails, are findings', () => {
+  const kindsOf = (...tries: Tries[]) =>
+    kindsWith(countedScenario({ tries: [{ ok: 50 }, ...tries], faults: [CRASH], thresholds: { operations_failed: 'rate<1' } }));
+  const recovered = { in: AFTER, ok: 50 };
+  expect(kindsOf({ in: CRASH, failed: 50 }, recovered)).toEqual([]);
+  expect(kindsOf({ in: AFTER, failed: 50 })).toEqual(['the load a does not recover']);
+  expect(kindsOf(recovered, { name: 'buy', failed: 9 })).toEqual(['`buy` keeps failing']);
+  expect(kindsOf(recovered, { kind: 'check', ok: 5, failed: 5 })).toEqual(['a check of a flow fails']);
 });
 
 test('a dead member is a finding after the violations, unless it is excused or Ctrl-C may have hit it', () => {

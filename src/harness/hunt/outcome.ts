@@ -16,15 +16,10 @@ export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'faults' 
   readonly isBroken: boolean;
 }
 
-/** The only doubt of a try that was under way when the hunt was interrupted. */
+/** The only doubt of a try that was under way when the hunt was interrupted. Stored hunts have these words. */
 export const CUT_SHORT = 'the hunt was interrupted during this try';
 
 const FAILED_CHECK = 'a check of a flow fails';
-
-/** Counts of checkers that tell one kind of wrong answer from another, the gravest first. */
-const SYMPTOMS = ['lost', 'conflicting', 'phantom', 'unexpected', 'reordered', 'skipped', 'duplicated'];
-/** Adya's names, as the checker of transactions gives them in its reason. */
-const ANOMALY = /\bG(?:[012][abc]?|-single|-nonadjacent)(?:-[a-z]+)*\b/g;
 
 /** Violations come first among the findings. They stand whatever else went wrong with the run. */
 export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonly Member[]): Outcome {
@@ -87,12 +82,9 @@ function failureKind(reason: Reason, scenario: ScenarioResult): string | undefin
 }
 
 function violationsOf(check: CheckResult): Finding[] {
-  const { counts, reason = 'no reason given', atMs } = check;
+  const { symptoms = [], reason = 'no reason given', atMs } = check;
   const name = nameOfCheck(check);
-  // A promise may allow what was counted, such as duplicates. The reason names only what it forbids.
-  const isShown = (symptom: string): boolean => (counts[symptom] ?? 0) > 0 && reason.includes(symptom);
-  const symptoms = new Set([...SYMPTOMS.filter(isShown), ...(reason.match(ANOMALY) ?? [])]);
-  const kinds = symptoms.size === 0 ? [name] : [...symptoms].map((symptom) => `${name}: ${symptom}`);
+  const kinds = symptoms.length === 0 ? [name] : symptoms.map((symptom) => `${name}: ${symptom}`);
   return kinds.map((kind) => ({
     kind,
     what: 'violation',

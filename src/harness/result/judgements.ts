@@ -14,6 +14,10 @@ export const checkResult = z.strictObject({
     ),
   verdict: z.enum(['valid', 'violated', 'unknown']),
   reason: z.string().optional(),
+  symptoms: z
+    .array(z.string())
+    .optional()
+    .describe("Kinds of violations, such as 'lost' or 'G-single', if the checker tells them apart"),
   atMs: ms
     .optional()
     .describe('When the operation began that shows what went wrong, from the start of the scenario; absent where none does'),

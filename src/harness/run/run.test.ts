@@ -82,6 +82,7 @@ describe.concurrent('every checked workload, on a server that is', () => {
     expect(violatedIn(result)).toEqual(KINDS);
     expect(result.operationsLost).toBeGreaterThan(0);
     const lost = result.checks.find(({ checker }) => checker === 'acknowledged-writes');
+    expect(lost?.symptoms).toEqual(['lost']);
     const [element] = /\d+(?=[,)])/.exec(lost?.reason ?? '') ?? [];
     const history = readFileSync(join(folder, 'lost-write/small-store/history-set.jsonl'), 'utf8');
     expect(history).toMatch(new RegExp(`"type":"ok","f":"add","value":${element},`));

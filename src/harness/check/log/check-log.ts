@@ -51,7 +51,13 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery): CheckerVe
     const where = logs.size > 1 && key !== undefined ? ` on key ${showName(key)}` : '';
     const reason = `${count} ${anomaly}: ${words}${where}${count > 1 ? ', ...' : ''}`;
     return [
-      { breaks: BREAKS[anomaly], reason, culprit: involved[0], involved: involved.toSorted((a, b) => a.calledAt - b.calledAt) },
+      {
+        breaks: BREAKS[anomaly],
+        symptom: anomaly,
+        reason,
+        culprit: involved[0],
+        involved: involved.toSorted((a, b) => a.calledAt - b.calledAt),
+      },
     ];
   });
   if (totals.polled === 0) findings.push({ doubts: DELIVERIES, reason: 'no record was read' });

@@ -136,6 +136,7 @@ class Check {
       ...this.#examined,
       verdict: 'violated',
       reason: `not ${adjectiveOf(this.#consistency)}: ${names.join(', ') || 'there is a cycle, but it is too long to trace'}`,
+      symptoms: names,
       explanation: this.#explanationOf(first),
       contradictions: first.map((anomaly) => this.#contradictionOf(anomaly)),
       culprit: culpritOf((first[0]?.involved ?? []).map((at) => this.#transactions.at(at))),
