@@ -11,13 +11,10 @@ export interface Area {
 }
 
 export const AREAS: Readonly<Record<string, Area>> = {
-  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts'] },
+  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/exit.test.ts'] },
   thresholds: {
     sources: ['scenario/thresholds.ts', 'statistics/{threshold-verdicts,operation-figures,flow-figures}.ts'],
-    tests: [
-      'scenario/{thresholds,default-thresholds}.test.ts',
-      'statistics/{threshold-verdicts,operation-figures,flow-figures}.test.ts',
-    ],
+    tests: ['scenario/thresholds.test.ts', 'statistics/{threshold-verdicts,operation-figures,flow-figures}.test.ts'],
   },
   checkers: {
     sources: ['check/**/*.ts'],

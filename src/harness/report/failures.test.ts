@@ -105,3 +105,11 @@ test.for([
   const failures = [failure('a', 1, { phase } as Partial<Failure>)];
   expect(failureRows({ configuration: {}, errors: [], failures, faults, casualties } as never)[0]?.sample).toBe(advice);
 });
+
+test("the timeout of a flow's request is not blamed on operationTimeout, because its message names the limit", () => {
+  const message = 'the stream did not end within 1.00s; to wait longer, raise the option timeout of the call';
+  const failures = [failure('a', 1, { code: 'deadline-exceeded', message })];
+  const scenario = { configuration: { operationTimeoutMs: 2_000 }, faults: [], errors: [], failures };
+  expect(failureRows({ ...scenario, stepFailures: failures })[0]?.sample).toBe(message);
+  expect(failureRows(scenario)[0]?.sample).toContain('operationTimeout');
+});

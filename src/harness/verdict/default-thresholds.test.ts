@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { thresholdNote } from '../report/threshold-table.ts';
 import { defaultThresholds } from './default-thresholds.ts';
 import { AFTER, countedScenario, CRASH, RECOVERY, type Story, WARMUP } from './testing/counted-scenario.ts';
 
@@ -149,6 +150,14 @@ test.each([
   [{ checks: 'rate>0.5' }, undefined],
 ])('with the thresholds %j, the default for checks is %s', (thresholds, expected) => {
   expect(defaults(checks, thresholds).find((each) => each.includes('checks'))).toBe(expected);
+});
+
+test.each([
+  ['checks', checks],
+  ['operations_failed', [{ ok: 1, failed: 1 }]],
+])('the hint of the default on %s names that metric', (metric, tries) => {
+  const failed = countedScenario({ tries }).thresholds.filter(({ passed }) => !passed);
+  expect(failed.map(thresholdNote)).toEqual([`a default: set ${metric} in the thresholds of the scenario to allow more`]);
 });
 
 test('a threshold on checks leaves the default for failures', () => {
