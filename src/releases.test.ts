@@ -11,9 +11,12 @@ import { windtunnelHere } from './cli/testing/windtunnel.ts';
 import { loadOf } from './harness/compare/configurations.ts';
 import { readAccepted } from './harness/gate/accepted.ts';
 import { listGates, readGate } from './harness/gate/gate-files.ts';
+import { readRenamings } from './harness/gate/pairing.ts';
 import { readThresholds } from './harness/gate/thresholds.ts';
 import { readValidations } from './harness/gate/validation.ts';
 import { readRun } from './harness/result/files.ts';
+import { huntSchema } from './harness/result/hunt.ts';
+import { instructionsValidationSchema } from './harness/result/instructions-validation.ts';
 import type { ScenarioResult } from './harness/result/schema.ts';
 import { loadScenarios } from './harness/scenario/discover.ts';
 import { validateScenario } from './harness/scenario/validate.ts';
@@ -46,6 +49,12 @@ function fieldsOf(value: unknown, path = ''): string[] {
   if (Array.isArray(value)) return value.flatMap((each) => fieldsOf(each, `${path}[]`));
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, each]) => [`${path}.${key}`, ...fieldsOf(each, `${path}.${key}`)]);
+}
+
+async function printed(...args: string[]): Promise<string> {
+  const { code, out, err } = await windtunnelHere(...args);
+  expect([code, err]).toEqual([0, '']);
+  return out;
 }
 
 /** The scenario of the stored runs. */
@@ -81,12 +90,6 @@ describe.each(RELEASES)('the release %s', (release) => {
     run = dirname(globSync(join(results, '*/run.json'))[0] ?? 'no run');
   });
   afterAll(() => rmSync(folder, { recursive: true }));
-
-  async function printed(...words: string[]): Promise<string> {
-    const { code, out, err } = await windtunnelHere(...words);
-    expect([code, err]).toEqual([0, '']);
-    return out;
-  }
 
   test('its scenarios are valid', async () => {
     const files = globSync(join(folder, 'scenarios', '*.ts'));
@@ -143,11 +146,33 @@ describe.each(RELEASES)('the release %s', (release) => {
     }
   });
 
-  test('its gate validation is judged again, and its lists for the gate are read', async () => {
-    const [validation = ''] = globSync(join(results, 'gate-validation', '*'));
-    expect(await readValidations(validation)).toEqual(readJson(validation));
-    expect(await windtunnelHere('gate', '--validate', '--from', validation)).toMatchObject({ code: 0 });
+  test('its validations of the gate are judged again', async () => {
+    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(1);
+    for (const path of globSync(join(results, 'gate-validation', '*'))) {
+      expect(await readValidations(path)).toEqual(readJson(path));
+      expect(await windtunnelHere('gate', '--validate', '--from', path)).toMatchObject({ code: 0 });
+    }
+    for (const path of globSync(join(results, 'instructions-validation', '*'))) {
+      expect(instructionsValidationSchema.parse(readJson(path))).toEqual(readJson(path));
+      expect(await printed('gate', '--validate', '--instructions', '--from', path)).toContain('1 of 1');
+    }
+  });
+
+  test('its lists for the gate and its hunt open whole', async () => {
     expect(await readAccepted(join(results, 'accepted.json'))).toEqual(readJson(join(results, 'accepted.json')));
     for (const path of globSync(join(results, 'thresholds.json'))) expect(await readThresholds(path)).toEqual(readJson(path));
+    for (const path of globSync(join(results, 'renamed.json'))) expect(await readRenamings(path)).toEqual(readJson(path));
+    for (const path of globSync(join(results, '*', 'hunt.json')))
+      expect(huntSchema.parse(readJson(path))).toEqual(readJson(path));
   });
+});
+
+test.each([
+  ['passed', 'passed (exit code 0)'],
+  ['check-failed', 'thresholds not held (exit code 99)'],
+  ['route-never-recovered', 'passed (exit code 0)'],
+])('the run %s of 9e08637b opens whole, and keeps its recorded verdict', async (name, verdict) => {
+  const path = join(ROOT, 'releases', '9e08637b', 'verdicts', `${name}.json`);
+  expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
+  expect(await printed('report', path)).toContain(verdict);
 });
