@@ -19,13 +19,11 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { prepareTls } from './cli/cluster-access.ts';
 import { freePortRow } from './cli/testing/free-port-row.ts';
 import { followTutorial } from './cli/testing/tutorial.ts';
 import { BLOCKS, PROJECT, USE } from './cli/testing/users-project.ts';
 import { start } from './cli/testing/windtunnel.ts';
 import { gateSchema } from './harness/result/gate.ts';
-import { systemClock } from './runtime/clock.ts';
 import { nightly } from './runtime/testing/nightly.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
@@ -116,9 +114,7 @@ test('an install is small, has nothing that only some need, and npm finds no con
   const files = readdirSync(modules, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
   expect(bytes).toBeLessThan(100e6);
-  expect(
-    readdirSync(modules).filter((name) => /^(testcontainers|node-linux-.*|pinned-node|@peculiar|reflect-metadata)$/.test(name)),
-  ).toEqual([]);
+  expect(readdirSync(modules).filter((name) => /^(testcontainers|node-linux-.*|pinned-node)$/.test(name))).toEqual([]);
   expect(warnings).not.toMatch(/ERESOLVE|EBADENGINE|deprecated/);
 });
 
@@ -260,18 +256,14 @@ test('what is missing is named, and how to get it', async () => {
   ]);
 }, 120_000);
 
-test('cluster up --tls names the packages that make certificates, and needs none when they exist', async () => {
+test('cluster up --tls makes its certificates without a further install', async () => {
   const data = join(folder, 'cluster');
   const words = ['cluster', 'up', '--tls', '--nodes', '1', '--data', data, '--port', String(await freePortRow(2))];
-  expect(await windtunnel('24.15.0', ...words)).toEqual({
-    code: 1,
-    out: '',
-    err: 'windtunnel: making certificates needs the packages @peculiar/x509 and reflect-metadata: npm install --save-dev @peculiar/x509 reflect-metadata\n',
+  const cluster = start(words, {
+    node: nodeOf('24.15.0'),
+    program: join(project, INSTALLED, 'bin', 'windtunnel.js'),
+    cwd: project,
   });
-  expect(existsSync(data)).toBe(false);
-
-  await prepareTls(data, systemClock);
-  const cluster = start(words, { program: join(project, INSTALLED, 'bin', 'windtunnel.js'), cwd: project });
   try {
     await cluster.printed(/Ctrl-C stops the cluster/);
     expect(await windtunnel('24.15.0', 'query', '--data', data, 'select 42')).toMatchObject({ code: 0, err: '' });

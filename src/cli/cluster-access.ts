@@ -10,10 +10,7 @@ import { makeCertificates } from '../reference/rpc/certificates.ts';
 
 const DAY_MS = 86_400_000;
 
-/**
- * Makes missing and expiring files. Returns the clients' files and the nodes' arguments.
- * @throws MissingPackageError before anything is written, and only if certificates must be made
- */
+/** Makes missing and expiring files. Returns the clients' files and the nodes' arguments. */
 export async function prepareTls(
   data: string,
   clock: Clock,

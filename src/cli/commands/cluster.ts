@@ -57,7 +57,7 @@ export const cluster: CommandDefinition = {
   promote NODE     NODE votes from now on; waits until it has caught up
   remove NODE      NODE leaves the cluster, even if it leads; its process keeps running and can be added again
 
---tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them. Making certificates needs the packages @peculiar/x509 and reflect-metadata.
+--tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them.
 
 Examples:
   windtunnel cluster up

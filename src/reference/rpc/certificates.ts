@@ -3,7 +3,6 @@
 
 import { KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
-import { withPackage } from '../../runtime/optional-package.ts';
 
 export interface MadeCertificates {
   /** PEM certificate of the authority that clients and nodes trust. Its key is not kept. */
@@ -17,14 +16,11 @@ const DAY_MS = 86_400_000;
 /**
  * @param hosts names and IP addresses of the nodes
  * @param nowMs start of the validity, milliseconds since the Unix epoch
- * @throws MissingPackageError
  */
 export async function makeCertificates(hosts: readonly string[], nowMs: number, days = 825): Promise<MadeCertificates> {
-  const x509 = await withPackage(['@peculiar/x509', 'reflect-metadata'], 'making certificates needs', async () => {
-    // The library refuses to load before this polyfill.
-    await import('reflect-metadata');
-    return import('@peculiar/x509');
-  });
+  // The library needs this polyfill first. The polyfill changes the global `Reflect`, so both load only on demand.
+  await import('reflect-metadata');
+  const x509 = await import('@peculiar/x509');
   const makeKeys = () => crypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, true, ['sign', 'verify']);
   const [authority, node] = await Promise.all([makeKeys(), makeKeys()]);
   const issued = {
