@@ -69,6 +69,7 @@ export type GrownFunction = z.infer<typeof grownFunction>;
 const subject = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario', 'command']),
   id: z.string().describe('suite/name, or scenario and metric'),
+  formerId: z.string().optional().describe('The id of the benchmark in version 0.1, if that was another one'),
   measure: z
     .enum(MEASURES)
     .describe(
