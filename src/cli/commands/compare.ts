@@ -5,6 +5,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { compareRuns } from '../../harness/compare/compare.ts';
 import { compareRecordings } from '../../harness/compare/recordings.ts';
 import { type Recording, readRecorded } from '../../harness/foreign/recording.ts';
+import { withCurrentIds } from '../../harness/micro/former-ids.ts';
 import { renderComparisonPage } from '../../harness/page/comparison-page.ts';
 import { writePageFile } from '../../harness/page/write-page.ts';
 import { renderComparisonMarkdown } from '../../harness/report/comparison-markdown.ts';
@@ -68,14 +69,11 @@ Examples:
         throw new UsageError(`${run.id} is unfinished, so it cannot be compared: it was killed, or still runs`);
       return run;
     };
-    const first = await read(base);
-    const comparisons: Comparison[] = [];
-    const all = [first];
-    for (const spec of heads) {
-      const head = await read(spec);
-      all.push(head);
-      comparisons.push(compareAny(first, head));
-    }
+    const stored = [await read(base)];
+    for (const spec of heads) stored.push(await read(spec));
+    const all = withCurrentIds(stored, (note) => process.stderr.write(`windtunnel: ${note}\n`));
+    const [first, ...others] = all as [Run | Recording, ...(Run | Recording)[]];
+    const comparisons = others.map((head) => compareAny(first, head));
     const [comparison] = comparisons as [Comparison, ...Comparison[]];
     const isOne = comparisons.length === 1;
     const code = Math.max(...comparisons.map(({ exit }) => exit.code));

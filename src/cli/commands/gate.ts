@@ -211,6 +211,7 @@ Examples:
         clock: systemClock,
         signal: interruption.signal,
         onProgress: progress.update,
+        onNote: (note) => progress.note(note),
         command: process.argv.slice(2),
       });
     } catch (error) {

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { type Recorded, trendsOf } from '../../harness/compare/trends.ts';
+import { withCurrentIds } from '../../harness/micro/former-ids.ts';
 import { readRecorded } from '../../harness/foreign/recording.ts';
 import { listGates, readGate } from '../../harness/gate/gate-files.ts';
 import { renderTrendsPage } from '../../harness/page/trends-page.ts';
@@ -54,7 +55,8 @@ Examples:
     const root = text(invocation, 'results') ?? resultsFolder();
     const { runs, refused } = await (invocation.positionals.length > 0 ? readNamed(invocation.positionals) : readAll(root));
     const metric = text(invocation, 'metric');
-    const trends = trendsOf(runs, { refused, ...(metric !== undefined && { metric }) });
+    const current = withCurrentIds(runs, (note) => process.stderr.write(`windtunnel: ${note}\n`));
+    const trends = trendsOf(current, { refused, ...(metric !== undefined && { metric }) });
     if (trends.series.length === 0 && metric !== undefined)
       throw new UsageError(`no metric of ${runs.length} results has '${metric}' in its name`);
     const out = process.stdout;

@@ -67,13 +67,15 @@ export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: Tr
   // Speed of each machine when its yardstick first ran.
   const speeds = new Map<number, Speed>();
   const variants = new Map<string, number>();
+  const formerIds = new Map(runs.flatMap(formerIdsOf));
   for (const [at, run] of ordered.entries()) {
     const { machine: own } = results[at] as { machine: number };
     const yardstick = 'yardstick' in run ? run.yardstick : undefined;
     if (yardstick !== undefined && !speeds.has(own)) speeds.set(own, yardstick);
     const readings = readingsOf(run, speeds.get(own));
     for (const { value, condition = '', counts, ...what } of readings) {
-      if (!what.metric.toLowerCase().includes(metric.toLowerCase())) continue;
+      const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
+      if (![what.metric, formerMetric].some((each) => each.toLowerCase().includes(metric.toLowerCase()))) continue;
       const machine = counts === undefined || run.schema === 'foreign' ? own : machineOf(countingFingerprintOf(run.environment));
       const name = JSON.stringify([machine, what.metric]);
       const key = JSON.stringify([name, condition]);
@@ -96,6 +98,13 @@ export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: Tr
     leastPoints: LEAST_POINTS,
     series: [...series.values()].map(finish),
   };
+}
+
+/** Pairs of a benchmark's id and its id in version 0.1, where they differ. */
+function formerIdsOf(run: Recorded): [string, string][] {
+  if (run.schema === 'foreign') return [];
+  const benchmarks = run.schema === 'windtunnel-gate' ? run.subjects : run.microbenchmarks;
+  return benchmarks.flatMap(({ id, formerId }): [string, string][] => (formerId === undefined ? [] : [[id, formerId]]));
 }
 
 /** results/baseline is a copy of a result that may still be there. */

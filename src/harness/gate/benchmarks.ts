@@ -5,18 +5,18 @@ import { join, sep } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import type { Counts } from '../micro/benchmark.ts';
 import { benchmarkFiles, type Skipped } from '../micro/discover.ts';
-import { isExcludedBy } from '../micro/names.ts';
+import { isExcludedBy, matchesFilter } from '../micro/filter.ts';
 import type { BrokenSuite } from '../result/gate.ts';
 import { IdleError, type Surroundings } from './contest.ts';
 import type { Duet, DuetSide, Projects, Side } from './duet.ts';
 import { DuetError, DuetProcess } from './duet-process.ts';
 import type { DuetAnswer } from './duet-protocol.ts';
 import type { Injection } from './injection.ts';
+import type { GatedIds } from './listed-ids.ts';
 import { textOf } from './manifests.ts';
-import { type FoundBenchmark, pairBenchmarks, type Renaming } from './pairing.ts';
+import { type FoundBenchmark, hasAmbiguousFormerId, pairBenchmarks, type Renaming } from './pairing.ts';
 
-export interface CommonBenchmark {
-  readonly id: string;
+export interface CommonBenchmark extends GatedIds {
   /** File that defines the benchmark on each side, relative to the project. */
   readonly files: Readonly<Record<Side, string>>;
   /** Name by which each side's file knows the benchmark. The id may be a short form of it. */
@@ -53,7 +53,7 @@ export async function listBenchmarks(
     listSide('base', projects, { patterns, filter: renamings.length === 0 ? filter : '' }, surroundings),
     listSide('head', projects, { patterns, filter }, surroundings),
   ]);
-  const isWanted = ({ id }: FoundBenchmark) => id.includes(filter);
+  const isWanted = (each: FoundBenchmark) => matchesFilter(each, filter);
   const pairs = pairBenchmarks(base.found, head.found, renamings);
   const both: CommonBenchmark[] = [];
   const skipped = [...head.skipped];
@@ -68,6 +68,10 @@ export async function listBenchmarks(
     else
       both.push({
         id: after.id,
+        ...(after.formerId !== undefined && {
+          formerId: after.formerId,
+          isAmbiguous: hasAmbiguousFormerId(after, before, { base: base.found, head: head.found }),
+        }),
         files: { base: before.file, head: after.file },
         names: { base: before.key, head: after.key },
         edited,
@@ -128,13 +132,13 @@ async function listSide(
       isReusable = false;
       try {
         const { listing } = await process.ask({ do: 'list', file, filter }, 'listed');
-        const { suite } = listing;
+        const { suite, formerSuite } = listing;
         isReusable = listing.isReusable;
         skipped.push(...listing.notes.map((reason) => ({ file, reason: reason.replaceAll(join(projects[side], sep), '') })));
         for (const each of listing.benchmarks) {
           const id = `${suite}/${each.name}`;
           const other = found.get(id);
-          if (other === undefined) found.set(id, { ...each, id, suite, file });
+          if (other === undefined) found.set(id, { ...each, id, suite, formerSuite, file });
           else if (id.includes(filter)) broken.push({ side, file, error: `'${id}' is in ${other.file} too` });
         }
       } catch (error) {

@@ -32,6 +32,7 @@ import { explainSlower } from './explain-slower.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import { shareHeadSuites } from './head-suites.ts';
 import type { Injection } from './injection.ts';
+import { withListedIds } from './listed-ids.ts';
 import { readRenamings } from './pairing.ts';
 import {
   judgeAlone,
@@ -99,6 +100,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** Undefined measures everything. */
   readonly shard?: Shard | undefined;
   readonly command: readonly string[];
+  /** Receives advice on the lists, such as which ids of version 0.1 they use. */
+  readonly onNote?: (note: string) => void;
 }
 
 export interface GateOutcome {
@@ -116,14 +119,14 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
   const accepted = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
   const renamings = await readRenamings(join(options.checkout, 'results', 'renamed.json'));
-  const thresholds = await readThresholds(options.thresholdsPath);
+  const listedThresholds = await readThresholds(options.thresholdsPath);
   const startedWallMs = clock.wallTime();
   const startMs = clock.now();
   await using cleanup = new AsyncDisposableStack();
   const folder = await makeGateFolder(cleanup);
   const onStep = (step: string) => onProgress({ step, elapsedMs: clock.now() - startMs, remainingMs: undefined });
   const trees = await prepareTrees({ ...options, folder, onStep }, cleanup);
-  const acceptances = await acceptancesBetween(accepted, trees.base, trees.head, clock);
+  const holding = await acceptancesBetween(accepted, trees.base, trees.head, clock);
   const lapsed = await lapsedAcceptances(accepted, trees.head, clock);
   cleanup.use(serveVitest());
   const environment = await captureEnvironment(clock, { folder: trees.head.folder });
@@ -134,6 +137,9 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   onStep('listing the benchmarks of both');
   const around = { clock, signal, random: random.fork('list'), core: undefined };
   const list = await listBenchmarks(projects, { ...options, renamings }, around);
+  const { acceptances, thresholds } = withListedIds({ acceptances: holding, thresholds: listedThresholds }, list.both, (note) =>
+    options.onNote?.(note),
+  );
   const isOurs = (id: string) => isInShard(id, shard);
   const commands = await listCommands(options.commands?.filter(isOurs) ?? [], { ...options, trees, folder, thresholds, onStep });
   const found = [
@@ -166,7 +172,10 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   );
   const series = await playRounds(timed, { ...options, budgetMs: endMs - clock.now(), cores, random });
   const by = signal.aborted ? 'the interruption' : 'the budget';
-  const measured = [...counted, ...subjectsOf(series, benchmarks, by)].map((subject) => accept(subject, acceptances));
+  const measured = [...counted, ...subjectsOf(series, benchmarks, by)].map((subject) => {
+    const formerId = list.both.find(({ id }) => id === subject.id)?.formerId;
+    return accept({ ...subject, ...(formerId !== undefined && { formerId }) }, acceptances);
+  });
   const judged = await explainSlower(measured, scenarios, { ...around, random: random.fork('growth') }, onStep);
   const { subjects, profiles } = options.profile
     ? await profileSlower(judged, benchmarks, { clock, signal, random, core: cores[0] }, onStep)

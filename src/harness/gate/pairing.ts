@@ -20,6 +20,7 @@ export function readRenamings(path: string): Promise<Renaming[]> {
 export interface FoundBenchmark extends ListedBenchmark {
   readonly id: string;
   readonly suite: string;
+  readonly formerSuite?: string | undefined;
   readonly file: string;
 }
 
@@ -28,13 +29,36 @@ function symbolsOf({ key }: FoundBenchmark): string {
   return key.replaceAll(/ > |(?<=\S)-(?=\S)|[\p{L}\p{N}\p{M}\s.,:_()'"]/gu, '');
 }
 
+/** Today's form of an id or a suite's name. One of version 0.1 counts only if it can mean nothing else. */
+function resolveName(name: string, all: readonly FoundBenchmark[]): string {
+  const meanings = all.flatMap(({ id, formerId, suite, formerSuite }) => [
+    ...(name === id || name === formerId ? [id] : []),
+    ...(name === suite || name === formerSuite ? [suite] : []),
+  ]);
+  const [only, other] = new Set(meanings);
+  return only !== undefined && other === undefined ? only : name;
+}
+
+/** Whether the former id of a benchmark of HEAD is, or in BASE was, an id of another benchmark too. */
+export function hasAmbiguousFormerId(
+  after: FoundBenchmark,
+  before: FoundBenchmark,
+  all: Readonly<Record<'base' | 'head', readonly FoundBenchmark[]>>,
+): boolean {
+  const { formerId } = after;
+  const isRival = (other: FoundBenchmark): boolean =>
+    other !== after && other !== before && (other.id === formerId || other.formerId === formerId);
+  return formerId !== undefined && (all.head.some(isRival) || all.base.some(isRival));
+}
+
 /** The partner in BASE of each benchmark of HEAD that has one. Real names win over renamings. */
 export function pairBenchmarks(
   base: readonly FoundBenchmark[],
   head: readonly FoundBenchmark[],
   renamings: readonly Renaming[],
 ): Map<FoundBenchmark, FoundBenchmark> {
-  const isRenamed = (from: string, to: string) => renamings.some((each) => each.from === from && each.to === to);
+  const current = renamings.map(({ from, to }) => ({ from: resolveName(from, base), to: resolveName(to, head) }));
+  const isRenamed = (from: string, to: string) => current.some((each) => each.from === from && each.to === to);
   const ways: readonly ((before: FoundBenchmark, after: FoundBenchmark) => boolean)[] = [
     (before, after) => before.key === after.key && before.suite === after.suite,
     (before, after) => isRenamed(before.id, after.id),

@@ -19,8 +19,12 @@ export function readThresholds(path: string): Promise<Threshold[]> {
   return readReviewed(path, thresholdSchema);
 }
 
+export function matchesThreshold(id: string, { benchmark }: Threshold): boolean {
+  return benchmark === id || matchesGlob(id, benchmark);
+}
+
 /** Smallest change that counts, as ln of a ratio, from the first matching threshold, if any. */
 export function leastChangeFor(id: string, thresholds: readonly Threshold[]): number | undefined {
-  const found = thresholds.find(({ benchmark }) => benchmark === id || matchesGlob(id, benchmark));
+  const found = thresholds.find((each) => matchesThreshold(id, each));
   return found && Math.log(1 + Number.parseFloat(found.change) / 100);
 }

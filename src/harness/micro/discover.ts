@@ -5,11 +5,10 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
-import type { Suite } from './benchmark.ts';
 import { kindOf, NAMED_BENCHMARK } from './file-kind.ts';
 import { findRoot, findVitest } from './runners/vitest-project.ts';
 import { askVitest } from './runners/vitest-servers.ts';
-import { loadSuite, SuiteError } from './suite-file.ts';
+import { loadSuite, type NamedSuite, SuiteError } from './suite-file.ts';
 
 /** Files directly in `bench`, and those that vitest treats as benchmarks. */
 const DEFAULT_PATTERNS = ['bench/*', '**/*.{bench,benchmark}.*'];
@@ -115,7 +114,7 @@ export async function whereBenchmarksAre(
 }
 
 export interface DiscoveredSuites {
-  readonly suites: readonly Suite[];
+  readonly suites: readonly NamedSuite[];
   readonly errors: readonly SuiteError[];
   /** Files that export no suite. Each needs a process of its own. */
   readonly others: readonly string[];
@@ -124,7 +123,7 @@ export interface DiscoveredSuites {
 
 /** Loads the suites into this process. See `suiteFiles` for the arguments. */
 export async function discoverSuites(project: string, patterns?: readonly string[]): Promise<DiscoveredSuites> {
-  const suites = new Map<string, { suite: Suite; path: string }>();
+  const suites = new Map<string, { suite: NamedSuite; path: string }>();
   const errors: SuiteError[] = [];
   const others: string[] = [];
   const { files, skipped } = await benchmarkFiles(project, patterns);

@@ -40,7 +40,7 @@ async function carryOut(job: FileJob): Promise<unknown> {
   using machine = new MachineSpeed(ownTime.now);
   const options = { timeBudgetMs: job.timeBudgetMs, now: ownTime.now, speedNow: () => machine.now(), watchThread: ownTime.watch };
   return await runFile(job, async (key, offer) => {
-    const name = job.benchmarks.find((each) => each.key === key)?.name;
+    const { name, formerId } = job.benchmarks.find((each) => each.key === key) ?? {};
     if (name === undefined) return;
     const id = `${job.suite}/${name}`;
     await tell({ is: 'begun', id });
@@ -50,7 +50,8 @@ async function carryOut(job: FileJob): Promise<unknown> {
     };
     // A hook that fails before or after the benchmark makes its last result.
     const result = (await runSuites([{ name: job.suite, prepare }], options)).at(-1);
-    if (result !== undefined) await tell({ is: 'measured', result: { ...result, id } });
+    if (result !== undefined)
+      await tell({ is: 'measured', result: { ...result, id, ...(formerId !== undefined && { formerId }) } });
   });
 }
 

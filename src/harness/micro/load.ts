@@ -6,15 +6,17 @@ import { basename, dirname, join, relative } from 'node:path';
 import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
-import type { Suite } from './benchmark.ts';
 import { type FileKind, kindOf, NAMED_BENCHMARK } from './file-kind.ts';
-import { canContain, type ListedBenchmark, makeKeys, nameBenchmarks, suiteNameFor } from './names.ts';
+import { canContain, nameSuite, type SuiteNames } from './filter.ts';
+import { makeFormerNames, makeIds } from './former-ids.ts';
+import { type ListedBenchmark, makeKeys, nameBenchmarks } from './names.ts';
 import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
 import { hookModules } from './runners/module-hooks.ts';
 import { type Offer, offers } from './runners/offers.ts';
 import { runScript } from './runners/script.ts';
+import { findFormerTitles } from './runners/table-rows.ts';
 import { findRoot, findVitest } from './runners/vitest-project.ts';
-import { loadSuite, SuiteError, suiteOf } from './suite-file.ts';
+import { loadSuite, type NamedSuite, SuiteError, suiteOf } from './suite-file.ts';
 
 /** For a process that calls `runFile`. vitest's `import.meta.resolve` needs this one. */
 export const NODE_FLAGS = ['--experimental-import-meta-resolve'];
@@ -36,8 +38,8 @@ export interface BenchmarkFile {
 export async function runFile(
   place: BenchmarkFile,
   visit: (key: string, offer: Offer) => Promise<void>,
-  wants: (suite: string) => boolean = () => true,
-): Promise<Suite | undefined> {
+  wants: (suite: SuiteNames) => boolean = () => true,
+): Promise<NamedSuite | undefined> {
   const { project, file, forbidden } = place;
   const kind = kindOf(join(project, file));
   const keyOf = makeKeys();
@@ -47,7 +49,7 @@ export async function runFile(
     if (error instanceof SuiteError) throw error;
     throw new SuiteError(file, `${offers.count === 0 ? 'cannot be loaded' : 'failed'}: ${errorMessage(error)}`, { cause: error });
   });
-  if (suite === undefined || !wants(suite.name)) return suite;
+  if (suite === undefined || !wants(suite)) return suite;
   const prepared = await suite.prepare();
   try {
     for (const benchmark of prepared.benchmarks)
@@ -61,7 +63,7 @@ export async function runFile(
 /** Options of a configuration without which a benchmark may do something else. */
 const DECISIVE_OPTIONS = /\b(alias|define|plugins|setupFiles|globalSetup|environment|env)(?=\s*:)/;
 
-async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: FileKind): Promise<Suite | undefined> {
+async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: FileKind): Promise<NamedSuite | undefined> {
   if (kind.is === 'unsupported') return leaveOut(kind.reason);
   const path = join(project, file);
   const isJsx = file.endsWith('x');
@@ -111,6 +113,8 @@ function importsVitestByHelper(path: string, text: string): boolean {
 
 export interface Listing {
   readonly suite: string;
+  /** The suite's name in version 0.1. */
+  readonly formerSuite: string;
   readonly benchmarks: readonly ListedBenchmark[];
   /** Why the file, or a part of it, is not run, though nothing is broken. */
   readonly notes: readonly string[];
@@ -122,22 +126,43 @@ export interface Listing {
 export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listing> {
   const { project, file } = place;
   const kind = kindOf(join(project, file));
-  const empty = { suite: suiteNameFor(file), benchmarks: [], notes: [] };
+  const names = nameSuite(file);
+  const empty = { suite: names.name, formerSuite: names.formerName, benchmarks: [], notes: [] };
   // Only a suite can choose its own name.
-  if (kind.is !== 'suite' && kind.is !== 'unknown' && !canContain(empty.suite, filter)) return { ...empty, isReusable: true };
+  if (kind.is !== 'suite' && kind.is !== 'unknown' && !canContain(names, filter)) return { ...empty, isReusable: true };
   const found: Offer[] = [];
   const suite = await runFile(
     place,
     async (_, offer) => void found.push(offer),
-    (name) => canContain(name, filter),
+    (each) => canContain(each, filter),
   );
   if (suite !== undefined) {
-    const benchmarks = found.map(({ path: [name = ''] }) => ({ name, key: name }));
-    return { ...empty, suite: suite.name, benchmarks, isReusable: kind.is === 'suite' };
+    const { name: current, formerName: former = current } = suite;
+    const benchmarks = found.map(({ path: [name = ''] }) => ({
+      name,
+      key: name,
+      formerId: makeIds(`${current}/${name}`, `${former}/${name}`).formerId,
+    }));
+    return { ...empty, suite: current, formerSuite: former, benchmarks, isReusable: kind.is === 'suite' };
   }
   const isSilent = found.length + offers.notes.size === 0 && NAMED_BENCHMARK.test(basename(file));
   const notes = isSilent ? ['it exports no suite, and runs no benchmark of vitest, tinybench or mitata'] : [...offers.notes];
-  return { ...empty, benchmarks: nameBenchmarks(found), notes, isReusable: false };
+  const former = findFormerNames(found);
+  const benchmarks = nameBenchmarks(found).map((each, at) => ({
+    ...each,
+    formerId: makeIds(`${names.name}/${each.name}`, `${names.formerName}/${former[at]}`).formerId,
+  }));
+  return { ...empty, benchmarks, notes, isReusable: false };
+}
+
+/** Version 0.1 numbered the tasks of tinybench as they were added, not as they ran. */
+function findFormerNames(found: readonly Offer[]): (string | undefined)[] {
+  const file = found.find(({ tasks }) => tasks !== undefined)?.tasks?.[0];
+  const titles = file && findFormerTitles(file);
+  const titleOf = ({ path, tasks }: Offer): string => path.map((name, at) => titles?.get(tasks?.[at + 1]) ?? name).join(' ');
+  const added = found.toSorted((a, b) => (a.position ?? 0) - (b.position ?? 0));
+  const names = makeFormerNames(added.map(titleOf));
+  return found.map((offer) => names[added.indexOf(offer)]);
 }
 
 export interface LoadedBenchmark {

@@ -15,13 +15,13 @@ export function slugOf(text: string): string {
 }
 
 /** Prefixes a suite's name with its folders ('core' for packages/core/bench) to avoid clashes. */
-export function suiteNameFor(path: string, own?: string): string {
+export function suiteNameFor(path: string, own?: string, toSlug: (text: string) => string = slugOf): string {
   const parts = path.split('/');
   const file = (parts.pop() as string).replace(/(\.(bench|benchmark))?\.[cm]?[jt]sx?$/, '');
-  const name = own ?? slugOf(file);
+  const name = own ?? toSlug(file);
   const folders = parts
     .filter((part) => !PLAIN_FOLDERS.test(part))
-    .map(slugOf)
+    .map(toSlug)
     .join('-');
   return folders === '' || name === folders || name.startsWith(`${folders}-`) ? name : `${folders}-${name}`;
 }
@@ -38,6 +38,8 @@ export interface ListedBenchmark {
   readonly key: string;
   /** How many have this real name, if several do. Only their order tells them apart. */
   readonly twins?: number;
+  /** Its whole id in version 0.1, if that was another one. */
+  readonly formerId?: string | undefined;
 }
 
 function titleOf({ path, group }: RealName): string {
@@ -70,16 +72,4 @@ export function nameBenchmarks(all: readonly RealName[]): ListedBenchmark[] {
     const at = same.indexOf(each);
     return { name: at === 0 ? slug : `${slug}-no-${at + 1}`, key: keyOf(each), ...(same.length > 1 && { twins: same.length }) };
   });
-}
-
-/** Whether a filter leaves out a file whose benchmarks are unknown, judged by the file's name. */
-export function isExcludedBy(filter: string, file: string): boolean {
-  const suite = suiteNameFor(file);
-  return filter.includes('/') ? !canContain(suite, filter) : !suite.includes(filter);
-}
-
-/** Whether the id of a benchmark of this suite can contain the filter. */
-export function canContain(suite: string, filter: string): boolean {
-  const slash = filter.indexOf('/');
-  return slash < 0 || suite.endsWith(filter.slice(0, slash));
 }

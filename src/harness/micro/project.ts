@@ -10,7 +10,7 @@ import { discoverSuites, type Skipped } from './discover.ts';
 import type { FileJob, FileNews } from './file-program.ts';
 import { type Listing, NODE_FLAGS } from './load.ts';
 import { failed } from './doubts.ts';
-import { canContain, isExcludedBy } from './names.ts';
+import { canContain, isExcludedBy, matchesFilter } from './filter.ts';
 import { type MicroOptions, runSuites } from './runner.ts';
 import { serveVitest } from './runners/vitest-servers.ts';
 
@@ -51,7 +51,7 @@ export async function measureProject(project: string, options: ProjectOptions): 
     if (listing === undefined) continue;
     const listed = listing;
     skipped.push(...listed.notes.map((reason) => ({ file, reason })));
-    if (!canContain(listed.suite, filter)) passedOver.push(listed.suite);
+    if (!canContain({ name: listed.suite, formerName: listed.formerSuite }, filter)) passedOver.push(listed.suite);
     if (listed.benchmarks.length === 0) continue;
     if (steps.some(({ name }) => name === listed.suite))
       broken.push({ file, reason: `${file} calls its suite '${listed.suite}', as another file does` });
@@ -75,7 +75,9 @@ export async function measureProject(project: string, options: ProjectOptions): 
 async function measureFile(project: string, file: string, listing: Listing, options: ProjectOptions): Promise<Microbenchmark[]> {
   const { suite } = listing;
   const { filter = '', timeBudgetMs, onProgress } = options;
-  const benchmarks = listing.benchmarks.filter(({ name }) => `${suite}/${name}`.includes(filter));
+  const benchmarks = listing.benchmarks.filter(({ name, formerId }) =>
+    matchesFilter({ id: `${suite}/${name}`, formerId }, filter),
+  );
   if (benchmarks.length === 0) return [];
   const results: Microbenchmark[] = [];
   const error = await runJob({ do: 'measure', project, file, suite, benchmarks, timeBudgetMs }, options, (news) => {

@@ -6,10 +6,13 @@ import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Microbenchmark, Speed, ThreadUse } from '../result/schema.ts';
 import { primeLoops } from './batch.ts';
-import type { Benchmark, PreparedSuite, Suite } from './benchmark.ts';
+import type { Benchmark, PreparedSuite } from './benchmark.ts';
 import { failed } from './doubts.ts';
+import { matchesFilter } from './filter.ts';
+import { type BenchmarkIds, makeIds } from './former-ids.ts';
 import { measure } from './measure.ts';
 import { slugOf } from './names.ts';
+import type { NamedSuite } from './suite-file.ts';
 
 export interface MicroProgress {
   /** 'suite/name' of the benchmark that begins (without `result`) or has ended. */
@@ -47,7 +50,7 @@ export interface MicroOptions {
  * including those of 'suite/prepare' and 'suite/close', whatever the filter says.
  * @throws RangeError for a bad time budget
  */
-export async function runSuites(suites: readonly Suite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
+export async function runSuites(suites: readonly NamedSuite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
   const { timeBudgetMs = 500, clock = systemClock, signal = new AbortController().signal } = options;
   if (!(timeBudgetMs > 0 && timeBudgetMs < Infinity)) throw new RangeError(`timeBudgetMs must be > 0, not ${timeBudgetMs}`);
   const { timeLimitMs = Math.max(10_000, 20 * timeBudgetMs) } = options;
@@ -58,7 +61,8 @@ export async function runSuites(suites: readonly Suite[], options: MicroOptions 
     await withPrepared(suite, results, async (prepared) => {
       const benchmarks = selected(suite, prepared, options.filter, results);
       for (const [benchmarkIndex, benchmark] of benchmarks.entries()) {
-        const id = idOf(suite, benchmark);
+        const ids = idsOf(suite, benchmark);
+        const { id } = ids;
         const place = { id, suiteIndex, suiteCount: suites.length, benchmarkIndex, benchmarkCount: benchmarks.length };
         options.onProgress?.(place);
         await turnEventLoop();
@@ -70,6 +74,7 @@ export async function runSuites(suites: readonly Suite[], options: MicroOptions 
         const after = options.speedNow?.();
         const result = {
           ...measured,
+          ...ids,
           ...(before && after && { speed: between(before, after) }),
           ...(thread && { thread }),
         };
@@ -99,7 +104,7 @@ function between(before: Speed, after: Speed): Speed {
   };
 }
 
-async function withPrepared(suite: Suite, results: Microbenchmark[], use: (prepared: PreparedSuite) => Promise<void>) {
+async function withPrepared(suite: NamedSuite, results: Microbenchmark[], use: (prepared: PreparedSuite) => Promise<void>) {
   let prepared: PreparedSuite;
   try {
     prepared = await suite.prepare();
@@ -120,14 +125,15 @@ async function withPrepared(suite: Suite, results: Microbenchmark[], use: (prepa
 
 /** Bad names become failed results, because benchmarks are looked up by name later. */
 function selected(
-  suite: Suite,
+  suite: NamedSuite,
   { benchmarks }: PreparedSuite,
   filter: MicroOptions['filter'],
   results: Microbenchmark[],
 ): Benchmark[] {
   const names = new Set<string>();
   return benchmarks.filter((benchmark) => {
-    const id = idOf(suite, benchmark);
+    const ids = idsOf(suite, benchmark);
+    const { id } = ids;
     if (names.has(benchmark.name)) {
       results.push(failed(id, new Error(`the suite has two benchmarks of this name`)));
       return false;
@@ -138,10 +144,10 @@ function selected(
       return false;
     }
     // search() ignores the position that test() keeps in a global expression.
-    return filter === undefined || (typeof filter === 'string' ? id.includes(filter) : id.search(filter) >= 0);
+    return filter === undefined || (typeof filter === 'string' ? matchesFilter(ids, filter) : id.search(filter) >= 0);
   });
 }
 
-function idOf(suite: Suite, benchmark: Benchmark): string {
-  return `${suite.name}/${benchmark.name}`;
+function idsOf({ name, formerName = name }: NamedSuite, benchmark: Benchmark): BenchmarkIds {
+  return makeIds(`${name}/${benchmark.name}`, `${formerName}/${benchmark.name}`);
 }

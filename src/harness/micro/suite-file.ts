@@ -5,7 +5,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import { importUserModule } from '../../runtime/user-modules.ts';
 import type { Suite } from './benchmark.ts';
-import { suiteNameFor } from './names.ts';
+import { nameSuite, type SuiteNames } from './filter.ts';
 import { hookModules } from './runners/module-hooks.ts';
 
 export class SuiteError extends ExpectedError {
@@ -19,8 +19,10 @@ export class SuiteError extends ExpectedError {
   }
 }
 
+export type NamedSuite = Suite & SuiteNames;
+
 /** Undefined for a module without a suite, such as a helper. @throws SuiteError */
-export async function loadSuite(project: string, path: string, forbidden?: string): Promise<Suite | undefined> {
+export async function loadSuite(project: string, path: string, forbidden?: string): Promise<NamedSuite | undefined> {
   hookModules({ root: project, forbidden });
   const module = await importUserModule(join(project, path)).catch((error: unknown) => {
     throw new SuiteError(path, `cannot be loaded: ${errorMessage(error)}`, { cause: error });
@@ -29,9 +31,9 @@ export async function loadSuite(project: string, path: string, forbidden?: strin
 }
 
 /** @throws SuiteError if the default export is meant as a suite, and is none */
-export function suiteOf(path: string, module: { readonly default?: unknown }): Suite | undefined {
+export function suiteOf(path: string, module: { readonly default?: unknown }): NamedSuite | undefined {
   const exported = exportedBy(module);
-  return isSuiteLike(exported) ? { ...checked(path, exported), name: suiteNameFor(path, exported.name) } : undefined;
+  return isSuiteLike(exported) ? { ...checked(path, exported), ...nameSuite(path, exported.name) } : undefined;
 }
 
 /** The default export. In a module that was compiled to CommonJS, it is one level deeper. */

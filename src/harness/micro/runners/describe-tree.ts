@@ -10,6 +10,8 @@ export type Hooks = Readonly<Record<'beforeAll' | 'afterAll' | 'beforeEach' | 'a
 export interface Declared {
   readonly name: string;
   readonly mode: string;
+  /** Whether it is a row of a table. */
+  readonly each?: boolean;
   readonly tasks?: Declared[];
   readonly context?: unknown;
 }
@@ -18,8 +20,13 @@ export interface Tree {
   hooksOf(suite: Declared): Hooks | undefined;
   /** How a benchmark starts. Undefined for anything else. */
   starterOf(task: Declared): (() => Promise<Started>) | undefined;
-  /** Runs a test, which may declare benchmarks. */
-  runTest?(task: Declared, path: readonly string[]): Promise<void>;
+  /** Runs a test, which may declare benchmarks. @param tasks the file, the blocks around the test, and the test */
+  runTest?(task: Declared, tasks: readonly Declared[]): Promise<void>;
+}
+
+/** Names of the tasks, without the first one, which is the file. */
+export function pathOf(tasks: readonly Declared[]): string[] {
+  return tasks.slice(1).map(({ name }) => name);
 }
 
 /** The caller runs the file's beforeAll and afterAll. Other hooks run only for what is started. */
@@ -33,7 +40,7 @@ export async function offerTree(tree: Tree, suite: Declared, outer: readonly Dec
   };
   const running = (suite.tasks ?? []).filter(({ mode }) => mode === 'run' || mode === 'queued');
   for (const task of running) {
-    const path = [...around.slice(1), task].map(({ name }) => name);
+    const tasks = [...around, task];
     const starter = tree.starterOf(task);
     if (task.tasks !== undefined) await offerTree(tree, task, around, open);
     else if (starter !== undefined) {
@@ -42,10 +49,10 @@ export async function offerTree(tree: Tree, suite: Declared, outer: readonly Dec
         const { benchmark, stop } = await starter().catch((error: unknown) => leave().then(() => Promise.reject(error as Error)));
         return { benchmark, stop: () => andThen(stop(), leave) };
       };
-      await offers.make({ path, start });
+      await offers.make({ path: pathOf(tasks), tasks, start });
     } else if (tree.runTest !== undefined) {
       const leave = await enter(task);
-      await andThen(tree.runTest(task, path), leave);
+      await andThen(tree.runTest(task, tasks), leave);
     }
   }
   await open.get(suite)?.();

@@ -1,6 +1,6 @@
 // Gives a file the runners that offer their benchmarks, and refuses modules that belong to no commit.
 
-import { registerHooks, type ResolveFnOutput } from 'node:module';
+import { type LoadFnOutput, registerHooks, type ResolveFnOutput } from 'node:module';
 import { sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryPoint } from '../../../runtime/entry-point.ts';
@@ -9,6 +9,7 @@ import { offers } from './offers.ts';
 const TINYBENCH = JSON.stringify(entryPoint(new URL('./tinybench.ts', import.meta.url), import.meta.url).href);
 const MITATA = JSON.stringify(entryPoint(new URL('./mitata.ts', import.meta.url), import.meta.url).href);
 const VITEST = JSON.stringify(entryPoint(new URL('./vitest.ts', import.meta.url), import.meta.url).href);
+const TABLE_ROWS = JSON.stringify(entryPoint(new URL('./table-rows.ts', import.meta.url), import.meta.url).href);
 const WITHOUT_VITEST = entryPoint(new URL('./without-vitest.ts', import.meta.url), import.meta.url).href;
 
 /** Code that replaces exports of the module `real`. */
@@ -17,11 +18,16 @@ const WRAPPERS = {
 export const Bench = offering(real.Bench);
 export default Bench;`,
   'tinybench-of-vitest': `import { offering } from ${TINYBENCH};
-import { pathOfCurrentTest } from ${VITEST};
-export const Bench = offering(real.Bench, pathOfCurrentTest);`,
+import { tasksOfCurrentTest } from ${VITEST};
+export const Bench = offering(real.Bench, tasksOfCurrentTest);`,
   mitata: `import { offeringMitata } from ${MITATA};
 export const { bench, baseline, group, run, measure } = offeringMitata(real);`,
 };
+
+/** Code for the end of the module in which vitest makes the titles of a table's rows. vitest has no hook for them. */
+const ROW_RECORDER = `
+import { recordRow as windtunnelRecordRow } from ${TABLE_ROWS};
+formatTitle = ((real) => (template, values, ...rest) => windtunnelRecordRow(real(template, values, ...rest), template, values))(formatTitle);`;
 
 const WRAPPED = /^windtunnel-([a-z-]+):(.*)$/;
 
@@ -70,12 +76,18 @@ export function hookModules(next: ProjectPlace): void {
     },
     load(url, context, nextLoad) {
       const [, kind, encoded] = WRAPPED.exec(url) ?? [];
-      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS)) return nextLoad(url, context);
+      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS)) return withRowRecorder(url, nextLoad(url, context));
       const real = JSON.stringify(decodeURIComponent(encoded));
       const source = `import * as real from ${real};\nexport * from ${real};\n${WRAPPERS[kind as keyof typeof WRAPPERS]}\n`;
       return { format: 'module', source, shortCircuit: true };
     },
   });
+}
+
+function withRowRecorder(url: string, loaded: LoadFnOutput): LoadFnOutput {
+  if (loaded.format !== 'module' || !/\/(vitest|@vitest\/runner)\/dist\//.test(url)) return loaded;
+  const source = typeof loaded.source === 'string' ? loaded.source : new TextDecoder().decode(loaded.source);
+  return source.includes('\nfunction formatTitle(') ? { ...loaded, source: source + ROW_RECORDER } : loaded;
 }
 
 function wrapped(kind: keyof typeof WRAPPERS, { url }: ResolveFnOutput): ResolveFnOutput {

@@ -3,12 +3,17 @@
 
 import type { Benchmark } from '../benchmark.ts';
 import type { SelfTimed } from '../ready-benchmark.ts';
+import type { Declared } from './describe-tree.ts';
 
 export interface Offer {
   /** Names of the enclosing groups, and the benchmark's own. */
   readonly path: readonly string[];
   /** Name of a tinybench `Bench`. It is part of an id only where the path is not enough. */
   readonly group?: string | undefined;
+  /** The file of vitest, and then the blocks and tests that have the names in `path`. */
+  readonly tasks?: readonly Declared[] | undefined;
+  /** Number of tinybench's tasks that the file added before this one. */
+  readonly position?: number;
   /** Runs the hooks that precede the benchmark. @throws Error naming what is not supported */
   start(): Promise<Started>;
 }

@@ -3,6 +3,7 @@
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
+import { type Declared, pathOf } from './describe-tree.ts';
 import { andThen, isThenable, type Offer, offers, type Started } from './offers.ts';
 
 type Mode = 'warmup' | 'run';
@@ -32,8 +33,10 @@ export type BenchClass = new (options?: BenchOptions) => RealBench;
 
 const ONCE = { time: 0, iterations: 1, warmup: false, warmupTime: 0, warmupIterations: 0 };
 
-/** @param pathNow names of the groups around a task that is added now */
-export function offering(Real: BenchClass, pathNow?: () => readonly string[]): BenchClass {
+let addedTasks = 0;
+
+/** @param tasksNow the file of vitest, and its blocks and test around a task that is added now */
+export function offering(Real: BenchClass, tasksNow?: () => readonly Declared[]): BenchClass {
   return class Bench extends Real {
     readonly #offers = new Map<string, Offer>();
 
@@ -44,10 +47,13 @@ export function offering(Real: BenchClass, pathNow?: () => readonly string[]): B
     override add(name: string, operation: () => unknown, hooks: Hooks = {}): unknown {
       const added = super.add(name, operation, hooks);
       const task = this.getTask(name);
+      const tasks = tasksNow?.();
       const offer: Offer = {
-        path: [...(pathNow?.() ?? []), name],
+        path: [...pathOf(tasks ?? []), name],
+        tasks,
+        position: addedTasks++,
         // vitest numbers its benches by position.
-        group: pathNow === undefined ? this.name : undefined,
+        group: tasks === undefined ? this.name : undefined,
         start: () => startTask(this, task, operation, hooks),
       };
       this.#offers.set(name, offer);

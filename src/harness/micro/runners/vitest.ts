@@ -80,20 +80,20 @@ function urlOf(specifier: string, require: NodeJS.Require): string {
   return /^(file|data):/.test(specifier) ? specifier : pathToFileURL(require.resolve(specifier)).href;
 }
 
-interface Test {
+interface Test extends Declared {
   readonly id: string;
-  readonly name: string;
+  readonly file: Declared;
   readonly suite?: Test;
   readonly filepath?: string;
 }
 
-/** Names of the running test of vitest 5, and of the `describe` blocks around it. */
-export function pathOfCurrentTest(): string[] {
+/** The file of the running test of vitest 5, the `describe` blocks around the test, and the test. */
+export function tasksOfCurrentTest(): Declared[] {
   const test = (globalThis as { __vitest_worker__?: { current?: Test } }).__vitest_worker__?.current;
   measuring.add(test?.id);
-  const pathOf = (task: Test | undefined): string[] =>
-    task === undefined || task.filepath !== undefined ? [] : [...pathOf(task.suite), task.name];
-  return pathOf(test);
+  const withParents = (task: Test | undefined): Declared[] =>
+    task === undefined || task.filepath !== undefined ? [] : [...withParents(task.suite), task];
+  return test === undefined ? [] : [test.file, ...withParents(test)];
 }
 
 interface RunnerOfBenchmarks {

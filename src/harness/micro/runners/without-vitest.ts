@@ -5,6 +5,7 @@ import { format, inspect } from 'node:util';
 import { Bench } from 'tinybench';
 import { type Declared, type Hooks, offerTree, runHooks } from './describe-tree.ts';
 import { andThen } from './offers.ts';
+import { recordRow } from './table-rows.ts';
 import { type BenchClass, type BenchOptions, offering, startTask } from './tinybench.ts';
 
 type Work = (...values: unknown[]) => unknown;
@@ -53,7 +54,9 @@ function declarer(kind: Kind, mode = 'run'): Work {
       const work = words.find((word) => typeof word === 'function') as Work;
       for (const [at, row] of rows.entries()) {
         const values: unknown[] = Array.isArray(row) ? row : [row];
-        declare(titleOf(nameOf(name), values, at), (context: unknown) => (spreads ? work(...values) : work(row, context)));
+        const title = recordRow(titleOf(nameOf(name), values, at), nameOf(name), values);
+        const run = (context: unknown): unknown => (spreads ? work(...values) : work(row, context));
+        current.tasks?.push({ ...nodeOf(kind, title, mode, run), each: true });
       }
     };
   const modifiers: Readonly<Record<string, () => unknown>> = {
@@ -100,10 +103,10 @@ async function collect(suite: Node): Promise<boolean> {
 }
 
 /** The `bench` that vitest 5 hands to a test. */
-function benchOfTest(path: readonly string[]): unknown {
+function benchOfTest(tasks: readonly Declared[]): unknown {
   type Added = readonly [name: string, work: Work, hooks: object | undefined];
   const run = async (all: readonly Added[], options?: BenchOptions) => {
-    const bench = new (offering(Bench as unknown as BenchClass, () => path))({ ...options, throws: true } as BenchOptions);
+    const bench = new (offering(Bench as unknown as BenchClass, () => tasks))({ ...options, throws: true } as BenchOptions);
     for (const added of all) bench.add(...added);
     await bench.run();
     return new Map(all.map(([name]) => [name, (bench.getTask(name) as { result?: unknown }).result]));
@@ -155,7 +158,7 @@ export async function offerDeclared(): Promise<void> {
         const { kind, name, work, options } = node as Node;
         return kind === 'bench' ? () => startTask(options, { name, opts: {} } as object, work) : undefined;
       },
-      runTest: async (node, path) => void (await (node as Node).work({ bench: benchOfTest(path), expect })),
+      runTest: async (node, tasks) => void (await (node as Node).work({ bench: benchOfTest(tasks), expect })),
     },
     file,
   );

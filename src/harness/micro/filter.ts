@@ -1,0 +1,31 @@
+// Selects benchmarks by a text that their id contains, today or in version 0.1.
+
+import { type BenchmarkIds, formerSuiteNameFor } from './former-ids.ts';
+import { suiteNameFor } from './names.ts';
+
+export interface SuiteNames {
+  readonly name: string;
+  /** The name in version 0.1. Default: `name`. */
+  readonly formerName?: string | undefined;
+}
+
+/** @param own the name that the file's suite gives itself */
+export function nameSuite(file: string, own?: string): { readonly name: string; readonly formerName: string } {
+  return { name: suiteNameFor(file, own), formerName: formerSuiteNameFor(file, own) };
+}
+
+export function matchesFilter({ id, formerId }: BenchmarkIds, filter: string): boolean {
+  return id.includes(filter) || formerId?.includes(filter) === true;
+}
+
+/** Whether a filter leaves out a file whose benchmarks are unknown, judged by the file's name. */
+export function isExcludedBy(filter: string, file: string): boolean {
+  const suite = nameSuite(file);
+  return filter.includes('/') ? !canContain(suite, filter) : !suite.name.includes(filter) && !suite.formerName.includes(filter);
+}
+
+/** Whether the id of a benchmark of this suite can contain the filter. */
+export function canContain({ name, formerName = name }: SuiteNames, filter: string): boolean {
+  const slash = filter.indexOf('/');
+  return slash < 0 || [name, formerName].some((each) => each.endsWith(filter.slice(0, slash)));
+}
