@@ -4,6 +4,10 @@ import type { IterationContext, TlsOptions } from '../inputs.ts';
 /** A message as protobuf's JSON. */
 export type GrpcMessage = Readonly<Record<string, unknown>>;
 
+// The record lets programs use the result of `request` without `await`, as in version 0.1.
+// oxlint-disable-next-line typescript/no-explicit-any -- a promise is assignable to no other record.
+type PromisedMessages = Promise<GrpcMessage | readonly GrpcMessage[]> & Readonly<Record<string, any>>;
+
 /**
  * Calls of any gRPC service, on the system's endpoints in turn. A call is made once, and only
  * repeated if the server says that it did not process it.
@@ -38,7 +42,7 @@ export interface GrpcWorkload {
   readonly request?:
     | GrpcMessage
     | readonly GrpcMessage[]
-    | ((context: IterationContext) => GrpcMessage | readonly GrpcMessage[] | Promise<GrpcMessage | readonly GrpcMessage[]>);
+    | ((context: IterationContext) => GrpcMessage | readonly GrpcMessage[] | PromisedMessages);
   /** Keys are in lower case. If a key ends in '-bin', its value is bytes in base64. */
   readonly metadata?: Readonly<Record<string, string>>;
   /**
