@@ -54,7 +54,14 @@ export interface FollowerStatus {
   readonly inflight: number;
 }
 
+/** A status that may be written by hand. `status` of the core always has `followers`, with their type. */
 export interface RaftStatus extends OwnStatus {
+  /** @deprecated Use `followers` of the core. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- one release omits it and others read it, which only `any` allows.
+  readonly followers?: any;
+}
+
+interface StatusWithFollowers extends OwnStatus {
   /** @deprecated Use `followers` of the core, which makes no copy. */
   readonly followers: ReadonlyMap<NodeId, FollowerStatus>;
 }
@@ -162,7 +169,7 @@ export class RaftCore {
     return this.#settle();
   }
 
-  get status(): RaftStatus {
+  get status(): StatusWithFollowers {
     const followers = new Map<NodeId, FollowerStatus>();
     for (const [id, { matchIndex, nextIndex, state, inflight }] of this.followers)
       followers.set(id, { matchIndex, nextIndex, state, inflight });

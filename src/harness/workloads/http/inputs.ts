@@ -11,6 +11,9 @@ export interface HttpRequest {
   readonly body?: unknown;
 }
 
+// The optional members let programs use the result of `request` without `await`, as in version 0.1.
+type PromisedRequest = Promise<HttpRequest> & HttpRequest;
+
 /** An answer, for `check`. */
 export interface HttpAnswer {
   readonly status: number;
@@ -50,7 +53,7 @@ export interface HttpWorkload {
    */
   readonly body?: unknown;
   /** Makes each request. Results list it under its own method. A wait for its promise is not timed. */
-  readonly request?: (context: IterationContext) => HttpRequest | Promise<HttpRequest>;
+  readonly request?: (context: IterationContext) => HttpRequest | PromisedRequest;
   /** Statuses that count as ok, such as ['2xx', 404]. Default: 200 to 299. */
   readonly expectStatus?: readonly (number | '2xx' | '3xx' | '4xx' | '5xx')[];
   /** Follows up to 20 redirects, and times them as one operation. Default false. */
