@@ -2,7 +2,8 @@
 // What was added since is optional in them. A function written inside a scenario gets the full type.
 
 import type { Released } from '../options/released.ts';
-import type { ProcessMember as FullProcessMember } from '../systems/processes/options.ts';
+import type { ContainerService as FullContainerService } from '../systems/containers/options.ts';
+import type { ProcessMember as FullProcessMember, Service as FullService } from '../systems/processes/options.ts';
 import type { Member as FullMember } from '../systems/services/options.ts';
 import type { FlowContext, FunctionWorkload as FullFunctionWorkload } from '../workloads/function/inputs.ts';
 import type { GrpcWorkload as FullGrpcWorkload } from '../workloads/grpc/inputs.ts';
@@ -16,7 +17,17 @@ type OfFlows = 'user' | 'http' | 'grpc' | 'check' | 'count' | 'rate' | 'trend';
 type Calling<Workload, Key extends keyof Workload, Context> = {
   [Each in keyof Workload]: Each extends Key ? Taking<Exclude<Workload[Each], undefined>, Context> : Workload[Each];
 };
-type Taking<Value, Context> = Value extends (context: never) => infer Result ? (context: Context) => Result : Value;
+type Taking<Value, Context> = Value extends (context: never) => infer Result ? Method<Context, Result> : Value;
+/** The compiler compares a method's parameters both ways, so a function of the full context is assignable too. */
+type Method<Context, Result> = { call(context: Context): Result }['call'];
+
+/** `Options`, whose functions get the full type of a member, and can be called with a `HandWritten` one. */
+type CallableWith<Options, HandWritten> = { [Each in keyof Options]: Accepting<Options[Each], HandWritten> };
+// Inside the function, `Key` is 'full'. A call cannot infer it, so it is `any` there, which selects the index signature.
+type Accepting<Value, HandWritten> = Value extends (member: infer Full) => infer Result
+  ? // oxlint-disable-next-line typescript/no-explicit-any, typescript/no-unnecessary-type-parameters -- see above.
+    <Key extends 'full' = any>(member: { full: Full; [other: string]: Full | HandWritten }[Key]) => Result
+  : Value;
 
 /** @deprecated Use `IterationContext`, which has the types of all members. */
 export type RequestContext = Released<IterationContext, OfUsers>;
@@ -34,3 +45,8 @@ export type GrpcWorkload = Calling<FullGrpcWorkload, 'request', RequestContext>;
 export type Member = Released<FullMember, 'endpoints'>;
 /** The same for a member that is a process. */
 export type ProcessMember = Released<FullProcessMember, 'endpoints' | 'host'>;
+
+/** A program of `processes`. */
+export type Service = CallableWith<FullService, ProcessMember>;
+/** A container of `containers`. */
+export type ContainerService = CallableWith<FullContainerService, Member>;

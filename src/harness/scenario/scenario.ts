@@ -32,8 +32,8 @@ export type {
   SequentialModel,
 } from '../workloads/checks.ts';
 export * from './loads.ts';
-export { processes, type Processes, type ProcessesSettings, type Service } from '../systems/processes/options.ts';
-export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers/options.ts';
+export { processes, type Processes, type ProcessesSettings } from '../systems/processes/options.ts';
+export { containers, type Containers, type TestContainer } from '../systems/containers/options.ts';
 export {
   compose,
   type ComposeFile,
@@ -52,6 +52,7 @@ export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';
 // By name, so that they replace the types of the same names below.
 export type {
+  ContainerService,
   FunctionContext,
   FunctionWorkload,
   GrpcWorkload,
@@ -59,6 +60,7 @@ export type {
   Member,
   ProcessMember,
   RequestContext,
+  Service,
 } from './released-types.ts';
 export type { OwnWorkload, Workload, WorkloadOf } from '../workloads/registry.ts';
 export type * from '../workloads/inputs.ts';
