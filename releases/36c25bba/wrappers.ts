@@ -20,6 +20,7 @@ const signedIn: HttpWorkload = {
   ...pages,
   request(given) {
     const plain = pages.request?.(given);
+    // oxlint-disable-next-line typescript/no-misused-spread, typescript/no-misused-promises -- it is never a promise in this release.
     return { ...plain, headers: { ...plain?.headers, 'x-user': 'ann' } };
   },
 };

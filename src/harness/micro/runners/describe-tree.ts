@@ -1,20 +1,10 @@
 // Offers the benchmarks in a tree of `describe` blocks, as vitest up to version 4 declares them.
 // Those versions run only the file's own beforeAll and afterAll. We run the other hooks too.
 
-import { andThen, offers, type Started } from './offers.ts';
+import { andThen, type Declared, offers, type Started } from './offers.ts';
 
 type Hook = (...values: unknown[]) => unknown;
 export type Hooks = Readonly<Record<'beforeAll' | 'afterAll' | 'beforeEach' | 'afterEach', Hook[]>>;
-
-/** A file, a `describe`, a benchmark or a test. */
-export interface Declared {
-  readonly name: string;
-  readonly mode: string;
-  /** Whether it is a row of a table. */
-  readonly each?: boolean;
-  readonly tasks?: Declared[];
-  readonly context?: unknown;
-}
 
 export interface Tree {
   hooksOf(suite: Declared): Hooks | undefined;

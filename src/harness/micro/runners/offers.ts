@@ -3,7 +3,16 @@
 
 import type { Benchmark } from '../benchmark.ts';
 import type { SelfTimed } from '../ready-benchmark.ts';
-import type { Declared } from './describe-tree.ts';
+
+/** A file, a `describe`, a benchmark or a test. */
+export interface Declared {
+  readonly name: string;
+  readonly mode: string;
+  /** Whether it is a row of a table. */
+  readonly each?: boolean;
+  readonly tasks?: Declared[];
+  readonly context?: unknown;
+}
 
 export interface Offer {
   /** Names of the enclosing groups, and the benchmark's own. */

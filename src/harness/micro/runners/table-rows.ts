@@ -2,7 +2,7 @@
 // the template and the values of a row, while vitest keeps only the title that it made of them.
 
 import { attempt } from '../../../runtime/attempt.ts';
-import type { Declared } from './describe-tree.ts';
+import type { Declared } from './offers.ts';
 
 interface TableRow {
   readonly title: string;

@@ -3,8 +3,8 @@
 
 import { systemClock } from '../../../runtime/clock.ts';
 import { keep } from '../batch.ts';
-import { type Declared, pathOf } from './describe-tree.ts';
-import { andThen, isThenable, type Offer, offers, type Started } from './offers.ts';
+import { pathOf } from './describe-tree.ts';
+import { andThen, type Declared, isThenable, type Offer, offers, type Started } from './offers.ts';
 
 type Mode = 'warmup' | 'run';
 type Hook = (this: Task, mode: Mode) => unknown;

@@ -3,8 +3,8 @@
 
 import { format, inspect } from 'node:util';
 import { Bench } from 'tinybench';
-import { type Declared, type Hooks, offerTree, runHooks } from './describe-tree.ts';
-import { andThen } from './offers.ts';
+import { type Hooks, offerTree, runHooks } from './describe-tree.ts';
+import { andThen, type Declared } from './offers.ts';
 import { recordRow } from './table-rows.ts';
 import { type BenchClass, type BenchOptions, offering, startTask } from './tinybench.ts';
 
