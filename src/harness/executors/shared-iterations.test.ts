@@ -5,7 +5,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import type { Invoke } from '../workloads/driver.ts';
 import { arrivals, fakeServer, scenarioOf, shared } from '../load/testing/fake-server.ts';
 import { run } from '../load/testing/virtual-run.ts';
-import { CUT_OFF } from '../load/virtual-users.ts';
+import { CUT_OFF } from '../result/subjects.ts';
 
 describe('shared iterations', () => {
   test('are exactly as many as there should be, and the load ends with the last one', async () => {
@@ -16,7 +16,9 @@ describe('shared iterations', () => {
     expect(new Set(outcome.ends.map(({ operation }) => (operation as Carried).value)).size).toBe(100);
     // 15 rounds of 7 users, with only 2 operations left for the last one.
     expect(outcome.report.durationMs).toBeCloseTo(800, 3);
-    expect(outcome.report.loads).toEqual([{ name: 'a', scheduled: 100, started: 100, dropped: 0, cutOff: 0, virtualUsers: 7 }]);
+    expect(outcome.report.loads).toEqual([
+      { name: 'a', scheduled: 100, started: 100, dropped: 0, cutOff: 0, cutOffInPause: 0, virtualUsers: 7 },
+    ]);
     expect(scenario.totalDurationMs).toBe(600_500);
     expect(clock.pendingTimers).toBe(0);
   });

@@ -7,6 +7,7 @@ import type { User, Users } from '../executors/executor.ts';
 import { type Answer, isRefusal, type LoadEvent, type PlannedOperation, type Step } from '../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
 import type { Caller, Driver } from '../workloads/driver.ts';
+import { CUT_OFF } from '../result/subjects.ts';
 import { cut, cutIfAny } from '../result/text-limits.ts';
 import type { OperationPlan } from './plan.ts';
 
@@ -27,9 +28,6 @@ interface Work {
   readonly isRequest: boolean;
 }
 
-/** Code of an operation that was still under way after its graceful stop. */
-export const CUT_OFF = 'cut-off';
-
 /**
  * Invariants: (1) a user has at most one operation; (2) an operation that began is recorded as
  * ended exactly once, when it is answered or cut off; (3) `busy` counts those under way.
@@ -44,6 +42,7 @@ export class VirtualUsers implements Users {
   readonly #users: VirtualUser[] = [];
   #busy = 0;
   #cutOffs = 0;
+  #cutOffsInPause = 0;
 
   /** @param onFree called after a user's operation, never inside `begin`, and not after `cutOff` */
   constructor(context: UserContext, { plan, driver, isRequest }: Work, signal: AbortSignal, onFree: (user: VirtualUser) => void) {
@@ -65,6 +64,11 @@ export class VirtualUsers implements Users {
 
   get cutOffs(): number {
     return this.#cutOffs;
+  }
+
+  /** Operations that were cut off while they paused, and are recorded as `ok`. */
+  get cutOffsInPause(): number {
+    return this.#cutOffsInPause;
   }
 
   allocate(): VirtualUser {
@@ -143,7 +147,9 @@ export class VirtualUsers implements Users {
 
   #cutOff(user: VirtualUser): void {
     const operation = known(user.operation, 'only an operation is cut off');
-    this.#record(user, this.#driver.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF });
+    const answer = this.#driver.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF };
+    this.#record(user, answer);
+    if (answer.outcome === 'ok') this.#cutOffsInPause++;
     this.#driver.cutOff?.(operation);
     this.#cutOffs++;
   }

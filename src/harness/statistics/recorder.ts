@@ -48,6 +48,10 @@ export interface Listener {
   dropped(load: string, atMs: number): void;
   /** A request inside an operation has ended. Its name is its `operation`. */
   requestEnded?(request: Ended): void;
+  /** A step or a request inside an operation has ended. */
+  stepEnded?(step: Ended): void;
+  /** The error of a step or request has failed its operation. */
+  uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void;
   sampled?(sample: Sample): void;
 }
 
@@ -148,10 +152,17 @@ export class Recorder {
     const operation = this.#flow.ended(step);
     const named = operation === step.operation ? step : { ...step, operation };
     this.operations.stepEnded(named);
+    for (const listener of this.#listeners) listener.stepEnded?.(named);
     if (step.exchange !== undefined) for (const listener of this.#listeners) listener.requestEnded?.(named);
   }
 
   sampled(given: Sample): void {
+    if (given.kind === 'uncaught-request' || given.kind === 'uncaught-step') {
+      const isRequest = given.kind === 'uncaught-request';
+      const name = this.#flow.nameOf(given.load, given.name, isRequest);
+      for (const listener of this.#listeners) listener.uncaught?.({ ...given, name }, isRequest);
+      return;
+    }
     const { name } = this.samples.add(given, this.#phaseAt(given.atMs));
     const sample = name === given.name ? given : { ...given, name };
     for (const listener of this.#listeners) listener.sampled?.(sample);

@@ -1,6 +1,8 @@
 // What the clients of one virtual user have in common: their defaults, and their requests under way.
 
+import { type Duration, parseDuration } from '../../../runtime/duration.ts';
 import { isDefinite } from '../function-errors.ts';
+import { handOver } from '../stray-errors.ts';
 import type { GrpcClient, FlowHttp } from './inputs.ts';
 
 export interface UserClients {
@@ -18,6 +20,17 @@ export interface ClientDefaults {
   readonly isFlow: boolean;
 }
 
+/** A time limit of a request, and the name of the option that sets it. */
+export interface RequestTimeout {
+  readonly ms: number;
+  readonly option: string;
+}
+
+/** Ends the message of a request that has timed out. */
+export function adviseOnTimeout({ option }: RequestTimeout): string {
+  return `to wait longer, raise ${option}`;
+}
+
 export class ClientUse implements ClientDefaults {
   readonly load: string | undefined;
   readonly timeoutMs: number;
@@ -28,7 +41,7 @@ export class ClientUse implements ClientDefaults {
   mistake: Error | undefined = undefined;
   /** Whether a request may have changed something. A checked workload resets it for each operation. */
   mayHaveWritten = false;
-  /** The promises that the user got, as long as one of them may be pending. */
+  /** The promises of the requests, as long as one of them may be pending. */
   #promises: Promise<unknown>[] = [];
 
   constructor({ load, timeoutMs, isFlow }: ClientDefaults) {
@@ -37,13 +50,18 @@ export class ClientUse implements ClientDefaults {
     this.isFlow = isFlow;
   }
 
-  /** Returns the promise of a request that has just begun. */
+  /** Chooses the time limit of a request: its own, that of its client in `clients`, or the scenario's. */
+  chooseTimeout(protocol: 'http' | 'grpc', own: Duration | undefined, clientMs: number | undefined): RequestTimeout {
+    if (own !== undefined) return { ms: parseDuration(own), option: 'the option timeout of the call' };
+    if (clientMs !== undefined) return { ms: clientMs, option: `clients.${protocol}.timeout` };
+    return { ms: this.timeoutMs, option: this.load === undefined ? 'setupTimeout' : 'operationTimeout' };
+  }
+
+  /** Returns the user's promise for a request that has just begun. If nothing handles its rejection, that is a stray error. */
   keep<T>(promise: Promise<T>): Promise<T> {
-    // A request may fail while the user waits for another one. That must not end the thread.
-    promise.catch(this.#rejected);
     if (this.underWay.size <= 1 || this.#promises.length >= MOST_KEPT) this.#promises = [promise];
     else this.#promises.push(promise);
-    return promise;
+    return handOver(promise, this.#rejected);
   }
 
   readonly #rejected = (error: unknown): void => {

@@ -1,8 +1,8 @@
 // The `http` of one virtual user: requests with promises, on the engine of the http workload.
 
-import { parseDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { markSource } from '../error-sources.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
 import { textOf } from '../http/decoding.ts';
@@ -34,7 +34,7 @@ const OF_REQUESTS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'service',
   'maxAnswerBytes',
 ]);
-const OF_STREAMS: ReadonlySet<string> = new Set([...OF_REQUESTS, 'method', 'format', 'events', 'onEvent']);
+const OF_STREAMS: ReadonlySet<string> = new Set([...OF_REQUESTS, 'method', 'format', 'events', 'onEvent', 'allowEmpty']);
 
 const STREAM_TIMEOUT_MS = 120_000;
 const NO_OPTIONS: RequestOptions = {};
@@ -96,12 +96,15 @@ export class ClientHttp implements FlowHttp {
     const { clock, measures, clients } = this.#shared.context;
     let target = this.#firstTarget(method, given, options, isStream);
     const name = options.name ?? (use.isFlow ? defaultName(target.method, target.url.pathname) : undefined);
-    const { timeout, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MOST_REDIRECTS : 0 } = options;
-    const usualMs = isStream ? STREAM_TIMEOUT_MS : (clients?.http?.timeoutMs ?? use.timeoutMs);
-    const timeoutMs = timeout === undefined ? usualMs : parseDuration(timeout);
+    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MOST_REDIRECTS : 0 } = options;
+    const timeout = use.chooseTimeout(
+      'http',
+      options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined),
+      clients?.http?.timeoutMs,
+    );
     const times = isStream ? new StreamTimes(measures, use.load, name ?? target.method, clock) : undefined;
     const stream = times && new EventStream(options, times, maxAnswerBytes);
-    const hopOptions = { name, timeoutMs, maxAnswerBytes, follows: redirects > 0, stream };
+    const hopOptions = { name, timeout, maxAnswerBytes, follows: redirects > 0, stream };
     const startMs = clock.now();
     let earlier: Exchange | undefined;
     let hasWritten = false;
@@ -134,10 +137,10 @@ export class ClientHttp implements FlowHttp {
       use.mayHaveWritten ||= hasWritten || answer.outcome === 'info' || (answer.outcome === 'ok' && target.method !== 'GET');
       if (name !== undefined && use.load !== undefined) measures?.request(use.load, name, startMs, hop.endMs, answer);
       if (answer.outcome === 'ok') return reply({ hop, url: outgoing.line.url, stream });
-      throw (
+      const error =
         stream?.thrown?.error ??
-        new RequestError('Http', `${method} ${shownUrl(typeof given === 'string' ? given : outgoing.line.url)}`, answer)
-      );
+        new RequestError('Http', `${method} ${shownUrl(typeof given === 'string' ? given : outgoing.line.url)}`, answer);
+      throw markSource(error, 'uncaught-request', name);
     }
   }
 

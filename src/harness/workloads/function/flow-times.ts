@@ -8,6 +8,7 @@ import { inUserSpan } from '../../../telemetry/user-spans.ts';
 import type { Answer, Step } from '../operation.ts';
 import { warnOfBarePause } from './bare-pause.ts';
 import { type BodyLimits, finishResponses } from './fetched-answer.ts';
+import { markSource } from '../error-sources.ts';
 import { failureOf } from '../function-errors.ts';
 
 /** Each name gets a row in the result. Names with an id in them would make thousands. */
@@ -15,7 +16,6 @@ const MOST_NAMES = 100;
 
 interface OpenStep {
   readonly name: string;
-  ended?: Promise<unknown>;
 }
 
 export class FlowTimes {
@@ -66,9 +66,7 @@ export class FlowTimes {
   step<T>(name: string, carryOut: () => T | Promise<T>): Promise<T> {
     const open: OpenStep = { name };
     this.#open.add(open);
-    const ended = this.#carryOut(name, carryOut).finally(() => this.#open.delete(open));
-    open.ended = ended;
-    return ended;
+    return this.#carryOut(name, carryOut).finally(() => this.#open.delete(open));
   }
 
   /**
@@ -76,10 +74,8 @@ export class FlowTimes {
    * @throws Error if a step still runs, because its time and its errors would be lost
    */
   finish(): void {
-    const [first, ...others] = this.#open;
+    const [first] = this.#open;
     if (first === undefined) return;
-    // Without a handler, a later failure would end the whole process.
-    for (const { ended } of [first, ...others]) ended?.catch(() => undefined);
     throw new Error(`the function returned before its step '${first.name}' had ended: await the step`);
   }
 
@@ -101,7 +97,7 @@ export class FlowTimes {
       return result;
     } catch (error) {
       end(failureOf(error));
-      throw error;
+      throw markSource(error, 'uncaught-step', name);
     }
   }
 
