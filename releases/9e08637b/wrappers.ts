@@ -11,6 +11,19 @@ const db: Service = {
 };
 const kept: Service | undefined = processes({ db }).services['db'];
 assert.equal(kept, db);
+const member = {
+  name: 'a',
+  index: 0,
+  port: 1,
+  ports: {},
+  endpoint: 'a:1',
+  endpoints: { peer: 'a:2' },
+  address: (to: string) => to,
+  addresses: () => [],
+  host: 'a',
+  data: '/data',
+};
+assert.deepEqual(await processes({ db }).services['db']?.prepare?.(member), ['peer=a:2']);
 
 const context = { iteration: 7, user: 0, random: { float: () => 0, integer: (low: number) => low } };
 const pages: HttpWorkload = { kind: 'http', url: '/', request: () => Promise.resolve({ method: 'PUT' }) };

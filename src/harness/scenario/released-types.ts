@@ -5,6 +5,7 @@ import type { Released } from '../options/released.ts';
 import type { ComposeMember as FullComposeMember, ComposeService as FullComposeService } from '../systems/compose/options.ts';
 import type { ContainerService as FullContainerService } from '../systems/containers/options.ts';
 import type { ProcessMember as FullProcessMember, Service as FullService } from '../systems/processes/options.ts';
+import type { CallableService } from '../systems/services/callable-service.ts';
 import type { Member as FullMember } from '../systems/services/options.ts';
 import type { FlowContext, FunctionWorkload as FullFunctionWorkload } from '../workloads/function/inputs.ts';
 import type { GrpcWorkload as FullGrpcWorkload } from '../workloads/grpc/inputs.ts';
@@ -21,14 +22,6 @@ type Calling<Workload, Key extends keyof Workload, Context> = {
 type Taking<Value, Context> = Value extends (context: never) => infer Result ? Method<Context, Result> : Value;
 /** The compiler compares a method's parameters both ways, so a function of the full context is assignable too. */
 type Method<Context, Result> = { call(context: Context): Result }['call'];
-
-/** `Options`, whose functions get the full type of a member, and can be called with a `HandWritten` one. */
-type CallableWith<Options, HandWritten> = { [Each in keyof Options]: Accepting<Options[Each], HandWritten> };
-// Inside the function, `Key` is 'full'. A call cannot infer it, so it is `any` there, which selects the index signature.
-type Accepting<Value, HandWritten> = Value extends (member: infer Full) => infer Result
-  ? // oxlint-disable-next-line typescript/no-explicit-any, typescript/no-unnecessary-type-parameters -- see above.
-    <Key extends 'full' = any>(member: { full: Full; [other: string]: Full | HandWritten }[Key]) => Result
-  : Value;
 
 /** @deprecated Use `IterationContext`, which has the types of all members. */
 export type RequestContext = Released<IterationContext, OfUsers>;
@@ -50,8 +43,8 @@ export type ProcessMember = Released<FullProcessMember, 'endpoints' | 'host' | '
 export type ComposeMember = Released<FullComposeMember, 'onStop'>;
 
 /** A program of `processes`. */
-export type Service = CallableWith<FullService, ProcessMember>;
+export type Service = CallableService<FullService>;
 /** A container of `containers`. */
-export type ContainerService = CallableWith<FullContainerService, Member>;
+export type ContainerService = CallableService<FullContainerService>;
 /** A service of `compose`. */
-export type ComposeService = CallableWith<FullComposeService, ComposeMember>;
+export type ComposeService = CallableService<FullComposeService>;

@@ -93,6 +93,12 @@ export class Declarations {
     return this.checker.getSignaturesOfType(type, SignatureKind.Call).at(-1);
   }
 
+  /** The types of the parameters, as the function's body sees them. */
+  parametersOf(signature: Signature): Type[] {
+    const types = signature.getParameters().flatMap((each) => this.typeOf(each) ?? []);
+    return types.map((type) => (type.isIndexedAccessType() ? (this.checker.getBaseConstraintOfType(type) ?? type) : type));
+  }
+
   /** The type of a list's elements. */
   elementOf(type: Type): Type | undefined {
     return type.isTypeReference() && this.checker.isArrayType(type) ? this.checker.getTypeArguments(type)[0] : undefined;

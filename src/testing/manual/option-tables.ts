@@ -176,7 +176,7 @@ export class OptionTables {
         )}`;
       }
       if (signature === undefined) return source.hasOwnFields(type) ? 'object' : code(source.textOf(type));
-      const takes = this.#linksTo(signature.getParameters().map((parameter) => source.typeOf(parameter)));
+      const takes = this.#linksTo(source.parametersOf(signature));
       const gives = this.#linksTo([source.checker.getReturnTypeOfSignature(signature)]);
       return `function${takes && ` of ${takes}`}${gives && ` that returns ${gives}`}`;
     };
@@ -198,7 +198,7 @@ export class OptionTables {
         ? type.isTypeReference()
           ? source.checker.getTypeArguments(type)
           : []
-        : [...signature.getParameters().map((each) => source.typeOf(each)), source.checker.getReturnTypeOfSignature(signature)];
+        : [...source.parametersOf(signature), source.checker.getReturnTypeOfSignature(signature)];
     return parts.flatMap((each) => this.#interfacesIn(each));
   }
 }

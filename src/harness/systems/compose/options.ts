@@ -14,6 +14,7 @@ import {
   type Readiness,
   serviceName,
 } from '../services/options.ts';
+import type { CallableService } from '../services/callable-service.ts';
 
 /** What the functions of a compose file's service receive. */
 export type ComposeMember = Omit<Member, 'address' | 'addresses'>;
@@ -50,7 +51,7 @@ export interface ComposeFiles {
    */
   readonly file?: string | readonly string[];
   /** Options of services, or only the port inside the container. The file's other services run too. */
-  readonly services?: Readonly<Record<string, number | ComposeService>>;
+  readonly services?: Readonly<Record<string, number | CallableService<ComposeService>>>;
   /**
    * The service that requests by path go to. Default: the last one that is given with a port and
    * nothing else, or else the one that looks like the system's front.

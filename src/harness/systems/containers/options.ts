@@ -14,6 +14,7 @@ import {
   servicesSchema,
   type ValidService,
 } from '../services/options.ts';
+import type { CallableService } from '../services/callable-service.ts';
 
 /** What we need of a Testcontainers container. Modules such as PostgreSqlContainer have it too. */
 export interface TestContainer {
@@ -49,7 +50,7 @@ export interface ContainerSettings {
 export interface Containers extends ContainerSettings {
   readonly kind: 'containers';
   /** The containers, by the names of their services. */
-  readonly services: Readonly<Record<string, ContainerService>>;
+  readonly services: Readonly<Record<string, CallableService<ContainerService>>>;
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   servicesSchema,
   type ValidService,
 } from '../services/options.ts';
+import type { CallableService } from '../services/callable-service.ts';
 import { MOST_MEMBERS } from '../network/addresses.ts';
 
 /** A process on this machine. Its environment contains its port as PORT. */
@@ -77,7 +78,7 @@ export interface ProcessesSettings {
 export interface Processes extends ProcessesSettings {
   readonly kind: 'processes';
   /** The programs, by the names of their services. */
-  readonly services: Readonly<Record<string, Service>>;
+  readonly services: Readonly<Record<string, CallableService<Service>>>;
 }
 
 /**
