@@ -2,8 +2,10 @@
 // What was added since is optional in them. A function written inside a scenario gets the full type.
 
 import type { Released } from '../options/released.ts';
-import type { ComposeMember as FullComposeMember } from '../systems/compose/options.ts';
-import type { ProcessMember as FullProcessMember } from '../systems/processes/options.ts';
+import type { ComposeMember as FullComposeMember, ComposeService as FullComposeService } from '../systems/compose/options.ts';
+import type { ContainerService as FullContainerService } from '../systems/containers/options.ts';
+import type { ProcessMember as FullProcessMember, Service as FullService } from '../systems/processes/options.ts';
+import type { CallableService } from '../systems/services/callable-service.ts';
 import type { Member as FullMember } from '../systems/services/options.ts';
 import type { FlowContext, FunctionWorkload as FullFunctionWorkload } from '../workloads/function/inputs.ts';
 import type { GrpcWorkload as FullGrpcWorkload } from '../workloads/grpc/inputs.ts';
@@ -17,7 +19,9 @@ type OfFlows = 'user' | 'http' | 'grpc' | 'check' | 'count' | 'rate' | 'trend';
 type Calling<Workload, Key extends keyof Workload, Context> = {
   [Each in keyof Workload]: Each extends Key ? Taking<Exclude<Workload[Each], undefined>, Context> : Workload[Each];
 };
-type Taking<Value, Context> = Value extends (context: never) => infer Result ? (context: Context) => Result : Value;
+type Taking<Value, Context> = Value extends (context: never) => infer Result ? Method<Context, Result> : Value;
+/** The compiler compares a method's parameters both ways, so a function of the full context is assignable too. */
+type Method<Context, Result> = { call(context: Context): Result }['call'];
 
 /** @deprecated Use `IterationContext`, which has the types of all members. */
 export type RequestContext = Released<IterationContext, OfUsers>;
@@ -37,3 +41,10 @@ export type Member = Released<FullMember, 'endpoints' | 'onStop'>;
 export type ProcessMember = Released<FullProcessMember, 'endpoints' | 'host' | 'onStop'>;
 /** The same for a member of a compose file's service. */
 export type ComposeMember = Released<FullComposeMember, 'onStop'>;
+
+/** A program of `processes`. */
+export type Service = CallableService<FullService>;
+/** A container of `containers`. */
+export type ContainerService = CallableService<FullContainerService>;
+/** A service of `compose`. */
+export type ComposeService = CallableService<FullComposeService>;

@@ -32,9 +32,9 @@ export type {
   SequentialModel,
 } from '../workloads/checks.ts';
 export * from './loads.ts';
-export { processes, type Processes, type ProcessesSettings, type Service } from '../systems/processes/options.ts';
-export { containers, type Containers, type ContainerService, type TestContainer } from '../systems/containers/options.ts';
-export { compose, type ComposeFile, type ComposeFiles, type ComposeService } from '../systems/compose/options.ts';
+export { processes, type Processes, type ProcessesSettings } from '../systems/processes/options.ts';
+export { containers, type Containers, type TestContainer } from '../systems/containers/options.ts';
+export { compose, type ComposeFile, type ComposeFiles } from '../systems/compose/options.ts';
 export type { ForMember, Readiness } from '../systems/services/options.ts';
 export { external, type External, type ExternalOptions } from '../systems/external/options.ts';
 export { kubernetes, type Kubernetes, type KubernetesOptions, type KubernetesService } from '../systems/kubernetes/options.ts';
@@ -47,6 +47,8 @@ export type * from './old-types.ts';
 // By name, so that they replace the types of the same names below.
 export type {
   ComposeMember,
+  ComposeService,
+  ContainerService,
   FunctionContext,
   FunctionWorkload,
   GrpcWorkload,
@@ -54,6 +56,7 @@ export type {
   Member,
   ProcessMember,
   RequestContext,
+  Service,
 } from './released-types.ts';
 export type { OwnWorkload, Workload, WorkloadOf } from '../workloads/registry.ts';
 export type * from '../workloads/inputs.ts';
