@@ -288,7 +288,7 @@ describe('think time', () => {
     expect(endedMs).toEqual([2_000]);
     expect(outcome.ends).toMatchObject([{ type: 'ok' }, { type: 'ok' }]);
     for (const { atMs, scheduledMs } of outcome.ends) expect(atMs - scheduledMs).toBeCloseTo(20, 3);
-    expect(outcome.report.loads).toMatchObject([{ cutOff: 2, cutOffInPause: 0 }]);
+    expect(outcome.report.loads).toMatchObject([{ cutOff: 2, cutOffInPause: 2 }]);
   });
 
   test.each([
@@ -340,4 +340,14 @@ test.each(['sink', 'onSecond'] as const)('what %s throws ends the run at once, a
   expect(await failure).toEqual(new Error('disk full'));
   expect(clock.pendingTimers).toBe(0);
   expect(calls).toBe(2);
+});
+
+test('a pause after an operation keeps its user busy, but moves neither its time nor its phase', async () => {
+  const clock = new VirtualClock();
+  const scenario = scenarioOf({ a: closedLoop(1, '10s', { gracefulStop: '1s' }) });
+  const { ends, report } = await run(clock, scenario, async () => ({ outcome: 'ok', pauseAfterMs: 4_000 }));
+  expect(ends.map(({ type, scheduledMs, atMs }) => [type, scheduledMs, atMs])).toEqual(
+    [0, 4_000, 8_000].map((ms) => ['ok', ms, ms]),
+  );
+  expect(report).toMatchObject({ durationMs: 11_000, loads: [{ cutOff: 0, cutOffInPause: 0 }] });
 });

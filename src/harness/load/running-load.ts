@@ -3,12 +3,12 @@
 import { setMaxListeners } from 'node:events';
 import { known } from '../../runtime/assert.ts';
 import type { SetAlarm } from '../../runtime/alarms.ts';
-import type { Cancel, Clock } from '../../runtime/clock.ts';
+import type { Cancel } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { Engine, Executor } from '../executors/executor.ts';
 import { executorOf } from '../executors/registry.ts';
 import type { Share } from '../executors/share.ts';
-import { isFlow, type ValidLoad } from '../scenario/valid-scenario.ts';
+import type { ValidLoad } from '../scenario/valid-scenario.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
 import type { Driver, FailureListener } from '../workloads/driver.ts';
 import { workloadKind } from '../workloads/registry.ts';
@@ -36,7 +36,6 @@ export interface LoadSummary {
 
 /** Shared by the loads of a run. All instants are milliseconds from the start of the scenario. */
 export interface RunContext extends UserContext {
-  readonly clock: Clock;
   readonly originMs: number;
   readonly random: Random;
   readonly setAlarm: SetAlarm;
@@ -210,8 +209,7 @@ export class RunningLoad {
       started: this.#scheduled + this.#lateFailures - this.#dropped,
       dropped: this.#dropped,
       cutOff: this.#users.cutOffs,
-      // The pause of other workloads comes last, so nothing of their operation is missing.
-      cutOffInPause: isFlow(this.#load.workload) ? this.#users.cutOffsInPause : 0,
+      cutOffInPause: this.#users.cutOffsInPause,
       ...(this.#rowsRanOutAtMs !== undefined && { rowsRanOutAtMs: this.#rowsRanOutAtMs }),
       virtualUsers: this.#users.count,
     };

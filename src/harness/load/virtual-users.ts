@@ -1,6 +1,7 @@
 // Virtual users. Each carries out one operation at a time and records its end.
 
 import { assert, known } from '../../runtime/assert.ts';
+import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { withContext } from '../../telemetry/current-context.ts';
 import type { User, Users } from '../executors/executor.ts';
@@ -12,6 +13,7 @@ import { cut, cutIfAny } from '../result/text-limits.ts';
 import type { OperationPlan } from './plan.ts';
 
 export interface UserContext {
+  readonly clock: Clock;
   /** Milliseconds from the start of the scenario. */
   elapsedMs(): number;
   nextProcess(): number;
@@ -30,7 +32,8 @@ interface Work {
 
 /**
  * Invariants: (1) a user has at most one operation; (2) an operation that began is recorded as
- * ended exactly once, when it is answered or cut off; (3) `busy` counts those under way.
+ * ended exactly once, when it is answered or cut off; (3) `busy` counts those under way, and the
+ * users that pause after theirs.
  */
 export class VirtualUsers implements Users {
   readonly #context: UserContext;
@@ -146,6 +149,7 @@ export class VirtualUsers implements Users {
   }
 
   #cutOff(user: VirtualUser): void {
+    if (user.cancelPause !== undefined) return this.#endPause(user);
     const operation = known(user.operation, 'only an operation is cut off');
     const answer = this.#driver.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF };
     this.#record(user, answer);
@@ -156,10 +160,26 @@ export class VirtualUsers implements Users {
 
   readonly #ended = (user: VirtualUser, answer: Answer): void => {
     // Cut off before its answer came.
-    if (user.operation === undefined) return;
+    const { operation } = user;
+    if (operation === undefined) return;
     this.#record(user, answer);
-    this.#onFree(user);
+    if (answer.pauseAfterMs === undefined) return this.#onFree(user);
+    // The operation is recorded at its own time, but its user stays busy with it.
+    user.operation = operation;
+    this.#busy++;
+    user.cancelPause = this.#context.clock.schedule(answer.pauseAfterMs, () => {
+      this.#endPause(user);
+      this.#onFree(user);
+    });
   };
+
+  #endPause(user: VirtualUser): void {
+    user.cancelPause?.();
+    user.cancelPause = undefined;
+    user.operation = undefined;
+    user.endedMs = this.#context.elapsedMs();
+    this.#busy--;
+  }
 
   #record(user: VirtualUser, answer: Answer): void {
     const operation = known(user.operation, 'an operation that ended has begun');
@@ -206,6 +226,8 @@ export class VirtualUser implements User, Caller {
   process: number;
   /** Undefined while the user is free. */
   operation: PlannedOperation | undefined = undefined;
+  /** Set while the user pauses after its operation has ended. */
+  cancelPause: Cancel | undefined = undefined;
   /** Number of the operation's trace: see OperationIds. */
   trace: number | undefined = undefined;
   traceparent: string | undefined = undefined;

@@ -68,6 +68,8 @@ interface AnswerDetails {
   readonly steps?: readonly Step[];
   /** Think time in milliseconds, which does not count as latency. */
   readonly pausedMs?: number;
+  /** Think time in milliseconds that follows the operation. */
+  readonly pauseAfterMs?: number;
 }
 
 /** `ok`: done. `fail`: definitely not applied. `info`: maybe applied. */

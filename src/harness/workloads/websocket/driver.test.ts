@@ -114,8 +114,8 @@ test.each([
     const drivers = new Map([['a', driver]]);
     const running = runLoads({ scenario, recorder, drivers, invoke, random: new Random(1), signal: stop.signal });
     const users = load.vus ?? 1;
-    const pausing = () => invoke.mock.calls.filter(([operation]) => driver.answerOfPausing(operation) !== undefined).length;
-    await vi.waitFor(() => expect(recorder.snapshot().ok + pausing()).toBe(users), 30_000);
+    // An operation is recorded before its pause.
+    await vi.waitFor(() => expect(recorder.snapshot().ok).toBe(users), 30_000);
     if (isClosing) {
       for (const socket of sockets) socket.terminate();
       await vi.waitFor(() => expect(recorder.snapshot().failed).toBe(users), 30_000);
@@ -185,15 +185,6 @@ test('after a timeout the connection is replaced, so that a late answer reaches 
 test('a refused upgrade has the status as its code, and nothing was sent', async () => {
   const { invoke } = await against(echoes, { send: 'a', until: isEcho }, { verifyClient: () => false });
   expect(await invoke()).toMatchObject({ outcome: 'fail', code: 'HTTP_401', steps: [{ name: 'connect', code: 'HTTP_401' }] });
-});
-
-test('an operation that is cut off in its pause keeps its answer', async () => {
-  const { driver } = await against(() => {}, { pause: '1h' });
-  const [operation, stop] = [{ operation: 'ping', iteration: 0, user: 0 }, new AbortController()];
-  const answer = driver.invoke(operation, stop.signal);
-  await vi.waitFor(() => expect(driver.answerOfPausing(operation)?.outcome).toBe('ok'), 30_000);
-  stop.abort();
-  expect((await answer).pausedMs).toBeGreaterThan(0);
 });
 
 test('wss:// trusts only the given authority', async () => {

@@ -1,7 +1,6 @@
 // Carries out operations on the WebSocket of each virtual user.
 
 import type { ClientOptions } from 'ws';
-import { sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
@@ -38,7 +37,6 @@ export class WebSocketDriver implements Driver<NumberedAction> {
   /** The last operation of each user whose connection is between two operations. */
   readonly #idle = new Map<number, NumberedAction>();
   #onFailure: FailureListener<NumberedAction> | undefined;
-  readonly #pausing = new Map<NumberedAction, () => Answer>();
   /** Ends the wait of each operation under way. */
   readonly #stops = new Set<(reason: Error) => void>();
 
@@ -61,20 +59,10 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     };
   }
 
-  async invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
-    const { clock } = this.#context;
+  async invoke(operation: NumberedAction): Promise<Answer> {
     const answer = await this.#measure(operation);
-    if (this.#workload.pauseMs === 0) return answer;
-    const sinceMs = clock.now();
-    const paused = (): Answer => ({ ...answer, pausedMs: clock.now() - sinceMs });
-    this.#pausing.set(operation, paused);
-    await sleep(clock, this.#workload.pauseMs, signal).catch(() => undefined);
-    this.#pausing.delete(operation);
-    return paused();
-  }
-
-  answerOfPausing(operation: NumberedAction): Answer | undefined {
-    return this.#pausing.get(operation)?.();
+    const { pauseMs } = this.#workload;
+    return pauseMs === 0 ? answer : { ...answer, pauseAfterMs: pauseMs };
   }
 
   watchFailures(listener: FailureListener<NumberedAction> | undefined): void {
