@@ -58,7 +58,20 @@ function isOfZlib(error: unknown): boolean {
 export function complaintOf(verdict: unknown): string | undefined {
   if (verdict === undefined) return undefined;
   if (!verdict) return `the check returned ${inspect(verdict)}`;
-  return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : undefined;
+  return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : judgeConditions(verdict);
+}
+
+/** Finds the problem of an object or list of conditions, which as a whole would always count as true. */
+function judgeConditions(verdict: unknown): string | undefined {
+  const isCollection = Array.isArray(verdict) || Object.getPrototypeOf(verdict) === Object.prototype;
+  const conditions: [string, unknown][] = isCollection ? Object.entries(verdict as object) : [];
+  const isUnevaluated = ([, each]: [string, unknown]): boolean => typeof each === 'function' || isThenable(each);
+  // Assertion libraries return objects that have other fields beside their functions.
+  if (conditions.some(isUnevaluated) && conditions.every((each) => isUnevaluated(each) || typeof each[1] === 'boolean'))
+    return 'the check returned a condition that was not evaluated: return true or false';
+  if (!conditions.every(([, each]) => typeof each === 'boolean')) return undefined;
+  const failed = conditions.filter(([, holds]) => holds === false).map(([name]) => `'${name}'`);
+  return failed.length === 0 ? undefined : `the check returned false for ${failed.join(', ')}`;
 }
 
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
