@@ -27,6 +27,17 @@ export function asRequests(measurements: Measurements): Measurements {
   };
 }
 
+/**
+ * Explains that a threshold on requests has judged whole iterations, because a flow sends its requests
+ * with `fetch` or a library. @param requests the result of `asRequests`
+ */
+export function uncountedRequests(requests: Measurements, tags: ThresholdTags): string | undefined {
+  const flows = requests.measured().filter((cell) => cell.operation === 'function' && matches(cell, tags));
+  const loads = [...new Set(flows.map(({ load }) => load))];
+  if (loads.length === 0) return undefined;
+  return `the flow of ${listed(loads)} made no request with http or grpc, so its iterations count instead; fetch does not fail for a status such as 500`;
+}
+
 /** Streams are named by the tag `operation`, and all others by `name`. */
 export function samplesFor(
   measurements: Measurements,

@@ -139,6 +139,24 @@ describe('thresholds', () => {
     expect(observed('event_gap', 'max<500', streams)).not.toHaveProperty('untimed');
   });
 
+  test('a threshold on requests says so if a flow has made none that are counted', () => {
+    const flow = new Recorder(phaseAt);
+    const ended = {
+      load: 'a',
+      isRead: true,
+      outcome: 'ok',
+      code: undefined,
+      scheduledMs: 1_000,
+      sentMs: 1_000,
+      atMs: 1_007,
+    } as const;
+    flow.ended({ ...ended, operation: 'function' });
+    expect(observed('http_req_failed', 'rate<0.01', flow)?.note).toContain('the flow of a made no request with http or grpc');
+    expect(observed('operations_failed', 'rate<0.01', flow)?.note).toBeUndefined();
+    flow.stepEnded({ ...ended, operation: 'login', exchange: {} });
+    expect(observed('http_req_failed', 'rate<0.01', flow)?.note).toBeUndefined();
+  });
+
   test('a step is an operation to those that name it, and part of one to all others', () => {
     const flow = new Recorder(phaseAt);
     add(flow, 1_000, 100, { times: 20 });

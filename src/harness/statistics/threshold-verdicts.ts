@@ -13,7 +13,15 @@ import {
 } from '../scenario/thresholds.ts';
 import { isResourceMetric, type ResourceMetric } from '../scenario/resource-metrics.ts';
 import type { FaultFigures } from './fault-figures.ts';
-import { asRequests, missingSample, samplesFor, shareFigure, streamsWithoutEvent, sumFigure } from './flow-figures.ts';
+import {
+  asRequests,
+  missingSample,
+  samplesFor,
+  shareFigure,
+  streamsWithoutEvent,
+  sumFigure,
+  uncountedRequests,
+} from './flow-figures.ts';
 import { valuesOf } from './sample-recorder.ts';
 import type { RunningTime } from './load-times.ts';
 import {
@@ -171,7 +179,9 @@ function observe(
   const missing =
     samplesFor(measurements, () => OF_STREAMS.has(name), tags).length > 0 ? undefined : missingOperation(seen, tags);
   const figure = missing ?? figureOf(threshold, seen, runningTime, findings);
-  return typeof figure === 'number' ? { observed: figure } : figure;
+  const observation = typeof figure === 'number' ? { observed: figure } : figure;
+  const doubt = OF_REQUESTS.has(name) && observation?.observed !== undefined ? uncountedRequests(seen, tags) : undefined;
+  return doubt === undefined ? observation : { ...observation, note: notes(observation?.note, doubt) };
 }
 
 function figureOf(
