@@ -16,7 +16,8 @@ const MAX_NAMED = 3;
 export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioResult): string {
   if (reason.kind === 'recovery-unknown') {
     const names = listInShort(reason.subjects.map((subject) => nameSubject(subject, scenario)));
-    return `the load ended too soon to tell whether ${names} recovered after ${nameFault(reason.fault, scenario)}: let it go on after the fault and its recovery`;
+    const state = reason.exitCode === EXIT.passed ? '' : ', and every try since the fault has failed';
+    return `the load ended too soon to tell whether ${names} recovered after ${nameFault(reason.fault, scenario)}${state}: let it go on after the fault and its recovery`;
   }
   const { subject } = reason;
   const name = nameSubject(subject, scenario);
@@ -24,7 +25,7 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
     const never = `${name} never ${subject.kind === 'check' ? 'passed' : 'succeeded'}: ${countFailures(reason, scenario)}`;
     if (reason.exitCode !== EXIT.passed) return `${never}. To allow that, set ${allowance(subject, scenario)}`;
     return reason.isCaught === true
-      ? `${never}, and the flow caught the errors`
+      ? `${never}, and the flow caught the errors. To fail the run, set a threshold on ${subject.kind === 'request' ? 'requests_failed' : `operations_failed{operation:${subject.name}}`}`
       : `${never}, which is too little to fail the run`;
   }
   if (reason.kind === 'too-many-failures')
@@ -33,7 +34,7 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
   if (reason.kind === 'still-waiting')
     return reason.exitCode === EXIT.thresholds
       ? `${name} did not recover after ${fault}: nothing succeeded any more, and every user was still waiting for a response after the recovery time`
-      : `it is unknown whether ${name} recovered after ${fault}: every user was still waiting for a response from the time of the fault. Set a shorter timeout, so that they try again`;
+      : `it is unknown whether ${name} recovered after ${fault}: every user was still waiting for a response from the time of the fault. So that they try again, lower the timeout of their requests (operationTimeout, or AbortSignal.timeout for fetch)`;
   const counts = countFailures(reason, scenario, 'after');
   return reason.workedAgainMs === undefined
     ? `${name} did not recover after ${fault}: ${counts}`

@@ -54,7 +54,7 @@ export const reason = z.discriminatedUnion('kind', [
     .describe('still-waiting: operations from before the end of `recovery` hung, and kept the load from beginning others'),
   z
     .strictObject({ kind: z.literal('recovery-unknown'), exitCode, subjects: z.array(subjectId), fault: indexInto('faults') })
-    .describe('A warning: too little was tried after the last fault'),
+    .describe('Too little was tried after the last fault. A warning, unless a subject has kept failing since'),
   z
     .strictObject({ kind: z.enum(['failed', 'aborted', 'slower']), exitCode })
     .describe('`statusReason` says why the scenario failed or was aborted'),

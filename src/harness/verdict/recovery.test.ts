@@ -188,6 +188,26 @@ describe('if the load ends too soon', () => {
     expect(judge([...stopped], { ...soon, status: 'aborted' })).toEqual([expect.stringContaining('aborted')]);
   });
 
+  test('the run is undecided if every try since the fault has failed', () => {
+    const dead = [...stopped, { in: [6, 7], failed: 20 }] as Tries[];
+    expect(judge(dead, soon)).toEqual([
+      '96 the load ended too soon to tell whether the load a recovered after the crash of db at 5.0s, and every try since the fault has failed: let it go on after the fault and its recovery',
+    ]);
+    expect(codes(dead, { ...soon, thresholds: { 'operations_failed{phase:recovery}': 'rate<=1' } })).toEqual([0]);
+    expect(codes([...stopped, { in: [6, 7], failed: 1 }], soon)).toEqual([0]);
+    expect(codes([...stopped, { in: [6, 7], failed: 20, code: 'cut-off' }], soon)).toEqual([0]);
+    const casualty = { member: 'db', what: 'not-started' as const, atMs: 6_000, reason: '', lastLines: [], excused: true };
+    expect(codes(dead, { ...soon, casualties: [casualty] })).toEqual([0]);
+  });
+
+  test('only the request of a flow is named, and a threshold on its iterations allows its failures', () => {
+    const dead = flow({ in: [6, 7], failed: 20 });
+    expect(judge(dead, soon)).toEqual([expect.stringMatching(/^96 .* whether `GET \/orders` recovered/)]);
+    expect(codes(dead, { ...soon, thresholds: { 'operations_failed{phase:recovery,operation:function}': 'rate<=1' } })).toEqual([
+      0,
+    ]);
+  });
+
   test('a success after the fault is enough, unless a failure follows it', () => {
     const worked = [...stopped, { in: [6, 6.5], ok: 5 }] as Tries[];
     expect(judge(worked, soon)).toEqual([]);

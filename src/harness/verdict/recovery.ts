@@ -3,7 +3,16 @@
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { Reason, ReasonOf } from '../result/reasons.ts';
 import type { FaultWindow, ScenarioResult } from '../result/schema.ts';
-import { identify, isDisturbed, isOperation, type Period, type Subject, type Tally, tally } from '../result/subjects.ts';
+import {
+  identify,
+  isDisturbed,
+  isOperation,
+  type Period,
+  type Subject,
+  type SubjectId,
+  type Tally,
+  tally,
+} from '../result/subjects.ts';
 import { exceeds, hasRisen } from './chance.ts';
 import { DEFAULT_SHARE, isInsideOperation, type Limit, limitsOn, withoutJudged } from './limits.ts';
 import { withoutUnfinished } from './subject-failures.ts';
@@ -30,11 +39,11 @@ interface Watched {
 /** Returns a reason for each subject that did not recover, and a warning if that is not known for some. */
 export function judgeRecovery(scenario: Faulted, subjects: readonly Subject[], limits: readonly Limit[]): Reason[] {
   if (scenario.faults.length === 0) return [];
-  const onAfter = limits.filter(({ selector }) => selector.tags.phase === 'after');
-  const watched = subjects.flatMap((subject) => watch(subject, subjects, onAfter));
+  const onPhase = (phase: Period['phase']): Limit[] => limits.filter(({ selector }) => selector.tags.phase === phase);
+  const watched = subjects.flatMap((subject) => watch(subject, subjects, onPhase('after')));
   const broken = withoutConsequences(watched.flatMap((each) => firstFailure(scenario, each) ?? []));
   const others = watched.filter(({ subject }) => !broken.some((reason) => reason.subject.load === subject.load));
-  return [...broken, ...unknownRecovery(scenario, others)];
+  return [...broken, ...unknownRecovery(scenario, others, onPhase('recovery'))];
 }
 
 function watch(subject: Subject, all: readonly Subject[], onAfter: readonly Limit[]): Watched[] {
@@ -138,7 +147,7 @@ function blame(ended: readonly FaultWindow[], lastSuccessMs: number): FaultWindo
 }
 
 /** A request that fails makes its step and its iteration fail too. Only the innermost subject is reported. */
-function withoutConsequences(all: readonly NotRecovered[]): NotRecovered[] {
+function withoutConsequences<T extends { readonly subject: SubjectId }>(all: readonly T[]): T[] {
   const inner: Partial<Record<Subject['kind'], readonly Subject['kind'][]>> = {
     iteration: ['step', 'request'],
     step: ['request'],
@@ -148,27 +157,39 @@ function withoutConsequences(all: readonly NotRecovered[]): NotRecovered[] {
   );
 }
 
-/** Warns of subjects that worked before the last fault, and were not seen to work after it. */
-function unknownRecovery({ faults, status }: Faulted, watched: readonly Watched[]): Reason[] {
+/**
+ * Reports subjects that worked before the last fault, and were not seen to work after it. That is a
+ * warning, unless one was still failing when the load ended and no threshold on `recovery` allows it.
+ */
+function unknownRecovery(scenario: Faulted, watched: readonly Watched[], onRecovery: readonly Limit[]): Reason[] {
+  const { faults, status } = scenario;
   if (status !== 'complete') return [];
   const last = lastToEnd(faults);
-  const since = ({ periods }: Watched): Period[] =>
-    periods.filter((period) => Math.max(period.lastSuccessMs ?? 0, period.lastFailureMs ?? 0) >= last.startMs);
-  const met = watched.filter((each) => since(each).length > 0);
-  const subjects = (met.length > 0 ? met : watched).filter(({ subject, periods }) => {
-    const after = tally(
-      subject.periods.filter((period) => period.startMs >= last.endMs && period.phase === 'after').map(withoutUnfinished),
+  const met = watched.filter(
+    ({ periods }) => Math.max(latest(periods, 'lastSuccessMs'), latest(periods, 'lastFailureMs')) >= last.startMs,
+  );
+  const unknown = (met.length > 0 ? met : watched).filter((each) => isUnknown(each, last));
+  const failing = unknown.filter(({ subject, periods, operations }) => {
+    const limits = [subject, ...(isInsideOperation(subject) ? operations : [])].flatMap((each) => limitsOn(each, onRecovery));
+    const since = periods.filter((period) => period.startMs >= last.endMs).map(withoutUnfinished);
+    const isWorseNow = isWorse(
+      tallyBefore(periods.filter((period) => period.startMs < last.startMs)),
+      tally(withoutJudged(since, limits)),
     );
-    const lastFailureMs = latest(
-      periods.filter((period) => tally([withoutUnfinished(period)]).failed > 0),
-      'lastFailureMs',
-    );
-    const works = after.succeeded > 0 || latest(periods, 'lastSuccessMs') > Math.max(last.endMs, lastFailureMs);
-    // A request may belong to a login that no user repeats.
-    const isExpected = isOperation(subject) || lastFailureMs >= last.startMs;
-    return isExpected && !works && after.failed <= MAX_UNJUDGED_FAILURES && tallyBefore(periods).succeeded > 0;
+    return isWorseNow && tally(since).succeeded === 0 && canBeJudged(scenario, Infinity);
   });
-  if (subjects.length === 0) return [];
-  const ids = subjects.map(({ subject }) => identify(subject));
-  return [{ kind: 'recovery-unknown', exitCode: EXIT.passed, subjects: ids, fault: faults.indexOf(last) }];
+  const [some, exitCode] = failing.length > 0 ? [failing, EXIT.invalid] : [unknown, EXIT.passed];
+  const subjects = withoutConsequences(some).map(({ subject }) => identify(subject));
+  return subjects.length === 0 ? [] : [{ kind: 'recovery-unknown', exitCode, subjects, fault: faults.indexOf(last) }];
+}
+
+function isUnknown({ subject, periods }: Watched, last: FaultWindow): boolean {
+  const isAfter = ({ phase, startMs }: Period): boolean => phase === 'after' && startMs >= last.endMs;
+  const after = tally(subject.periods.filter(isAfter).map(withoutUnfinished));
+  const withFailures = periods.filter((period) => withoutUnfinished(period).failures.length > 0);
+  const lastFailureMs = latest(withFailures, 'lastFailureMs');
+  const works = after.succeeded > 0 || latest(periods, 'lastSuccessMs') > Math.max(last.endMs, lastFailureMs);
+  // A request may belong to a login that no user repeats.
+  const isExpected = isOperation(subject) || lastFailureMs >= last.startMs;
+  return isExpected && !works && after.failed <= MAX_UNJUDGED_FAILURES && tallyBefore(periods).succeeded > 0;
 }

@@ -72,7 +72,9 @@ describe('a subject that never succeeded', () => {
 
   test.each(['request', 'step'] as const)('gives a warning if it is a %s whose errors the flow catches', (kind) => {
     expect(judge([flow, { ...buy, kind, failed: 900, isCaught: true }])).toEqual([
-      expect.stringMatching(/^0 .*`buy` never succeeded: 900 of 900 .*, and the flow caught the errors$/),
+      expect.stringMatching(
+        /^0 .*`buy` never succeeded: 900 of 900 .*, and the flow caught the errors\. To fail the run, set a threshold on \w+_failed/,
+      ),
     ]);
   });
 
