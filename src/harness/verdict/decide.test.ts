@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { exitOf } from '../report/exit.ts';
 import type { OwnMetric } from '../result/own-metrics.ts';
-import type { LoadResult, ScenarioResult } from '../result/schema.ts';
+import type { LoadResult, ObserverCost, ScenarioResult } from '../result/schema.ts';
 import { findFailedSubject, reasonsFor } from './decide.ts';
-import { countedScenario } from './testing/counted-scenario.ts';
+import { countedScenario, WARMUP } from './testing/counted-scenario.ts';
 import { decideInWords } from './testing/sentences.ts';
 
 const healthy = (thresholds = {}) => countedScenario({ tries: [{ kind: 'iteration', ok: 20 }], thresholds });
@@ -60,4 +60,33 @@ test('a result keeps the reasons that it has recorded, and one without subjects 
 
 test('a warning or a threshold is no failed subject', () => {
   expect(findFailedSubject(countedScenario({ tries: [{ ok: 50 }, { name: 'buy', failed: 1 }] }))).toBeUndefined();
+});
+
+test('a warning does not hide a failure, and is not among the reasons of the exit code', () => {
+  const scenario = { ...healthy({ response_time: 'p(0.95)<500' }), invalid: ['late'] };
+  expect(exitOf({ status: 'complete', microbenchmarks: [], scenarios: [scenario] })).toEqual({
+    code: 96,
+    reasons: ['steady: invalid: late'],
+  });
+});
+
+test.each([
+  [0, 0],
+  [1, 96],
+])('a measurement of the cost of tracing with %i invalid runs ends with %i', (invalidRuns, code) => {
+  const observerCost = { rounds: 2, observers: [], invalidRuns } as unknown as ObserverCost;
+  expect(exitOf({ status: 'complete', microbenchmarks: [], scenarios: [], observerCost }).code).toBe(code);
+});
+
+test('an undecided threshold on failures is no failure', () => {
+  const scenario = healthy({ 'errors{code:500}': 'count==0' });
+  Object.assign(scenario.thresholds[0] as object, { passed: false, undecided: true });
+  expect(exitCode(scenario)).toBe(96);
+});
+
+test("a load's only operation is not reported beside its load", () => {
+  const tries = [{ in: WARMUP, ok: 5 }, { failed: 9 }];
+  expect(decideInWords(countedScenario({ tries, thresholds: { operations_failed: 'rate<0.9' } }))).toEqual([
+    expect.stringContaining('threshold operations_failed{load:a} rate<1 did not hold'),
+  ]);
 });

@@ -236,3 +236,28 @@ test('the cost of a fault is reported for each operation', () => {
   ]);
   expect(reasonsOf(scenario)[0]).toBe('crash of db at 5.0s, for 1.0s: `orders` failed 10 of 10 times');
 });
+
+describe('with several loads', () => {
+  const other = [
+    { load: 'b', ok: 50 },
+    { load: 'b', in: AFTER, ok: 50 },
+  ];
+
+  test('one that goes on does not hide one whose users all hang', () => {
+    expect(codes([...other, { ok: 50 }, { in: RECOVERY, failed: 1, takesMs: 30_000, code: 'cut-off' }])).toEqual([99]);
+  });
+
+  test("a threshold on one's iterations does not speak for the other's requests", () => {
+    const tries = [...flow({ failed: 50 }), ...other.map((each) => ({ ...each, kind: 'iteration' as const }))];
+    expect(codes(tries, { thresholds: { 'operations_failed{load:b,phase:after}': 'rate<=1' } })).toEqual([99]);
+  });
+
+  test('one that did not recover does not hide that another was not tried', () => {
+    expect(codes([...orders({ failed: 50 }), { load: 'b', ok: 50 }, { load: 'b', in: CRASH, failed: 5 }])).toEqual([99, 0]);
+  });
+});
+
+test('an operation that worked only in the warm-up must work again, and one that never worked need not', () => {
+  expect(judge(orders({ ok: 25, failed: 25 }, { in: WARMUP, ok: 50 }))).toEqual([expect.stringContaining('did not recover')]);
+  expect(judge([...price, { name: 'new', in: AFTER, failed: 3 }])).toEqual([expect.stringMatching(/^0 `new` never succeeded/)]);
+});

@@ -154,3 +154,12 @@ describe('a subject that fails often', () => {
     expect(codes(tries, { [metric]: threshold }, { faults: [CRASH] })).toEqual(expected);
   });
 });
+
+test('a threshold on requests does not excuse a step', () => {
+  expect(codes([flow, { kind: 'step', name: 'buy', failed: 9 }], { requests_failed: 'rate<=1' })).toEqual([99]);
+});
+
+test('a limit with <= in the baseline applies after a fault too', () => {
+  const tries = [list, { ...list, in: AFTER }, { name: 'buy', in: AFTER, ok: 10, failed: 10 }];
+  expect(codes(tries, { 'operations_failed{phase:baseline}': 'rate<=0.4' }, { faults: [CRASH] })).toEqual([]);
+});
