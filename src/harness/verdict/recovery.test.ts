@@ -67,6 +67,10 @@ describe('an operation that worked before a fault', () => {
     expect(codes([...orders({ ok: 25, failed: 25 }), { name: 'orders', in: WARMUP, failed: 50 }])).toEqual([99]);
   });
 
+  test('is also compared with a warm-up without failures, so that a short baseline is enough', () => {
+    expect(codes([...orders({ ok: 24, failed: 32 }, { ok: 8 }), { name: 'orders', in: WARMUP, ok: 8 }])).toEqual([99]);
+  });
+
   test('has not recovered in time if it works again only later', () => {
     const late = [...orders({ in: [8, 10], failed: 20 }), { name: 'orders', in: [10, 20], ok: 100 } as const];
     expect(judge(late)).toEqual([

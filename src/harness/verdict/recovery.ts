@@ -110,10 +110,10 @@ function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: n
   return { kind: 'still-waiting', ...found, failed, tried, exitCode: isProven ? EXIT.thresholds : EXIT.invalid };
 }
 
-/** Counts how a subject did without faults. The warm-up stands in only if there is nothing else. */
+/** Counts how a subject did without faults. A warm-up with failures counts only if there is nothing else. */
 function tallyBefore(periods: readonly Period[]): Tally {
   const undisturbed = periods.filter((period) => !isDisturbed(period));
-  const warm = tally(undisturbed.filter(({ phase }) => phase !== 'warmup'));
+  const warm = tally(undisturbed.filter(({ phase, failures }) => phase !== 'warmup' || failures.length === 0));
   return warm.tried > 0 ? warm : tally(undisturbed);
 }
 
