@@ -56,7 +56,7 @@ function opposite(direction: Direction): Direction {
   return direction === 'read' ? 'written' : 'read';
 }
 
-/** Its methods take the released type first, and return problems with paths from that type. */
+/** The methods of this comparison take the released type first, and return problems with paths from that type. */
 class TypeComparer {
   readonly #checker: Checker;
   /** Pairs of exported symbols. Their problems are reported once, under their own names. */

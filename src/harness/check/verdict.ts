@@ -63,7 +63,7 @@ export function sampleOf(values: readonly unknown[]): string {
 export interface Finding {
   readonly breaks?: readonly string[];
   readonly doubts?: readonly string[];
-  /** Its kind, such as 'lost'. */
+  /** Kind of the violation, such as 'lost'. */
   readonly symptom?: string;
   readonly reason: string;
   readonly involved?: readonly Operation[];

@@ -38,7 +38,7 @@ export interface ListedBenchmark {
   readonly key: string;
   /** How many have this real name, if several do. Only their order tells them apart. */
   readonly twins?: number;
-  /** Its whole id in version 0.1, if that was another one. */
+  /** The benchmark's whole id in version 0.1, if that was another one. */
   readonly formerId?: string | undefined;
 }
 
