@@ -32,7 +32,12 @@ const MACHINES = '**/*.machines.long.test.ts';
 /** Share one real Kubernetes. */
 const CLUSTER = '**/*.cluster.long.test.ts';
 /** Need registries to which no other test has added kinds of its own. */
-const ALONE = ['src/kinds.test.ts', 'src/harness/scenario/validate.test.ts', 'src/harness/run/run.test.ts'];
+const ALONE = [
+  'src/kinds.test.ts',
+  'src/releases.test.ts',
+  'src/harness/scenario/validate.test.ts',
+  'src/harness/run/run.test.ts',
+];
 /** Long tests that compare times. They run last, when the others no longer disturb them. */
 const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/generators/http-load.long.test.ts'];
 /** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. */
