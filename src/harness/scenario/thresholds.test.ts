@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseExpression, parseMetric, ThresholdError } from './thresholds.ts';
+import { liveProblem, parseExpression, parseMetric, percentileWarning, ThresholdError } from './thresholds.ts';
 
 describe('metrics', () => {
   test.each([
@@ -38,6 +38,14 @@ describe('metrics', () => {
     ['operations_lost{fault:crash}', "cannot be filtered by 'fault'; it has no tags"],
     ['errors{cod:x}', "cannot be filtered by 'cod'; did you mean 'code'?"],
     ['response_time{constructor:x}', "cannot be filtered by 'constructor'"],
+    ['metric', 'must say which metric is meant'],
+    ['counter', 'must say which counter is meant'],
+    ['rate{phase:fault}', 'must say which rate is meant'],
+    ['trend', 'must say which trend is meant'],
+    ['errors{outcome:ok}', 'can never match'],
+    ['http_req_failed{status:500}', "'errors{code:500}' counts errors by their status"],
+    ['operations{code:500}', "'errors{code:500}' counts errors by their status"],
+    ['operations{expected_response:true}', "cannot be filtered by 'expected_response'"],
   ])('%s is refused', (text, message) => {
     expect(() => parseMetric(text)).toThrow(ThresholdError);
     expect(() => parseMetric(text)).toThrow(message);
@@ -67,6 +75,15 @@ describe('expressions', () => {
     ['rate>120/min', 'rate>2', 'requests'],
     ['count>=1.1k', 'count>=1100', 'operations'],
     ['>=2k/s', '>=2000', 'knee'],
+    ['min>600/min', 'min>10', 'event_rate'],
+    ['max<512B', 'max<512', 'memory'],
+    ['max<1.25kB', 'max<1250', 'memory'],
+    ['max<500MB', 'max<5e8', 'memory'],
+    ['max<.25GiB', 'max<268435456', 'heap'],
+    ['max<2TB', 'max<2e12', 'memory'],
+    ['rate<10KiB/s', 'rate<10240', 'memory'],
+    ['rate<.25%', 'rate<0.0025', 'errors'],
+    ['rate<12.25%', 'rate<0.1225', 'errors'],
   ] as const)('%s is %s', (text, plain, metric) => expect(parseExpression(text, metric)).toEqual(parseExpression(plain, metric)));
 
   test.each([
@@ -78,6 +95,11 @@ describe('expressions', () => {
     ['rate<1s', 'operations_failed', "'1s' is not a share"],
     ['count>5/s', 'operations', "'5/s' is not a number"],
     ['rate<101%', 'checks', 'is a share from 0 to 1'],
+    ['max<500MBit', 'memory', "'500MBit' is not a number of bytes"],
+    ['max<x500MB', 'memory', "'x500MB' is not a number of bytes"],
+    ['rate<5%%', 'errors', "'5%%' is not a share"],
+    ['<500', 'response_time', "cannot read '<500'"],
+    ['p(-1)<500', 'response_time', "not '-1'"],
     ['p(99)=500', 'response_time', "cannot read 'p(99)=500'"],
     ['p(101)<500', 'response_time', "a percentile is a number from 0 to 100, as in p(99.9), not '101'"],
     ['p()<500', 'response_time', "not ''"],
@@ -97,4 +119,28 @@ describe('expressions', () => {
     expect(() => parseExpression(text, metric)).toThrow(ThresholdError);
     expect(() => parseExpression(text, metric)).toThrow(message);
   });
+});
+
+test.each([
+  ['response_time', 'p(99)<500', undefined],
+  ['first_write', 'max<500', undefined],
+  ['first_write', 'max<=500', undefined],
+  ['first_write', 'max>500', 'only an upper limit on the maximum'],
+  ['first_write', 'avg<500', 'only an upper limit on the maximum'],
+  ['operations_lost', 'count==0', 'only when the run is over'],
+  ['metric{name:up}', 'max<2', 'only after the run'],
+  ['memory', 'max<1GB', 'only after the run'],
+])('whether %s %s can end a run early', (metric, text, problem) => {
+  const selector = parseMetric(metric);
+  expect(liveProblem(selector, parseExpression(text, selector.name))).toEqual(problem && expect.stringContaining(problem));
+});
+
+test.each([
+  ['p(0.5)<9', 'p(50)'],
+  ['p(0.999)<9', 'p(99.9)'],
+  ['p(0.1)>9', undefined],
+  ['p(1)>9', undefined],
+  ['avg<9', undefined],
+])('the percentile of %s was probably meant as %s', (text, meant) => {
+  expect(percentileWarning(parseExpression(text, 'response_time'))).toEqual(meant && expect.stringContaining(`${meant}?`));
 });

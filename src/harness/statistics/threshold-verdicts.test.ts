@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Phase } from '../result/schema.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { FaultMetric, Threshold } from '../scenario/thresholds.ts';
+import { type FaultMetric, parseExpression, parseMetric, type Threshold } from '../scenario/thresholds.ts';
 import type { FaultFigures } from './fault-figures.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
 import { judgedBy } from './operation-figures.ts';
@@ -310,6 +310,8 @@ describe('thresholds on what faults cost', () => {
     ['first_write', 'min<1000', 200],
     ['first_write', 'avg<1000', 400],
     ['first_write', 'med<1000', 400],
+    ['unavailable', 'avg<1000', 100],
+    ['unavailable', 'med<1000', 50],
     ['write_gap{fault:pause}', 'max<=100', 100],
     ['unavailable{fault:crash}', 'max<51', 50],
     // Faults without an election are no gap in the measurements.
@@ -341,6 +343,61 @@ describe('thresholds on what faults cost', () => {
     expect(live.crossed(3_000, DURATIONS, () => [fault('crash', { first_write: 999 })])).toEqual([]);
     expect(live.crossed(7_000, DURATIONS, () => [fault('crash', { first_write: 'never' })])).toEqual(thresholds);
   });
+
+  test('end the run for the worst of the selected faults, and for no other', () => {
+    const limit = [{ threshold: 'max<300', abortOnFail: true }];
+    const thresholds = parsed({ first_write: limit, 'first_write{fault:pause}': limit }, CRASH_AND_PAUSE);
+    expect(new LiveThresholds(thresholds, recorder).crossed(3_000, DURATIONS, () => faults)).toEqual([thresholds[0]]);
+  });
+});
+
+test.each([
+  ['>=200', true, true],
+  ['>100', true, true],
+  ['>200', false, false],
+  ['<1000', true, false],
+  ['<=200', true, false],
+  ['==200', true, false],
+])('a knee of 200 meets %s: %s if it is exact, and %s if it is a lower bound', (text, ifExact, ifBound) => {
+  const threshold = {
+    ...parsed({ operations: ['count>0'] })[0],
+    selector: parseMetric('knee'),
+    expression: parseExpression(text, 'knee'),
+  };
+  const passes = (knee?: { rate: number; exact: boolean }) =>
+    evaluateThresholds([threshold as Threshold], new Recorder(phaseAt), DURATIONS, { faults: [], knee })[0]?.passed;
+  expect([passes({ rate: 200, exact: true }), passes({ rate: 200, exact: false }), passes()]).toEqual([ifExact, ifBound, false]);
+});
+
+test.each([
+  ['fail', 5],
+  ['info', 5],
+  ['ok', 2],
+] as const)('the rate of the outcome %s is %d, because only failures count after the end of their load', (type, rate) => {
+  const recorder = new Recorder(phaseAt);
+  add(recorder, 1_000, 10, { times: 5, type });
+  const cells = recorder.measured().map((cell) => ({ ...cell, completed: 2 }));
+  const measurements = { measured: () => cells, droppedByPhase: () => [], failures: () => [] };
+  const thresholds = parsed({ [`operations{phase:baseline,outcome:${type}}`]: ['rate>1'] });
+  expect(evaluateThresholds(thresholds, measurements, DURATIONS)[0]?.observed).toBe(rate);
+});
+
+test('requests are those of flows and the plain ones, without the iterations of flows', () => {
+  const recorder = new Recorder(phaseAt);
+  const times = { isRead: true, scheduledMs: 1_000, sentMs: 1_000, atMs: 1_007 };
+  const failed = { ...times, outcome: 'fail', code: 'HTTP_500' } as const;
+  const succeeded = { ...times, outcome: 'ok', code: undefined } as const;
+  // The load `a` mixes a flow with a plain request. The load `b` has no flow.
+  recorder.ended({ ...failed, load: 'a', operation: 'buy' });
+  recorder.stepEnded({ ...failed, load: 'a', operation: 'checkout' });
+  recorder.stepEnded({ ...failed, load: 'a', operation: 'POST /pay', exchange: {} });
+  recorder.stepEnded({ ...succeeded, load: 'a', operation: 'GET /cart', exchange: {} });
+  recorder.ended({ ...failed, load: 'a', operation: 'GET /', exchange: {} });
+  add(recorder, 1_000, 7, { load: 'b', type: 'fail' });
+  const counts = (metric: string) => ['a', 'b'].map((load) => observed(`${metric}{load:${load}}`, 'count>0', recorder)?.observed);
+  expect(counts('requests')).toEqual([3, 1]);
+  expect(counts('requests_failed')).toEqual([2, 1]);
+  expect(counts('operations_failed')).toEqual([2, 1]);
 });
 
 describe('thresholds that end the run', () => {
@@ -406,6 +463,14 @@ describe('the warm-up', () => {
     });
     const crossed = new LiveThresholds(thresholds, recorder).crossed(1_000, lasting({ warmup: 1_000 }));
     expect(crossed.map(({ metric }) => metric)).toEqual(['operations_failed']);
+  });
+
+  test.each(['response_time', 'service_time', 'request_time', 'first_byte'])('is left out of %s', (metric) => {
+    const recorder = new Recorder(phaseAt);
+    const request = { load: 'a', operation: 'GET /', isRead: true, outcome: 'ok', code: undefined } as const;
+    recorder.ended({ ...request, scheduledMs: 100, sentMs: 100, atMs: 600, exchange: { firstByteMs: 500 } });
+    recorder.ended({ ...request, scheduledMs: 1_100, sentMs: 1_100, atMs: 1_102, exchange: { firstByteMs: 2 } });
+    expect(observed(metric, 'max<100', recorder)).toMatchObject({ observed: 2, passed: true });
   });
 
   test('gives its times and rates only to operations that never came later', () => {
