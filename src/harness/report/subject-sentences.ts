@@ -47,7 +47,8 @@ export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<Scen
   if (isWholeLoad({ kind, load, name }, scenario)) return `the load ${load}`;
   const what = kind === 'check' || kind === 'step' ? `the ${kind} ` : '';
   const isShared = scenario.subjects?.some((other) => other.name === name && other.load !== load) === true;
-  return `${what}\`${name}\`${isShared ? ` of the load ${load}` : ''}`;
+  // A backtick in the name would end its quotation.
+  return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of the load ${load}` : ''}`;
 }
 
 /** Such as 'a, b, c and 4 more'. */
@@ -91,8 +92,8 @@ function countFailures(
 /** Returns a threshold that replaces the default for the subject, as a scenario would have it. */
 function allowance(subject: SubjectId, scenario: ScenarioResult): string {
   const { kind, load, name } = subject;
-  // A tag cannot hold these characters.
-  const isNamed = kind !== 'connection' && !isWholeLoad(subject, scenario) && !/[,{}']/.test(name);
+  // A tag cannot hold commas or braces, and the other characters would change the quoted advice.
+  const isNamed = kind !== 'connection' && !isWholeLoad(subject, scenario) && !/[,{}'`\\]/.test(name);
   const tags = [`load:${load}`, ...(isNamed ? [`${kind === 'check' ? 'name' : 'operation'}:${name}`] : [])];
   const metric = kind === 'check' ? 'checks' : kind === 'request' && isNamed ? 'requests_failed' : 'operations_failed';
   return `'${metric}{${tags.join(',')}}': ['${kind === 'check' ? 'rate>=0' : 'rate<=1'}']`;

@@ -65,6 +65,20 @@ describe('a subject that never succeeded', () => {
     expect(judge(tries, { [metric]: threshold })).toEqual([]);
   });
 
+  test.each([
+    ['has id, name', 'has id, name'],
+    ['GET /users/{id}', 'GET /users/{id}'],
+    ["it's paid", "it's paid"],
+    ['matches \\d', 'matches \\d'],
+    ['has `tax`', 'has "tax"'],
+  ])('is allowed by its load if its name is %s, which a hint cannot quote', (name, shown) => {
+    const tries = [flow, { kind: 'check', name: 'other', ok: 5_000 } as const, { ...buy, kind: 'check', name } as const];
+    expect(judge(tries)).toEqual([
+      `99 the check \`${shown}\` never passed: 5 of 5 checks failed. To allow that, set 'checks{load:a}': ['rate>=0']`,
+    ]);
+    expect(judge(tries, { 'checks{load:a}': 'rate>=0' })).toEqual([]);
+  });
+
   test('is a check that a general allowance does not excuse', () => {
     expect(codes([flow, { ...buy, kind: 'check' }], { checks: 'rate>0.5' })).toEqual([99]);
     expect(codes([flow, { ...buy, kind: 'check' }], { checks: 'rate>=0' })).toEqual([]);
