@@ -12,7 +12,7 @@ import { SystemWatch } from '../watch.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { askCompose, installedCompose } from './compose-program.ts';
 import { type ComposeFileOptions, launchComposeFile } from './launch.ts';
-import { compose, type ComposeFiles, composeFileSchema } from './options.ts';
+import { compose, type ComposeFiles, composeFileSchema, type ComposeMember } from './options.ts';
 import { whyNoShop, writeShop } from './testing/shop.ts';
 import { composeVersions, docker, leftOf } from './testing/versions.ts';
 
@@ -295,11 +295,14 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
   );
 
   test(
-    '`ready` and `role` ask each replica at its own address, and a wipe that would keep data is refused',
+    '`ready` and `role` ask each replica at its own address and clean up while it serves, and a wipe that would keep data is refused',
     async () => {
       writeServices({ db: { run: serving(80), volumes: ['./data:/data'], tmpfs: ['/fast'], healthcheck: { test: 'false' } } });
-      const role = async ({ endpoint, index }: { endpoint: string; index: number }) =>
-        (await fetch(`http://${endpoint}`)).ok && index === 1 ? ('leader' as const) : undefined;
+      const statusesAtStop = new Map<number, number>();
+      const role = async ({ endpoint, index, onStop }: ComposeMember) => {
+        onStop(async () => statusesAtStop.set(index, (await fetch(`http://${endpoint}`)).status));
+        return (await fetch(`http://${endpoint}`)).ok && index === 1 ? ('leader' as const) : undefined;
+      };
       const { system, eventsOf } = await launch(
         compose('compose.yaml', { db: { port: 80, count: 2, ready: { http: '/' }, role } }),
       );
@@ -307,6 +310,8 @@ describe.skipIf(problem !== undefined || versions.length === 0)('with any versio
       await expect(system.data.wipe('db-1')).rejects.toThrow('its data in /data would stay');
       expect(eventsOf('db-1')).toEqual(['started']);
       expect(system.processes.seenOfReturn?.('db-1')).toBe('came back without what it had in /fast (tmpfs)');
+      await system.stop();
+      expect(Object.fromEntries(statusesAtStop)).toEqual({ 0: 200, 1: 200 });
     },
     TIMEOUT_MS,
   );
