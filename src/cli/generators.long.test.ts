@@ -75,15 +75,15 @@ test('a generator that is too slow makes the run invalid: exit 96, with the caus
   expect(out).toContain('INVALID');
 }, 120_000);
 
-test('a generator that crashes: exit 96, what was measured is kept, nothing is left running', async () => {
-  const breaking = `async ({ iteration }) => { if (iteration === 40) setImmediate(() => { throw new Error('a bug of the user'); }); }`;
+test('a generator that ends by itself: exit 96, what was measured is kept, nothing is left running', async () => {
+  const breaking = `async ({ iteration }) => { if (iteration === 40) process.exit(3); }`;
   const load = registers(
     `broken: { executor: 'constant-arrival-rate', rate: 20, duration: '10m', preAllocatedVUs: 4, workload: { kind: 'function', run: ${breaking} } }`,
   );
   const { code, out, base, exit, result } = await run(scenarioFile(load));
   expect(code, out).toBe(96);
-  expect(result).toMatchObject({ status: 'failed', statusReason: 'the generator crashed: a bug of the user' });
-  expect(exit.reasons).toContain(`${folder.scenario}: invalid: the generator crashed: a bug of the user`);
+  expect(result).toMatchObject({ status: 'failed', statusReason: 'the generator ended by itself, with code 3' });
+  expect(exit.reasons).toContain(`${folder.scenario}: invalid: the generator ended by itself, with code 3`);
   expect(result.totals.ok).toBeGreaterThan(40);
   expect(result.timeline.reduce((sum, { ok }) => sum + ok, 0)).toBe(result.totals.ok);
   const reason = 'a generator failed, so its history may lack operations';

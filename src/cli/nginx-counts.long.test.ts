@@ -79,7 +79,7 @@ describe.runIf(program !== undefined)('against nginx', { timeout: TIMEOUT_MS }, 
     const load = `{ executor: 'constant-arrival-rate', rate: 40, duration: '3s', preAllocatedVUs: 120,
       workload: { kind: 'http', url: '${origin}/early', connections: 1 } }`;
     const { code, out, result, logged } = await run(
-      `warmup: '2s', generators: 2, loads: { a: ${load} }, thresholds: { 'errors{code:5xx}': ['count==0'] }`,
+      `warmup: '2s', generators: 2, loads: { a: ${load} }, thresholds: { 'operations{outcome:fail}': ['count==0'] }`,
       '--requests',
       'requests.csv',
     );
