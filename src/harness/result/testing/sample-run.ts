@@ -6,7 +6,14 @@ import { LatencyHistogram } from '../histogram.ts';
 import { latencyOf, percentilesMs } from '../latency.ts';
 import type { Headline, Microbenchmark, Outcome, Phase, Run, ScenarioResult, Second, Statistic } from '../schema.ts';
 
+let built: Run | undefined;
+
+/** Returns a copy that a test may change. The histograms are built once, because that is slow. */
 export function sampleRun(): Run {
+  return structuredClone((built ??= buildRun()));
+}
+
+function buildRun(): Run {
   return {
     schema: 'windtunnel-run',
     schemaVersion: 1,
