@@ -104,6 +104,33 @@ describe('what a fault cost', () => {
     });
   });
 
+  describe.each([
+    ['a closed loop', closedLoop(100, '15s', WRITES)],
+    ['an open loop', arrivals(50, '15s', { ...WRITES, preAllocatedVUs: 200 })],
+  ])('in %s whose operations pause', (_, load) => {
+    const withPause =
+      (server: Server, pausedMs: number): Server =>
+      (nowMs) => ({ delayMs: pausedMs + server(nowMs + pausedMs).delayMs, answer: { outcome: 'ok', value: null, pausedMs } });
+
+    test.each([300, 1_300.1])('a pause of %d ms is no outage, and does not delay recovery', async (pausedMs) => {
+      const { first } = await figuresOf({ load, server: withPause(steadily, pausedMs), faults: [[5_000, 6_000]] });
+      expect(first.figures.unavailable).toEqual({ ms: 0, isFinal: true });
+      expect(first.recovery).toEqual({ kind: 'recovered', afterMs: 0 });
+    });
+
+    test('responses that stay slow have not recovered', async () => {
+      const slow: Server = (nowMs) => ({ delayMs: nowMs < 5_000 ? 10 : 100 });
+      const { first } = await figuresOf({ load, server: withPause(slow, 1_300), faults: [[5_000, 6_000]] });
+      expect(first.recovery).toEqual({ kind: 'not-recovered' });
+    });
+
+    test('an outage counts from the first operation that waits', async () => {
+      const { first } = await figuresOf({ load, server: withPause(frozen(4_950, 7_000), 300), faults: [[5_000, 7_000]] });
+      expect(first.figures.unavailable?.ms).toBe(2_010);
+      expect(first.figures.recovered).toEqual({ ms: 0, isFinal: true });
+    });
+  });
+
   test('a write that is sent while the fault is only being carried out says nothing of how it is borne', async () => {
     const { first } = await figuresOf({ server: frozen(5_030, 6_000), faults: [[5_000, 6_000, 30]] });
     // From the last write that got through, sent at 5,020.

@@ -42,16 +42,29 @@ export class P99Recovery {
   #due = new Uint32Array(1_024);
   #lastDueMs = 0;
   #fast = new Uint32Array(1_024);
+  #hasPauses = false;
 
   constructor(phaseAt: (ms: number) => Phase) {
     this.#phaseAt = phaseAt;
   }
 
   due(atMs: number): void {
-    if (isBeforeFaults(this.#phaseAt(atMs))) return;
+    if (this.#countDue(atMs, 1)) this.#lastDueMs = Math.max(this.#lastDueMs, atMs);
+  }
+
+  /** Moves an operation that had think time from its schedule to `dueMs`, where `answered` counts it. */
+  postponed(dueMs: number, pausedMs: number): void {
+    this.#hasPauses = true;
+    this.#countDue(dueMs - pausedMs, -1);
+    this.#countDue(dueMs, 1);
+  }
+
+  /** Returns false, and counts nothing, before the first fault. */
+  #countDue(atMs: number, change: number): boolean {
+    if (isBeforeFaults(this.#phaseAt(atMs))) return false;
     const slice = this.#sliceOf(atMs);
-    this.#due[slice] = (this.#due[slice] as number) + 1;
-    this.#lastDueMs = Math.max(this.#lastDueMs, atMs);
+    this.#due[slice] = Math.max(0, (this.#due[slice] as number) + change);
+    return true;
   }
 
   answered(scheduledMs: number, atMs: number): void {
@@ -89,22 +102,27 @@ export class P99Recovery {
       return { kind: 'unknown', reason };
     }
     let normal = 0;
+    let begin = first;
     for (let at = first; at + WINDOW_SLICES <= end; at++) {
-      normal = this.#isNormal(at) ? normal + 1 : 0;
-      if (normal <= HOLD_SLICES - WINDOW_SLICES) continue;
-      const begin = at - normal + 1;
-      return { kind: 'recovered', afterMs: begin === first ? 0 : begin * SLICE_MS - faultEndMs };
+      const state = this.#judgeWindow(at);
+      if (state === 'slow') normal = 0;
+      if (state !== 'normal') continue;
+      if (normal++ === 0) begin = at;
+      if (normal > HOLD_SLICES - WINDOW_SLICES)
+        return { kind: 'recovered', afterMs: begin === first ? 0 : begin * SLICE_MS - faultEndMs };
     }
     return { kind: 'not-recovered' };
   }
 
-  #isNormal(slice: number): boolean {
+  /** Few operations in a window mean that users are waiting for responses, unless they have think time. */
+  #judgeWindow(slice: number): 'normal' | 'slow' | 'idle' {
     let [due, fast] = [0, 0];
     for (let at = slice; at < slice + WINDOW_SLICES; at++) {
       due += this.#due[at] ?? 0;
       fast += this.#fast[at] ?? 0;
     }
-    return due >= FEWEST_PER_SECOND && due - fast <= mostSlowByChance(due);
+    if (due < FEWEST_PER_SECOND) return this.#hasPauses && due <= fast ? 'idle' : 'slow';
+    return due - fast <= mostSlowByChance(due) ? 'normal' : 'slow';
   }
 
   /** With few samples, their maximum replaces the percentile, as everywhere. */
@@ -113,7 +131,8 @@ export class P99Recovery {
   }
 
   #sliceOf(atMs: number): number {
-    const slice = Math.floor(atMs / SLICE_MS);
+    // Adding and subtracting think time must not round an instant down into the slice before.
+    const slice = Math.floor((atMs + 1e-6) / SLICE_MS);
     if (slice >= this.#due.length) {
       this.#due = grown(this.#due, slice + 1);
       this.#fast = grown(this.#fast, slice + 1);

@@ -130,6 +130,7 @@ export class Recorder {
     this.#droppedCount++;
     this.#timeline.dropped(atMs);
     this.arrivals.dropped(load, atMs);
+    this.availability.settled(atMs);
     for (const listener of this.#listeners) listener.dropped(load, atMs);
     const phase = this.#phaseAt(atMs);
     const same = this.#dropped.find((dropped) => dropped.load === load && dropped.phase === phase);
@@ -179,7 +180,7 @@ export class Recorder {
   ended(given: Ended): void {
     const known = this.#groups.get(given.load)?.get(given.operation);
     const event = known === undefined ? this.#withLimitedName(given) : given;
-    const { load, isRead, outcome, code, scheduledMs, sentMs, atMs } = event;
+    const { load, isRead, outcome, code, scheduledMs, sentMs, atMs, pausedMs = 0 } = event;
     const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
     for (const listener of this.#listeners) listener.ended(event, phase);
     const group = (known ?? this.#groupsOf(event))[OUTCOMES.indexOf(outcome)] as Group;
@@ -205,6 +206,8 @@ export class Recorder {
     const isError = outcome !== 'ok';
     this.faults.count(scheduledMs, isError);
     this.silences.ended(load, sentMs, atMs, isError);
+    this.availability.settled(scheduledMs, pausedMs);
+    if (pausedMs > 0) this.recovery.postponed(scheduledMs, pausedMs);
     if (isError) return;
     this.availability.succeeded(atMs);
     this.recovery.answered(scheduledMs, atMs);
