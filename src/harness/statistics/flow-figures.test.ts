@@ -85,6 +85,11 @@ test('a threshold on a name that never came lists those that did', () => {
     passed: true,
     note: "no counter was called 'order'; there were orders",
   });
+  expect(judged('checks{name:stock}', 'rate!=0')).toMatchObject({
+    passed: false,
+    note: `no check was called 'stock'; there were has "stock"`,
+  });
+  expect(judged('counter{name:cached}', 'count==0')).toMatchObject({ observed: 0 });
 });
 
 test('the result has them', () => {

@@ -524,10 +524,18 @@ describe('tags that would never match', () => {
   });
 
   test('what a threshold names is counted beyond the limits on codes and names', () => {
-    const thresholds = parsed({ 'errors{code:5xx}': ['count==0'], 'operations{operation:read}': ['count==0'] });
+    const thresholds = parsed({
+      'errors{code:5xx}': ['count==0'],
+      'operations{operation:read}': ['count==0'],
+      'errors{code:429}': ['count==0'],
+    });
     const recorder = new Recorder(phaseAt, 0, [], undefined, judgedBy(thresholds));
     for (let at = 0; at < 300; at++) recorder.ended({ ...failed, operation: `op${at}`, code: `E${at}` });
     recorder.ended({ ...failed, operation: 'read', code: 'HTTP_502' });
-    expect(evaluateThresholds(thresholds, recorder, DURATIONS)).toMatchObject([{ observed: 1 }, { observed: 1 }]);
+    expect(evaluateThresholds(thresholds, recorder, DURATIONS)).toMatchObject([
+      { observed: 1 },
+      { observed: 1 },
+      { observed: 0 },
+    ]);
   });
 });

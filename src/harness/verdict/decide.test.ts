@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { exitOf } from '../report/exit.ts';
 import type { OwnMetric } from '../result/own-metrics.ts';
 import type { LoadResult, ObserverCost, ScenarioResult } from '../result/schema.ts';
+import { sampleRun } from '../result/testing/sample-run.ts';
 import { findFailedSubject, reasonsFor } from './decide.ts';
 import { countedScenario, WARMUP } from './testing/counted-scenario.ts';
 import { decideInWords } from './testing/sentences.ts';
@@ -89,4 +90,22 @@ test("a load's only operation is not reported beside its load", () => {
   expect(decideInWords(countedScenario({ tries, thresholds: { operations_failed: 'rate<0.9' } }))).toEqual([
     expect.stringContaining('threshold operations_failed{load:a} rate<1 did not hold'),
   ]);
+});
+
+test.each([
+  [false, 99],
+  [true, 0],
+])('a member that did not survive, and whose end is excused: %s, gives the exit code %i', (excused, expected) => {
+  const casualty = { member: 'db', what: 'not-started' as const, atMs: 6_000, reason: 'it ended', lastLines: [], excused };
+  expect(exitCode({ ...healthy(), casualties: [casualty] })).toBe(expected);
+});
+
+test('a run of one scenario and one microbenchmark has measured something', () => {
+  const microbenchmarks = sampleRun().microbenchmarks.slice(0, 1);
+  expect(exitOf({ status: 'complete', microbenchmarks, scenarios: [healthy()] }).code).toBe(0);
+});
+
+test('a load without a success fails a run that was cut short, although a threshold allows every failure', () => {
+  const story = { tries: [{ failed: 20 }], thresholds: { operations_failed: 'rate<=1' }, status: 'aborted' } as const;
+  expect(countedScenario(story).thresholds.filter(({ passed }) => !passed)).toMatchObject([{ threshold: 'rate<1' }]);
 });
