@@ -31,8 +31,8 @@ export default defineScenario({
   faults: [{ kind: 'crash', target: 'all', at: '6s', duration: '2s' }],
   thresholds: {
     operations_lost: ['count==0'],
-    // Nobody knows what became of operations that were under way when everything stopped.
-    operations_failed: ['rate<0.05'],
+    // Operations must fail while no node runs. By default, they must work again after the recovery.
+    'operations_failed{phase:baseline}': ['rate<0.001'],
     'response_time{phase:after}': ['p(99)<1000'],
   },
 });
