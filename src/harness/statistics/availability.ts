@@ -5,19 +5,27 @@ import { InstantSet } from './instants.ts';
 /** All instants are milliseconds from the start of the scenario, >= 0. */
 export class Availability {
   readonly #due = new InstantSet();
-  /** When operations were due, not counting their pauses. That is known only once they have ended. */
-  readonly #dueAfterPauses = new InstantSet();
-  #hasPauses = false;
+  /** When the operations that have ended began to wait. Unlike `#due`, this leaves out think time. */
+  readonly #waited = new InstantSet();
   readonly #succeeded = new InstantSet();
+  #underWay = 0;
+  #hasPauses = false;
 
   due(atMs: number): void {
     this.#due.add(atMs);
+    this.#underWay++;
   }
 
-  /** An operation has ended or was dropped. `dueMs` is later than its schedule by `pausedMs`, its think time. */
-  settled(dueMs: number, pausedMs = 0): void {
-    this.#dueAfterPauses.add(dueMs);
+  /**
+   * An operation has ended or was dropped.
+   * @param dueMs its schedule plus `pausedMs`, its think time
+   * @param succeededMs its end, if it succeeded
+   */
+  settled(dueMs: number, pausedMs = 0, succeededMs = Number.POSITIVE_INFINITY): void {
+    this.#underWay--;
     this.#hasPauses ||= pausedMs > 0;
+    // An instant in the millisecond of a success would be taken for a wait that follows the success.
+    if (Math.floor(dueMs) < Math.floor(succeededMs)) this.#waited.add(dueMs);
   }
 
   succeeded(atMs: number): void {
@@ -30,7 +38,8 @@ export class Availability {
    * time and think time do not count as unavailable.
    */
   unavailable(fromMs: number, toMs: number, gapMs: number): number {
-    const due = this.#hasPauses ? this.#dueAfterPauses : this.#due;
+    // During the run, operations under way count from their schedule, unless they may be pausing.
+    const due = this.#underWay > 0 && !this.#hasPauses ? this.#due : this.#waited;
     let sum = 0;
     // An operation that was due earlier and is still unanswered waits at `fromMs`.
     let successMs = this.#succeeded.previous(Math.floor(fromMs)) ?? 0;

@@ -131,6 +131,15 @@ describe('what a fault cost', () => {
     });
   });
 
+  test.each([
+    ['arrivals', arrivals(2, '15s', WRITES), 0],
+    ['think time', closedLoop(1, '15s', WRITES), 500],
+  ])('the idle time of %s is no outage, also after a response within the same millisecond', async (_, load, pausedMs) => {
+    const server: Server = () => ({ delayMs: pausedMs + 0.01, answer: { outcome: 'ok', value: null, pausedMs } });
+    const { first } = await figuresOf({ load, server, faults: [[5_000, 6_000]] });
+    expect(first.figures.unavailable).toEqual({ ms: 0, isFinal: true });
+  });
+
   test('a write that is sent while the fault is only being carried out says nothing of how it is borne', async () => {
     const { first } = await figuresOf({ server: frozen(5_030, 6_000), faults: [[5_000, 6_000, 30]] });
     // From the last write that got through, sent at 5,020.

@@ -206,7 +206,7 @@ export class Recorder {
     const isError = outcome !== 'ok';
     this.faults.count(scheduledMs, isError);
     this.silences.ended(load, sentMs, atMs, isError);
-    this.availability.settled(scheduledMs, pausedMs);
+    this.availability.settled(scheduledMs, pausedMs, isError ? undefined : atMs);
     if (pausedMs > 0) this.recovery.postponed(scheduledMs, pausedMs);
     if (isError) return;
     this.availability.succeeded(atMs);
