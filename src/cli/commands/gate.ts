@@ -184,7 +184,8 @@ Examples:
     const { patterns, scenarios, commands } = await subjectsOf(invocation);
     const results = text(invocation, 'results') ?? resultsFolder();
     const progress = gateProgress();
-    const interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
+    // The handler stays until the result is written, so that a late Ctrl-C does not lose it.
+    using interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
     let measured: GateOutcome;
     try {
       measured = await runGate({
@@ -220,7 +221,6 @@ Examples:
       throw error;
     } finally {
       progress.end();
-      interruption[Symbol.dispose]();
     }
     const { path, gate: written } = await writeGate(results, measured);
     const out = process.stdout;

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { windtunnelHere } from '../testing/windtunnel.ts';
 
 /** Minutes for work that takes seconds, because the machine may be busy. */
@@ -29,6 +29,19 @@ test(
   },
   TIMEOUT_MS,
 );
+
+test('--mutant all keeps its handler for Ctrl-C between two defects', async () => {
+  const handlers: unknown[] = [];
+  // Each defect gets a thread of its own. The second one is interrupted.
+  const onWorker = () => {
+    const handler = process.listeners('SIGINT').at(-1);
+    if (handlers.push(handler) === 2) handler?.('SIGINT');
+  };
+  process.on('worker', onWorker);
+  onTestFinished(() => void process.off('worker', onWorker));
+  expect(await windtunnelHere('simulate', '--mutant', 'all', '--seeds', '1')).toMatchObject({ code: 105, err: 'interrupted\n' });
+  expect(handlers[1]).toBe(handlers[0]);
+});
 
 test('what cannot be done is refused by name', async () => {
   expect(await windtunnelHere('simulate', '--mutant', 'votes-twic')).toMatchObject({

@@ -37,8 +37,11 @@ Exit codes: 0 nothing was found, 95 an invariant was violated, 105 interrupted. 
       return EXIT.passed;
     }
     const name = text(invocation, 'mutant');
-    if (name === 'all') return huntAll(invocation);
-    return name === undefined ? trust(invocation) : hunt(invocation, mutantOf(name));
+    // One handler covers all searches. A signal between two handlers would kill the process.
+    using interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
+    const { signal } = interruption;
+    if (name === 'all') return await huntAll(invocation, signal);
+    return await (name === undefined ? trust(invocation, signal) : hunt(invocation, mutantOf(name), signal));
   },
 };
 
@@ -59,16 +62,14 @@ function rangeOf(invocation: Invocation): Range {
   };
 }
 
-async function find(invocation: Invocation, mutant?: string): Promise<SearchResult & { readonly isInterrupted: boolean }> {
-  using interruption = catchInterrupts(() => process.stderr.write('interrupted\n'));
+function find(invocation: Invocation, signal: AbortSignal, mutant?: string): Promise<SearchResult> {
   const onEvent = flag(invocation, 'events') ? (line: string) => void process.stdout.write(`${line}\n`) : undefined;
-  const result = await search({ ...rangeOf(invocation), mutant, onEvent, signal: interruption.signal });
-  return { ...result, isInterrupted: interruption.signal.aborted };
+  return search({ ...rangeOf(invocation), mutant, onEvent, signal });
 }
 
-async function trust(invocation: Invocation): Promise<number> {
+async function trust(invocation: Invocation, signal: AbortSignal): Promise<number> {
   const { from, seeds, nodes } = rangeOf(invocation);
-  const { failed, done, coverage } = await find(invocation);
+  const { failed, done, coverage } = await find(invocation, signal);
   if (failed !== undefined) {
     process.stdout.write(describe(failed, nodes));
     return EXIT.violated;
@@ -78,20 +79,20 @@ async function trust(invocation: Invocation): Promise<number> {
   return done < seeds ? EXIT.interrupted : EXIT.passed;
 }
 
-async function hunt(invocation: Invocation, { name }: Mutant): Promise<number> {
-  const { failed, done, isInterrupted } = await find(invocation, name);
-  if (isInterrupted) return EXIT.interrupted;
+async function hunt(invocation: Invocation, { name }: Mutant, signal: AbortSignal): Promise<number> {
+  const { failed, done } = await find(invocation, signal, name);
+  if (signal.aborted) return EXIT.interrupted;
   if (failed !== undefined) process.stdout.write(`${describe(failed, rangeOf(invocation).nodes, name)}\n`);
   process.stdout.write(`${name}: ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
   return failed === undefined ? EXIT.error : EXIT.passed;
 }
 
-async function huntAll(invocation: Invocation): Promise<number> {
+async function huntAll(invocation: Invocation, signal: AbortSignal): Promise<number> {
   const width = Math.max(...MUTANTS.map(({ name }) => name.length));
   let missed = 0;
   for (const { name } of MUTANTS) {
-    const { failed, done, isInterrupted } = await find(invocation, name);
-    if (isInterrupted) return EXIT.interrupted;
+    const { failed, done } = await find(invocation, signal, name);
+    if (signal.aborted) return EXIT.interrupted;
     if (failed === undefined) missed++;
     process.stdout.write(`${name.padEnd(width)}  ${verdictOf(failed, done, rangeOf(invocation).from)}\n`);
   }
