@@ -135,6 +135,18 @@ test.each([
   expect([found, observations.find((each) => each.includes('to begin'))]).toEqual([doubt, doubt]);
 });
 
+test('a partition that starts late is shorter than planned, and has the same doubt', async () => {
+  const partition: ValidFault = { kind: 'partition', between: ['n1', 'n2'], mode: 'hold', atMs: 100, durationMs: 4_000 };
+  // The schedule gets its first turn 2.5 s into the scenario, as when a busy machine stalls the thread.
+  const { clock, records } = schedule([partition], undefined, undefined, 'scenario', [], -2_500);
+  await clock.advanceAsync(20_000);
+  expect(records()?.[0]).toMatchObject({
+    startMs: 2_500,
+    endMs: 4_100,
+    proof: { doubtKind: 'slow-start', doubt: expect.stringContaining('took 2.4s to begin') },
+  });
+});
+
 test('only Ctrl-C ends the wait for a member that does not come back', async () => {
   const { clock, stop, interruption, seen, records } = schedule([crashAt(100, 100)], undefined, () => new Promise(() => {}));
   await clock.advanceAsync(1_000);

@@ -159,7 +159,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   try {
     const successorsOf = successorsBefore(withPresentMembers(surroundings), surroundings);
     active = await beginFault(fault, surroundings);
-    doubt = doubtAbout(fault, clock.now() - originMs - startMs);
+    doubt = doubtAbout(fault, clock.now() - originMs - fault.atMs);
     const threat = { successors: successorsOf(active.members), force: FORCES[faultKind(fault.kind).impact] };
     options.onCarriedOut(clock.now() - originMs, scheduled, threat);
     await waitUntil(fault.atMs + fault.durationMs, options);
@@ -194,7 +194,10 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   };
 }
 
-/** The proof of a fault on the network covers only the time after its rules were in force. */
+/**
+ * The proof of a fault on the network covers only the time after its rules were in force.
+ * @param beginningMs counts from the planned start, because a fault that starts late still ends on time
+ */
 function doubtAbout({ kind, durationMs }: ValidFault, beginningMs: number): string | undefined {
   if (!faultKind(kind).needs.includes('network') || beginningMs <= Math.max(SLOW_BEGINNING_MS, durationMs / 2)) return undefined;
   return `the fault took ${formatDuration(beginningMs)} to begin, so requests in that time may not have met it`;
