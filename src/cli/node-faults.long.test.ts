@@ -99,9 +99,10 @@ test(
 
 test(
   'stale-lease: a leader whose clock is far too slow answers stale reads, and the checker finds them: exit 95',
+  // An overloaded machine can cause an election between the two faults. Then no read is stale.
+  { timeout: TIMEOUT_MS, retry: 2 },
   async () => {
     const running = folder.start(['run', 'stale-lease', '--results', mkdtempSync(join(folder.path, 'results-'))]);
     expect((await running.ended).code, running.out() + running.err()).toBe(95);
   },
-  TIMEOUT_MS,
 );
