@@ -9,13 +9,18 @@ const pool = new Pool({ connectionString: process.env.DATABASE_URL, connectionTi
 // A lost connection also fails its query, which is where it is handled.
 pool.on('error', () => {}).on('connect', (client) => client.on('error', () => {}));
 
+/** The commit was sent but not confirmed, so the order may have been stored. */
+class UnknownOutcomeError extends Error {}
+
 async function order(id) {
   const client = await pool.connect();
   try {
     await client.query('begin');
     await client.query('insert into orders (id, taken_by) values ($1, $2)', [id, hostname()]);
     await client.query('insert into outbox (order_id) values ($1)', [id]);
-    await client.query('commit');
+    await client.query('commit').catch((error) => {
+      throw new UnknownOutcomeError(error.message);
+    });
     client.release();
   } catch (error) {
     client.release(true);
@@ -38,6 +43,7 @@ createServer((request, response) => {
   else
     route(request).then(
       (body) => send(200, body),
-      (error) => send(503, { error: error.message }),
+      // 503 tells the client that nothing was stored. 500 leaves that open.
+      (error) => send(error instanceof UnknownOutcomeError ? 500 : 503, { error: error.message }),
     );
 }).listen(8080);
