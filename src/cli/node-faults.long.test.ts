@@ -100,9 +100,13 @@ test(
 test(
   'stale-lease: a leader whose clock is far too slow answers stale reads, and the checker finds them: exit 95',
   // An overloaded machine can cause an election between the two faults. Then no read is stale.
-  { timeout: TIMEOUT_MS, retry: 2 },
+  { timeout: TIMEOUT_MS, retry: { count: 2, condition: /^the faults hit different leaders|INVALID/ } },
   async () => {
-    const running = folder.start(['run', 'stale-lease', '--results', mkdtempSync(join(folder.path, 'results-'))]);
-    expect((await running.ended).code, running.out() + running.err()).toBe(95);
+    const results = mkdtempSync(join(folder.path, 'results-'));
+    const running = folder.start(['run', 'stale-lease', '--results', results]);
+    const { code } = await running.ended;
+    const [skew, partition] = (await folder.resultOf(results)).scenarios[0]?.faults ?? [];
+    expect(partition?.nodes, 'the faults hit different leaders').toEqual(skew?.nodes);
+    expect(code, running.out() + running.err()).toBe(95);
   },
 );
