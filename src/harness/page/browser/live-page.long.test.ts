@@ -67,7 +67,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
   }
 
   const status = () => page.getByRole('status').first().textContent();
-  /** Counts the seconds in a chart of the running scenario. */
+  /** Counts the seconds in a chart of the running scenario. Poll it: the table is filled by a later `toggle` event. */
   const pointsOf = async (title: string) => {
     const figure = page.locator(`#scenario-2 [data-title="${title}"]`);
     const details = figure.locator('details.numbers');
@@ -79,7 +79,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     await open(8);
     expect(await status()).toBe('leader-crash, phase baseline');
     expect(await page.title()).toMatch(/^● steady, leader-crash/);
-    expect(await pointsOf('Response time')).toBe(8);
+    await expect.poll(() => pointsOf('Response time'), WITHIN).toBe(8);
     expect(await page.locator('#scenario-2').getByText('deadline-exceeded').count()).toBe(0);
     now = after(13);
     await expect.poll(status, WITHIN).toBe('leader-crash, phase fault (crash leader)');
