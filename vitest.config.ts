@@ -56,7 +56,7 @@ export default defineConfig({
       // A process of its own for each file would take a fifth of the time.
       { extends: true, test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, ...ALONE], isolate: false } },
       { extends: true, test: { ...quick, name: 'alone', include: ALONE } },
-      // Most long tests wait for the schedule of a run, so four keep two cores busy.
+      // Each long test starts several processes, so three keep two cores busy. More would delay faults and responses.
       {
         extends: true,
         test: {
@@ -64,7 +64,7 @@ export default defineConfig({
           include: [LONG],
           exclude: [...QUIET, MACHINES, CLUSTER],
           retry,
-          maxWorkers: 4,
+          maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },
       },
