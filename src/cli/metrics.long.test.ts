@@ -62,7 +62,6 @@ test('a run serves its metrics, records those of everybody, a crashed node as a 
     { timeout: 60_000, interval: 100 },
   );
   expect(namesOf(live)).toContain('distributed_breaker_state');
-  expect(live).toMatch(/^distributed_pool_size\{generator="1",pool="sessions n1"\} 1$/m);
   const { code } = await run.ended;
   // The checks below do not depend on how busy the machine was.
   expect([0, 96, 99], run.out() + run.err()).toContain(code);
@@ -76,6 +75,9 @@ test('a run serves its metrics, records those of everybody, a crashed node as a 
   const upOf = (instance: string) =>
     record.scrapes.flatMap(({ of, took }) => (record.targets[of]?.instance === instance ? [took === undefined ? 0 : 1] : []));
   const crashed = result?.faults[0]?.nodes[0] ?? '';
+  // The generator may already have lost its session with the crashed node.
+  const survivor = crashed === 'n1' ? 'n2' : 'n1';
+  expect(live.split('\n')).toContain(`distributed_pool_size{generator="1",pool="sessions ${survivor}"} 1`);
   // On a busy machine, late answers to scrapes count as down too. So the number of zeros is open.
   expect(upOf(crashed).join('')).toMatch(/1.*00.*1/);
   expect(upOf('harness')).not.toContain(0);
