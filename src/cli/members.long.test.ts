@@ -38,7 +38,7 @@ const figuresOf = ({ memberResources }: ScenarioResult, name: string) =>
     name,
   );
 
-/** Each request costs Redis a loop in Lua and 1 MB. Each answer of INFO is appended to a file. */
+/** Each request costs Redis a loop in Lua and 1 MB. The answers of INFO go to a file, between two times. */
 const API = `
 import { appendFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -49,13 +49,14 @@ const ask = (...words) => new Promise((resolve, reject) => {
   socket.once('data', (bytes) => { resolve(String(bytes)); socket.destroy(); });
 });
 function priceOfEverything() { let sum = 0; for (let at = 0; at < 3e6; at++) sum += Math.sqrt(at); return sum; }
+const wallMs = () => performance.timeOrigin + process.uptime() * 1000;
 let requests = 0;
 createServer(async (request, response) => {
   try {
     console.warn('WARN old API, request ' + ++requests);
     const script = 'for i=1,500000 do end return redis.call("setrange", KEYS[1], 1000000, "x")';
     await ask('EVAL', script, '1', 'k' + requests);
-    appendFileSync('info.jsonl', JSON.stringify([performance.timeOrigin + process.uptime() * 1000, await ask('INFO', 'cpu'), await ask('INFO', 'memory')]) + '\\n');
+    appendFileSync('info.jsonl', JSON.stringify([wallMs(), await ask('INFO', 'cpu'), await ask('INFO', 'memory'), wallMs()]) + '\\n');
     response.end(String(priceOfEverything()));
   } catch (error) {
     console.error(error);
@@ -79,13 +80,15 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
   const infos = readFileSync(join(folder.path, 'info.jsonl'), 'utf8')
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line) as [number, string, string]);
+    .map((line) => JSON.parse(line) as [askedMs: number, cpu: string, memory: string, answeredMs: number]);
   /** What Redis said last before a time, and first after it. Our reading lies between them. */
   const around = (atMs: number, ...fields: string[]) => {
-    const place = infos.findIndex(([wallMs]) => wallMs > Date.parse(result.startedAt) + atMs);
+    const wallMs = Date.parse(result.startedAt) + atMs;
+    const before = infos.findLast((info) => info[3] <= wallMs);
+    const [, after] = infos.filter(([askedMs]) => askedMs > wallMs);
     const valueOf = (info: unknown) =>
       fields.reduce((sum, field) => sum + Number(new RegExp(`${field}:([\\d.]+)`).exec(String(info))?.[1]), 0);
-    return [valueOf(infos[place - 1]), valueOf(infos[place + 1])] as const;
+    return [valueOf(before), valueOf(after)] as const;
   };
   const [from, to] = [at[0] as number, at[2] as number];
   const [early, late] = [from, to].map((ms) => around(ms, 'used_cpu_sys', 'used_cpu_user')) as [
@@ -98,7 +101,8 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
   );
   // /proc counts user and system time in steps of 10 ms each.
   expect(seconds).toBeGreaterThan(Math.max(0, late[0] - early[1] - 0.02));
-  expect(seconds).toBeLessThan(late[1] - early[0] + 0.02);
+  // The API may have had no answer before the first reading. Redis began with no CPU time.
+  expect(seconds).toBeLessThan(late[1] - (early[0] || 0) + 0.02);
   // Redis samples its own memory ten times a second.
   expect(figures.memoryBytes?.[2]).toBeGreaterThanOrEqual(around(to, 'used_memory_rss')[0] * 0.98);
   expect(figures.memoryBytes?.[2]).toBeLessThanOrEqual(around(to + 200, 'used_memory_rss')[1] * 1.02);
