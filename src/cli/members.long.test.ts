@@ -72,7 +72,7 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
       redis: { command: ({ port }) => ['redis-server', '--port', String(port), '--bind', '127.0.0.1', '--save', ''] },
       api: { command: [process.execPath, 'api.mjs'], env: ({ address }) => ({ REDIS: address('redis') }) },
     } },
-    ${load('8s')}, recovery: '500ms', faults: [{ kind: 'crash', target: 'redis', at: '5s', duration: '1500ms' }],
+    ${load('12s')}, recovery: '500ms', faults: [{ kind: 'crash', target: 'redis', at: '7s', duration: '4s' }],
     thresholds: { 'memory{member:redis}': ['max<1e6'], 'threads': ['max<1000'] }`);
   const { result, out, read } = await recorded('run', path, '--profile', '--links', 'off');
 
