@@ -19,7 +19,9 @@ test.each([
     await fetch('http://' + endpoint);
     return 'leader';
   }`;
+  // A generator may be late by 1/40 of operationTimeout. The default allows 50 ms, too little for a busy machine.
   const file = folder.writeOwn(`
+    operationTimeout: '2m',
     system: { kind: 'processes', services: { api: { command: [process.execPath, 'server.cjs'], ready: ${keeping('ready')}, role: ${keeping('role')} } } },
     loads: { main: { executor: 'shared-iterations', vus: 1, iterations: 3, workload: { kind: 'function', run: ({ http, pause }) => http.get('/').then(() => pause('100ms')) } } }`);
   const running = folder.start(['run', file, ...args()]);
