@@ -30,7 +30,7 @@ test('a counter that is born after a crash is counted to the last request, and t
   const path = folder.writeOwn(`
     system: { kind: 'processes', services: { api: { command: [process.execPath, 'service.mjs'], metrics: '/metrics' } } },
     warmup: '0s', recovery: '500ms',
-    loads: { orders: { executor: 'constant-arrival-rate', rate: 20, duration: '6s', preAllocatedVUs: 100, workload: { kind: 'http', url: '/order' } } },
+    loads: { orders: { executor: 'constant-arrival-rate', rate: 20, duration: '10s', preAllocatedVUs: 100, workload: { kind: 'http', url: '/order' } } },
     faults: [{ kind: 'crash', target: 'api', at: '1s', duration: '200ms' }],
     thresholds: {
       'metric{name:http_errors_total,code:500}': ['count==0', 'count<1000'],
