@@ -65,6 +65,9 @@ function follow(address: string): LiveEvent[] {
   return events;
 }
 
+/** Waits for the last event. The end of the process may be seen before its socket has been read. */
+const waitUntilOver = (events: readonly LiveEvent[]) => vi.waitFor(() => expect(events.at(-1)?.isOver).toBe(true), PATIENCE);
+
 test('the page shows the load, second by second, then the verdicts, and the process ends', async () => {
   const { run, address } = await begin('9s', '6s');
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
@@ -86,8 +89,8 @@ test('the page shows the load, second by second, then the verdicts, and the proc
   const { code } = await run.ended;
   // Exit code 96: the machine was too busy to measure.
   expect([0, 96, 99], run.err()).toContain(code);
+  await waitUntilOver(events);
   const last = events.at(-1);
-  expect(last?.isOver).toBe(true);
   expect(last?.body).toMatch(/The run is over[^]*report\.html/);
   expect(last?.body).toContain('no threshold is about times or rates');
   await expect(fetch(address)).rejects.toThrow(/fetch failed/);
@@ -97,6 +100,7 @@ test('the page shows each microbenchmark as it ends, and the next one as it begi
   const { run, address } = await show('micro', 'breaker/', '--time', '500ms');
   const events = follow(address);
   await run.ended;
+  await waitUntilOver(events);
   const counts = events.map(({ body }) => body.match(/>breaker\/[\w-]+<\/th>/g)?.length ?? 0);
   expect(counts.at(-1)).toBeGreaterThan(3);
   // They came one by one.
@@ -115,7 +119,7 @@ test('Ctrl-C ends the run as without a page, and who looks on sees that', async 
   await vi.waitFor(() => expect(events.at(-1)?.body).toContain('phase baseline'), PATIENCE);
   run.child.kill('SIGINT');
   expect(await run.ended).toMatchObject({ code: 105 });
-  expect(events.at(-1)).toMatchObject({ isOver: true });
+  await waitUntilOver(events);
   expect(events.at(-1)?.body).toContain('interrupted');
 }, 120_000);
 
