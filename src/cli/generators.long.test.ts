@@ -30,8 +30,8 @@ async function run(...words: string[]) {
   };
 }
 
-const registers = (more = '') =>
-  `registers: { executor: 'constant-arrival-rate', rate: 40, duration: '3s', preAllocatedVUs: 4, maxVUs: 400, workload: { kind: 'registers', keys: 3 } }, ${more}`;
+const registers = (more = '', duration = '3s') =>
+  `registers: { executor: 'constant-arrival-rate', rate: 40, duration: '${duration}', preAllocatedVUs: 4, maxVUs: 400, workload: { kind: 'registers', keys: 3 } }, ${more}`;
 
 test('two generators: every operation is issued once, the history is one and checked, and each says how it fared', async () => {
   const path = scenarioFile(
@@ -76,15 +76,16 @@ test('a generator that is too slow makes the run invalid: exit 96, with the caus
 }, 120_000);
 
 test('a generator that ends by itself: exit 96, what was measured is kept, nothing is left running', async () => {
-  const breaking = `async ({ iteration }) => { if (iteration === 40) process.exit(3); }`;
+  const breaking = `async ({ iteration }) => { if (iteration === 120) process.exit(3); }`;
   const load = registers(
     `broken: { executor: 'constant-arrival-rate', rate: 20, duration: '10m', preAllocatedVUs: 4, workload: { kind: 'function', run: ${breaking} } }`,
+    '10m',
   );
   const { code, out, base, exit, result } = await run(scenarioFile(load));
   expect(code, out).toBe(96);
   expect(result).toMatchObject({ status: 'failed', statusReason: 'the generator ended by itself, with code 3' });
   expect(exit.reasons).toContain(`${folder.scenario}: invalid: the generator ended by itself, with code 3`);
-  expect(result.totals.ok).toBeGreaterThan(40);
+  expect(result.totals.ok).toBeGreaterThan(120);
   expect(result.timeline.reduce((sum, { ok }) => sum + ok, 0)).toBe(result.totals.ok);
   const reason = 'a generator failed, so its history may lack operations';
   expect(result.checks.filter(({ checker }) => checker.startsWith('history'))).toMatchObject([{ verdict: 'unknown', reason }]);
