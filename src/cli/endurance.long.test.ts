@@ -35,10 +35,11 @@ interface Sample {
   readonly database: number;
 }
 
+/** The nodes still run, so they may delete a file after it was listed. */
 function sizeOf(folder: string, belongs: (name: string) => boolean): number {
   return readdirSync(folder)
     .filter(belongs)
-    .reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
+    .reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
 /** Loads the cluster. One node is missing during the last part. */
