@@ -92,6 +92,13 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
     const page = printed(/live page: (\S+)/);
     expect(await (await fetch(page)).text()).toContain('on a private network');
     const events = (await fetch(`${page}events`)).text();
+    // The phase is printed when it begins, which may be before any request of it was sent.
+    await vi.waitFor(async () => {
+      const [soFar] = (await folder.resultOf(results())).scenarios;
+      expect(soFar?.statistics.filter(({ count }) => count > 0)).toContainEqual(
+        expect.objectContaining({ phase: 'after', outcome: 'ok' }),
+      );
+    }, PATIENCE);
 
     run.child.kill('SIGINT');
     expect(await run.ended, run.err()).toEqual({ code: 105, signal: null });
