@@ -103,8 +103,9 @@ test(
       server?.closeAllConnections();
     });
     let served = 0;
-    const halfway = await windtunnel('http', url, '--rate', '50', '--duration', '4s');
-    expect(halfway).toMatchObject({ code: 99, scenario: { totals: { scheduled: 200 } } });
+    // Requests that wait in a stalled server are reset, not refused. The load must outlast such a stall.
+    const halfway = await windtunnel('http', url, '--rate', '50', '--duration', '7s');
+    expect(halfway).toMatchObject({ code: 99, scenario: { totals: { scheduled: 350 } } });
     expect(halfway.out).toContain('ECONNREFUSED');
 
     const gone = await windtunnel('http', url, '--duration', '30s');
