@@ -1,6 +1,6 @@
 // What is left of a run that is killed, blocked, or has no room for its result.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { EXIT } from '../runtime/exit-code.ts';
@@ -12,8 +12,9 @@ import { windtunnel } from './testing/windtunnel.ts';
 const PATIENCE = { timeout: 60_000, interval: 100 };
 const folder = scenarioFolder('unfinished');
 
-function startRun(run: string, duration: string) {
-  const file = folder.writeOwn(`system: { kind: 'external' }, warmup: '0s', loads: { calls: {
+/** @param more further options of the scenario, as text */
+function startRun(run: string, duration: string, more = '') {
+  const file = folder.writeOwn(`system: { kind: 'external' }, warmup: '0s', ${more} loads: { calls: {
     executor: 'constant-vus', vus: 1, duration: '${duration}', workload: { kind: 'function', run: ${run} } } }`);
   const results = join(folder.path, 'results');
   return { results, running: folder.start(['run', file, '--results', results]) };
@@ -56,12 +57,12 @@ test('a second Ctrl-C ends a run whose function is blocked in a system call, and
 });
 
 test('a result that cannot be written is printed all the same, and saved elsewhere', async () => {
-  const { results, running } = startRun(PAUSE, '1s');
-  const id = await vi.waitFor(() => readdirSync(results)[0] ?? expect.unreachable(), PATIENCE);
-  // A file cannot replace a folder.
-  const path = join(results, id, 'run.json');
-  rmSync(path, { force: true });
-  mkdirSync(path);
+  // A file cannot replace a folder. `setup` makes the folder, because it runs before the first save.
+  const setup = `setup: () => {
+    const [fs, results] = [process.getBuiltinModule('node:fs'), '${join(folder.path, 'results')}'];
+    fs.mkdirSync(results + '/' + fs.readdirSync(results)[0] + '/run.json');
+  },`;
+  const { results, running } = startRun(PAUSE, '1s', setup);
 
   expect((await running.ended).code).not.toBe(EXIT.passed);
   expect(running.out()).toContain('verdicts');
@@ -70,5 +71,6 @@ test('a result that cannot be written is printed all the same, and saved elsewhe
   const run = await readRun(copy);
   expect(run).toMatchObject({ status: 'complete', scenarios: [{ status: 'complete' }] });
   expect(run.unfinished).toBeUndefined();
+  const path = join(results, readdirSync(results)[0] ?? expect.unreachable(), 'run.json');
   expect(existsSync(`${path}.tmp-${running.child.pid}`)).toBe(false);
 });
