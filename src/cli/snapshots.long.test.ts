@@ -73,8 +73,8 @@ test('who is far behind gets the database while the cluster serves; a transfer t
   const writing = (async () => {
     while (!over.signal.aborted) await write(ROWS, `${written++}`);
   })();
-  // Slows the links, so that a copy takes a few seconds.
-  const rules = cluster.members.map(({ id }) => ({ from: id, to: late, rule: { bytesPerSecond: 5 << 20 } }));
+  // Slows the links, so that a copy takes eight seconds. It must not be complete before each crash.
+  const rules = cluster.members.map(({ id }) => ({ from: id, to: late, rule: { bytesPerSecond: 2 << 20 } }));
   const slow = await known(cluster.network, 'it has links').apply(rules.filter(({ from }) => from !== late));
 
   await cluster.processes.restart(late);
@@ -85,7 +85,7 @@ test('who is far behind gets the database while the cluster serves; a transfer t
 
   await cluster.processes.restart(late);
   await untilItArrives(late);
-  const source = known(cluster.roles.leader(), 'it sends the copy');
+  const source = await cluster.roles.waitForLeader(30_000);
   await cluster.processes.crash(source);
   await cluster.processes.restart(source);
 
