@@ -35,14 +35,15 @@ test(
   'a slow disk, skewed clocks, a planned restart and a full disk each befall their nodes, and nothing acknowledged is lost',
   async () => {
     // Faults that need running nodes come first, because a busy machine restarts nodes slowly.
+    // A disk fault shows only if the node writes meanwhile, so it must outlast a stall and an election.
     const { code, result, printed } = await run(
       [
-        { kind: 'slow-disk', target: 'n3', at: '1s', duration: '2s', delay: '200ms' },
-        { kind: 'clock-skew', target: 'all', at: '4s', duration: '2s', offset: '-1h', drift: 2 },
-        { kind: 'restart', target: 'n1', at: '7s', duration: '1s' },
-        { kind: 'full-disk', target: 'n2', at: '16s', duration: '2s' },
+        { kind: 'slow-disk', target: 'n3', at: '1s', duration: '5s', delay: '200ms' },
+        { kind: 'clock-skew', target: 'all', at: '7s', duration: '2s', offset: '-1h', drift: 2 },
+        { kind: 'restart', target: 'n1', at: '10s', duration: '1s' },
+        { kind: 'full-disk', target: 'n2', at: '19s', duration: '5s' },
       ],
-      20,
+      26,
     );
     // Late elections on a busy machine may make the run invalid. The processes' behaviour counts.
     expect([0, 96, 99], printed).toContain(code);
