@@ -50,8 +50,9 @@ async function run(options: {
         ${extraLoad}
       }`,
   } = options;
+  // The trace of a request that times out is kept, and has no response. A stall must not cause one.
   const path = folder.writeOwn(
-    `system: { kind: 'reference', nodes: ${nodes} }, warmup: '1s', warmupLimit: '1s', recovery: '1s', loads: ${loads}, faults: ${JSON.stringify(faults)}`,
+    `system: { kind: 'reference', nodes: ${nodes} }, warmup: '1s', warmupLimit: '1s', recovery: '1s', operationTimeout: '20s', loads: ${loads}, faults: ${JSON.stringify(faults)}`,
   );
   const results = join(folder.path, 'results');
   const running = folder.start(['run', path, '--results', results, ...flags], { env });
