@@ -76,8 +76,9 @@ test.each(['threads', 'an agent'])('values of data files, tokens and cookies are
   writeFileSync(join(folder.path, 'shop.cjs'), SHOP);
   const rows = Array.from({ length: 30_000 }, (_, at) => `u${at}@shop.example,ZQ word/${at}!\n`);
   writeFileSync(join(folder.path, 'accounts.csv'), `email,password\n${rows.join('')}`);
+  // The run cannot hide a logged cookie or token whose response it never got, so no request may time out.
   const file = folder.writeOwn(`
-    description: 'The shop in ' + process.env.REGION, generators: 2,
+    description: 'The shop in ' + process.env.REGION, generators: 2, operationTimeout: '60s',
     system: { kind: 'processes', services: { api: { command: [process.execPath, 'shop.cjs'] } } },
     setup: async ({ http }) => ({ admin: (await http.post('/token')).json().value }),
     teardown: ({ http, setup }) => http.post('/login', { body: 'last@shop.example ' + setup.admin }).catch(() => {}),
