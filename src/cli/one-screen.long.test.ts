@@ -14,7 +14,11 @@ async function load(words: string[], env = {}) {
   let requests = 0;
   const server = await httpServer((_, response) => response.writeHead(++requests % 10 === 0 ? 503 : 200).end('busy'));
   onTestFinished(() => server.close());
-  const run = start(['http', server.address, '-n', '100', ...words], { cwd, env: { WINDTUNNEL_VERBOSE: '', ...env } });
+  // A generator counts as late after 1/40 of the timeout. Those warnings would push other lines off the screen.
+  const run = start(['http', server.address, '-n', '100', '--timeout', '5m', ...words], {
+    cwd,
+    env: { WINDTUNNEL_VERBOSE: '', ...env },
+  });
   return { code: (await run.ended).code, out: run.out(), err: run.err() };
 }
 
