@@ -89,7 +89,8 @@ test('cluster up serves SQL and HTTP, survives kill -9 of its leader, ends on Ct
   expect((await fetch(`${base}/query`)).status).toBe(405);
   expect((await fetch(`${base}/nowhere`)).status).toBe(404);
   expect((await fetch(`${base}/healthz`)).status).toBe(200);
-  expect((await fetch(`${base}/readyz`)).status).toBe(200);
+  // A node is not ready during an election, which a stall of the leader causes.
+  await expect.poll(async () => (await fetch(`${base}/readyz`)).status, PATIENCE).toBe(200);
   const metrics = await (await fetch(`${base}/metrics`)).text();
   expect(metrics).toMatch(/distributed_requests_total\{[^}]*method="read"[^}]*outcome="ok"[^}]*\} [1-9]/);
   expect(metrics).toMatch(/distributed_raft_term(\{\})? [1-9]/);
