@@ -62,7 +62,8 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     complaints = [];
     page.on('console', (message) => ['error', 'warning'].includes(message.type()) && complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
-    await page.goto(server.address);
+    // The page subscribes only after it has drawn its charts. Until then, it would miss the end of the run.
+    await Promise.all([page.waitForResponse(`${server.address}events`), page.goto(server.address)]);
     await page.waitForSelector('html[data-charts]');
   }
 
