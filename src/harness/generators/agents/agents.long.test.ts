@@ -84,7 +84,8 @@ test('two agents are one load: every arrival once, one history, and nothing is l
   const agents = await connect([one.endpoint, other.endpoint]);
   const workload = { kind: 'registers', keys: 10, mix: { read: 1 } } as const;
   const { recorder, histories, failures } = await generate(agents, 'constantDelay', {
-    steady: { executor: 'constant-arrival-rate', rate: 100, duration: '3s', preAllocatedVUs: 50, workload },
+    // A user for each arrival, so that a stalled generator drops none.
+    steady: { executor: 'constant-arrival-rate', rate: 100, duration: '3s', preAllocatedVUs: 50, maxVUs: 300, workload },
   });
   expect(failures).toEqual([]);
   expect(recorder.snapshot()).toMatchObject({ ok: 300, failed: 0 });
