@@ -4,7 +4,6 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { beginFault } from '../../faults/begin-fault.ts';
@@ -64,7 +63,8 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       rmSync(folder, { recursive: true, force: true });
     }, TIMEOUT_MS);
 
-    const leader = () => known(cluster.roles.leader(), 'it was waited for');
+    /** On a busy machine, an election may be under way at any time. */
+    const leader = () => cluster.roles.waitForLeader(PATIENCE.timeout);
     const otherLeader = (than: string) =>
       vi.waitFor(() => {
         expect(cluster.roles.leader()).toBeDefined();
@@ -82,7 +82,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
       async () => {
         expect(cluster.members.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);
         expect(cluster.events.filter(({ type }) => type === 'started')).toHaveLength(3);
-        expect(['n1', 'n2', 'n3']).toContain(cluster.roles.leader());
+        expect(['n1', 'n2', 'n3']).toContain(await leader());
         await write('first');
         await everywhere('first');
       },
@@ -104,7 +104,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'a leader that is killed is replaced, and comes back on its data',
       async () => {
-        const killed = leader();
+        const killed = await leader();
         expect(await cluster.processes.crash(killed)).toBe('SIGKILL');
         expect(exits(killed)).toMatchObject([{ expected: true, how: 'SIGKILL' }]);
         await otherLeader(killed);
@@ -120,7 +120,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'a leader that is paused neither answers nor ends; it is replaced, and goes on when it is resumed',
       async () => {
-        const paused = leader();
+        const paused = await leader();
         expect(await cluster.pausing.isPaused(paused)).toBe(false);
         await cluster.pausing.pause(paused);
         expect(await cluster.pausing.isPaused(paused)).toBe(true);
@@ -170,7 +170,7 @@ export function launcherContract(name: string, launcher: LauncherUnderTest): voi
     test(
       'a partition around the leader lets nothing through, and the others elect another one',
       async () => {
-        const isolated = leader();
+        const isolated = await leader();
         const partition = { kind: 'partition', shape: 'isolate-leader', mode: 'hold', clients: false };
         const fault = await beginFault(partition, surroundingsOf(cluster));
         await otherLeader(isolated);
