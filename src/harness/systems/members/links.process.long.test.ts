@@ -70,14 +70,16 @@ describe('a cluster behind links', () => {
     'replaces a leader that is cut off (%s), which answers nobody; it heals, and nothing is lost',
     { timeout: 2 * PATIENCE_MS },
     async (mode) => {
-      const { launched, leader } = await launch();
+      const { launched } = await launch();
       const everybody = await connect(launched.members.map(({ endpoint }) => endpoint));
       await everybody.execute('create table t (k text primary key, v integer)');
       await everybody.execute("insert into t values ('k', 1)");
 
+      // A busy machine may have caused an election since the launch. The next one may end before `beginFault` resolves.
+      const leader = await launched.roles.waitForLeader(PATIENCE_MS);
+      const before = launched.events.length;
       const fault = await beginFault({ ...isolateLeader, mode }, surroundingsOf(launched));
       expect(fault.members).toEqual([leader]);
-      const before = launched.events.length;
       await until(
         () =>
           launched.events
