@@ -146,8 +146,10 @@ describe.skipIf(problem !== undefined)('faults on the packets of containers', ()
     const [first = '', bits] = subnet.split('/');
     const last = first.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0) + 2 ** (32 - Number(bits)) - 1;
     const broadcast = [24, 16, 8, 0].map((shift) => (last >>> shift) & 255).join('.');
+    const ofStranger = (await datagrams('stranger')) + 5;
     await expectDelivery('api', 'db', broadcast);
-    const [before, ofStranger] = [await datagrams('db'), await datagrams('stranger')];
+    await until(async () => expect(await datagrams('stranger')).toBe(ofStranger));
+    const before = await datagrams('db');
     const end = await begin('partition', 'api', ['db']);
     await traffic('api', 'udp', 'db', 25);
     await traffic('api', 'udp', broadcast, 7);
