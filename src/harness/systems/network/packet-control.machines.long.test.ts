@@ -219,7 +219,8 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
   test('latency delays one pair by what was asked, and keeps data whole and in order', async () => {
     await ping(CLIENT, 'a', 1);
     const end = await begin('latency', [CLIENT, 'a'], { delay: 100, jitter: 10 });
-    const fastest = Math.min(...(await ping(CLIENT, 'a', 8)));
+    // A process delays the packets. The pings take four seconds, to outlast a stall of it.
+    const fastest = Math.min(...(await ping(CLIENT, 'a', 40)));
     expect([fastest >= 200, fastest < 400]).toEqual([true, true]);
     expect(Math.min(...(await ping('b', 'a')), 100)).toBeLessThan(100);
     expect(Math.min(...(await ping(CLIENT, directAddressAt(0))), 100)).toBeLessThan(100);
