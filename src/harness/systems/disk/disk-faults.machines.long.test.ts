@@ -69,8 +69,9 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
   });
 
   test('after a wipe, the folder is empty and still on its disk', async () => {
-    const faults = [fault('wipe', { duration: '100ms' }), fault('power-failure', { at: '4s', duration: '100ms' })];
-    const { text, result, proofs } = await run({ habit: 'lazy', duration: '4500ms', faults }, '--links', 'off');
+    // Between the two, the store must start again and write.
+    const faults = [fault('wipe', { duration: '100ms' }), fault('power-failure', { at: '8s', duration: '100ms' })];
+    const { text, result, proofs } = await run({ habit: 'lazy', duration: '8500ms', faults }, '--links', 'off');
     expect(proofs, text).toEqual([
       expect.stringMatching(/^proven: .*its data was deleted/),
       expect.stringMatching(/^proven: .* of numbers.log; without links/),
