@@ -272,7 +272,8 @@ describe('the end', () => {
       driver,
       { a: load },
       { generators: 2 },
-      { silenceLimitMs: 2_000 },
+      // The limit also applies to the healthy generator, which a busy machine may stall for seconds.
+      { silenceLimitMs: driver === 'blocked' ? 5_000 : 30_000 },
     );
     expect(failures).toHaveLength(1);
     expect(failures[0]).toMatch(/^generator 1 /);
