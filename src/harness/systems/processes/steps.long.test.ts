@@ -28,12 +28,12 @@ test('setup runs once, after all services have started, and its member lives on'
 });
 
 test.each([
-  [() => ['sh', '-c', 'echo too few nodes; exit 1'], /db: setup failed: sh ended with exit code 1.*too few nodes/s],
-  [() => Promise.reject(new Error('refused')), 'db: setup failed: refused'],
-  [() => new Promise<void>(() => {}), 'db: setup failed: it took longer than 1.0s'],
-  [() => 'redis-cli' as never, /db: setup: it must return/],
-])('a setup that fails says why: %#', async (setup, message) => {
-  await expect(launchPrograms({ db: { command: ['sleep', '600'], ready: 'started', readyWithin: '1s', setup } })).rejects.toThrow(
+  [() => ['sh', '-c', 'echo too few nodes; exit 1'], 30_000, /db: setup failed: sh ended with exit code 1.*too few nodes/s],
+  [() => Promise.reject(new Error('refused')), 30_000, 'db: setup failed: refused'],
+  [() => new Promise<void>(() => {}), 1_000, 'db: setup failed: it took longer than 1.0s'],
+  [() => 'redis-cli' as never, 30_000, /db: setup: it must return/],
+])('a setup that fails says why: %#', async (setup, readyWithin, message) => {
+  await expect(launchPrograms({ db: { command: ['sleep', '600'], ready: 'started', readyWithin, setup } })).rejects.toThrow(
     message,
   );
 });
