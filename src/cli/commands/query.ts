@@ -9,6 +9,7 @@ import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from '../running-cluster.ts';
 
 const TIMEOUT = '5s';
+const MIN_CONNECT_MS = 1_000;
 
 export const query: CommandDefinition = {
   options: {
@@ -34,7 +35,9 @@ Examples:
     const timeoutMs = parseDuration(text(invocation, 'timeout') ?? TIMEOUT);
     if (timeoutMs <= 0) throw new UsageError('--timeout must be above 0');
     const cluster = await clusterOf(invocation);
-    const client = await createClient({ ...cluster, timeoutMs }).connect();
+    // The nodes are tried in turn, so each gets its share of the time.
+    const connectTimeoutMs = Math.max(MIN_CONNECT_MS, timeoutMs / cluster.endpoints.length);
+    const client = await createClient({ ...cluster, timeoutMs, connectTimeoutMs }).connect();
     try {
       const answer = await client.execute(sql, params.map(readParameter));
       const out = flag(invocation, 'json')
