@@ -6,7 +6,6 @@ import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ContainerBody } from '../docker/docker-body.ts';
-import { enginePlace } from '../docker/engine-place.ts';
 import { type BodyEnd, endOfExitCode } from '../members/server-body.ts';
 import { LaunchError } from '../running-system.ts';
 import type { ComposeProject } from './project.ts';
@@ -119,17 +118,6 @@ export class ServiceContainer {
       else await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
     }
     return undefined;
-  }
-
-  /**
-   * Where to see whether it listens on a port: at its own addresses, if we can reach them. The engine's
-   * proxy at a published port accepts connections even if nobody is behind it.
-   */
-  async ownAddresses(port: number): Promise<string[]> {
-    if ((await enginePlace(this.#engine)).kind !== 'here') return [];
-    const [, owner = this.created.Id] = /^container:(.+)/.exec(this.created.HostConfig.NetworkMode ?? '') ?? [];
-    const { NetworkSettings: settings } = await this.#engine.container.getById(owner).inspect();
-    return Object.values(settings.Networks).flatMap(({ IPAddress: address }) => (address ? [`${address}:${port}`] : []));
   }
 
   /** Lets go of a container that never started. */

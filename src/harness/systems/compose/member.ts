@@ -3,11 +3,11 @@
 import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { checkContainerPort } from '../docker/container-port.ts';
 import type { BodyEnd, ServerBody } from '../members/server-body.ts';
 import type { ServerProcessOptions } from '../members/server-process.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import type { CommonDefinition, Member } from '../services/options.ts';
-import { accepts } from '../services/readiness.ts';
 import { ServiceMember } from '../services/service-member.ts';
 import { ServiceBody } from './body.ts';
 import { ServiceContainer } from './container.ts';
@@ -189,18 +189,9 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     if (this.#awaitsPort) await this.#askPort();
   }
 
-  async #askPort(): Promise<void> {
-    const { endpoint, port } = this.#options.member;
-    const own = await this.#container.ownAddresses(port);
-    try {
-      if (own.length > 0) await Promise.any(own.map((address) => accepts(address, this.clock)));
-      // One that is down has no address.
-      else if ((await this.#container.inspect()).State.Restarting) throw new Error('it is down');
-      await accepts(endpoint, this.clock);
-    } catch (error) {
-      await sleep(this.clock, ENGINE_PAUSE_MS);
-      throw new Error(`nothing listens on its port ${port}`, { cause: error });
-    }
+  #askPort(): Promise<void> {
+    const { project, member } = this.#options;
+    return checkContainerPort(project.engine, this.#container.created.Id, member, this.clock);
   }
 
   #judged(event: SystemEvent): SystemEvent {

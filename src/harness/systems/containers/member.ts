@@ -1,6 +1,8 @@
 // One member of a system of containers. Its container, with the data inside, outlives a crash.
 
 import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import { known } from '../../../runtime/assert.ts';
+import { checkContainerPort } from '../docker/container-port.ts';
 import type { ContainerServiceDefinition } from './options.ts';
 import { command, type Member } from '../services/options.ts';
 import { LaunchError } from '../running-system.ts';
@@ -37,7 +39,10 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
   #container: string | undefined;
 
   constructor(options: ContainerMemberOptions) {
-    super(options);
+    const { service, engine, clock } = options;
+    const checkPort = (member: Member): Promise<void> =>
+      checkContainerPort(engine, known(this.#container, 'the member has started'), member, clock);
+    super({ ...options, service: { ...service, ready: service.ready === 'tcp' ? checkPort : service.ready } });
     this.#options = options;
   }
 

@@ -162,15 +162,26 @@ describe.skipIf(problem !== undefined)('containers', () => {
       { image, command: ['sh', '-c', 'echo no license; exit 3'], port: 80 },
       /api ended before it was ready \(exit code 3\).*no license/s,
     ],
-    [
-      { image, command: ['sleep', '60'], port: 80, readyWithin: '1s' },
-      /api was not ready after 1.0s: .*closes connections at once/,
-    ],
     [{ container: () => 5 as never, port: 80 }, 'api: container must return a container of Testcontainers'],
   ])('what is wrong with %o is said', async (service, message) => {
     const logFolder = join(process.env['TMPDIR'] ?? '/tmp', `windtunnel-containers-${process.pid}`);
     const random = new Random(freshSeed());
     const launched = launch({ api: service }, { systemId: 'wrong', logFolder, clock: systemClock, random });
     await expect(launched).rejects.toThrow(message);
+  });
+
+  test("a container that listens nowhere is not ready, however late the engine's proxy closes a connection", async () => {
+    // On a busy machine, a short timer may fire before the close arrives.
+    const clock = {
+      ...systemClock,
+      schedule: (delayMs, callback) =>
+        delayMs <= 50 ? systemClock.scheduleImmediate(callback) : systemClock.schedule(delayMs, callback),
+    };
+    const logFolder = join(process.env['TMPDIR'] ?? '/tmp', `windtunnel-containers-${process.pid}`);
+    const api = { image, command: ['sleep', '60'], port: 80, readyWithin: '5s' } as const;
+    const launched = launch({ api }, { systemId: 'deaf', logFolder, clock, random: new Random(freshSeed()) });
+    await expect(launched.then((system) => system.stop())).rejects.toThrow(
+      'api was not ready after 5.0s: nothing listens on its port 80',
+    );
   });
 });
