@@ -39,7 +39,7 @@ const ALONE = [
   'src/harness/run/run.test.ts',
 ];
 /** Long tests that compare times. They run last, when the others no longer disturb them. */
-const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/generators/http-load.long.test.ts'];
+const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/load/generators/http-load.long.test.ts'];
 /** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. */
 const retry = { count: 2, condition: /^(?![^]*violated)[^]*INVALID/ };
 const quick = {
@@ -75,7 +75,7 @@ export default defineConfig({
         test: {
           name: 'long-cluster',
           include: [CLUSTER],
-          globalSetup: ['src/harness/kubernetes/testing/cluster/setup.ts'],
+          globalSetup: ['src/harness/systems/kubernetes/testing/cluster/setup.ts'],
           retry,
           sequence: { groupOrder: 4 },
         },

@@ -1,6 +1,6 @@
 // What actors cost: a tell, an ask, a batch, and a start and stop.
 
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { type ActorRef, ActorSystem, type ReplyTo } from '../src/reference/actor/system.ts';
 
 const MESSAGES = 1_000;

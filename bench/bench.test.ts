@@ -1,11 +1,11 @@
 // Runs every benchmark once, so that none breaks unnoticed. The measurements are thrown away.
 
-import { readdirSync } from 'node:fs';
+import { globSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { discoverSuites } from '../src/harness/micro/discover.ts';
-import { getReady } from '../src/harness/micro/ready-benchmark.ts';
-import { runSuites } from '../src/harness/micro/runner.ts';
+import { discoverSuites } from '../src/harness/benchmarks/micro/discover.ts';
+import { getReady } from '../src/harness/benchmarks/micro/ready-benchmark.ts';
+import { runSuites } from '../src/harness/benchmarks/micro/runner.ts';
 
 const FOLDER = import.meta.dirname;
 
@@ -20,9 +20,8 @@ test('there is one suite for each file, and it has the name of the file', () => 
   expect(suites.map(({ name }) => name)).toEqual(files.map((file) => basename(file, '.ts')).sort());
 });
 
-test('a suite is named after a folder of src/reference, of src/harness, or of src', () => {
-  const root = join(dirname(FOLDER), 'src');
-  const folders = [root, join(root, 'reference'), join(root, 'harness')].flatMap((folder) => readdirSync(folder));
+test('a suite is named after a folder of src, of src/reference, or of a layer of src/harness', () => {
+  const folders = globSync(['*', 'reference/*', 'harness/*/*'], { cwd: join(dirname(FOLDER), 'src') }).map((path) => basename(path));
   expect(suites.map(({ name }) => name).filter((name) => !folders.includes(name))).toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 // What a circuit breaker adds to a call that does nothing: closed, with a timeout, and open.
 
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { assert, known } from '../src/runtime/assert.ts';
 import { CircuitBreaker } from '../src/reference/breaker/circuit-breaker.ts';
 

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { LinkProcess } from '../src/harness/systems/members/link-process.ts';
 import { windtunnelBody } from '../src/harness/systems/members/server-body.ts';
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { known } from '../src/runtime/assert.ts';
 import { systemClock } from '../src/runtime/clock.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';

@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Counts, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Counts, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';
 import { openLog, type RaftLog } from '../src/reference/node/log.ts';
 

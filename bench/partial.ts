@@ -1,6 +1,6 @@
 // What it costs to ask several nodes at once, when the nodes themselves take no time.
 
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { fanOut } from '../src/reference/partial/fan-out.ts';
 import { quorumOf } from '../src/reference/partial/partial-result.ts';
 

@@ -1,7 +1,7 @@
 // What acquiring costs: with and without a promise, as a waiter, and for a TCP connection.
 
 import { createServer } from 'node:net';
-import type { Benchmark, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Benchmark, PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { Pool } from '../src/reference/pool/pool.ts';
 import { tcpManager } from '../src/reference/pool/tcp-manager.ts';
 import { listen } from '../src/runtime/listen.ts';

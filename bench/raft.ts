@@ -1,6 +1,6 @@
 // What consensus costs: three Raft cores in one process, whose disk and network take no time.
 
-import type { Counts, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Counts, PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { assert, known } from '../src/runtime/assert.ts';
 import { Random } from '../src/runtime/random.ts';
 import { RaftCore } from '../src/reference/raft/core.ts';

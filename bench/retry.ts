@@ -1,6 +1,6 @@
 // What retries cost: if nothing fails, if the third attempt succeeds, and their parts.
 
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { Random } from '../src/runtime/random.ts';
 import { nextDelayMs } from '../src/reference/retry/backoff.ts';
 import { RetryBudget } from '../src/reference/retry/retry-budget.ts';

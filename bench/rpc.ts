@@ -4,7 +4,7 @@
 
 import { promisify } from 'node:util';
 import { Client, credentials, Metadata, Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
-import type { Counts, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Counts, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { systemClock } from '../src/runtime/clock.ts';
 import { createClient } from '../src/reference/rpc/client.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Benchmark, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Benchmark, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { assert, known } from '../src/runtime/assert.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';
 import { decodeCommand, encodeCommand } from '../src/reference/store/command.ts';

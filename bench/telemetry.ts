@@ -1,7 +1,7 @@
 // What it costs to carry a context across and through processes, and to count.
 
 import { Metadata } from '@grpc/grpc-js';
-import type { Benchmark, PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
+import type { Benchmark, PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { DistributedContext } from '../src/telemetry/context.ts';
 import { currentContext, withContext } from '../src/telemetry/current-context.ts';
 import { watchEventLoop } from '../src/telemetry/event-loop.ts';

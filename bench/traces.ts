@@ -1,10 +1,10 @@
 // What traces cost the harness: for each operation that ends, and for each trace that is kept.
 
-import type { PreparedSuite, Suite } from '../src/harness/micro/benchmark.ts';
-import { TraceCollection } from '../src/harness/traces/collection.ts';
-import { criticalPath } from '../src/harness/traces/critical-path.ts';
-import { decodeJson, encodeJson } from '../src/harness/traces/otlp-json.ts';
-import { spansOf } from '../src/harness/traces/otlp-spans.ts';
+import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
+import { TraceCollection } from '../src/harness/observe/traces/collection.ts';
+import { criticalPath } from '../src/harness/observe/traces/critical-path.ts';
+import { decodeJson, encodeJson } from '../src/harness/observe/traces/otlp-json.ts';
+import { spansOf } from '../src/harness/observe/traces/otlp-spans.ts';
 import { addWrite, TraceBuilder } from './traces/trace-builder.ts';
 import { systemClock } from '../src/runtime/clock.ts';
 import { Random } from '../src/runtime/random.ts';

@@ -1,5 +1,5 @@
 // Part of an image's build: fails if the native addons of a package cannot be loaded in the image.
-// The argument is JSON, made by src/harness/packaging/native-addons.ts.
+// The argument is JSON, made by src/harness/systems/packaging/native-addons.ts.
 import { createRequire, registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Dashboard } from '@grafana/grafana-foundation-sdk/dashboard';
 import { describe, expect, test } from 'vitest';
-import { HARNESS_JOB, NODE_JOB } from '../src/harness/metrics/run-metrics.ts';
+import { HARNESS_JOB, NODE_JOB } from '../src/harness/observe/metrics/run-metrics.ts';
 import { METRICS, type MetricName } from '../src/telemetry/catalogue.ts';
 import { DistributedMetrics } from '../src/telemetry/metrics.ts';
 import type { MetricDefinition } from '../src/telemetry/signal.ts';

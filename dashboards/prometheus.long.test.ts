@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { freePortRow } from '../src/cli/testing/free-port-row.ts';
 import { windtunnel } from '../src/cli/testing/windtunnel.ts';
 import { processesNaming } from '../src/harness/systems/testing/processes.ts';
-import { HARNESS_JOB, NODE_JOB } from '../src/harness/metrics/run-metrics.ts';
+import { HARNESS_JOB, NODE_JOB } from '../src/harness/observe/metrics/run-metrics.ts';
 import { readRun } from '../src/harness/result/files.ts';
 import { LatencyHistogram } from '../src/harness/result/histogram.ts';
 import type { ScenarioResult } from '../src/harness/result/schema.ts';

@@ -11,7 +11,7 @@ import { freePortRow } from '../src/cli/testing/free-port-row.ts';
 import { start } from '../src/cli/testing/windtunnel.ts';
 import { readRun } from '../src/harness/result/files.ts';
 import type { ScenarioResult } from '../src/harness/result/schema.ts';
-import { portsFrom, type Stack } from '../src/harness/stack/stack.ts';
+import { portsFrom, type Stack } from '../src/harness/observe/stack/stack.ts';
 import { closeNow, listen } from '../src/runtime/listen.ts';
 import { compare } from './compare.ts';
 import { home } from './home.ts';

@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import { type EntryPoints, readEntryPoints, unpackDeclarations } from './cli/testing/declarations.ts';
 import { ADVICE, compareWithList, exportedTypes } from './cli/testing/public-names.ts';
 import { findTypeBreaks } from './cli/testing/type-breaks.ts';
-import { Project } from './harness/micro/testing/project.ts';
+import { Project } from './harness/benchmarks/micro/testing/project.ts';
 import { known } from './runtime/assert.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');

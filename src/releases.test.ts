@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { allCommands } from './cli/main.ts';
 import { ADVICE, compareWithList, exportedValues, flagsOf, jsonFields } from './cli/testing/public-names.ts';
 import { windtunnelHere } from './cli/testing/windtunnel.ts';
-import { loadOf } from './harness/compare/configurations.ts';
+import { loadOf } from './harness/benchmarks/compare/configurations.ts';
 import { readAccepted } from './harness/gate/accepted.ts';
 import { listGates, readGate } from './harness/gate/gate-files.ts';
 import { readRenamings } from './harness/gate/pairing.ts';

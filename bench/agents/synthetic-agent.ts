@@ -10,8 +10,8 @@ import { Random } from '../../src/runtime/random.ts';
 import { CLIENT_METRICS, SHARED_METRICS } from '../../src/telemetry/catalogue.ts';
 import { watchEventLoop } from '../../src/telemetry/event-loop.ts';
 import { DistributedMetrics } from '../../src/telemetry/metrics.ts';
-import type { Share } from '../../src/harness/executors/share.ts';
-import { executorOf } from '../../src/harness/executors/registry.ts';
+import type { Share } from '../../src/harness/workloads/executors/share.ts';
+import { executorOf } from '../../src/harness/workloads/executors/registry.ts';
 import type { ValidScenario } from '../../src/harness/scenario/valid-scenario.ts';
 import {
   agentService,
@@ -19,9 +19,9 @@ import {
   KEEPALIVE,
   MAX_MESSAGE_BYTES,
   type ToAgent,
-} from '../../src/harness/generators/agents/agent-protocol.ts';
-import { EventBatchWriter } from '../../src/harness/generators/event-batch.ts';
-import type { FromGenerator, GeneratorData, ToGenerator } from '../../src/harness/generators/protocol.ts';
+} from '../../src/harness/load/generators/agents/agent-protocol.ts';
+import { EventBatchWriter } from '../../src/harness/load/generators/event-batch.ts';
+import type { FromGenerator, GeneratorData, ToGenerator } from '../../src/harness/load/generators/protocol.ts';
 import { onlyReads } from '../../src/harness/workloads/http/options.ts';
 
 const BATCH_EVERY_MS = 20;

@@ -7,7 +7,7 @@ import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, rmSync, writeS
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { SimulatedDisk } from '../../src/harness/disk/simulated-disk.ts';
+import { SimulatedDisk } from '../../src/harness/systems/disk/simulated-disk.ts';
 import { inNamespaces, isInside } from '../../src/harness/systems/namespaces/namespaces.ts';
 import { medianOf } from '../../src/runtime/median.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';

@@ -1,8 +1,8 @@
 // The result of a comparison with others: every measurement, and tables for people.
 
 import { z } from 'zod';
-import { formatRate } from '../../src/harness/report/numbers.ts';
-import { table } from '../../src/harness/report/text.ts';
+import { formatRate } from '../../src/harness/report/text/numbers.ts';
+import { table } from '../../src/harness/report/text/text.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 
 const ms = z.number().min(0);

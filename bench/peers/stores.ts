@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runLoads } from '../../src/harness/load/run-loads.ts';
+import { runLoads } from '../../src/harness/load/users/run-loads.ts';
 import { LatencyHistogram } from '../../src/harness/result/histogram.ts';
 import { etcd, reference, type System } from '../../src/harness/scenario/scenario.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
@@ -15,7 +15,7 @@ import { launchEtcd } from '../../src/harness/systems/etcd/launch.ts';
 import { findProgram } from '../../src/harness/systems/members/find-program.ts';
 import { childrenOf } from '../../src/harness/systems/members/process-family.ts';
 import { launchProcesses } from '../../src/harness/systems/reference/as-processes.ts';
-import { connectDrivers } from '../../src/harness/generators/connect.ts';
+import { connectDrivers } from '../../src/harness/load/generators/connect.ts';
 import { sleep, systemClock } from '../../src/runtime/clock.ts';
 import { Random } from '../../src/runtime/random.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';

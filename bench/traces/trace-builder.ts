@@ -8,8 +8,8 @@ import { OWN_SCOPE } from '../../src/telemetry/readable-span.ts';
 import { HARNESS_SERVICE, NODE_SERVICE } from '../../src/telemetry/resource.ts';
 import { seededIds } from '../../src/telemetry/trace-ids.ts';
 import { Random } from '../../src/runtime/random.ts';
-import { assemble, type AssembledTrace } from '../../src/harness/traces/assembly.ts';
-import type { ReceivedSpan } from '../../src/harness/traces/received-span.ts';
+import { assemble, type AssembledTrace } from '../../src/harness/observe/traces/assembly.ts';
+import type { ReceivedSpan } from '../../src/harness/observe/traces/received-span.ts';
 
 export const EPOCH_MS = Date.UTC(2026, 10, 28);
 

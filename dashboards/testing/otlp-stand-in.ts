@@ -6,10 +6,10 @@ import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { freePortRow } from '../../src/cli/testing/free-port-row.ts';
-import { joinLabels, labelsText } from '../../src/harness/metrics/exposition.ts';
-import { seriesText } from '../../src/harness/metrics/sample-line.ts';
-import { samplesOf } from '../../src/harness/signals/metric-samples.ts';
-import { metricsIn } from '../../src/harness/signals/requests.ts';
+import { joinLabels, labelsText } from '../../src/harness/observe/metrics/exposition.ts';
+import { seriesText } from '../../src/harness/observe/metrics/sample-line.ts';
+import { samplesOf } from '../../src/harness/observe/otlp/metric-samples.ts';
+import { metricsIn } from '../../src/harness/observe/otlp/requests.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { type Prometheus, promtool, startPrometheus } from './prometheus.ts';
 

@@ -13,7 +13,7 @@ import { freshSeed, Random } from '../runtime/random.ts';
 import { containers, containersSchema } from '../harness/systems/containers/options.ts';
 import { type ContainerSystem, launchContainerSystem } from '../harness/systems/containers/system.ts';
 import { dockerEngine } from '../harness/systems/docker/docker-engine.ts';
-import { plainImageName } from '../harness/packaging/build-image.ts';
+import { plainImageName } from '../harness/systems/packaging/build-image.ts';
 import { baseImage } from '../harness/systems/testing/base-image.ts';
 import { type Running, start } from './testing/windtunnel.ts';
 import { atNight } from '../runtime/testing/loud-skips.ts';

@@ -4,10 +4,10 @@ import { systemClock } from '../runtime/clock.ts';
 import { inLanes } from '../runtime/lanes.ts';
 import { Random } from '../runtime/random.ts';
 import { hideSecrets } from '../runtime/secrets.ts';
-import { COUNT_SEEDS } from '../harness/compare/instructions.ts';
+import { COUNT_SEEDS } from '../harness/benchmarks/compare/instructions.ts';
 import { listBenchmarks, type Selection } from '../harness/gate/benchmarks.ts';
-import { countingLanes, countInstructions } from '../harness/micro/instructions/count.ts';
-import { serveVitest } from '../harness/micro/runners/vitest-servers.ts';
+import { countingLanes, countInstructions } from '../harness/benchmarks/micro/instructions/count.ts';
+import { serveVitest } from '../harness/benchmarks/micro/runners/vitest-servers.ts';
 import type { Microbenchmark } from '../harness/result/schema.ts';
 
 const NOT_SYNCHRONOUS = 'only synchronous functions can be counted';

@@ -1,6 +1,6 @@
 // Renders a command's help text, with grouped options, in the terminal's width.
 
-import { fold, hang, wrap } from '../harness/report/text.ts';
+import { fold, hang, wrap } from '../harness/report/text/text.ts';
 import type { Command, OptionSpec } from './command.ts';
 
 /** Widest column for flags. After a longer flag, its description starts on the next line. */

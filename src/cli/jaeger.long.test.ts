@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { readRun } from '../harness/result/files.ts';
-import { jaegerPath } from '../harness/traces/testing/jaeger-path.ts';
+import { jaegerPath } from '../harness/observe/traces/testing/jaeger-path.ts';
 import { isNightly } from '../runtime/testing/nightly.ts';
 import { type Jaeger, jaegerMissing, startJaeger, takesOtlp } from './testing/jaeger.ts';
 import { INVOICES, runningService, TRACED_SERVICE } from './testing/running-service.ts';

@@ -1,7 +1,7 @@
 // On GitHub Actions, a run adds its summary to the page of the job.
 
 import { appendFile } from 'node:fs/promises';
-import { markdown } from '../harness/reporters/markdown.ts';
+import { markdown } from '../harness/report/formats/markdown.ts';
 import type { Run } from '../harness/result/schema.ts';
 import { attempt } from './run-record.ts';
 

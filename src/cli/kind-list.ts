@@ -1,11 +1,11 @@
 // Lists the kinds of systems, executors, workloads and faults for `run --list`, with summaries.
 
-import { executors } from '../harness/executors/registry.ts';
+import { executors } from '../harness/workloads/executors/registry.ts';
 import { faultKinds } from '../harness/faults/registry.ts';
-import { hang, styleOf } from '../harness/report/text.ts';
+import { hang, styleOf } from '../harness/report/text/text.ts';
 import { workloadKinds } from '../harness/workloads/registry.ts';
 import { systemKinds } from '../harness/systems/registry.ts';
-import type { Descriptor } from '../harness/options/options.ts';
+import type { Descriptor } from '../harness/result/options/options.ts';
 import type { ListOptions } from './scenario-list.ts';
 
 /** The text begins with an empty line and ends in a newline. */

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { LiveEvent } from '../harness/page/client/chart-data.ts';
+import type { LiveEvent } from '../harness/report/page/client/chart-data.ts';
 import { type Running, start, windtunnel } from './testing/windtunnel.ts';
 
 const PATIENCE = { timeout: 60_000, interval: 50 };

@@ -2,8 +2,8 @@
 
 import { systemClock } from '../runtime/clock.ts';
 import type { Listen } from '../runtime/listen.ts';
-import type { RunningState } from '../harness/page/live-part.ts';
-import { LiveServer } from '../harness/page/live-server.ts';
+import type { RunningState } from '../harness/report/page/live-part.ts';
+import { LiveServer } from '../harness/report/page/live-server.ts';
 import type { Run, ScenarioResult } from '../harness/result/schema.ts';
 import type { ScenarioProgress } from '../harness/run/measurement.ts';
 import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';

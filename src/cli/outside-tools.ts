@@ -1,13 +1,13 @@
 // Connects a run to the user's own tools: the receiver of --push-metrics, or the stack if it runs.
 
-import type { TargetName } from '../harness/metrics/record.ts';
-import type { Scrape } from '../harness/metrics/scraper.ts';
+import type { TargetName } from '../harness/observe/metrics/record.ts';
+import type { Scrape } from '../harness/observe/metrics/scraper.ts';
 import type { TraceOptions } from '../harness/run/run-traces.ts';
 import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
-import { type Link, liveLink, runLinks } from '../harness/stack/links.ts';
-import { MetricsPush } from '../harness/stack/metrics-push.ts';
-import type { MetricsReceiver } from '../harness/stack/metrics-receiver.ts';
-import { addressOf, type Answering, answering, readStackNote, type Stack, stackNotePath } from '../harness/stack/stack.ts';
+import { type Link, liveLink, runLinks } from '../harness/observe/stack/links.ts';
+import { MetricsPush } from '../harness/observe/stack/metrics-push.ts';
+import type { MetricsReceiver } from '../harness/observe/stack/metrics-receiver.ts';
+import { addressOf, type Answering, answering, readStackNote, type Stack, stackNotePath } from '../harness/observe/stack/stack.ts';
 import { factsOf } from '../harness/systems/registry.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { warnOnStandardError } from '../telemetry/otel-variables.ts';
@@ -62,7 +62,7 @@ export class OutsideTools {
     const running = stack && answers?.prometheus === true ? { stack, answers } : undefined;
     if (pushTo === undefined && running === undefined) return new OutsideTools(undefined, undefined, false);
     // OpenTelemetry's exporter takes a while to load.
-    const { findMetricsReceiver } = await import('../harness/stack/metrics-receiver.ts');
+    const { findMetricsReceiver } = await import('../harness/observe/stack/metrics-receiver.ts');
     if (pushTo !== undefined) return new OutsideTools(running, await findMetricsReceiver(pushTo), false);
     const receiver = await findMetricsReceiver(addressOf(stack as Stack, 'prometheus')).catch(warnOf);
     return new OutsideTools(running, receiver, receiver !== undefined);

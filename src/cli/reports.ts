@@ -2,8 +2,8 @@
 
 import { lstat, mkdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { REPORTERS } from '../harness/reporters/registry.ts';
-import type { ReportContext, Reporter } from '../harness/reporters/reporter.ts';
+import { REPORTERS } from '../harness/report/formats/registry.ts';
+import type { ReportContext, Reporter } from '../harness/report/formats/reporter.ts';
 import { ResultError } from '../harness/result/error.ts';
 import type { Run } from '../harness/result/schema.ts';
 import { writeWhole } from '../harness/result/whole-file.ts';

@@ -2,11 +2,11 @@
 
 import { formatDuration } from '../runtime/duration.ts';
 import { listScenarios, loadScenarios } from '../harness/scenario/discover.ts';
-import { ScenarioError } from '../harness/options/options.ts';
+import { ScenarioError } from '../harness/result/options/options.ts';
 import { needsFaultControl, needsLinks, needsSimulatedDisks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { workloadKind } from '../harness/workloads/registry.ts';
 import { factsOf as systemFacts } from '../harness/systems/registry.ts';
-import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text.ts';
+import { hang, plainDeep, type Style, styleOf, table, wrap } from '../harness/report/text/text.ts';
 
 /** Narrower terminals get a paragraph per scenario instead of a table. */
 const WIDE = 110;

@@ -1,10 +1,10 @@
 // Templates for `windtunnel init`. Their comments name alternatives.
 
-import { executors } from '../harness/executors/registry.ts';
+import { executors } from '../harness/workloads/executors/registry.ts';
 import { faultKinds } from '../harness/faults/registry.ts';
-import type { Descriptor } from '../harness/options/options.ts';
+import type { Descriptor } from '../harness/result/options/options.ts';
 import { workloadKinds } from '../harness/workloads/registry.ts';
-import { wrap } from '../harness/report/text.ts';
+import { wrap } from '../harness/report/text/text.ts';
 import { systemKinds } from '../harness/systems/registry.ts';
 import { asArgument } from './scenario-file.ts';
 

@@ -5,7 +5,7 @@ import { sleep } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
 import { MISMATCH, type NewHistoryEvent } from '../harness/history/event.ts';
 import type { HistoryWriter } from '../harness/history/writer.ts';
-import { type OperationPlan, planOf } from '../harness/load/plan.ts';
+import { type OperationPlan, planOf } from '../harness/load/users/plan.ts';
 import { type ValidWorkload, workloadKind } from '../harness/workloads/registry.ts';
 import type { Call } from '../harness/workloads/action.ts';
 import { registers } from '../harness/workloads/checked/registers.ts';

@@ -11,10 +11,10 @@ export interface Area {
 }
 
 export const AREAS: Readonly<Record<string, Area>> = {
-  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/exit.test.ts'] },
+  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/text/exit.test.ts'] },
   thresholds: {
-    sources: ['scenario/thresholds.ts', 'statistics/{threshold-verdicts,operation-figures,flow-figures}.ts'],
-    tests: ['scenario/thresholds.test.ts', 'statistics/{threshold-verdicts,operation-figures,flow-figures}.test.ts'],
+    sources: ['scenario/thresholds.ts', 'load/statistics/{threshold-verdicts,operation-figures,flow-figures}.ts'],
+    tests: ['scenario/thresholds.test.ts', 'load/statistics/{threshold-verdicts,operation-figures,flow-figures}.test.ts'],
   },
   checkers: {
     sources: ['check/**/*.ts'],

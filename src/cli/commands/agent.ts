@@ -1,7 +1,7 @@
 // `windtunnel agent`: issues load for runs that another machine controls.
 
 import { aborted } from 'node:util';
-import { AgentServer } from '../../harness/generators/agents/agent-server.ts';
+import { AgentServer } from '../../harness/load/generators/agents/agent-server.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';

@@ -2,15 +2,15 @@
 
 import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
-import { compareRuns } from '../../harness/compare/compare.ts';
-import { compareRecordings } from '../../harness/compare/recordings.ts';
-import { type Recording, readRecorded } from '../../harness/foreign/recording.ts';
-import { withCurrentIds } from '../../harness/micro/former-ids.ts';
-import { renderComparisonPage } from '../../harness/page/comparison-page.ts';
-import { writePageFile } from '../../harness/page/write-page.ts';
-import { renderComparisonMarkdown } from '../../harness/report/comparison-markdown.ts';
-import { renderComparison } from '../../harness/report/comparison-text.ts';
-import { renderSideBySide } from '../../harness/report/comparison-side-by-side.ts';
+import { compareRuns } from '../../harness/benchmarks/compare/compare.ts';
+import { compareRecordings } from '../../harness/benchmarks/compare/recordings.ts';
+import { type Recording, readRecorded } from '../../harness/benchmarks/formats/recording.ts';
+import { withCurrentIds } from '../../harness/benchmarks/micro/former-ids.ts';
+import { renderComparisonPage } from '../../harness/report/page/comparison-page.ts';
+import { writePageFile } from '../../harness/report/page/write-page.ts';
+import { renderComparisonMarkdown } from '../../harness/report/text/comparison-markdown.ts';
+import { renderComparison } from '../../harness/report/text/comparison-text.ts';
+import { renderSideBySide } from '../../harness/report/text/comparison-side-by-side.ts';
 import type { Comparison } from '../../harness/result/comparison.ts';
 import { findRun } from '../../harness/result/find.ts';
 import type { Run } from '../../harness/result/schema.ts';

@@ -11,7 +11,7 @@ import { medianOf } from '../../runtime/median.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { abandonedFolders, makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { freePorts } from '../../harness/systems/members/free-ports.ts';
-import { valgrindVersion } from '../../harness/micro/instructions/count.ts';
+import { valgrindVersion } from '../../harness/benchmarks/micro/instructions/count.ts';
 import { tryMechanisms } from '../../harness/systems/namespaces/mechanisms.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
@@ -54,7 +54,7 @@ async function findInEngine() {
     'containers need',
     () => import('../../harness/systems/docker/docker-engine.ts'),
   );
-  const { plainImageName } = await import('../../harness/packaging/build-image.ts');
+  const { plainImageName } = await import('../../harness/systems/packaging/build-image.ts');
   const engine = await dockerEngine();
   return {
     version: engine.info.containerRuntime.serverVersion,

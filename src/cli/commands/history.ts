@@ -1,14 +1,14 @@
 // `windtunnel history`: shows all recorded results as series over time.
 
 import { join } from 'node:path';
-import { type Recorded, trendsOf } from '../../harness/compare/trends.ts';
-import { withCurrentIds } from '../../harness/micro/former-ids.ts';
-import { readRecorded } from '../../harness/foreign/recording.ts';
+import { type Recorded, trendsOf } from '../../harness/benchmarks/compare/trends.ts';
+import { withCurrentIds } from '../../harness/benchmarks/micro/former-ids.ts';
+import { readRecorded } from '../../harness/benchmarks/formats/recording.ts';
 import { listGates, readGate } from '../../harness/gate/gate-files.ts';
-import { renderTrendsPage } from '../../harness/page/trends-page.ts';
-import { writePageFile } from '../../harness/page/write-page.ts';
+import { renderTrendsPage } from '../../harness/report/page/trends-page.ts';
+import { writePageFile } from '../../harness/report/page/write-page.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { renderTrends } from '../../harness/report/trends-text.ts';
+import { renderTrends } from '../../harness/report/text/trends-text.ts';
 import { ResultError } from '../../harness/result/error.ts';
 import { readRun } from '../../harness/result/files.ts';
 import { listRuns } from '../../harness/result/find.ts';

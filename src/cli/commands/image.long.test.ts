@@ -8,7 +8,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { packageIn, SEEN, WORKSPACE, writeTree } from '../../harness/packaging/testing/project.ts';
+import { packageIn, SEEN, WORKSPACE, writeTree } from '../../harness/systems/packaging/testing/project.ts';
 import { baseImage } from '../../harness/systems/testing/base-image.ts';
 import { listen } from '../../runtime/listen.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';

@@ -1,11 +1,11 @@
 // `windtunnel image`: builds the container image of this Windtunnel, with the packages of scenarios.
 
 import { existsSync } from 'node:fs';
-import { buildImage } from '../../harness/packaging/build-image.ts';
-import { commandBuilder, engineBuilder, type ImageBuilder } from '../../harness/packaging/image-builder.ts';
-import type { WantedPackage } from '../../harness/packaging/image-content.ts';
-import { findPackage, PackagingError, packageNameOf } from '../../harness/packaging/installed-packages.ts';
-import { userImports } from '../../harness/packaging/user-imports.ts';
+import { buildImage } from '../../harness/systems/packaging/build-image.ts';
+import { commandBuilder, engineBuilder, type ImageBuilder } from '../../harness/systems/packaging/image-builder.ts';
+import type { WantedPackage } from '../../harness/systems/packaging/image-content.ts';
+import { findPackage, PackagingError, packageNameOf } from '../../harness/systems/packaging/installed-packages.ts';
+import { userImports } from '../../harness/systems/packaging/user-imports.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT } from '../../runtime/exit-code.ts';

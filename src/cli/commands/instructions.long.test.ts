@@ -5,7 +5,7 @@ import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { GatedRepository } from '../../harness/gate/testing/gated-repository.ts';
-import { valgrindVersion } from '../../harness/micro/instructions/count.ts';
+import { valgrindVersion } from '../../harness/benchmarks/micro/instructions/count.ts';
 import { gateSchema } from '../../harness/result/gate.ts';
 import type { Run } from '../../harness/result/schema.ts';
 import { isNightly } from '../../runtime/testing/nightly.ts';

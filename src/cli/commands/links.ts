@@ -2,8 +2,8 @@
 // process, so that this costs neither the members nor the generator any time.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { LinkTable } from '../../harness/links/link-table.ts';
-import { serveLinks } from '../../harness/links/serve-links.ts';
+import { LinkTable } from '../../harness/systems/links/link-table.ts';
+import { serveLinks } from '../../harness/systems/links/serve-links.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { type CommandDefinition, wholeNumber } from '../command.ts';

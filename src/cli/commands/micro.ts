@@ -1,7 +1,7 @@
 // `windtunnel micro [PATTERN]`: runs only the microbenchmarks.
 
 import { parseDuration } from '../../runtime/duration.ts';
-import { requireValgrind } from '../../harness/micro/instructions/count.ts';
+import { requireValgrind } from '../../harness/benchmarks/micro/instructions/count.ts';
 import { type CommandDefinition, flag, text, UsageError } from '../command.ts';
 import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../options/measure-options.ts';
 

@@ -22,11 +22,11 @@ function loadedBy(...words: string[]): string[] {
 
 test('the list of commands loads no command, no package, and nothing of the harness but the layout of text', () => {
   const beyondBasics = loadedBy('--help').filter((file) => !/^(bin|src\/cli|src\/runtime)\/[^/]+$/.test(file));
-  expect(beyondBasics.toSorted()).toEqual(['src/cli/commands/registry.ts', 'src/harness/report/text.ts']);
+  expect(beyondBasics.toSorted()).toEqual(['src/cli/commands/registry.ts', 'src/harness/report/text/text.ts']);
 });
 
 test("one command's help loads no other command, and not what measures", () => {
-  const loaded = loadedBy('run', '--help').filter((file) => /^src\/(cli\/commands\/|cli\/measure|harness\/page\/)/.test(file));
+  const loaded = loadedBy('run', '--help').filter((file) => /^src\/(cli\/commands\/|cli\/measure|harness\/report\/page\/)/.test(file));
   expect(loaded.toSorted()).toEqual(['src/cli/commands/registry.ts', 'src/cli/commands/run.ts']);
 });
 

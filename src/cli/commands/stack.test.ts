@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { runLinks } from '../../harness/stack/links.ts';
-import { portsFrom } from '../../harness/stack/stack.ts';
+import { runLinks } from '../../harness/observe/stack/links.ts';
+import { portsFrom } from '../../harness/observe/stack/stack.ts';
 import { closeNow, listen } from '../../runtime/listen.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';
 

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname, join, resolve } from 'node:path';
-import { COMPOSE_FILE, writeStack } from '../../harness/stack/stack-files.ts';
+import { COMPOSE_FILE, writeStack } from '../../harness/observe/stack/stack-files.ts';
 import {
   addressOf,
   type Answering,
@@ -15,7 +15,7 @@ import {
   StackError,
   stackNotePath,
   writeStackNote,
-} from '../../harness/stack/stack.ts';
+} from '../../harness/observe/stack/stack.ts';
 import { composeProgram } from '../../harness/systems/compose/compose-program.ts';
 import { sleep, systemClock } from '../../runtime/clock.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';

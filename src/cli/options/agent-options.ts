@@ -1,6 +1,6 @@
 // Flags that choose the machines that issue the load.
 
-import type { AgentsSource } from '../../harness/generators/agents/agents.ts';
+import type { AgentsSource } from '../../harness/load/generators/agents/agents.ts';
 import { userSecret } from '../../runtime/shared-secret.ts';
 import { grouped, type Invocation, readNamedFile, text, UsageError } from '../command.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';

@@ -2,8 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import type { V1Toleration } from '@kubernetes/client-node';
-import type { AgentsSource } from '../../harness/generators/agents/agents.ts';
-import type { AgentJob } from '../../harness/kubernetes/manifests.ts';
+import type { AgentsSource } from '../../harness/load/generators/agents/agents.ts';
+import type { AgentJob } from '../../harness/systems/kubernetes/api/manifests.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
@@ -95,7 +95,7 @@ export async function manifestsOf(invocation: Invocation, loadMs: number): Promi
 }
 
 function agentPods() {
-  return withPackage('@kubernetes/client-node', 'Kubernetes needs', () => import('../../harness/kubernetes/agent-pods.ts'));
+  return withPackage('@kubernetes/client-node', 'Kubernetes needs', () => import('../../harness/systems/kubernetes/api/agent-pods.ts'));
 }
 
 function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespace'> {

@@ -1,6 +1,6 @@
 // The flags that serve the harness's own metrics, and push those of a run.
 
-import type { ListenAddress } from '../../harness/metrics/metrics-server.ts';
+import type { ListenAddress } from '../../harness/observe/metrics/metrics-server.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
 import { type Invocation, type OptionSpec, text, UsageError } from '../command.ts';
 

@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
-import type { JaegerSpan } from '../../harness/traces/testing/jaeger-path.ts';
+import type { JaegerSpan } from '../../harness/observe/traces/testing/jaeger-path.ts';
 import { freePorts } from '../../harness/systems/members/free-ports.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 

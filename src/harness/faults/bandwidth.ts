@@ -1,5 +1,5 @@
-import { directionKey } from '../links/rule.ts';
-import { positive } from '../options/options.ts';
+import { directionKey } from '../systems/links/rule.ts';
+import { positive } from '../result/options/options.ts';
 import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

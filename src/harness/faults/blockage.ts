@@ -1,7 +1,7 @@
 // Blocks directions. The proof is traffic before, none during, attempts to get through, no other
 // way between the sides, and a new leader if the old one lost its majority.
 
-import type { Direction } from '../links/rule.ts';
+import type { Direction } from '../systems/links/rule.ts';
 import { demandBefore, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import type { FaultContext, BegunFault } from './fault-kind.ts';

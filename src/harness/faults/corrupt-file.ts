@@ -1,5 +1,5 @@
 import { isAbsolute } from 'node:path';
-import { integer, oneOf, text } from '../options/options.ts';
+import { integer, oneOf, text } from '../result/options/options.ts';
 import { Comeback } from './comeback.ts';
 import { damageFiles } from './damaged-files.ts';
 import { keepsDataElsewhere, mayStop } from './disturbed-disks.ts';

@@ -1,4 +1,4 @@
-import { duration } from '../options/options.ts';
+import { duration } from '../result/options/options.ts';
 import { forAll, toEach } from './each-member.ts';
 import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

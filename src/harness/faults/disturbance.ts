@@ -6,7 +6,7 @@ import {
   type DirectionCounters,
   directionKey,
   type LinkRule,
-} from '../links/rule.ts';
+} from '../systems/links/rule.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 

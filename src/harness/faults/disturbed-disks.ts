@@ -2,8 +2,8 @@
 
 import type { z } from 'zod';
 import { sleep } from '../../runtime/clock.ts';
-import { type DiskCounts, type DiskFaults, NO_DISK_FAULTS } from '../disk/vocabulary.ts';
-import { trueOrFalse } from '../options/options.ts';
+import { type DiskCounts, type DiskFaults, NO_DISK_FAULTS } from '../systems/disk/vocabulary.ts';
+import { trueOrFalse } from '../result/options/options.ts';
 import type { SimulatedDisks } from '../systems/parts.ts';
 import { Comeback } from './comeback.ts';
 import { forAll, toEach } from './each-member.ts';

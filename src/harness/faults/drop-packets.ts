@@ -1,4 +1,4 @@
-import { share } from '../options/options.ts';
+import { share } from '../result/options/options.ts';
 import { forAll, toEach } from './each-member.ts';
 import { count } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

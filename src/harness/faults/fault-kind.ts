@@ -2,8 +2,8 @@
 
 import type { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
-import type { Direction } from '../links/rule.ts';
-import type { OptionsInput } from '../options/options.ts';
+import type { Direction } from '../systems/links/rule.ts';
+import type { OptionsInput } from '../result/options/options.ts';
 import type { Casualty } from '../result/schema.ts';
 import type { Evidence } from './evidence.ts';
 import type { Leaders } from './leaders.ts';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../runtime/duration.ts';
-import { type Direction, directionKey } from '../links/rule.ts';
-import { duration } from '../options/options.ts';
+import { type Direction, directionKey } from '../systems/links/rule.ts';
+import { duration } from '../result/options/options.ts';
 import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

@@ -1,4 +1,4 @@
-import { duration, fraction } from '../options/options.ts';
+import { duration, fraction } from '../result/options/options.ts';
 import { demandBefore, disturb, rise, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

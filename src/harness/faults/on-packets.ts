@@ -1,7 +1,7 @@
 // What a fault asks of a network of packets, known before the run.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { DEFAULT_RETRANSMIT_MS } from '../links/rule.ts';
+import { DEFAULT_RETRANSMIT_MS } from '../systems/links/rule.ts';
 import type { Mechanism } from '../systems/namespaces/mechanisms.ts';
 import { PACKET_DELAY, PACKET_FILTER, PACKET_LOSS, PACKET_MECHANISMS } from '../systems/network/packet-mechanisms.ts';
 import { PACKET_QUEUES, PACKET_REFUSAL, SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';

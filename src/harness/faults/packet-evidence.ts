@@ -1,6 +1,6 @@
 // The evidence of network faults that act on packets. All of it comes from the kernel's counters.
 
-import { CLIENT, type PacketCounters } from '../links/rule.ts';
+import { CLIENT, type PacketCounters } from '../systems/links/rule.ts';
 import { type Reading, rise, totalBefore } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 

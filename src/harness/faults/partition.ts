@@ -1,4 +1,4 @@
-import { oneOf, trueOrFalse } from '../options/options.ts';
+import { oneOf, trueOrFalse } from '../result/options/options.ts';
 import { beginBlockage } from './blockage.ts';
 import { defineFault, type Side } from './fault-kind.ts';
 import { FEWEST_MEMBERS, planPartition, SHAPES } from './partition-shape.ts';

@@ -1,5 +1,5 @@
-import { CLIENT } from '../links/rule.ts';
-import { trueOrFalse } from '../options/options.ts';
+import { CLIENT } from '../systems/links/rule.ts';
+import { trueOrFalse } from '../result/options/options.ts';
 import type { Parts, PowerLoss } from '../systems/parts.ts';
 import { Comeback } from './comeback.ts';
 import { withRule } from './disturbance.ts';

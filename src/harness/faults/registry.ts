@@ -1,6 +1,6 @@
 // A line in BUILT_IN adds a kind. Types, messages, lists and documents follow from it.
 
-import { Kinds } from '../options/options.ts';
+import { Kinds } from '../result/options/options.ts';
 import { bandwidth } from './bandwidth.ts';
 import { clockSkew } from './clock-skew.ts';
 import { corruptFile } from './corrupt-file.ts';

@@ -1,4 +1,4 @@
-import { duration } from '../options/options.ts';
+import { duration } from '../result/options/options.ts';
 import { disturb, oneOfEachPair, rise, totalBefore, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

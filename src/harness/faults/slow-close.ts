@@ -1,5 +1,5 @@
 import { formatDuration } from '../../runtime/duration.ts';
-import { duration } from '../options/options.ts';
+import { duration } from '../result/options/options.ts';
 import { disturb, oneOfEachPair, rise, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

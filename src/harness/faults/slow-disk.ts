@@ -1,5 +1,5 @@
 import { formatDuration } from '../../runtime/duration.ts';
-import { duration } from '../options/options.ts';
+import { duration } from '../result/options/options.ts';
 import type { DiskState } from '../systems/parts.ts';
 import { disturbDisks, idleDisk } from './disturbed-disks.ts';
 import { forAll, toEach } from './each-member.ts';

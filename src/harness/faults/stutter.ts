@@ -1,5 +1,5 @@
 import { sleep } from '../../runtime/clock.ts';
-import { duration } from '../options/options.ts';
+import { duration } from '../result/options/options.ts';
 import { forAll, toEach } from './each-member.ts';
 import { count, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';

@@ -1,5 +1,5 @@
 import { assert } from '../../runtime/assert.ts';
-import { CLIENT, type Direction } from '../links/rule.ts';
+import { CLIENT, type Direction } from '../systems/links/rule.ts';
 import { type Choice, chooseMembers } from './selector.ts';
 
 /** Links of a member to other members, to the load, or both. */

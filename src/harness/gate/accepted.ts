@@ -4,8 +4,8 @@
 import { z } from 'zod';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { LEAST_CHANGE } from '../compare/gate-rule.ts';
-import { LEAST_COUNTED_CHANGE } from '../compare/instructions.ts';
+import { LEAST_CHANGE } from '../benchmarks/compare/gate-rule.ts';
+import { LEAST_COUNTED_CHANGE } from '../benchmarks/compare/instructions.ts';
 import { readChecked } from '../result/checked-json.ts';
 import { git } from '../result/environment.ts';
 import { ResultError } from '../result/error.ts';

@@ -2,9 +2,9 @@
 
 import { assert } from '../../runtime/assert.ts';
 import { medianOf } from '../../runtime/median.ts';
-import type { CountedBenchmark } from '../micro/instructions/protocol.ts';
+import type { CountedBenchmark } from '../benchmarks/micro/instructions/protocol.ts';
 import type { CountComparison } from '../result/comparison.ts';
-import { compareCounts } from '../compare/microbenchmarks.ts';
+import { compareCounts } from '../benchmarks/compare/microbenchmarks.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
 import type { Contest, Metric, Pair, RoundKind, Surroundings } from './contest.ts';
 import { type DuetRound, type DuetSamples, meanOf, playDuet, type Projects, type Side } from './duet.ts';

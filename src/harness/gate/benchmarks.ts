@@ -3,9 +3,9 @@
 import { readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { known } from '../../runtime/assert.ts';
-import type { Counts } from '../micro/benchmark.ts';
-import { benchmarkFiles, type Skipped } from '../micro/discover.ts';
-import { isExcludedBy, matchesFilter } from '../micro/filter.ts';
+import type { Counts } from '../benchmarks/micro/benchmark.ts';
+import { benchmarkFiles, type Skipped } from '../benchmarks/micro/discover.ts';
+import { isExcludedBy, matchesFilter } from '../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../result/gate.ts';
 import { IdleError, type Surroundings } from './contest.ts';
 import type { Duet, DuetSide, Projects, Side } from './duet.ts';

@@ -3,8 +3,8 @@
 // duration. It is not pinned to a core, because its benchmarks may use several.
 
 import { hideSecrets } from '../../runtime/secrets.ts';
-import { LOOKS } from '../compare/gate-rule.ts';
-import type { Figure, Figures } from '../foreign/figures.ts';
+import { LOOKS } from '../benchmarks/compare/gate-rule.ts';
+import type { Figure, Figures } from '../benchmarks/formats/figures.ts';
 import type { BrokenSuite } from '../result/gate.ts';
 import { type Contest, ContestError, type Metric, type Pair } from './contest.ts';
 import { type Side, SIDES } from './duet.ts';

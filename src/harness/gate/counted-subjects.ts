@@ -3,10 +3,10 @@
 import { known } from '../../runtime/assert.ts';
 import { inLanes } from '../../runtime/lanes.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
-import { HARMLESS } from '../compare/gate-rule.ts';
-import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../compare/instructions.ts';
-import { countingLanes, countInstructions } from '../micro/instructions/count.ts';
-import type { InstructionCount } from '../micro/instructions/protocol.ts';
+import { HARMLESS } from '../benchmarks/compare/gate-rule.ts';
+import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../benchmarks/compare/instructions.ts';
+import { countingLanes, countInstructions } from '../benchmarks/micro/instructions/count.ts';
+import type { InstructionCount } from '../benchmarks/micro/instructions/protocol.ts';
 import type { GateSubject } from '../result/gate.ts';
 import type { BenchmarkContest } from './benchmark-contest.ts';
 import { ContestError, IdleError } from './contest.ts';

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Clock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
-import { NODE_FLAGS } from '../micro/load.ts';
+import { NODE_FLAGS } from '../benchmarks/micro/load.ts';
 import { moveToCore, pinned } from './cores.ts';
 import { ContestError } from './contest.ts';
 import type { DuetAnswer, DuetCommand } from './duet-protocol.ts';

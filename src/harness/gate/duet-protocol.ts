@@ -2,8 +2,8 @@
 // `list` is answered by `listed`, and so on.
 
 import type { Profiler } from 'node:inspector';
-import type { Counts } from '../micro/benchmark.ts';
-import type { Listing } from '../micro/load.ts';
+import type { Counts } from '../benchmarks/micro/benchmark.ts';
+import type { Listing } from '../benchmarks/micro/load.ts';
 import type { Injection } from './injection.ts';
 
 export type DuetCommand =

@@ -9,7 +9,7 @@ import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { medianOf } from '../../runtime/median.ts';
 import { Random } from '../../runtime/random.ts';
-import { logRatio } from '../compare/gate-validation.ts';
+import { logRatio } from '../benchmarks/compare/gate-validation.ts';
 import { processesNaming } from '../systems/testing/processes.ts';
 import { IdleError } from './contest.ts';
 import { listBenchmarks, prepareBenchmark } from './benchmarks.ts';

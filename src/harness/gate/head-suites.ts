@@ -2,7 +2,7 @@
 
 import { cp, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { benchmarkFiles } from '../micro/discover.ts';
+import { benchmarkFiles } from '../benchmarks/micro/discover.ts';
 import type { Projects } from './duet.ts';
 
 /** Copies suite files, and whole `bench` or `benchmark(s)` folders with their helpers and data. */

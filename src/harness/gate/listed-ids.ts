@@ -1,6 +1,6 @@
 // Reads the former ids in accepted.json and thresholds.json as the ids of today.
 
-import { type BenchmarkIds, splitMetricId } from '../micro/former-ids.ts';
+import { type BenchmarkIds, splitMetricId } from '../benchmarks/micro/former-ids.ts';
 import type { Acceptance } from '../result/gate.ts';
 import { matchesThreshold, type Threshold } from './thresholds.ts';
 

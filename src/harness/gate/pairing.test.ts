@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { makeFormerNames } from '../micro/former-ids.ts';
-import { nameBenchmarks } from '../micro/names.ts';
+import { makeFormerNames } from '../benchmarks/micro/former-ids.ts';
+import { nameBenchmarks } from '../benchmarks/micro/names.ts';
 import { type FoundBenchmark, hasAmbiguousFormerId, pairBenchmarks, type Renaming } from './pairing.ts';
 
 const found = (suite: string, ...names: string[]) =>

@@ -1,7 +1,7 @@
 // Pairs the benchmarks of two commits by their real names. results/renamed.json pairs the rest.
 
 import { z } from 'zod';
-import type { ListedBenchmark } from '../micro/names.ts';
+import type { ListedBenchmark } from '../benchmarks/micro/names.ts';
 import { readReviewed } from './accepted.ts';
 
 const renamingSchema = z

@@ -13,8 +13,8 @@ import { highMedianOf } from '../../runtime/median.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
-import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, LEAST_CHANGE, LOOKS } from '../compare/gate-rule.ts';
-import { signedRankTest } from '../compare/signed-rank.ts';
+import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, LEAST_CHANGE, LOOKS } from '../benchmarks/compare/gate-rule.ts';
+import { signedRankTest } from '../benchmarks/compare/signed-rank.ts';
 import {
   type Contest,
   ContestError,

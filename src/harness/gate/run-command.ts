@@ -8,7 +8,7 @@ import { attempt } from '../../runtime/attempt.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
-import { type Figures, formatAdvice, MOST_OUTPUT_BYTES, readFigures } from '../foreign/figures.ts';
+import { type Figures, formatAdvice, MOST_OUTPUT_BYTES, readFigures } from '../benchmarks/formats/figures.ts';
 import { ResultError } from '../result/error.ts';
 import { ContestError } from './contest.ts';
 import type { Tree } from './trees.ts';

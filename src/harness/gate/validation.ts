@@ -10,7 +10,7 @@ import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
 import { Random } from '../../runtime/random.ts';
-import { RULE } from '../compare/gate-validation.ts';
+import { RULE } from '../benchmarks/compare/gate-validation.ts';
 import { readChecked } from '../result/checked-json.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { ResultError } from '../result/error.ts';

@@ -7,8 +7,8 @@ import { systemClock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { listBenchmarks, prepareBenchmark } from './benchmarks.ts';
 import { playDuet } from './duet.ts';
-import { outcomesOf, Project } from '../micro/testing/project.ts';
-import { serveVitest } from '../micro/runners/vitest-servers.ts';
+import { outcomesOf, Project } from '../benchmarks/micro/testing/project.ts';
+import { serveVitest } from '../benchmarks/micro/runners/vitest-servers.ts';
 
 const OURS = '5';
 const VERSIONS = process.env['VITESTS']?.split(',') ?? ['3.2.4', '4.1.9', OURS];

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { runLoads } from '../load/run-loads.ts';
+import { runLoads } from '../load/users/run-loads.ts';
 import type { Invoke } from '../workloads/driver.ts';
 import type { LoadEvent } from '../workloads/operation.ts';
-import { arrivals, recorderOf, scenarioOf } from '../load/testing/fake-server.ts';
+import { arrivals, recorderOf, scenarioOf } from '../load/users/testing/fake-server.ts';
 import { cut } from './text-limits.ts';
 
 test('a long text is cut once, with a note, and never inside a character', () => {

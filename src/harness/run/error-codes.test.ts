@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { arrivals, scenarioOf } from '../load/testing/fake-server.ts';
+import { arrivals, scenarioOf } from '../load/users/testing/fake-server.ts';
 import { codeProblems } from './error-codes.ts';
 
 const loads = { own: arrivals(10, '5s', { workload: { kind: 'http', url: '/query' } }), registers: arrivals(10, '5s') };

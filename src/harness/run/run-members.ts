@@ -2,21 +2,21 @@
 
 import { join } from 'node:path';
 import { type Clock, every, sleep } from '../../runtime/clock.ts';
-import { logPatternsOf } from '../logs/log-patterns.ts';
-import type { Family } from '../metrics/exposition.ts';
-import { type MemberSeries, readMemberSeries } from '../metrics/member-metrics.ts';
-import type { TargetName } from '../metrics/record.ts';
-import { HARNESS_JOB, type MetricsEndpoint, type RunMetrics } from '../metrics/run-metrics.ts';
-import type { Scrape } from '../metrics/scraper.ts';
-import { pprofOrigins } from '../profiles/pprof-origins.ts';
-import { Profiler } from '../profiles/profiler.ts';
-import { machineUseOf, resourcesOf, type RunTimes, thinned } from '../resources/member-resources.ts';
-import { ResourceWatch } from '../resources/resource-watch.ts';
+import { logPatternsOf } from '../observe/logs/log-patterns.ts';
+import type { Family } from '../observe/metrics/exposition.ts';
+import { type MemberSeries, readMemberSeries } from '../observe/metrics/member-metrics.ts';
+import type { TargetName } from '../observe/metrics/record.ts';
+import { HARNESS_JOB, type MetricsEndpoint, type RunMetrics } from '../observe/metrics/run-metrics.ts';
+import type { Scrape } from '../observe/metrics/scraper.ts';
+import { pprofOrigins } from '../observe/profiles/pprof-origins.ts';
+import { Profiler } from '../observe/profiles/profiler.ts';
+import { machineUseOf, resourcesOf, type RunTimes, thinned } from '../observe/resources/member-resources.ts';
+import { ResourceWatch } from '../observe/resources/resource-watch.ts';
 import type { MemberProfile, MemberResources } from '../result/members.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { askedFor } from '../scenario/asked-for.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import { MemberSignals } from '../signals/member-signals.ts';
+import { MemberSignals } from '../observe/otlp/member-signals.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 

@@ -12,11 +12,11 @@ import { writeViolations } from '../check/violation-files.ts';
 import { casualtiesOf } from '../faults/casualties.ts';
 import { packetFaultsOf } from '../faults/on-packets.ts';
 import { faultKind } from '../faults/registry.ts';
-import type { Agent } from '../generators/agents/agent.ts';
-import { type AgentsOptions, agentProblems, checkReach, connectAgents, withCauses } from '../generators/agents/agents.ts';
-import { Generators, type Histories } from '../generators/generators.ts';
-import { withDiagnosis } from '../findings/diagnose.ts';
-import { SpanLog } from '../findings/span-log.ts';
+import type { Agent } from '../load/generators/agents/agent.ts';
+import { type AgentsOptions, agentProblems, checkReach, connectAgents, withCauses } from '../load/generators/agents/agents.ts';
+import { Generators, type Histories } from '../load/generators/generators.ts';
+import { withDiagnosis } from '../observe/findings/diagnose.ts';
+import { SpanLog } from '../observe/findings/span-log.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
 import { failingCasualties } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
@@ -41,7 +41,7 @@ import { SystemWatch } from '../systems/watch.ts';
 import { launch } from '../systems/launch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { Launched } from '../systems/system-kind.ts';
-import { otlpSource } from '../traces/span-sources.ts';
+import { otlpSource } from '../observe/traces/span-sources.ts';
 
 export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */

@@ -1,7 +1,7 @@
 // Checks options against each other. Each is valid by itself.
 
 import { formatDuration } from '../../runtime/duration.ts';
-import { executorOf } from '../executors/registry.ts';
+import { executorOf } from '../workloads/executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import { faultProblems } from '../faults/fault-options.ts';
 import { meansOne } from '../faults/selector.ts';

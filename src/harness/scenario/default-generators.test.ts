@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { arrivals, closedLoop, scenarioOf } from '../load/testing/fake-server.ts';
+import { arrivals, closedLoop, scenarioOf } from '../load/users/testing/fake-server.ts';
 import { defaultGenerators } from './default-generators.ts';
 
 const workload = { kind: 'http', url: 'http://127.0.0.1/' } as const;

@@ -1,4 +1,4 @@
-import { executorOf } from '../executors/registry.ts';
+import { executorOf } from '../workloads/executors/registry.ts';
 import { keepsData, type ValidLoad } from './valid-scenario.ts';
 
 /** Capacity of one thread: requests per second, and virtual users. Measured over HTTP. */

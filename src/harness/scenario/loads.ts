@@ -1,6 +1,6 @@
 import type { Duration } from '../../runtime/duration.ts';
-import type { BuiltInExecutor, ExecutorLoad } from '../executors/registry.ts';
-import type { Stage } from '../executors/stages.ts';
+import type { BuiltInExecutor, ExecutorLoad } from '../workloads/executors/registry.ts';
+import type { Stage } from '../workloads/executors/stages.ts';
 import type { Workload } from '../workloads/registry.ts';
 import type { DataFile } from '../workloads/users/inputs.ts';
 

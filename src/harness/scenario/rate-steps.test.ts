@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { ScenarioError } from '../options/options.ts';
+import { ScenarioError } from '../result/options/options.ts';
 import { rateStepsOf } from './rate-steps.ts';
 import { type Load, type Stage, steps } from './loads.ts';
 import { type Saturation } from './scenario.ts';
-import type { ValidRampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
+import type { ValidRampingArrivalRate } from '../workloads/executors/ramping-arrival-rate.ts';
 import type { ValidLoad } from './valid-scenario.ts';
 import { validateScenario } from './validate.ts';
 

@@ -1,4 +1,4 @@
-import type { ValidRampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
+import type { ValidRampingArrivalRate } from '../workloads/executors/ramping-arrival-rate.ts';
 import type { ScenarioData } from './valid-scenario.ts';
 
 export interface RateStep {

@@ -1,7 +1,7 @@
 // Types of earlier releases whose values users may write by hand, for example to test a function.
 // What was added since is optional in them. A function written inside a scenario gets the full type.
 
-import type { Released } from '../options/released.ts';
+import type { Released } from '../result/options/released.ts';
 import type { ComposeMember as FullComposeMember, ComposeService as FullComposeService } from '../systems/compose/options.ts';
 import type { ContainerService as FullContainerService } from '../systems/containers/options.ts';
 import type { ProcessMember as FullProcessMember, Service as FullService } from '../systems/processes/options.ts';

@@ -1,5 +1,5 @@
-import { hasExecutor } from '../executors/executor-kind.ts';
-import { rampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
+import { hasExecutor } from '../workloads/executors/executor-kind.ts';
+import { rampingArrivalRate } from '../workloads/executors/ramping-arrival-rate.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { rateStepsOf } from './rate-steps.ts';
 import { operationNames, type ScenarioData } from './valid-scenario.ts';

@@ -14,11 +14,11 @@ import type { System } from '../systems/registry.ts';
 import type { Nemesis } from './nemesis-options.ts';
 import type { TargetSpec } from './old-types.ts';
 
-export { defineExecutor, type LoadData } from '../executors/executor-kind.ts';
-export type { Executor, ExecutorContext, User } from '../executors/executor.ts';
+export { defineExecutor, type LoadData } from '../workloads/executors/executor-kind.ts';
+export type { Executor, ExecutorContext, User } from '../workloads/executors/executor.ts';
 export { defineFault } from '../faults/fault-kind.ts';
 // For the options of users' own kinds.
-export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from '../options/options.ts';
+export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from '../result/options/options.ts';
 export type { Evidence } from '../faults/evidence.ts';
 export type { BegunFault, FaultContext, FaultDefinition } from '../faults/fault-kind.ts';
 export type { Fault, FaultTemplate } from '../faults/registry.ts';

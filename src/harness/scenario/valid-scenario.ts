@@ -1,7 +1,7 @@
 // Scenarios as plain data, with defaults and durations in milliseconds, as written to run.json.
 
 import { dirname } from 'node:path';
-import type { AnyLoad } from '../executors/registry.ts';
+import type { AnyLoad } from '../workloads/executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import { faultKind } from '../faults/registry.ts';
 import type { ValidCheck } from '../workloads/checks.ts';

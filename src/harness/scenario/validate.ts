@@ -12,12 +12,12 @@ import {
   ScenarioError,
   text,
   trueOrFalse,
-} from '../options/options.ts';
+} from '../result/options/options.ts';
 import { defaultGenerators } from './default-generators.ts';
 import { factsOf, resolved, type System, systemKind, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
-import { rampingArrivalRate } from '../executors/ramping-arrival-rate.ts';
-import { executorOf, executors } from '../executors/registry.ts';
+import { rampingArrivalRate } from '../workloads/executors/ramping-arrival-rate.ts';
+import { executorOf, executors } from '../workloads/executors/registry.ts';
 import { fault } from '../faults/fault-options.ts';
 import { nemesis, validNemesis } from './nemesis-options.ts';
 import { modernised } from './old-options.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { arrivals } from '../load/testing/fake-server.ts';
+import { arrivals } from '../load/users/testing/fake-server.ts';
 import type { Scenario } from './scenario.ts';
 import { validateScenario, withOverrides } from './validate.ts';
 

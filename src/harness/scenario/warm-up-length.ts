@@ -1,6 +1,6 @@
 // Keeps the warm-up from swallowing a load, whose times would then not be measured.
 
-import { executorOf } from '../executors/registry.ts';
+import { executorOf } from '../workloads/executors/registry.ts';
 import { usesUpRows } from '../workloads/users/options.ts';
 import type { ValidLoad } from './valid-scenario.ts';
 

@@ -3,7 +3,7 @@
 import { type ContainerRuntimeClient } from 'testcontainers';
 import { systemClock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
-import { EtcdEndpoint } from '../etcd/etcd-api.ts';
+import { EtcdEndpoint } from './etcd/api/etcd-api.ts';
 import type { RunningSystem, RunningMember } from './running-system.ts';
 import { dockerEngine } from './docker/docker-engine.ts';
 import { launchContainers } from './reference/in-containers.ts';

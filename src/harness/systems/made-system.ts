@@ -1,7 +1,7 @@
 // Kinds of systems that build on another kind.
 
 import { z } from 'zod';
-import { type Descriptor, options, type OptionsInput } from '../options/options.ts';
+import { type Descriptor, options, type OptionsInput } from '../result/options/options.ts';
 import type { SystemData } from './system-kind.ts';
 
 export interface MadeContext {

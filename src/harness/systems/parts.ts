@@ -1,8 +1,8 @@
 // What can be done to a system. A fault asks for a part, and does not know who provides it. Members
 // are named by their ids.
 
-import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from '../disk/vocabulary.ts';
-import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from '../links/rule.ts';
+import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from './disk/vocabulary.ts';
+import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './links/rule.ts';
 
 /** A system has only the parts that it can provide. */
 export interface Parts {

@@ -1,7 +1,7 @@
 // Every kind of system. A line here adds one; lists, messages and documents follow from it.
 
 import { assert } from '../../runtime/assert.ts';
-import { Kinds, problemsOf, ScenarioError } from '../options/options.ts';
+import { Kinds, problemsOf, ScenarioError } from '../result/options/options.ts';
 import type { ComposeFiles } from './compose/options.ts';
 import type { Containers } from './containers/options.ts';
 import type { External } from './external/options.ts';

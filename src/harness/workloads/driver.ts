@@ -4,7 +4,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
 import type { DistributedMetrics } from '../../telemetry/metrics.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
-import type { AnyLoad } from '../executors/registry.ts';
+import type { AnyLoad } from './executors/registry.ts';
 import type { Store, SystemAddresses } from '../systems/system-kind.ts';
 import type { Call } from './action.ts';
 import type { ValidClients } from './clients/options.ts';

@@ -1,6 +1,6 @@
 // A line here adds a kind. Lists, messages and documents follow from it.
 
-import { Kinds } from '../options/options.ts';
+import { Kinds } from '../result/options/options.ts';
 import type { Action } from './action.ts';
 import { append } from './checked/append.ts';
 import { bank } from './checked/bank.ts';

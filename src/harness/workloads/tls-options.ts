@@ -1,4 +1,4 @@
-import { options, text, trueOrFalse } from '../options/options.ts';
+import { options, text, trueOrFalse } from '../result/options/options.ts';
 
 const pemFile = text('the path of a PEM file').optional();
 

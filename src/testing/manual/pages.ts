@@ -2,11 +2,11 @@
 
 import type { Type } from 'typescript/unstable/sync';
 import type { z } from 'zod';
-import { executors } from '../../harness/executors/registry.ts';
+import { executors } from '../../harness/workloads/executors/registry.ts';
 import { faultKinds } from '../../harness/faults/registry.ts';
-import type { Descriptor } from '../../harness/options/options.ts';
-import { MEANINGS } from '../../harness/page/part-meanings.ts';
-import { REPORTERS } from '../../harness/reporters/registry.ts';
+import type { Descriptor } from '../../harness/result/options/options.ts';
+import { MEANINGS } from '../../harness/report/page/part-meanings.ts';
+import { REPORTERS } from '../../harness/report/formats/registry.ts';
 import { METRICS } from '../../harness/scenario/thresholds.ts';
 import { scenario } from '../../harness/scenario/validate.ts';
 import { systemKinds } from '../../harness/systems/registry.ts';

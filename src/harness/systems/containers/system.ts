@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { CLIENT } from '../../links/rule.ts';
+import { CLIENT } from '../links/rule.ts';
 import type { DisconnectControl } from '../parts.ts';
 import type { PacketFaults } from '../system-kind.ts';
 import { ContainerSwitch } from '../docker/container-switch.ts';

@@ -3,8 +3,8 @@
 import { mkdirSync } from 'node:fs';
 import { assert, known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { SimulatedDisk } from '../../disk/simulated-disk.ts';
-import type { DiskCounts, DiskFaults, DiskModel } from '../../disk/vocabulary.ts';
+import { SimulatedDisk } from './simulated-disk.ts';
+import type { DiskCounts, DiskFaults, DiskModel } from './vocabulary.ts';
 import type { ServerProcess } from '../members/server-process.ts';
 import { isInside } from '../namespaces/namespaces.ts';
 import type { DiskInjection, DiskState, Injector, PowerCut, PowerLoss, SimulatedDisks } from '../parts.ts';

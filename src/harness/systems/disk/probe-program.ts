@@ -1,6 +1,6 @@
 // Runs inside a mount namespace, and fails if a simulated disk does not work there.
 
-import { probeDisk } from '../../disk/probe.ts';
+import { probeDisk } from './probe.ts';
 
 const found = await probeDisk();
 if (found !== undefined) {

@@ -7,9 +7,9 @@
 // have.
 
 import { join } from 'node:path';
-import { EtcdEndpoint } from '../../etcd/etcd-api.ts';
-import { CLIENT } from '../../links/rule.ts';
-import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
+import { EtcdEndpoint } from './api/etcd-api.ts';
+import { CLIENT } from '../links/rule.ts';
+import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
 import { reportedRoles } from '../members/reported-roles.ts';
 import { memberAt } from '../running-system.ts';
 import { EtcdProcess, findEtcd } from './member.ts';

@@ -1,7 +1,7 @@
 // One etcd server as a child process. etcd prints no events, so etcd-roles.ts asks for its role.
 
 import { sleep } from '../../../runtime/clock.ts';
-import type { EtcdEndpoint } from '../../etcd/etcd-api.ts';
+import type { EtcdEndpoint } from './api/etcd-api.ts';
 import { LaunchError } from '../running-system.ts';
 import { findProgram } from '../members/find-program.ts';
 import { type BodyEnd, ChildBody, endingOf, type ServerBody } from '../members/server-body.ts';

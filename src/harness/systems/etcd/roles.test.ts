@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import type { StatusResponse } from '../../etcd/etcd-api.ts';
+import type { StatusResponse } from './api/etcd-api.ts';
 import type { SystemEvent } from '../running-system.ts';
 import { EtcdRoles } from './roles.ts';
 

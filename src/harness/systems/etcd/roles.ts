@@ -1,7 +1,7 @@
 // Finds the leader of an etcd cluster. etcd does not announce it, so every server is polled.
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
-import type { EtcdEndpoint, StatusResponse } from '../../etcd/etcd-api.ts';
+import type { EtcdEndpoint, StatusResponse } from './api/etcd-api.ts';
 import type { SystemEvent } from '../running-system.ts';
 
 type RoleEvent = Extract<SystemEvent, { type: 'role' }>;

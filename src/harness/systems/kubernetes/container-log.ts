@@ -1,8 +1,8 @@
 // Reads what one container of a pod prints, across its restarts, and each line once.
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
-import { type ApiAccess, answered } from '../../kubernetes/api-access.ts';
-import { podsPath, streamOf } from '../../kubernetes/api-stream.ts';
+import { type ApiAccess, answered } from './api/api-access.ts';
+import { podsPath, streamOf } from './api/api-stream.ts';
 import { readLines } from '../members/output-lines.ts';
 
 export interface ContainerLogOptions {

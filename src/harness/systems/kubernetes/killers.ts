@@ -2,10 +2,10 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { type ApiAccess, isNotFound, KubernetesError } from '../../kubernetes/api-access.ts';
-import { lastingContainers } from '../../kubernetes/container-state.ts';
-import { NodeKiller, NoShellError, type Shell } from '../../kubernetes/node-killer.ts';
-import { lackOfPermissions } from '../../kubernetes/permissions.ts';
+import { type ApiAccess, isNotFound, KubernetesError } from './api/api-access.ts';
+import { lastingContainers } from './api/container-state.ts';
+import { NodeKiller, NoShellError, type Shell } from './api/node-killer.ts';
+import { lackOfPermissions } from './api/permissions.ts';
 import type { Life } from './member.ts';
 
 export interface KillersOptions {

@@ -2,10 +2,10 @@
 
 import { Readable } from 'node:stream';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
-import type { ApiAccess } from '../../kubernetes/api-access.ts';
-import { ask, podsPath } from '../../kubernetes/api-stream.ts';
-import { lastingContainers } from '../../kubernetes/container-state.ts';
-import { nameOf } from '../../kubernetes/pod-watch.ts';
+import type { ApiAccess } from './api/api-access.ts';
+import { ask, podsPath } from './api/api-stream.ts';
+import { lastingContainers } from './api/container-state.ts';
+import { nameOf } from './api/pod-watch.ts';
 
 const PORT_ANNOTATION = 'prometheus.io/port';
 

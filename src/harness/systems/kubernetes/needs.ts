@@ -1,6 +1,6 @@
 // What a scenario needs of a cluster.
 
-import type { Permission } from '../../kubernetes/permissions.ts';
+import type { Permission } from './api/permissions.ts';
 import type { Member } from '../running-system.ts';
 import type { IntendedFault } from '../system-kind.ts';
 import type { ValidKubernetes } from './options.ts';

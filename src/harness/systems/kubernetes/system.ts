@@ -3,10 +3,10 @@
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import { type ApiAccess, apiAccess } from '../../kubernetes/api-access.ts';
-import { type Chaos, ChaosMesh, type Disturbance } from '../../kubernetes/chaos-mesh.ts';
-import { lackOfPermissions, requirePermissions } from '../../kubernetes/permissions.ts';
-import { nameOf } from '../../kubernetes/pod-watch.ts';
+import { type ApiAccess, apiAccess } from './api/api-access.ts';
+import { type Chaos, ChaosMesh, type Disturbance } from './api/chaos-mesh.ts';
+import { lackOfPermissions, requirePermissions } from './api/permissions.ts';
+import { nameOf } from './api/pod-watch.ts';
 import { EventLog } from '../members/event-log.ts';
 import { startedOrStopped } from '../members/launched-system.ts';
 import type { Parts, ProcessControl } from '../parts.ts';

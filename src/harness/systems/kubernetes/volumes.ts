@@ -1,8 +1,8 @@
 // Which of a container's volumes outlast its restart, or its pod.
 
 import type { V1Pod, V1Volume } from '@kubernetes/client-node';
-import { lastingContainers } from '../../kubernetes/container-state.ts';
-import { uidOf } from '../../kubernetes/pod-watch.ts';
+import { lastingContainers } from './api/container-state.ts';
+import { uidOf } from './api/pod-watch.ts';
 
 /** The container cannot write to these. */
 const NOT_DATA = ['configMap', 'secret', 'projected', 'downwardAPI', 'image'];

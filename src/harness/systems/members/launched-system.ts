@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
-import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
+import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
 import type { NetworkControl, PauseControl, ProcessControl, Sockets } from '../parts.ts';
 import { LaunchError, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
 import type { LinkPort } from '../sockets/bypasses.ts';

@@ -1,7 +1,7 @@
 // The ends of a network of packets, and how commands reach them.
 
 import { assert } from '../../../runtime/assert.ts';
-import { type Direction, directionKey } from '../../links/rule.ts';
+import { type Direction, directionKey } from '../links/rule.ts';
 import { isInside, tool } from '../namespaces/namespaces.ts';
 import { runTool } from '../namespaces/run-tool.ts';
 

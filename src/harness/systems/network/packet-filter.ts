@@ -1,7 +1,7 @@
 // The scripts for nftables. Each path has a chain, which a table finds with one look-up. Without a
 // fault, the chain only counts.
 
-import type { LinkRule } from '../../links/rule.ts';
+import type { LinkRule } from '../links/rule.ts';
 import type { Command, End, Path } from './packet-ends.ts';
 
 const TABLE = 'bridge windtunnel';

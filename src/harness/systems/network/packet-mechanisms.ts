@@ -1,6 +1,6 @@
 // What the kernel must be able to do for each fault on packets. The probes run the real rules.
 
-import { CLIENT, type LinkRule } from '../../links/rule.ts';
+import { CLIENT, type LinkRule } from '../links/rule.ts';
 import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';
 import { type End, type Path, pathsBetween } from './packet-ends.ts';
 import { nft, openFilter, pathRules, refusalRules } from './packet-filter.ts';

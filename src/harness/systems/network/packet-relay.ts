@@ -4,7 +4,7 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { entryPoint } from '../../../runtime/entry-point.ts';
-import type { LinkRule } from '../../links/rule.ts';
+import type { LinkRule } from '../links/rule.ts';
 import { tool } from '../namespaces/namespaces.ts';
 import type { Command, End, Path, RunCommand } from './packet-ends.ts';
 import { DELAY_MARK, nft, PORT_TABLE } from './packet-filter.ts';

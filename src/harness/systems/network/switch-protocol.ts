@@ -1,6 +1,6 @@
 // What the run says to the switch that carries the packets of containers.
 
-import type { NetworkCommands } from '../../links/protocol.ts';
+import type { NetworkCommands } from '../links/protocol.ts';
 
 export interface SwitchCommands extends NetworkCommands {
   /** The first command. It fails if the kernel lacks one of the mechanisms. */

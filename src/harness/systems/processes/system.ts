@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { Member } from '../services/options.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
-import type { DiskModel } from '../../disk/vocabulary.ts';
+import type { DiskModel } from '../disk/vocabulary.ts';
 import { known } from '../../../runtime/assert.ts';
 import { MemberDisks } from '../disk/member-disks.ts';
 import { MemberProcess } from './member.ts';

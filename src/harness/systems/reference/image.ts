@@ -1,9 +1,9 @@
 // The image for nodes in containers, rebuilt when Windtunnel's files change.
 
 import type { ContainerRuntimeClient } from 'testcontainers';
-import { buildImage } from '../../packaging/build-image.ts';
-import { engineBuilder } from '../../packaging/image-builder.ts';
-import { PackagingError } from '../../packaging/installed-packages.ts';
+import { buildImage } from '../packaging/build-image.ts';
+import { engineBuilder } from '../packaging/image-builder.ts';
+import { PackagingError } from '../packaging/installed-packages.ts';
 import { LaunchError } from '../running-system.ts';
 
 /** The Dockerfile exposes these ports. */

@@ -5,7 +5,7 @@ import { encodeOtlp } from '../../../telemetry/otlp-encoder.ts';
 import { outgoingSpan, resourceOf } from '../../../telemetry/readable-span.ts';
 import type { Span } from '../../../telemetry/span.ts';
 import { spanOf } from '../../../telemetry/testing/spans.ts';
-import { otlpSource, type SpanSource } from '../../traces/span-sources.ts';
+import { otlpSource, type SpanSource } from '../../observe/traces/span-sources.ts';
 import { NodeSpans } from './node-spans.ts';
 
 const RESOURCE = { 'service.name': 'windtunnel-node', 'service.instance.id': 'n1' };

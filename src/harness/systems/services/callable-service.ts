@@ -1,6 +1,6 @@
 // Lets programs of earlier releases call a service's functions with a member that they wrote by hand.
 
-import type { Released } from '../../options/released.ts';
+import type { Released } from '../../result/options/released.ts';
 
 /** Fields that members have gained since 36c25bba. */
 type Added = 'endpoints' | 'host' | 'onStop';

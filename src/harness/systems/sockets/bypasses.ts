@@ -1,6 +1,6 @@
 // Decides which sockets join two ends that a fault has parted.
 
-import { CLIENT, type Direction } from '../../links/rule.ts';
+import { CLIENT, type Direction } from '../links/rule.ts';
 import { type End, formatEnd, type IpSocket } from './socket-tables.ts';
 
 export interface OwnedSocket extends IpSocket {

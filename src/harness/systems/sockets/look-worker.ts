@@ -1,7 +1,7 @@
 // The thread of a `watchSockets`. It answers each request with one look at the sockets.
 
 import { parentPort } from 'node:worker_threads';
-import type { Direction } from '../../links/rule.ts';
+import type { Direction } from '../links/rule.ts';
 import { type Bypass, bypassesOf, type LinkPort } from './bypasses.ts';
 import { type Owners, SocketReader } from './socket-reader.ts';
 

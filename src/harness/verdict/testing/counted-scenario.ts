@@ -4,8 +4,8 @@ import type { Casualty, FaultWindow, LoadResult, ScenarioResult } from '../../re
 import { isOperation, type SubjectId, tally } from '../../result/subjects.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
-import { NOTHING_JUDGED } from '../../statistics/name-limit.ts';
-import { SubjectRecorder } from '../../statistics/subject-recorder.ts';
+import { NOTHING_JUDGED } from '../../load/statistics/name-limit.ts';
+import { SubjectRecorder } from '../../load/statistics/subject-recorder.ts';
 import { defaultThresholds } from '../default-thresholds.ts';
 
 /** Tries of one subject, spread evenly over a time. The failures come first. */

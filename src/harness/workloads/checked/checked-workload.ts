@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { HistoryHeader } from '../../history/event.ts';
 import type { Check } from '../checks.ts';
-import { options as strictOptions } from '../../options/options.ts';
+import { options as strictOptions } from '../../result/options/options.ts';
 import type { Call } from '../action.ts';
 import type { ClientFactory } from './client.ts';
 import { GRPC_STATUSES } from '../grpc/status-names.ts';
@@ -115,7 +115,7 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
       // A condition that did not hold is an answer, whichever client got it.
       if (hasClient === true && !REFUSALS.some(isMeant)) return undefined;
       if (store?.protocol !== 'etcd') return sqlErrorCodes();
-      return { listed: (await import('../../etcd/etcd-errors.ts')).ETCD_CODES, unlisted: GRPC_STATUSES.slice(1) };
+      return { listed: (await import('../../systems/etcd/api/etcd-errors.ts')).ETCD_CODES, unlisted: GRPC_STATUSES.slice(1) };
     },
     requestSpan: undefined,
     plan(workload, context) {

@@ -4,9 +4,9 @@ import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import { type Failure, type FakeEtcd, startFakeEtcd } from '../../etcd/testing/fake-etcd.ts';
-import { arrivals, scenarioOf } from '../../load/testing/fake-server.ts';
-import { connectDrivers, type Drivers } from '../../generators/connect.ts';
+import { type Failure, type FakeEtcd, startFakeEtcd } from '../../systems/etcd/testing/fake-etcd.ts';
+import { arrivals, scenarioOf } from '../../load/users/testing/fake-server.ts';
+import { connectDrivers, type Drivers } from '../../load/generators/connect.ts';
 import type { Action } from '../action.ts';
 import { external } from '../../systems/external/options.ts';
 

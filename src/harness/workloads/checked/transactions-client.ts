@@ -1,7 +1,7 @@
 // The client of the workload `transactions`, and a ready one for SQL databases.
 
 import { inspect } from 'node:util';
-import { aFunction, matching, oneOf, options, problemsOf, ScenarioError } from '../../options/options.ts';
+import { aFunction, matching, oneOf, options, problemsOf, ScenarioError } from '../../result/options/options.ts';
 import type { ClientLife } from './client.ts';
 
 export type TransactionStep =

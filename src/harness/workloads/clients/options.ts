@@ -1,7 +1,7 @@
 // The scenario's option `clients`.
 
 import { z } from 'zod';
-import { duration, matching, options, text, trueOrFalse } from '../../options/options.ts';
+import { duration, matching, options, text, trueOrFalse } from '../../result/options/options.ts';
 import { pemFiles, tlsAt, tlsOptions, type ValidTls } from '../tls-options.ts';
 
 const texts = z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({});

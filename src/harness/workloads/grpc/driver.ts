@@ -15,7 +15,7 @@ import type { Answer, RequestLine } from '../operation.ts';
 import { REQUEST_FAILED } from '../request-options.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import { encodeRequest, findMethod, protoServices } from './method.ts';
-import { ScenarioError } from '../../options/options.ts';
+import { ScenarioError } from '../../result/options/options.ts';
 import { checkMessage, decodeMessage } from './protobuf-decode.ts';
 import type { Method, Services } from './protobuf-schema.ts';
 import type { GrpcWorkload } from './inputs.ts';

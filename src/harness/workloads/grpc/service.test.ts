@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import { closedLoop, scenarioOf } from '../../load/testing/fake-server.ts';
-import { planOf } from '../../load/plan.ts';
+import { closedLoop, scenarioOf } from '../../load/users/testing/fake-server.ts';
+import { planOf } from '../../load/users/plan.ts';
 import { external, type Workload } from '../../scenario/scenario.ts';
-import { connectDrivers } from '../../generators/connect.ts';
+import { connectDrivers } from '../../load/generators/connect.ts';
 import { listenGrpc, reply } from './testing/server.ts';
 import { httpServer } from '../testing/servers.ts';
 

@@ -9,7 +9,7 @@ import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { known } from '../../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
-import { REFUSED_PAUSE_MS } from '../../executors/closed-loop.ts';
+import { REFUSED_PAUSE_MS } from '../executors/closed-loop.ts';
 import type { Answer } from '../operation.ts';
 import type { ValidHttp } from './options.ts';
 import { answered, codeOf, DEADLINE_EXCEEDED, INVALID_RESPONSE, unanswered } from './answer.ts';

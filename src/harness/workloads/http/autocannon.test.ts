@@ -4,14 +4,14 @@ import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import { REFUSED_PAUSE_MS } from '../../executors/closed-loop.ts';
-import { runLoads } from '../../load/run-loads.ts';
+import { REFUSED_PAUSE_MS } from '../executors/closed-loop.ts';
+import { runLoads } from '../../load/users/run-loads.ts';
 import type { EndEvent } from '../operation.ts';
-import { recorderOf, scenarioOf } from '../../load/testing/fake-server.ts';
+import { recorderOf, scenarioOf } from '../../load/users/testing/fake-server.ts';
 import type { Load } from '../../scenario/loads.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { HttpWorkload } from './inputs.ts';
-import { connectDrivers } from '../../generators/connect.ts';
+import { connectDrivers } from '../../load/generators/connect.ts';
 import { closedPort, httpServer, hugeBodyServer, rawServer, type TestServer } from '../testing/servers.ts';
 
 const cleanups: (() => Promise<void>)[] = [];

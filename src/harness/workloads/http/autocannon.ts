@@ -2,8 +2,8 @@
 
 import { createRequire } from 'node:module';
 import { known } from '../../../runtime/assert.ts';
-import { autocannon as executor } from '../../executors/autocannon.ts';
-import { hasExecutor } from '../../executors/executor-kind.ts';
+import { autocannon as executor } from '../executors/autocannon.ts';
+import { hasExecutor } from '../executors/executor-kind.ts';
 import type { DriverContext, Saturate } from '../driver.ts';
 import type { ValidHttp } from './options.ts';
 import { type AutocannonClient, AutocannonConnection } from './autocannon-connection.ts';

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
 import { type HttpBody, httpBodyOf, isStream } from './body.ts';
-import { aFunction, integer, matching, options, text, trueOrFalse } from '../../options/options.ts';
+import { aFunction, integer, matching, options, text, trueOrFalse } from '../../result/options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
 import { tlsOptions, type ValidTls } from '../tls-options.ts';
 

@@ -1,7 +1,7 @@
 // Addresses and bytes of an http workload's requests.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
-import { ScenarioError } from '../../options/options.ts';
+import { ScenarioError } from '../../result/options/options.ts';
 import { serversOf } from '../addresses.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ValidHttp } from './options.ts';

@@ -13,7 +13,7 @@ import type { Answer } from '../operation.ts';
 import { driverOf } from '../testing/driver-of.ts';
 import { flowOf } from '../testing/flow-of.ts';
 import { sendOnce } from '../testing/servers.ts';
-import { scenarioOf } from '../../load/testing/fake-server.ts';
+import { scenarioOf } from '../../load/users/testing/fake-server.ts';
 
 const pem = readFileSync(join(import.meta.dirname, '../testing/server.pem'));
 const tls = { insecure: true };

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { known } from '../../../runtime/assert.ts';
-import { Kinds, options, positive } from '../../options/options.ts';
+import { Kinds, options, positive } from '../../result/options/options.ts';
 import type { NumberedAction } from '../action.ts';
 import { userFunction } from '../function/function.ts';
 import { grpc } from '../grpc/grpc.ts';

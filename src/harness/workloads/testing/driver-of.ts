@@ -3,7 +3,7 @@
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import { closedLoop, scenarioOf } from '../../load/testing/fake-server.ts';
+import { closedLoop, scenarioOf } from '../../load/users/testing/fake-server.ts';
 import type { Call, NumberedAction } from '../action.ts';
 import type { Closable, Driver, DriverContext } from '../driver.ts';
 import { type Workload, workloadKind } from '../registry.ts';

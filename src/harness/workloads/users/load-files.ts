@@ -4,7 +4,7 @@ import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } fro
 import { basename, extname, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { ScenarioError } from '../../options/options.ts';
+import { ScenarioError } from '../../result/options/options.ts';
 import { sharedBytes } from './file-text.ts';
 import type { RowOptions, ValidDataFile, ValidLoadFiles } from './options.ts';
 import { type FileContent, type IndexedFile, openRows, readContent, type Rows } from './rows.ts';

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { Random } from '../../../runtime/random.ts';
-import { runLoads } from '../../load/run-loads.ts';
-import { arrivals, closedLoop, recorderOf, scenarioOf } from '../../load/testing/fake-server.ts';
+import { runLoads } from '../../load/users/run-loads.ts';
+import { arrivals, closedLoop, recorderOf, scenarioOf } from '../../load/users/testing/fake-server.ts';
 import { driverOf } from '../testing/driver-of.ts';
 
 const signal = new AbortController().signal;

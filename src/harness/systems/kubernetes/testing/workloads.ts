@@ -1,6 +1,6 @@
 // Manifests of real programs for the cluster of the tests. Only the image of scripts has a shell.
 
-import { cluster, type TestNamespace } from '../../../kubernetes/testing/cluster/cluster.ts';
+import { cluster, type TestNamespace } from './cluster/cluster.ts';
 
 const IMAGES = { nginx: ['nginx'], etcd: ['etcd'], scripts: ['sh', 'sleep', 'rm'] };
 

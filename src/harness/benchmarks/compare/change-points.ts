@@ -1,0 +1,77 @@
+// Finds where a series changes its level: E-divisive (D. Matteson, N. James, "A nonparametric
+// approach for multiple change point analysis of multivariate data", JASA 109, 2014), with energy
+// distance of exponent 1. Splits a series where its parts differ most, unless shuffled series often
+// split as well, and then splits the parts.
+
+import { assert } from '../../../runtime/assert.ts';
+import type { Random } from '../../../runtime/random.ts';
+
+/** Fewer points are outliers rather than a level. */
+const LEAST_SEGMENT = 3;
+
+/** Fewer points have too few permutations to reach significance. */
+export const LEAST_POINTS = 10;
+
+const PERMUTATIONS = 999;
+
+/** Probability that a series without a change shows one. */
+export const FALSE_RATE = 0.01;
+
+export interface ChangePoint {
+  /** First point of the new level. */
+  readonly at: number;
+  readonly p: number;
+}
+
+/** Change points in ascending order. Fewer than `LEAST_POINTS` values have none. */
+export function changePoints(values: readonly number[], random: Random): ChangePoint[] {
+  assert(values.every(Number.isFinite), 'every value is a finite number');
+  if (values.length < LEAST_POINTS) return [];
+  const { at, statistic } = bestSplit(values);
+  const p = chanceOf(statistic, values, random);
+  if (p > FALSE_RATE) return [];
+  return [
+    ...changePoints(values.slice(0, at), random),
+    { at, p },
+    ...changePoints(values.slice(at), random).map((each) => ({ ...each, at: at + each.at })),
+  ];
+}
+
+/** Permutation p-value. Returns 1 once p exceeds `FALSE_RATE`, which is soon in a quiet series. */
+function chanceOf(statistic: number, values: readonly number[], random: Random): number {
+  let asLarge = 1;
+  for (let permutation = 0; permutation < PERMUTATIONS; permutation++) {
+    // Rounding must not make an equal split look smaller.
+    if (bestSplit(random.shuffle(values)).statistic >= statistic * (1 - 1e-9)) asLarge++;
+    if (asLarge > FALSE_RATE * (PERMUTATIONS + 1)) return 1;
+  }
+  return asLarge / (PERMUTATIONS + 1);
+}
+
+/** The split with the largest energy distance between its parts, scaled by their sizes. */
+function bestSplit(values: readonly number[]): { at: number; statistic: number } {
+  const n = values.length;
+  // Sums of distances between the parts, and within each. Updated as each point changes sides.
+  let [between, left, right] = [0, 0, 0];
+  for (let i = 0; i < n; i++) for (let j = i + 1; j < n; j++) right += distance(values, i, j);
+  let best = { at: LEAST_SEGMENT, statistic: -Infinity };
+  for (let at = 1; at <= n - LEAST_SEGMENT; at++) {
+    const moved = at - 1;
+    let [toLeft, toRight] = [0, 0];
+    for (let i = 0; i < moved; i++) toLeft += distance(values, i, moved);
+    for (let i = at; i < n; i++) toRight += distance(values, i, moved);
+    between += toRight - toLeft;
+    left += toLeft;
+    right -= toRight;
+    if (at < LEAST_SEGMENT) continue;
+    const [a, b] = [at, n - at];
+    const energy = (2 * between) / (a * b) - (2 * left) / (a * (a - 1)) - (2 * right) / (b * (b - 1));
+    const statistic = ((a * b) / n) * energy;
+    if (statistic > best.statistic) best = { at, statistic };
+  }
+  return best;
+}
+
+function distance(values: readonly number[], i: number, j: number): number {
+  return Math.abs((values[i] as number) - (values[j] as number));
+}

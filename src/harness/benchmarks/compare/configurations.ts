@@ -1,0 +1,64 @@
+// Whether two runs of a scenario had the same load, which its name does not guarantee.
+
+import type { ScenarioResult } from '../../result/schema.ts';
+import { withoutSecrets } from '../../result/secrets.ts';
+
+/** Configuration keys that do not affect the measurements. */
+const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks']);
+
+/** Defaults that only some releases wrote into results. */
+const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };
+
+/** Options of faults that the first release wrote with their unit. */
+const OLD_DURATION = /^(delay|every|jitter|offset|retransmit)Ms$/;
+
+/** The part of a scenario's configuration that its times depend on. Older results have secrets. */
+export function loadOf({ configuration, target, nodes, seed }: ScenarioResult): Record<string, unknown> {
+  const {
+    system,
+    cluster = system,
+    target: _,
+    ...kept
+  } = Object.fromEntries(Object.entries(withoutSecrets(configuration)).filter(([key]) => !WITHOUT_INFLUENCE.has(key)));
+  // A nemesis draws its faults from the seed.
+  const drawn = configuration['nemesis'] === undefined ? {} : { seed };
+  return alike({ ...kept, ...howReached(cluster), target, nodes: nodes.length, ...drawn }) as Record<string, unknown>;
+}
+
+/** Spells and orders the keys of a configuration in one way, whichever release wrote it. */
+function alike(value: unknown, isFault = false): unknown {
+  if (Array.isArray(value)) return value.map((each) => alike(each, isFault));
+  if (!isObject(value)) return value;
+  const isDefault = (key: string) =>
+    DEFAULTS[key] === shown(value[key]) || (key === 'target' && value['kind'] === 'partition' && value[key] === 'leader');
+  const entries = Object.entries(value)
+    .filter(([key]) => !isDefault(key))
+    .map(
+      ([key, each]) => [isFault ? key.replace(OLD_DURATION, '$1') : key, alike(each, key === 'faults' || key === 'mix')] as const,
+    );
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Older results have `reads` and `links` in `cluster`, not in `system`. */
+function howReached(cluster: unknown): Record<string, unknown> {
+  const { reads, links } = (cluster ?? {}) as Record<string, unknown>;
+  return { reads, links };
+}
+
+/** A text for each difference, such as 'loads.registers.rate: 200, and 400'. */
+export function configurationDifferences(base: unknown, head: unknown, path = ''): string[] {
+  if (isObject(base) && isObject(head)) {
+    const keys = [...new Set([...Object.keys(base), ...Object.keys(head)])].sort();
+    return keys.flatMap((key) => configurationDifferences(base[key], head[key], path === '' ? key : `${path}.${key}`));
+  }
+  const [one, other] = [shown(base), shown(head)];
+  return one === other ? [] : [`${path}: ${one}, and ${other}`];
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null;
+}
+
+function shown(value: unknown): string {
+  return value === undefined ? 'nothing' : JSON.stringify(value);
+}

@@ -1,0 +1,53 @@
+// Whether two results come from the same kind of machine, and how much a difference matters.
+
+import type { Difference } from '../../result/comparison.ts';
+import type { Environment } from '../../result/schema.ts';
+
+const GIB = 2 ** 30;
+
+/**
+ * Machine properties that affect times. Each container has a new host name, so that is left out.
+ * Memory is rounded, because kernels of one build keep slightly different amounts for themselves.
+ */
+export function fingerprintOf(environment: Environment): Readonly<Record<string, string>> {
+  return {
+    CPU: environment.cpuModel,
+    cores: String(environment.cores),
+    architecture: environment.architecture,
+    platform: environment.platform,
+    kernel: environment.kernel,
+    Node: environment.nodeVersion,
+    governor: environment.governor ?? 'unknown',
+    memory: `${(environment.memoryBytes / GIB).toFixed(1)} GiB`,
+    container: environment.containerised ? 'yes' : 'no',
+  };
+}
+
+/** All that counted instructions depend on, as far as a result knows. */
+export function countingFingerprintOf({ architecture, nodeVersion }: Environment): Readonly<Record<string, string>> {
+  return { architecture, Node: nodeVersion };
+}
+
+const MATTERS: Readonly<Record<string, Difference['matters']>> = {
+  CPU: 'much',
+  architecture: 'much',
+  platform: 'much',
+  cores: 'some',
+  governor: 'some',
+  container: 'little',
+  memory: 'little',
+};
+
+/** A different kernel or Node patch hardly changes times; a different release series may. */
+function weigh(what: string, base: string, head: string): Difference['matters'] {
+  const seriesOf = (version: string) => version.split('.', what === 'Node' ? 1 : 2).join('.');
+  return MATTERS[what] ?? (seriesOf(base) === seriesOf(head) ? 'little' : 'some');
+}
+
+export function environmentDifferences(base: Environment, head: Environment): Difference[] {
+  const other = fingerprintOf(head);
+  return Object.entries(fingerprintOf(base))
+    .map(([what, value]) => ({ what, base: value, head: other[what] as string }))
+    .filter((each) => each.base !== each.head)
+    .map((each) => ({ ...each, matters: weigh(each.what, each.base, each.head) }));
+}

@@ -1,0 +1,269 @@
+// The rule of the gate, from rounds to a verdict. It is fixed before anything is measured, and is
+// only arithmetic, so that recorded rounds can be judged again.
+//
+// A round is one number, ln(median of HEAD / median of BASE), from a fresh process of each. The
+// rule looks at a benchmark after 10, 20 and 30 rounds, until it finds a verdict:
+//
+//   slower     The signed-rank test says so, one-sided at 0.5 % for all benchmarks and looks
+//              together, and the estimate is above 3 %.
+//   faster     The same on the other side.
+//   same       The interval lies within 5 % on both sides. All looks together call a true
+//              difference of 5 % the same in at most 5 % of cases. An estimate above 3 % waits for
+//              the last look, because among many benchmarks a slowdown needs more than ten rounds.
+//   undecided  None of these yet.
+//
+// Three looks must not triple the errors. So each spends a share of the level, and all shares
+// together make the level (Bonferroni's inequality with weights). The p of a benchmark is its least
+// p(look) / share(look) so far, adjusted over the benchmarks by Holm's method. Ten rounds cannot
+// use a smaller first share: if all are slower, p = 2^-10 = 0.098 %, and 0.5 % * 0.2 = 0.1 %.
+//
+// Most benchmarks have not changed, and need not wait for a look: from the seventh round on, rounds
+// that agree closely are the same (agreement.ts). That can end a measurement, never raise an alarm.
+//
+// Ranks cannot tell a factor of 100 from one of 1.01. So huge changes have a rule of their own
+// (`HUGE`), which needs only four rounds, and so does memory (`GROWN`), which hardly varies.
+
+import { known } from '../../../runtime/assert.ts';
+import { roundsUntilAgreement } from './agreement.ts';
+import { holm } from './holm.ts';
+import { estimateDifference, type PairedEstimate, signedRankTest } from './signed-rank.ts';
+
+export interface Look {
+  readonly rounds: number;
+  /** Share of each error level that this look spends. All shares together make 1. */
+  readonly share: number;
+}
+
+export const LOOKS: readonly Look[] = [
+  { rounds: 10, share: 0.2 },
+  { rounds: 20, share: 0.3 },
+  { rounds: 30, share: 0.5 },
+];
+
+/**
+ * A change is huge if each of the first four rounds is beyond a factor of 1.5, in the same
+ * direction. Of 4,420 recorded rounds of the same code (by `gate --validate`, some beside a busy
+ * neighbour), 12 were beyond it, in either direction. Even with seven times as many, 2 % in one
+ * direction, four in a row have a probability of 1.6e-7, far below the level for a thousand
+ * benchmarks.
+ */
+export const HUGE = { rounds: 4, change: Math.log(1.5), chance: 0.02 } as const satisfies Leap;
+
+/**
+ * Memory changed if each of the first ten rounds is beyond 10 %, in the same direction. Even if a
+ * quarter of all rounds of the same code were, far more than is seen, ten in a row would have a
+ * probability of 1e-6.
+ */
+export const GROWN = { rounds: 10, change: Math.log(1.1), chance: 0.25 } as const satisfies Leap;
+
+/** A change that is decided because every round is beyond it. */
+export interface Leap {
+  readonly rounds: number;
+  /** ln of the ratio that each round must be beyond. */
+  readonly change: number;
+  /** Probability that a round of the same code is beyond it, in one direction. */
+  readonly chance: number;
+}
+
+/** Probability that a gate calls any unchanged benchmark slower. Likewise for faster. */
+export const CHANGE_LEVEL = 0.005;
+
+/** Probability that a difference of `CLOSELY` is called the same. */
+export const SAME_LEVEL = 0.05;
+
+/** Slowdowns below this do not count. */
+export const LEAST_CHANGE = Math.log(1.03);
+
+/** Differences below this count as the same. */
+export const CLOSELY = Math.log(1.05);
+
+export type GateWord = 'slower' | 'faster' | 'same' | 'undecided';
+
+export interface Judgement {
+  readonly verdict: GateWord;
+  /** Number of rounds that decided, or of the latest look; 0 before the first look. */
+  readonly rounds: number;
+  /** Number of all rounds, including those after the look. */
+  readonly measured: number;
+  /** Estimated ln(HEAD / BASE) of those rounds, or of all before the first look. */
+  readonly estimate: PairedEstimate | undefined;
+  /** p-values, adjusted for all looks so far and all benchmarks; 1 before the first look. */
+  readonly pSlower: number;
+  readonly pFaster: number;
+}
+
+/** ln of the smallest ratio that counts as slower. Smaller differences count as the same. */
+export type LeastChanges = (id: string) => number;
+
+interface State {
+  /** p-values over the looks so far, not yet adjusted for the number of benchmarks. */
+  pSlower: number;
+  pFaster: number;
+  judgement: Judgement;
+}
+
+/**
+ * Judges each benchmark at the first look that decides. Later rounds, and those of an incomplete
+ * look, do not count. So this can be called after every look, and again for all rounds.
+ * @param benchmarks the rounds of each, in the order in which they were measured
+ */
+export function judgeRounds(
+  benchmarks: ReadonlyMap<string, readonly number[]>,
+  leastChange: LeastChanges = () => LEAST_CHANGE,
+  leaps: readonly Leap[] = [HUGE],
+): Map<string, Judgement> {
+  return judgeLooks(benchmarks, leastChange, leaps, (id, rounds) =>
+    roundsUntilAgreement(rounds, Math.max(CLOSELY, leastChange(id))),
+  );
+}
+
+/** Judges the rounds that confirm a slowdown. They are under suspicion, so only a look clears them. */
+export function judgeRerun(rounds: readonly number[], leastChange = LEAST_CHANGE): Judgement {
+  return known(judgeLooks(new Map([['', rounds]]), () => leastChange).get(''), 'it is judged');
+}
+
+/** @param agreement after how many rounds a benchmark is the same without a look, if ever */
+export function judgeLooks(
+  benchmarks: ReadonlyMap<string, readonly number[]>,
+  leastChange: LeastChanges = () => LEAST_CHANGE,
+  leaps: readonly Leap[] = [HUGE],
+  agreement: (id: string, rounds: readonly number[]) => number | undefined = () => undefined,
+): Map<string, Judgement> {
+  const states = new Map([...benchmarks].map(([id, rounds]) => [id, judgeLeap(rounds, benchmarks.size, leastChange(id), leaps)]));
+  const roundsOf = (id: string) => known(benchmarks.get(id), 'every state is of a benchmark');
+  for (const look of LOOKS) {
+    for (const [id, state] of states) {
+      const rounds = state.judgement.verdict === 'undecided' ? agreement(id, roundsOf(id).slice(0, look.rounds - 1)) : undefined;
+      if (rounds === undefined) continue;
+      const estimate = estimateDifference(roundsOf(id).slice(0, rounds), confidenceAt(look));
+      state.judgement = { ...state.judgement, verdict: 'same', rounds, estimate };
+    }
+    const due = [...states].filter(
+      ([id, { judgement }]) => judgement.verdict === 'undecided' && roundsOf(id).length >= look.rounds,
+    );
+    for (const [id, state] of due) {
+      const { above, below } = signedRankTest(roundsOf(id).slice(0, look.rounds));
+      state.pSlower = Math.min(state.pSlower, above / look.share);
+      state.pFaster = Math.min(state.pFaster, below / look.share);
+    }
+    const slower = adjusted(states, 'pSlower');
+    const faster = adjusted(states, 'pFaster');
+    for (const [id, state] of due) {
+      const [pSlower, pFaster] = [known(slower.get(id), 'each has one'), known(faster.get(id), 'each has one')];
+      state.judgement = judgeAt(look, roundsOf(id), pSlower, pFaster, leastChange(id));
+    }
+  }
+  return new Map([...states].map(([id, { judgement }]) => [id, judgement]));
+}
+
+/** An undecided benchmark is harmless if it is at most this much slower. */
+export const HARMLESS = Math.log(1.2);
+const HARMLESS_CONFIDENCE = 0.93;
+
+/**
+ * Whether undecided rounds exclude a slowdown above 20 % (or `leastChange`, if larger), and do not
+ * suggest a smaller one either. That takes at least four rounds.
+ */
+export function isHarmless(rounds: readonly number[], leastChange = LEAST_CHANGE): boolean {
+  if (rounds.length === 0) return false;
+  const bothSides = 2 * HARMLESS_CONFIDENCE - 1;
+  const { low, high, confidence } = estimateDifference(rounds, bothSides);
+  return confidence >= bothSides && high <= Math.max(HARMLESS, leastChange) && low <= leastChange;
+}
+
+export type CutShort = 'the budget' | 'the interruption';
+
+/**
+ * The final verdict. A slowdown counts only if fresh rounds confirm it, judged by themselves. An
+ * unconfirmed slowdown is undecided.
+ * @param by what ended the measuring, if it was cut short
+ */
+export function conclude(
+  first: Judgement,
+  rerun: Judgement | undefined,
+  by: CutShort = 'the budget',
+): { readonly verdict: GateWord; readonly reason?: string } {
+  if (first.verdict === 'undecided') {
+    const cut = cutShort(first, by);
+    return { verdict: 'undecided', ...(cut !== undefined && { reason: cut }) };
+  }
+  if (first.verdict !== 'slower' || rerun?.verdict === 'slower') return { verdict: first.verdict };
+  const seen = percent(first.estimate?.estimate ?? 0);
+  if (rerun?.estimate === undefined)
+    return { verdict: 'undecided', reason: `${seen} in the first rounds; ${by} left no time for the rerun` };
+  const cut = rerun.verdict === 'undecided' ? cutShort(rerun, by) : undefined;
+  const said = percent(rerun.estimate.estimate);
+  const reason =
+    cut === undefined
+      ? `${seen} was not confirmed by the rerun, which said ${said}`
+      : `${seen} in the first rounds, and ${said} so far in the rerun, which was ${cut}`;
+  return { verdict: 'undecided', reason };
+}
+
+/** Why an undecided benchmark got no more rounds; undefined if it had all of them. */
+function cutShort({ measured }: Judgement, by: CutShort): string | undefined {
+  const [least, most] = [known(LOOKS[0], 'there is a first look').rounds, known(LOOKS.at(-1), 'and a last').rounds];
+  if (measured >= most) return undefined;
+  const of = measured < least ? `of the ${least} that it takes at least` : `of ${most}`;
+  return `cut short by ${by} after ${measured} ${measured === 1 ? 'round' : 'rounds'} ${of}`;
+}
+
+/** ln(ratio) as '+5.2 %'. */
+function percent(logarithm: number): string {
+  const change = 100 * Math.expm1(logarithm);
+  return `${change < 0 ? '-' : '+'}${Math.abs(change).toFixed(1)} %`;
+}
+
+/** Confidence of the interval at a look, for both directions of a change together. */
+function confidenceAt({ share }: Look): number {
+  return 1 - 2 * CHANGE_LEVEL * share;
+}
+
+/** The state before the first look, when only a leap can decide. */
+function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: number, leaps: readonly Leap[]): State {
+  const first = known(LOOKS[0], 'there is a first look');
+  const confidence = confidenceAt(first);
+  const isBeyond = (sign: 1 | -1, leap: Leap) =>
+    rounds.length >= leap.rounds &&
+    rounds.slice(0, leap.rounds).every((round) => sign * round > Math.max(leap.change, leastChange));
+  const up = leaps.find((leap) => isBeyond(1, leap));
+  const down = leaps.find((leap) => isBeyond(-1, leap) && agree(rounds.slice(0, leap.rounds)));
+  const chanceOf = (leap: Leap | undefined) => (leap === undefined ? 1 : Math.min(1, benchmarks * leap.chance ** leap.rounds));
+  const [pSlower, pFaster] = [chanceOf(up), chanceOf(down)];
+  const verdict = pSlower <= CHANGE_LEVEL ? 'slower' : pFaster <= CHANGE_LEVEL ? 'faster' : 'undecided';
+  const looked = verdict === 'undecided' ? 0 : ((up ?? down)?.rounds ?? 0);
+  const judged = verdict === 'undecided' ? rounds : rounds.slice(0, looked);
+  const estimate = judged.length === 0 ? undefined : estimateDifference(judged, confidence);
+  return { pSlower, pFaster, judgement: { verdict, rounds: looked, measured: rounds.length, estimate, pSlower, pFaster } };
+}
+
+/**
+ * Whether rounds differ by at most half of the smallest change. A benchmark that varies widely
+ * leaps by chance. A rerun catches that when it seems slower, but none follows when it seems faster.
+ */
+function agree(rounds: readonly number[]): boolean {
+  const sizes = rounds.map(Math.abs);
+  return Math.max(...sizes) <= 1.5 * Math.min(...sizes);
+}
+
+function adjusted(states: ReadonlyMap<string, State>, side: 'pSlower' | 'pFaster'): Map<string, number> {
+  const ids = [...states.keys()];
+  const all = holm([...states.values()].map((state) => Math.min(1, state[side])));
+  return new Map(ids.map((id, at) => [id, known(all[at], 'as many as benchmarks')]));
+}
+
+function judgeAt(look: Look, all: readonly number[], pSlower: number, pFaster: number, leastChange: number): Judgement {
+  const rounds = all.slice(0, look.rounds);
+  const estimate = estimateDifference(rounds, confidenceAt(look));
+  const same = estimateDifference(rounds, 1 - 2 * SAME_LEVEL * look.share);
+  const closely = Math.max(CLOSELY, leastChange);
+  const verdict =
+    pSlower <= CHANGE_LEVEL && estimate.estimate > leastChange
+      ? 'slower'
+      : pFaster <= CHANGE_LEVEL && estimate.estimate < -leastChange
+        ? 'faster'
+        : same.low > -closely && same.high < closely && (estimate.estimate <= leastChange || look === LOOKS.at(-1))
+          ? 'same'
+          : 'undecided';
+  return { verdict, rounds: look.rounds, measured: all.length, estimate, pSlower, pFaster };
+}

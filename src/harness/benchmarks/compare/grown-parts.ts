@@ -1,0 +1,60 @@
+// Finds the parts of a request's time that account for a slowdown, from the breakdowns of two runs.
+
+import type { Growth } from '../../result/growth.ts';
+import type { CriticalPath, ScenarioResult } from '../../result/schema.ts';
+
+const MOST_PARTS = 3;
+const LEAST_OF_GROWTH = 0.1;
+
+/**
+ * For each load and phase after the warm-up: p50, and the highest percentile that both have.
+ * @param leastRatio HEAD / BASE below which a percentile is left out
+ */
+export function growthOf(base: ScenarioResult, head: ScenarioResult, leastRatio: number): Growth[] {
+  const after = (head.traces?.criticalPaths ?? []).filter(({ phase }) => phase !== 'warmup');
+  return [...Map.groupBy(after, ({ load, phase }) => `${load}\n${phase}`).values()].flatMap((paths) => {
+    const all = (['p50', 'p90', 'p99'] as const).flatMap((bucket) => {
+      const path = paths.find((each) => each.bucket === bucket);
+      const before = base.traces?.criticalPaths.find(
+        (each) => each.bucket === bucket && each.load === path?.load && each.phase === path.phase,
+      );
+      return path === undefined || before === undefined ? [] : [between(bucket, timed(base, before), timed(head, path), head)];
+    });
+    return all
+      .filter(({ bucket }, at) => bucket === 'p50' || at === all.length - 1)
+      .filter(({ baseMs, headMs, parts }) => headMs > leastRatio * baseMs && parts.length > 0);
+  });
+}
+
+/** The traces only lie near the percentile. The headline has the percentile itself. */
+function timed({ headline = [], loads = [] }: ScenarioResult, path: CriticalPath): CriticalPath {
+  const entry = headline.find(({ phase, load }) => phase === path.phase && load === (loads.length > 1 ? path.load : undefined));
+  const exactMs = path.bucket === 'p50' || path.bucket === 'p99' ? entry?.[path.bucket] : undefined;
+  return { ...path, responseMs: exactMs ?? path.responseMs };
+}
+
+function between(bucket: Growth['bucket'], base: CriticalPath, head: CriticalPath, { name, loads = [] }: ScenarioResult): Growth {
+  const parts = head.shares.map(({ part, share, calls = 0 }): Growth['parts'][number] => {
+    const before = base.shares.find((each) => each.part === part);
+    const callsBefore = before?.calls ?? 0;
+    return {
+      part,
+      baseMs: (before?.share ?? 0) * base.responseMs,
+      headMs: share * head.responseMs,
+      ...(calls >= 2 && calls >= 1.5 * callsBefore && { calls: [callsBefore, calls] }),
+    };
+  });
+  const grewMs = ({ baseMs, headMs }: Growth['parts'][number]): number => headMs - baseMs;
+  return {
+    scenario: name,
+    ...(loads.length > 1 && { load: head.load }),
+    phase: head.phase,
+    bucket,
+    baseMs: base.responseMs,
+    headMs: head.responseMs,
+    parts: parts
+      .filter((each) => grewMs(each) >= LEAST_OF_GROWTH * (head.responseMs - base.responseMs))
+      .toSorted((a, b) => grewMs(b) - grewMs(a))
+      .slice(0, MOST_PARTS),
+  };
+}

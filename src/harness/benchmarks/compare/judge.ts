@@ -1,0 +1,87 @@
+// Turns two recordings of a quantity into a verdict. Recordings of the same code differ by far more
+// than their intervals suggest, because these ignore other load on the machine. Of 896 comparisons
+// of one commit (32 benchmarks, some beside a busy neighbour), four lay beyond a factor of 2 with
+// their whole interval, with the yardstick's correction and without; the largest was 2.3. Hence the
+// factor: a verdict that is often wrong is worth nothing.
+
+import { medianOf } from '../../../runtime/median.ts';
+import type { Measurement, Quantity, VerdictWord } from '../../result/comparison.ts';
+
+/** 'slower' and 'faster' need the whole interval beyond this factor. */
+const CLEARLY = 2.5;
+
+/** Factor for results without a yardstick, where two runs of one commit differed by 2.5. */
+export const CLEARLY_WITHOUT_YARDSTICK = 3;
+
+/** 'same' needs the whole interval within this factor. */
+const CLOSELY = 1.25;
+
+/** With fewer ratios, a single one could move their median. */
+const LEAST_FOR_DRIFT = 5;
+
+export type Compared = Omit<Measurement, 'ratio' | 'corrected' | 'ratioInterval' | 'verdict' | 'reason'>;
+
+/** Ratio and interval, not judged yet: 'incomparable' if there is a reason, else 'inconclusive'. */
+export function relate(compared: Compared, reason: string | undefined): Measurement {
+  const { base, head } = compared;
+  const open = { ...compared, verdict: reason === undefined ? 'inconclusive' : 'incomparable' } as const;
+  if (base === undefined || head === undefined)
+    return { ...open, reason: reason ?? `too few samples in ${base === undefined ? 'BASE' : 'HEAD'}` };
+  if (base.value === 0 || head.value === 0) return { ...open, reason: reason ?? 'one of them is 0' };
+  const ratio = head.value / base.value;
+  if (reason !== undefined) return { ...open, ratio, reason };
+  const interval = divide(head, base);
+  if (interval === undefined) return { ...open, ratio, reason: 'one number a run, which has no interval' };
+  return { ...open, ratio, ratioInterval: interval };
+}
+
+function divide(head: Quantity, base: Quantity): [number, number] | undefined {
+  if (head.interval95 === undefined || base.interval95 === undefined || base.interval95[0] === 0) return undefined;
+  return [head.interval95[0] / base.interval95[1], head.interval95[1] / base.interval95[0]];
+}
+
+export function driftOf(measurements: readonly Measurement[]): { ratio: number; measurements: number } | undefined {
+  const logarithms = measurements.flatMap(({ ratio }) => (ratio === undefined ? [] : [Math.log(ratio)]));
+  if (logarithms.length < LEAST_FOR_DRIFT) return undefined;
+  return { ratio: Math.exp(medianOf(logarithms)), measurements: logarithms.length };
+}
+
+export interface MachineSpeed {
+  /** HEAD / BASE of the time for the same work, above 1 if the machine was slower. */
+  readonly ratio: number;
+  /** Source of the ratio. 'benchmarks' is their common drift, which may also be due to the code. */
+  readonly by: 'yardstick' | 'benchmarks';
+}
+
+/** A change must show both with and without the correction for the machine. */
+export function judge(measurement: Measurement, machine: MachineSpeed | undefined, clearly = CLEARLY): Measurement {
+  const { kind, ratio, ratioInterval, better, verdict } = measurement;
+  // Where higher is better, a slow machine lowers the value.
+  const correction = better === 'lower' ? (machine?.ratio ?? 1) : 1 / (machine?.ratio ?? 1);
+  // A scenario also waits, for timers or other machines, and a faster machine shortens no wait.
+  const mayWait = kind === 'scenario';
+  const correct = (raw: number): number => (mayWait ? weakened(raw, correction) : raw / correction);
+  const judged = { ...measurement, ...(machine !== undefined && ratio !== undefined && { corrected: correct(ratio) }) };
+  if (ratioInterval === undefined || verdict === 'incomparable') return judged;
+  const [low, high] = ratioInterval;
+  if (Math.min(low, low / correction) > clearly) return { ...judged, verdict: wordFor('more', better) };
+  if (Math.max(high, high / correction) < 1 / clearly) return { ...judged, verdict: wordFor('less', better) };
+  const known = machine?.by === 'yardstick' ? correction : 1;
+  const isCloseTo = (expected: number): boolean => low / expected > 1 / CLOSELY && high / expected < CLOSELY;
+  return isCloseTo(known) || (mayWait && isCloseTo(1)) ? { ...judged, verdict: 'same' } : judged;
+}
+
+/** Divides by the correction, but only towards 1 and not past it. */
+function weakened(ratio: number, correction: number): number {
+  return medianOf([1, ratio, ratio / correction]);
+}
+
+export function withoutChange(measurement: Measurement): Measurement {
+  if (measurement.verdict !== 'slower' && measurement.verdict !== 'faster') return measurement;
+  const reason = 'the machine was busy, which may have made the difference: record it again when it is not';
+  return { ...measurement, verdict: 'inconclusive', reason };
+}
+
+function wordFor(change: 'more' | 'less', better: Measurement['better']): VerdictWord {
+  return (change === 'more') === (better === 'lower') ? 'slower' : 'faster';
+}

@@ -1,0 +1,29 @@
+// How much slower the machine was while HEAD was recorded, to correct ratios of times.
+
+import type { Run, Speed } from '../../result/schema.ts';
+
+/**
+ * The kernels of the yardstick that say most about benchmarks. In eight recordings of one commit
+ * (32 benchmarks, some beside a busy neighbour), nine pairs of medians in ten differed by less than
+ * 1.78 without this correction, and by less than 1.47 with it. 4.1 % differed by more than 2
+ * without it, and 0.7 % with it. The memory and allocation kernels add more noise than they remove.
+ */
+const TELLING = ['arithmetic', 'systemCall'] as const;
+
+/** HEAD / BASE of the time for the same work; undefined if either has no yardstick. */
+export function speedRatio(base: Speed | undefined, head: Speed | undefined): number | undefined {
+  if (base === undefined || head === undefined) return undefined;
+  const ratios = TELLING.map((kernel) => head[kernel] / base[kernel]);
+  return geometricMean(ratios);
+}
+
+/** The same for whole runs, disk and network included. Undefined if the yardsticks differ. */
+export function machineRatio({ yardstick: base }: Run, { yardstick: head }: Run): number | undefined {
+  if (base === undefined || head === undefined || base.version !== head.version) return undefined;
+  const ratios = [speedRatio(base, head) as number, head.fsync / base.fsync, head.loopback / base.loopback];
+  return geometricMean(ratios);
+}
+
+function geometricMean(ratios: readonly number[]): number {
+  return Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
+}

@@ -1,0 +1,58 @@
+// Compares two files of other benchmark runners. They have no yardstick, and no exact counts.
+
+import { EXIT } from '../../../runtime/exit-code.ts';
+import type { Figure } from '../formats/figures.ts';
+import type { Recording } from '../formats/recording.ts';
+import { COMPARISON_VERSION, type Comparison, type Measurement, type Quantity } from '../../result/comparison.ts';
+import { ON_TIMES, pair } from './compare.ts';
+import { CLEARLY_WITHOUT_YARDSTICK, judge, relate } from './judge.ts';
+
+export function compareRecordings(base: Recording, head: Recording): Comparison {
+  const { both, onlyInBase, onlyInHead } = pair(base.figures, head.figures, ({ id }) => id);
+  const isOtherCpu = base.cpu !== undefined && head.cpu !== undefined && base.cpu !== head.cpu;
+  return {
+    schema: 'windtunnel-comparison',
+    schemaVersion: COMPARISON_VERSION,
+    base: sideOf(base),
+    head: sideOf(head),
+    differences: isOtherCpu ? [{ what: 'CPU', base: base.cpu, head: head.cpu, matters: 'much' }] : [],
+    onTimes: ON_TIMES,
+    correctness: [],
+    measurements: [...both.flatMap(measurementOf), ...head.skipped.map(unjudged)],
+    counts: [],
+    allocations: both.flatMap(([one, other]) =>
+      one.unit === 'bytes' ? [{ benchmark: one.benchmark, base: one.value, head: other.value }] : [],
+    ),
+    onlyInBase,
+    onlyInHead,
+    exit: { code: EXIT.passed, reasons: [] },
+  };
+}
+
+function measurementOf([base, head]: readonly [Figure, Figure]): Measurement[] {
+  const { benchmark: name, label, unit, better } = head;
+  if (unit === 'bytes') return [];
+  const sides = { base: quantityOf(base), head: quantityOf(head) };
+  const related = relate({ kind: 'microbenchmark', name, metric: label || 'median', unit, better, ...sides }, undefined);
+  return [judge(related, undefined, CLEARLY_WITHOUT_YARDSTICK)];
+}
+
+function unjudged({ id, reason }: Recording['skipped'][number]): Measurement {
+  return {
+    kind: 'microbenchmark',
+    name: id,
+    metric: 'median',
+    unit: 'per operation',
+    better: 'lower',
+    verdict: 'incomparable',
+    reason,
+  };
+}
+
+function quantityOf({ value, interval95 }: Figure): Quantity {
+  return { value, ...(interval95 && { interval95 }) };
+}
+
+function sideOf({ id, startedAt, commit }: Recording): Comparison['base'] {
+  return { id, startedAt, ...(commit !== undefined && { commit }) };
+}

@@ -1,0 +1,112 @@
+// Estimates a difference from paired measurements of any distribution: Hodges-Lehmann estimate and
+// exact interval of Wilcoxon's signed-rank test (M. Hollander, D. Wolfe, "Nonparametric Statistical
+// Methods", sections 3.2 and 3.3).
+
+import { assert, known } from '../../../runtime/assert.ts';
+import { medianOf } from '../../../runtime/median.ts';
+
+export interface PairedEstimate {
+  /** Median of the means of any two differences, including each with itself. */
+  readonly estimate: number;
+  readonly low: number;
+  readonly high: number;
+  /** Confidence of the interval, 0 to 1. With few pairs it may be lower than the wanted one. */
+  readonly confidence: number;
+}
+
+/** With more pairs, the normal approximation is nearly as good, and n^2 / 2 means take time. */
+const MOST_PAIRS = 200;
+
+/**
+ * @param differences 1 to 200 finite numbers, independent and symmetric around the estimate
+ * @param confidence above 0 and below 1
+ */
+export function estimateDifference(differences: readonly number[], confidence: number): PairedEstimate {
+  const n = differences.length;
+  assert(n >= 1 && n <= MOST_PAIRS, `there are 1 to ${MOST_PAIRS} pairs, not ${n}`);
+  assert(differences.every(Number.isFinite), 'every difference is a finite number');
+  assert(confidence > 0 && confidence < 1, `the confidence is above 0 and below 1, not ${confidence}`);
+  const means = walshAverages(differences);
+  const { rank, achieved } = rankOf(n, confidence);
+  return {
+    estimate: medianOf(means),
+    low: known(means[rank - 1], 'the rank is within the means'),
+    high: known(means[means.length - rank], 'the rank is within the means'),
+    confidence: achieved,
+  };
+}
+
+function walshAverages(differences: readonly number[]): Float64Array {
+  const means = new Float64Array((differences.length * (differences.length + 1)) / 2);
+  let count = 0;
+  for (const [at, a] of differences.entries()) for (const b of differences.slice(at)) means[count++] = (a + b) / 2;
+  return means.sort();
+}
+
+/** Rank of the mean that ends the interval, from 1, and the confidence that this gives. */
+function rankOf(n: number, confidence: number): { readonly rank: number; readonly achieved: number } {
+  const tail = (1 - confidence) / 2;
+  const probabilities = signedRankDistribution(n);
+  let below = 0;
+  let rank = 0;
+  while (below + known(probabilities[rank], 'both tails together are less than all') <= tail)
+    below += probabilities[rank++] as number;
+  if (rank === 0) return { rank: 1, achieved: 1 - 2 * (probabilities[0] as number) };
+  return { rank, achieved: 1 - 2 * below };
+}
+
+export interface SignedRankTest {
+  /** Sum of the ranks of the differences above 0. */
+  readonly statistic: number;
+  /** Probability of this sum or a larger one if there is no difference. */
+  readonly above: number;
+  /** Probability of this sum or a smaller one if there is no difference. */
+  readonly below: number;
+}
+
+/**
+ * Wilcoxon's signed-rank test, exact even with ties. Differences of 0 are left out, as Wilcoxon
+ * did, and equal ones share the mean of their ranks. Without differences, both probabilities are 1.
+ * @param differences 0 to 200 finite numbers
+ */
+export function signedRankTest(differences: readonly number[]): SignedRankTest {
+  assert(differences.length <= MOST_PAIRS, `there are at most ${MOST_PAIRS} pairs, not ${differences.length}`);
+  assert(differences.every(Number.isFinite), 'every difference is a finite number');
+  const other = differences.filter((difference) => difference !== 0);
+  const ranks = doubledRanks(other.map(Math.abs));
+  const sum = ranks.reduce((total, rank, at) => total + ((other[at] as number) > 0 ? rank : 0), 0);
+  const probabilities = signSums(ranks);
+  const total = (from: number, to: number) => probabilities.slice(from, to).reduce((all, p) => all + p, 0);
+  return {
+    statistic: sum / 2,
+    above: Math.min(1, total(sum, probabilities.length)),
+    below: Math.min(1, total(0, sum + 1)),
+  };
+}
+
+/** Twice the mean rank of each, which is a whole number. */
+function doubledRanks(sizes: readonly number[]): number[] {
+  return sizes.map((size) => {
+    const smaller = sizes.filter((other) => other < size).length;
+    const equal = sizes.filter((other) => other === size).length;
+    return 2 * smaller + equal + 1;
+  });
+}
+
+/** Probability of each sum of positive ranks, 0 to n (n + 1) / 2, if there is no difference. */
+export function signedRankDistribution(n: number): Float64Array {
+  return signSums(Array.from({ length: n }, (_, at) => at + 1));
+}
+
+/** Probability of each sum, from 0 to that of all ranks, if a fair coin decides on each rank. */
+function signSums(ranks: readonly number[]): Float64Array {
+  const probabilities = new Float64Array(1 + ranks.reduce((total, rank) => total + rank, 0));
+  probabilities[0] = 1;
+  for (const rank of ranks)
+    for (let sum = probabilities.length - 1; sum >= 0; sum--) {
+      // Downwards, so that `sum - rank` does not include this rank yet.
+      const without = sum < rank ? 0 : (probabilities[sum - rank] as number);
+      probabilities[sum] = ((probabilities[sum] as number) + without) / 2;
+    }
+  return probabilities;
+}

@@ -1,0 +1,231 @@
+// Turns results into series, one for each figure: how it moved, within which band, and where its
+// level seems to have changed. This is information, never a gate.
+
+import { medianOf } from '../../../runtime/median.ts';
+import { Random } from '../../../runtime/random.ts';
+import type { Recording } from '../formats/recording.ts';
+import type { Gate } from '../../result/gate.ts';
+import { failingCasualties } from '../../result/evidence.ts';
+import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
+import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../../result/trends.ts';
+import { changePoints, FALSE_RATE, LEAST_POINTS } from './change-points.ts';
+import { loadOf } from './configurations.ts';
+import { countingFingerprintOf, fingerprintOf } from './environments.ts';
+import { judgeInstructions } from './instructions.ts';
+import { speedRatio } from './machine-speed.ts';
+import { faultTimes } from './scenarios.ts';
+
+/** Fewer points give no useful deviation. */
+const LEAST_FOR_BAND = 5;
+
+/** Standard deviation / median absolute deviation, for a normal distribution. */
+const MAD_TO_DEVIATION = 1.4826;
+const DEVIATIONS = 3;
+
+/** Fixed, so that the same results always have the same changes. */
+const SEED = 1;
+
+/** Older points are left out: they say little, and the search takes quadratic time. */
+const MOST_POINTS = 200;
+
+interface Reading {
+  readonly metric: string;
+  readonly unit: TrendUnit;
+  readonly better: Trend['better'];
+  readonly value: number;
+  /** Configuration of the load under which it was measured. */
+  readonly condition?: string;
+  /** Instructions for each seed, if that is what `value` is. */
+  readonly counts?: readonly number[];
+}
+
+type Growing = Omit<Trend, 'band' | 'changes' | 'points'> & {
+  readonly points: TrendPoint[];
+  /** For each point of counted instructions; otherwise empty. */
+  readonly counts: (readonly number[])[];
+};
+
+export interface TrendOptions {
+  readonly refused: Trends['refused'];
+  /** Text that the metric's name must contain, in any case. */
+  readonly metric?: string;
+}
+
+export type Recorded = Run | Gate | Recording;
+
+export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: TrendOptions): Trends {
+  const machines: Readonly<Record<string, string>>[] = [];
+  const machineOf = (fingerprint: Readonly<Record<string, string>>) => {
+    const known = machines.findIndex((each) => JSON.stringify(each) === JSON.stringify(fingerprint));
+    return known >= 0 ? known : machines.push(fingerprint) - 1;
+  };
+  const ordered = distinct(runs).sort((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
+  const factsOf = (run: Recorded) =>
+    run.schema === 'foreign' ? { CPU: run.cpu ?? 'not stated' } : fingerprintOf(run.environment);
+  const results = ordered.map((run) => ({ ...nameOf(run), machine: machineOf(factsOf(run)) }));
+  const series = new Map<string, Growing>();
+  // Speed of each machine when its yardstick first ran.
+  const speeds = new Map<number, Speed>();
+  const variants = new Map<string, number>();
+  const formerIds = new Map(runs.flatMap(formerIdsOf));
+  for (const [at, run] of ordered.entries()) {
+    const { machine: own } = results[at] as { machine: number };
+    const yardstick = 'yardstick' in run ? run.yardstick : undefined;
+    if (yardstick !== undefined && !speeds.has(own)) speeds.set(own, yardstick);
+    const readings = readingsOf(run, speeds.get(own));
+    for (const { value, condition = '', counts, ...what } of readings) {
+      const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
+      if (![what.metric, formerMetric].some((each) => each.toLowerCase().includes(metric.toLowerCase()))) continue;
+      const machine = counts === undefined || run.schema === 'foreign' ? own : machineOf(countingFingerprintOf(run.environment));
+      const name = JSON.stringify([machine, what.metric]);
+      const key = JSON.stringify([name, condition]);
+      if (!series.has(key)) {
+        const variant = (variants.get(name) ?? 0) + 1;
+        variants.set(name, variant);
+        series.set(key, { ...what, machine, variant, points: [], counts: [] });
+      }
+      series.get(key)?.points.push({ ...nameOf(run), value });
+      if (counts !== undefined) series.get(key)?.counts.push(counts);
+    }
+  }
+  return {
+    schema: 'windtunnel-history',
+    schemaVersion: TRENDS_VERSION,
+    machines,
+    results,
+    refused: [...refused],
+    falseRate: FALSE_RATE,
+    leastPoints: LEAST_POINTS,
+    series: [...series.values()].map(finish),
+  };
+}
+
+/** Pairs of a benchmark's id and its id in version 0.1, where they differ. */
+function formerIdsOf(run: Recorded): [string, string][] {
+  if (run.schema === 'foreign') return [];
+  const benchmarks = run.schema === 'windtunnel-gate' ? run.subjects : run.microbenchmarks;
+  return benchmarks.flatMap(({ id, formerId }): [string, string][] => (formerId === undefined ? [] : [[id, formerId]]));
+}
+
+/** results/baseline is a copy of a result that may still be there. */
+function distinct(runs: readonly Recorded[]): Recorded[] {
+  return [...new Map(runs.map((run) => [`${run.id} ${run.startedAt}`, run])).values()];
+}
+
+function nameOf(run: Recorded): Omit<TrendPoint, 'value'> {
+  const commit = run.schema === 'foreign' ? run.commit : run.environment.git?.commit;
+  return { id: run.id, startedAt: run.startedAt, ...(commit !== undefined && { commit }) };
+}
+
+function readingsOf(run: Recorded, usual: Speed | undefined): Reading[] {
+  if (run.schema === 'foreign') return run.figures.map(({ id, unit, better, value }) => ({ metric: id, unit, better, value }));
+  return run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, usual);
+}
+
+/** Times of HEAD. They are series of their own, because a gate measures in many fresh processes. */
+function ofGate({ subjects, injected }: Gate): Reading[] {
+  if (injected !== undefined) return [];
+  return subjects.flatMap(({ id, unit, better, head }): Reading[] => {
+    if (head === undefined) return [];
+    return unit === 'instructions'
+      ? [{ metric: `${id} instructions in gates`, unit: 'per operation', better, value: head }]
+      : [{ metric: `${id} in gates`, unit, better, value: head }];
+  });
+}
+
+/** @param usual usual speed of the machine, to which medians are converted */
+function ofRun(run: Run, usual: Speed | undefined): Reading[] {
+  const lower = { better: 'lower' } as const;
+  const ofBenchmarks = run.microbenchmarks.flatMap(({ id, nanoseconds, speed, heapBytesPerOperation, counts }): Reading[] => [
+    ...(nanoseconds === undefined
+      ? []
+      : [{ metric: `${id} median`, unit: 'ns', ...lower, value: nanoseconds.median / (speedRatio(usual, speed) ?? 1) } as const]),
+    ...(heapBytesPerOperation === undefined
+      ? []
+      : [{ metric: `${id} heap`, unit: 'bytes', ...lower, value: heapBytesPerOperation } as const]),
+    ...Object.entries(counts?.counted ?? {}).map(
+      ([name, counted]) =>
+        ({ metric: `${id} ${name}`, unit: 'per operation', ...lower, value: counted / (counts?.operations ?? 1) }) as const,
+    ),
+  ]);
+  const counted = run.microbenchmarks.flatMap(({ id, instructions: counts }): Reading[] =>
+    counts === undefined
+      ? []
+      : [{ metric: `${id} instructions`, unit: 'per operation', ...lower, value: medianOf(counts), counts }],
+  );
+  const usable = run.scenarios.filter(
+    (each) => each.status === 'complete' && each.invalid.length + failingCasualties(each).length === 0,
+  );
+  return [...ofBenchmarks, ...counted, ...usable.flatMap(ofScenario)];
+}
+
+function ofScenario(scenario: ScenarioResult): Reading[] {
+  const condition = JSON.stringify(loadOf(scenario));
+  const times = scenario.statistics
+    .filter(({ outcome, phase }) => outcome === 'ok' && phase !== 'warmup')
+    .flatMap(({ load, operation, phase, responseTime }) =>
+      (['p50', 'p99'] as const).map((word) => [`${load} ${operation} ${phase} ${word}`, responseTime[word]] as const),
+    );
+  const inMs = [...times, ...faultTimes(scenario.faults)].flatMap(([name, value]) =>
+    value === undefined ? [] : [{ metric: `${scenario.name} ${name}`, unit: 'ms', better: 'lower', value, condition } as const],
+  );
+  const rate = { unit: 'per second', better: 'higher', condition } as const;
+  return [
+    ...inMs,
+    { metric: `${scenario.name} successes`, ...rate, value: scenario.totals.okPerSecond },
+    ...(scenario.saturation?.knee === undefined
+      ? []
+      : [{ metric: `${scenario.name} knee`, ...rate, value: scenario.saturation.knee }]),
+  ];
+}
+
+/** Compares each point with the first of its level, so that small steps add up to a change. */
+function exactChanges(counts: readonly (readonly number[])[]): NonNullable<Trend['changes']> {
+  let [level = []] = counts;
+  return counts.flatMap((each, at) => {
+    const { verdict, change } = judgeInstructions(level, each);
+    if (verdict !== 'more' && verdict !== 'fewer') return [];
+    level = each;
+    return [{ at, ratio: Math.exp(change), p: 0 }];
+  });
+}
+
+function finish({ points: all, counts, ...series }: Growing): Trend {
+  const points = all.slice(-MOST_POINTS);
+  if (counts.length > 0) return { ...series, exact: true, points, changes: exactChanges(counts.slice(-MOST_POINTS)) };
+  // Noise is proportional to the value, so use logarithms, unless the series contains a 0.
+  const hasLogarithm = points.every(({ value }) => value > 0);
+  const scaled = points.map(({ value }) => (hasLogarithm ? Math.log(value) : value));
+  const unscaled = (value: number) => (hasLogarithm ? Math.exp(value) : Math.max(0, value));
+  const found = changePoints(scaled, new Random(SEED).fork(`${series.metric} ${series.machine} ${series.variant}`));
+  const ends = [0, ...found.map(({ at }) => at), points.length];
+  const level = (stretch: number) => medianOf(scaled.slice(ends[stretch], ends[stretch + 1]));
+  const last = scaled.slice(ends.at(-2));
+  const band = bandOf(last);
+  return {
+    ...series,
+    points,
+    ...(band !== undefined && {
+      band: { low: unscaled(band.low), median: unscaled(band.middle), high: unscaled(band.high), points: last.length },
+    }),
+    ...(points.length >= LEAST_POINTS && {
+      changes: found.map(({ at, p }, stretch) => ({
+        at,
+        p,
+        ratio: ratioOf(unscaled(level(stretch + 1)), unscaled(level(stretch))),
+      })),
+    }),
+  };
+}
+
+/** Replaces 0 with a tiny number, so that the ratio is finite and positive. */
+function ratioOf(after: number, before: number): number {
+  return Math.max(after, Number.EPSILON) / Math.max(before, Number.EPSILON);
+}
+
+function bandOf(values: readonly number[]): { low: number; middle: number; high: number } | undefined {
+  if (values.length < LEAST_FOR_BAND) return undefined;
+  const middle = medianOf(values);
+  const deviation = MAD_TO_DEVIATION * medianOf(values.map((value) => Math.abs(value - middle)));
+  return { low: middle - DEVIATIONS * deviation, middle, high: middle + DEVIATIONS * deviation };
+}

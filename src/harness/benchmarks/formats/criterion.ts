@@ -1,0 +1,29 @@
+// What Criterion.rs prints under `cargo bench`. Its files below target/ are private to it, and
+// those of deleted benchmarks stay there.
+
+import type { Format, Reading } from './format.ts';
+import { scaleOf } from './units.ts';
+
+/** The estimate between the ends of its interval. Lines about a change have percentages instead. */
+const ESTIMATE = /^(.*?)\btime: +\[([\d.]+) (\S+) ([\d.]+) (\S+) ([\d.]+) (\S+)\]$/;
+
+export const criterion: Format = {
+  name: 'Criterion',
+  runner: {
+    command: /\bcargo +(\+\S+ +)?(bench|criterion)\b(?!.* --no-run)/,
+    prints: /\btime: +\[[\d.]+ \S+ [\d.]+ \S+ [\d.]+ \S+\]/,
+  },
+  read({ text }) {
+    const lines = text.split('\n').flatMap((line) => line.trim() || []);
+    const readings = lines.flatMap((line, at): Reading[] => {
+      const [, name, low, lowUnit = '', typical, unit = '', high, highUnit = ''] = ESTIMATE.exec(line) ?? [];
+      // A long name has a line of its own.
+      const benchmark = name === undefined ? undefined : name.trim() || lines[at - 1];
+      if (benchmark === undefined) return [];
+      const inUnit = (value: string | undefined, own: string) => (Number(value) * scaleOf(own).factor) / scaleOf(unit).factor;
+      const interval95 = [inUnit(low, lowUnit), inUnit(high, highUnit)] as const;
+      return [{ benchmark, unit, better: 'lower', values: [Number(typical)], interval95 }];
+    });
+    return readings.length === 0 ? undefined : { readings };
+  },
+};

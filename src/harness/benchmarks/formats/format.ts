@@ -1,0 +1,54 @@
+// What the output of another benchmark runner becomes, and what a format must provide.
+
+import type { z } from 'zod';
+import { problems } from '../../result/checked-json.ts';
+import { ResultError } from '../../result/error.ts';
+
+/** Values of one benchmark in one unit, as the runner states them. */
+export interface Reading {
+  readonly benchmark: string;
+  /** Such as 'ns/op', 's' or 'MB/s'. */
+  readonly unit: string;
+  /** Default: what the unit implies. */
+  readonly better?: 'lower' | 'higher' | undefined;
+  readonly values: readonly number[];
+  /** The runner's own estimate of the typical value, where it keeps its samples to itself. */
+  readonly interval95?: readonly [number, number];
+}
+
+/** Where and when a file was recorded, as far as it says. */
+export interface Origin {
+  readonly cpu?: string | undefined;
+  readonly commit?: string | undefined;
+  readonly time?: string | undefined;
+}
+
+export interface Parsed extends Origin {
+  readonly readings: readonly Reading[];
+}
+
+export interface Output {
+  /** Without colours, and with '\n' between lines. */
+  readonly text: string;
+  /** Undefined unless the whole text is JSON. */
+  readonly json: unknown;
+}
+
+export interface Format {
+  readonly name: string;
+  /** Undefined if the output has another format. @throws ResultError if it is of this one, and unusable */
+  read(output: Output): Parsed | undefined;
+  /** How to recognise the runner itself: by its command line, and by what it prints for people. */
+  readonly runner?: { readonly command: RegExp; readonly prints: RegExp; readonly advice?: string };
+}
+
+export function hasList(json: unknown, field: string): boolean {
+  return Array.isArray((json as Readonly<Record<string, unknown>> | null | undefined)?.[field]);
+}
+
+/** @throws ResultError naming the fields that do not fit */
+export function fitted<T>(schema: z.ZodType<T>, json: unknown): T {
+  const checked = schema.safeParse(json);
+  if (checked.success) return checked.data;
+  throw new ResultError('invalid', problems(checked.error));
+}

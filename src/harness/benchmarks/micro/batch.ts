@@ -1,0 +1,114 @@
+// Loops that run an operation many times, and how many times make a good sample.
+
+import { known } from '../../../runtime/assert.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { highMedianOf, medianOf } from '../../../runtime/median.ts';
+import type { ReadyBenchmark } from './ready-benchmark.ts';
+
+/** Reading the clock costs about 50 ns, and a timer interrupt a few us. 2 ms outweigh both. */
+const SAMPLE_MS = 2;
+
+/** No real operation needs more calls to last 2 ms. */
+export const MOST_CALLS = 10_000_000;
+
+/** Receives results, so that the compiler cannot drop the work. */
+const sink: { value: unknown } = { value: undefined };
+
+export type Batch = () => void | Promise<void>;
+
+export function batchOf(
+  { operation, kind, timeCalls }: Pick<ReadyBenchmark, 'operation' | 'kind' | 'timeCalls'>,
+  calls: number,
+): Batch {
+  if (timeCalls !== undefined) return async () => void (await timeCalls(calls));
+  return kind === 'async' ? () => awaitTimes(operation, calls) : () => callTimes(operation, calls);
+}
+
+function callTimes(operation: () => unknown, calls: number): void {
+  for (let call = 0; call < calls; call++) sink.value = operation();
+}
+
+async function awaitTimes(operation: () => unknown, calls: number): Promise<void> {
+  for (let call = 0; call < calls; call++) sink.value = await operation();
+}
+
+/** Returns a result, and keeps it so that the compiler cannot drop the work. */
+export function keep<T>(result: T): T {
+  sink.value = result;
+  return result;
+}
+
+/** Forgets the last result, so that its memory does not burden the next benchmark. */
+export function emptySink(): void {
+  sink.value = undefined;
+}
+
+/**
+ * Shows the synchronous loop several operations before any is measured. V8 inlines an operation
+ * that a loop has always called, and may then remove its work. It would do so for the first
+ * benchmark only. Afterwards every operation is an opaque call, which adds 2-3 ns to every number.
+ */
+export function primeLoops(): void {
+  let count = 0;
+  for (const operation of [() => count++, () => [count], () => `${count}`]) callTimes(operation, 5_000);
+  emptySink();
+}
+
+/** At least a tenth of a millisecond, so that reading the clock does not matter. */
+const COMPARED_CALLS = 20_000;
+const COMPARISONS = 21;
+
+/** Used in rotation, because a loop that always calls the same one is compiled to nothing. */
+const EMPTY_OPERATIONS: readonly (() => unknown)[] = [() => undefined, () => null, () => false, () => 0];
+
+/**
+ * How many times as long as an empty call a synchronous call takes: the median of 21 comparisons,
+ * each made back to back, because a shared machine's speed can halve at any moment. Without
+ * `primeLoops`, an empty call would vanish.
+ */
+export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): number {
+  const msOf = (each: () => unknown) => {
+    const startMs = clock.now();
+    callTimes(each, COMPARED_CALLS);
+    return clock.now() - startMs;
+  };
+  const ratios = Array.from({ length: COMPARISONS }, (_, at) => {
+    const empty = known(EMPTY_OPERATIONS[at % EMPTY_OPERATIONS.length], 'within them');
+    return msOf(operation) / msOf(empty);
+  });
+  return medianOf(ratios);
+}
+
+/**
+ * Finds how many calls last about `sampleMs`, 1 to `MOST_CALLS`, and warms the operation up. Runs
+ * batches for `budgetMs`, at least one, and uses the last ones, when the code is compiled.
+ * @throws Error if so many calls take no time at all
+ */
+export async function calibrate(
+  benchmark: ReadyBenchmark,
+  clock: Pick<Clock, 'now'>,
+  budgetMs: number,
+  signal: AbortSignal,
+  sampleMs = SAMPLE_MS,
+): Promise<number> {
+  const endMs = clock.now() + budgetMs;
+  const recent: number[] = [];
+  let calls = 1;
+  do {
+    const startMs = clock.now();
+    await batchOf(benchmark, calls)();
+    const elapsedMs = clock.now() - startMs;
+    // tinybench would sample for ever, because its budget is the sum of its samples.
+    if (elapsedMs === 0 && calls === MOST_CALLS) throw new Error(`${calls} calls took no time: optimised away?`);
+    recent.push(callsPerSample(calls, elapsedMs, sampleMs));
+    if (recent.length > 5) recent.shift();
+    // A batch of microseconds predicts one of milliseconds badly, so approach in steps.
+    calls = Math.min(calls * 10, callsPerSample(calls, elapsedMs, sampleMs));
+  } while (clock.now() < endMs && !signal.aborted);
+  return highMedianOf(recent);
+}
+
+function callsPerSample(calls: number, elapsedMs: number, sampleMs: number): number {
+  const wanted = elapsedMs > 0 ? Math.round((calls * sampleMs) / elapsedMs) : MOST_CALLS;
+  return Math.min(MOST_CALLS, Math.max(1, wanted));
+}

@@ -1,0 +1,147 @@
+// Finds a project's files of benchmarks, and the files that look like one and are left out.
+
+import { glob, readdir, stat } from 'node:fs/promises';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { attempt } from '../../../runtime/attempt.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+import { kindOf, NAMED_BENCHMARK } from './file-kind.ts';
+import { findRoot, findVitest } from './runners/vitest-project.ts';
+import { askVitest } from './runners/vitest-servers.ts';
+import { loadSuite, type NamedSuite, SuiteError } from './suite-file.ts';
+
+/** Files directly in `bench`, and those that vitest treats as benchmarks. */
+const DEFAULT_PATTERNS = ['bench/*', '**/*.{bench,benchmark}.*'];
+
+/** Where else people keep benchmarks. */
+const LIKELY_PATTERNS = ['**/{bench,benches,benchmark,benchmarks,perf}/**/*', '**/*bench*.*'];
+
+const MODULE = /\.([cm]?[jt]s|[jt]sx)$/;
+const NO_SUITE = /\.(test|spec|test-d|d)\.[cm]?[jt]sx?$/;
+
+/** Never searched. */
+const DEPENDENCIES = new Set(['node_modules', '.git']);
+
+/** Not searched by the default patterns. */
+const BUILT = new Set(['dist', 'build', 'coverage', 'results', ...DEPENDENCIES]);
+
+/**
+ * Modules that may hold benchmarks, sorted, relative to `project`. Tests and declarations are left
+ * out.
+ * @param patterns globs of files, or of folders whose own files count. Default: `DEFAULT_PATTERNS`
+ */
+export function suiteFiles(project: string, patterns: readonly string[] | undefined): Promise<string[]> {
+  return patterns === undefined ? modulesOf(project, DEFAULT_PATTERNS, BUILT) : modulesOf(project, patterns, DEPENDENCIES);
+}
+
+async function modulesOf(project: string, patterns: readonly string[], skipped: ReadonlySet<string>): Promise<string[]> {
+  const found = new Set<string>();
+  const exclude = (path: string) => skipped.has(basename(path));
+  const statOf = (path: string) => stat(join(project, path)).catch(() => undefined);
+  for await (const path of glob([...patterns], { cwd: project, exclude })) {
+    const isFolder = skipped !== BUILT && (await statOf(path))?.isDirectory() === true;
+    const paths = isFolder ? (await readdir(join(project, path))).map((name) => join(path, name)) : [path];
+    for (const each of paths)
+      if (MODULE.test(each) && !NO_SUITE.test(each) && (await statOf(each))?.isFile() === true)
+        found.add(each.replaceAll(sep, '/'));
+  }
+  return [...found].sort();
+}
+
+export interface Skipped {
+  readonly file: string;
+  readonly reason: string;
+}
+
+export interface BenchmarkFiles {
+  readonly files: readonly string[];
+  readonly skipped: readonly Skipped[];
+}
+
+/** Without `patterns`, vitest's configuration adds and removes files too. */
+export async function benchmarkFiles(
+  project: string,
+  patterns: readonly string[] | undefined,
+  forbidden?: string,
+): Promise<BenchmarkFiles> {
+  const usual = await suiteFiles(project, patterns);
+  if (patterns !== undefined) return { files: usual, skipped: [] };
+  const skipped: Skipped[] = [];
+  const configured = await filesOfVitest(project, forbidden).catch((error: unknown) => {
+    const file = relative(project, findRoot(project, project).configuration ?? project);
+    skipped.push({ file, reason: `vitest cannot tell which benchmarks it names: ${errorMessage(error)}` });
+  });
+  const isForVitest = (file: string) => kindOf(join(project, file)).is === 'vitest';
+  const isExcluded = (file: string) =>
+    configured?.includes(file) === false &&
+    NAMED_BENCHMARK.test(file) &&
+    isForVitest(file) &&
+    findRoot(project, dirname(join(project, file))).root === project;
+  const files = [...new Set([...usual.filter((file) => !isExcluded(file)), ...(configured ?? [])])].sort();
+  for (const file of usual.filter(isExcluded)) skipped.push({ file, reason: "vitest's configuration leaves it out" });
+  for (const file of await modulesOf(project, LIKELY_PATTERNS, BUILT)) {
+    if (usual.includes(file) || files.includes(file)) continue;
+    const kind = kindOf(join(project, file));
+    if (kind.is === 'unsupported') skipped.push({ file, reason: kind.reason });
+    else if (kind.is === 'script' || (kind.is === 'vitest' && /\bbench\s*[(.]/.test(kind.text)))
+      skipped.push({ file, reason: `it lies outside the usual places: add --benchmarks '${file}'` });
+  }
+  return { files, skipped };
+}
+
+/** Undefined unless the project has vitest, and a configuration that speaks of benchmarks. */
+async function filesOfVitest(project: string, forbidden: string | undefined): Promise<string[] | undefined> {
+  const [vitest, root] = [findVitest(project), findRoot(project, project)];
+  const text = attempt(() => readSavedTextSync(root.configuration ?? '')) ?? '';
+  if (vitest === undefined || !/\bbenchmark\s*:/.test(text)) return undefined;
+  const answer = await askVitest({ ...root, vitest, project, forbidden }, { do: 'find-files' });
+  const files = answer.is === 'files' ? answer.files.map((file) => relative(project, file)) : [];
+  return files.filter((file) => !file.startsWith('..') && !file.split(sep).some((part) => BUILT.has(part)));
+}
+
+/** Where benchmarks were looked for, and where there may be some. */
+export async function whereBenchmarksAre(
+  project: string,
+  {
+    patterns = DEFAULT_PATTERNS,
+    filter,
+  }: { readonly patterns?: readonly string[] | undefined; readonly filter?: string | undefined },
+): Promise<string> {
+  const named = filter === undefined ? 'no benchmark' : `no benchmark whose name contains '${filter}'`;
+  const looked = `${named} in ${patterns.join(' and ')}`;
+  const [other] = patterns === DEFAULT_PATTERNS ? await suiteFiles(project, ['**/{bench,benches,benchmark,benchmarks}']) : [];
+  return other === undefined ? looked : `${looked}; for ${other}, add --benchmarks '**/${basename(dirname(other))}'`;
+}
+
+export interface DiscoveredSuites {
+  readonly suites: readonly NamedSuite[];
+  readonly errors: readonly SuiteError[];
+  /** Files that export no suite. Each needs a process of its own. */
+  readonly others: readonly string[];
+  readonly skipped: readonly Skipped[];
+}
+
+/** Loads the suites into this process. See `suiteFiles` for the arguments. */
+export async function discoverSuites(project: string, patterns?: readonly string[]): Promise<DiscoveredSuites> {
+  const suites = new Map<string, { suite: NamedSuite; path: string }>();
+  const errors: SuiteError[] = [];
+  const others: string[] = [];
+  const { files, skipped } = await benchmarkFiles(project, patterns);
+  for (const path of files) {
+    try {
+      const suite = kindOf(join(project, path)).is === 'suite' ? await loadSuite(project, path) : undefined;
+      if (suite === undefined) {
+        others.push(path);
+        continue;
+      }
+      const other = suites.get(suite.name);
+      if (other !== undefined) throw new SuiteError(path, `calls its suite '${suite.name}', as ${other.path} does`);
+      suites.set(suite.name, { suite, path });
+    } catch (error) {
+      if (!(error instanceof SuiteError)) throw error;
+      errors.push(error);
+    }
+  }
+  const sorted = [...suites.values()].map(({ suite }) => suite).sort((a, b) => (a.name < b.name ? -1 : 1));
+  return { suites: sorted, errors, others, skipped };
+}

@@ -1,0 +1,51 @@
+// Tells from the text of a file how it must be loaded. Loading it the wrong way could already do
+// harm: without vitest, a mocked module is the real one.
+
+import { attempt } from '../../../runtime/attempt.ts';
+import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+
+export const NAMED_BENCHMARK = /\.(bench|benchmark)\.[cm]?[jt]sx?$/;
+
+const IMPORT = /^(?![ \t]*(?:\/\/|\/?\*|import type\b)).*?\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/gm;
+
+/** Runners whose benchmarks we cannot take over. */
+const UNSUPPORTED = new Set([
+  'benchmark',
+  'benny',
+  'benchmarkify',
+  'bench-node',
+  'nanobench',
+  'tatami-ng',
+  'cronometro',
+  'bun:test',
+]);
+
+export type FileKind =
+  /** `suite`: has a default export. `script`: for tinybench or mitata. `unknown`: a helper, or uses one. */
+  | { readonly is: 'suite' | 'vitest' | 'script' | 'unknown'; readonly text: string }
+  | { readonly is: 'unsupported'; readonly text: string; readonly reason: string };
+
+export function kindOf(path: string): FileKind {
+  const text = attempt(() => readSavedTextSync(path)) ?? '';
+  const imports = [...text.replaceAll(';', ';\n').matchAll(IMPORT)].map(([, name = '']) => name);
+  const hasDefault =
+    !path.endsWith('x') && /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\b|\bexports\.default\b/.test(text);
+  if (hasDefault && /\bprepare\b/.test(text) && !text.includes('import.meta.vitest')) return { is: 'suite', text };
+  if (imports.includes('tinybench') || imports.includes('mitata'))
+    return { is: imports.includes('vitest') ? 'vitest' : 'script', text };
+  if (imports.includes('vitest') || text.includes('import.meta.vitest')) return { is: 'vitest', text };
+  const runner = imports.find((name) => UNSUPPORTED.has(name)) ?? /\bDeno\.bench\b/.exec(text)?.[0];
+  if (runner !== undefined)
+    return { is: 'unsupported', text, reason: `it uses ${runner}; only vitest, tinybench and mitata are supported` };
+  if (usesGlobals(text)) return { is: 'vitest', text };
+  return { is: hasDefault ? 'suite' : 'unknown', text };
+}
+
+/** Whether it calls `bench`, `describe` or the like without importing or declaring it. */
+function usesGlobals(text: string): boolean {
+  return ['bench', 'describe', 'suite', 'test', 'it'].some((name) => {
+    const isCalled = new RegExp(`^\\s*${name}(\\(|\\.(each|for|only|skipIf|runIf)\\b)`, 'm').test(text);
+    const isBound = new RegExp(`\\b(import|const|let|var|function)\\s+(\\w+\\s*,\\s*)?(\\{[^}]*)?\\b${name}\\b`).test(text);
+    return isCalled && !isBound;
+  });
+}

@@ -1,0 +1,130 @@
+// Counts the instructions of a synchronous benchmark, in a fresh process under valgrind's callgrind.
+
+import { execFile, spawn } from 'node:child_process';
+import { readFile, rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { ExpectedError } from '../../../../runtime/exit-code.ts';
+import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
+import { NODE_FLAGS } from '../load.ts';
+import {
+  ANSWER_FILE,
+  type CountAnswer,
+  type CountedBenchmark,
+  type CountJob,
+  DUMP_FILE,
+  MARKER,
+  VGDB_PREFIX,
+} from './protocol.ts';
+
+export class MissingValgrindError extends ExpectedError {
+  override readonly name = 'MissingValgrindError';
+}
+
+/** Such as '3.19.0'. Undefined if valgrind or its callgrind does not run. */
+export async function valgrindVersion(): Promise<string | undefined> {
+  const asked = await promisify(execFile)('valgrind', ['--tool=callgrind', '--version']).catch(() => undefined);
+  return asked?.stdout.trim().replace(/^valgrind-/, '');
+}
+
+/** Resolves with the version. @throws MissingValgrindError */
+export async function requireValgrind(): Promise<string> {
+  const version = await valgrindVersion();
+  if (version !== undefined) return version;
+  throw new MissingValgrindError(
+    "--instructions needs valgrind on the PATH, and it is not there: install it, as with 'apt-get install valgrind'. It runs on Linux",
+  );
+}
+
+/** Memory to allow for a process under callgrind. */
+const BYTES_OF_A_PROCESS = 2 ** 30;
+
+/** How many processes may count at once. They do not affect each other's counts. */
+export function countingLanes(): number {
+  return Math.max(1, Math.min(availableParallelism(), Math.floor(process.availableMemory() / BYTES_OF_A_PROCESS)));
+}
+
+export interface CountOptions {
+  /** Above 0. Seeds `Math.random` and the hashes of strings and objects. */
+  readonly seed: number;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** Programs run some fifty times slower under callgrind. */
+const COUNT_LIMIT_MS = 900_000;
+
+const LAST_WORDS_LENGTH = 2_000;
+
+/** No process is left when the promise settles. @throws the signal's reason */
+export async function countInstructions(
+  benchmark: CountedBenchmark,
+  { seed, clock, signal }: CountOptions,
+): Promise<CountAnswer> {
+  signal.throwIfAborted();
+  await using cleanup = new AsyncDisposableStack();
+  const folder = makeTemporaryFolder('count');
+  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+  const child = spawn('valgrind', wordsFor({ ...benchmark, folder }, seed), {
+    cwd: benchmark.project,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  let lastWords = '';
+  child.stderr.on('data', (bytes: Buffer) => {
+    lastWords = `${lastWords}${bytes.toString()}`.slice(-LAST_WORDS_LENGTH);
+  });
+  const { promise: ended, resolve: end } = Promise.withResolvers<string>();
+  child.once('error', (error) => end(`could not be started: ${error.message}`));
+  let isLate = false;
+  child.once('close', (code, by) =>
+    end(isLate ? `did not end within ${COUNT_LIMIT_MS} ms` : `ended (${by ?? `exit code ${code}`})`),
+  );
+  const kill = () => {
+    child.kill('SIGKILL');
+    // A process that the benchmark started may hold the pipe open.
+    child.stderr.destroy();
+  };
+  signal.addEventListener('abort', kill, { once: true });
+  cleanup.defer(() => signal.removeEventListener('abort', kill));
+  cleanup.defer(
+    clock.schedule(COUNT_LIMIT_MS, () => {
+      isLate = true;
+      kill();
+    }),
+  );
+  const how = await ended;
+  signal.throwIfAborted();
+  const answer = await readFile(join(folder, ANSWER_FILE), 'utf8').catch(() => undefined);
+  if (answer !== undefined) return JSON.parse(answer) as CountAnswer;
+  return { is: 'failed', error: `the process under valgrind ${how}${lastWords && `: ${lastWords.trim()}`}` };
+}
+
+function wordsFor(job: CountJob, seed: number): string[] {
+  return [
+    '--tool=callgrind',
+    '--quiet',
+    // Users' own defaults, in .valgrindrc or VALGRIND_OPTS, could change what a dump holds.
+    '--command-line-only=yes',
+    '--instr-atstart=no',
+    `--vgdb-prefix=${join(job.folder, VGDB_PREFIX)}`,
+    // V8 writes the code that it runs.
+    '--smc-check=all-non-file',
+    '--separate-threads=yes',
+    `--dump-before=${MARKER}`,
+    `--callgrind-out-file=${join(job.folder, DUMP_FILE).replaceAll('%', '%%')}`,
+    process.execPath,
+    ...NODE_FLAGS,
+    // Compiles and collects on the main thread, at moments that do not depend on the clock.
+    '--predictable',
+    '--predictable-gc-schedule',
+    `--hash-seed=${seed}`,
+    `--random-seed=${seed}`,
+    '--expose-gc',
+    fileURLToPath(entryPoint(new URL('./program.ts', import.meta.url), import.meta.url)),
+    JSON.stringify(job),
+  ];
+}

@@ -1,0 +1,95 @@
+// Counts the instructions of one benchmark. Started under callgrind as `node program.ts JOB`.
+// Loading and compiling are outside the counted stretches, so nothing must be subtracted. While the
+// benchmark loads, callgrind is switched off, which is several times faster.
+
+import { spawn } from 'node:child_process';
+import { closeSync, existsSync, openSync, readSync, writeFileSync } from 'node:fs';
+import { getPriority } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers';
+import { known } from '../../../../runtime/assert.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { batchOf, primeLoops } from '../batch.ts';
+import { loadBenchmark } from '../load.ts';
+import type { ReadyBenchmark } from '../ready-benchmark.ts';
+import { ANSWER_FILE, type CountAnswer, type CountJob, DUMP_FILE, VGDB_PREFIX } from './protocol.ts';
+import { countUntilSteady } from './stretches.ts';
+
+// vitest replaces it.
+const exit = process.exit.bind(process);
+const job = JSON.parse(known(process.argv[2], 'the job is the argument')) as CountJob;
+const collectGarbage = known(globalThis.gc, 'node runs with --expose-gc');
+
+/** The total is in the head of a dump, after the command line. */
+const head = Buffer.alloc(16 * 1_024);
+let dumps = 0;
+
+/** callgrind numbers its dumps from 1, and the main thread is 01. */
+function pathOfDump(number: number): string {
+  return join(job.folder, `${DUMP_FILE}.${number}-01`);
+}
+
+function instructionsOf(batch: () => unknown): number {
+  // Every stretch begins with an empty young generation, so each collects it equally often.
+  collectGarbage({ type: 'minor' });
+  getPriority();
+  batch();
+  getPriority();
+  dumps += 2;
+  if (!existsSync(pathOfDump(dumps))) throw new Error(`callgrind finds no symbols in ${process.execPath}`);
+  if (existsSync(pathOfDump(dumps + 1))) throw new Error('it calls os.getPriority, which marks where counting begins and ends');
+  const file = openSync(pathOfDump(dumps), 'r');
+  const length = readSync(file, head);
+  closeSync(file);
+  const from = head.subarray(0, length).indexOf('\nsummary: ');
+  const [, total] = /^\nsummary: (\d+)/.exec(head.toString('latin1', from, from + 40)) ?? [];
+  if (total === undefined) throw new Error('the dump of callgrind has no summary');
+  return Number(total);
+}
+
+/** vgdb sends the command. valgrind reads it only while this process runs, so it must not block. */
+async function switchOnCallgrind(): Promise<void> {
+  const words = [
+    `--pid=${process.pid}`,
+    `--vgdb-prefix=${join(job.folder, VGDB_PREFIX)}`,
+    '--max-invoke-ms=0',
+    'instrumentation',
+    'on',
+  ];
+  const vgdb = spawn('vgdb', words, { stdio: 'ignore' });
+  let problem: string | undefined;
+  vgdb.once('error', (error) => (problem = error.message));
+  while (vgdb.exitCode === null && vgdb.signalCode === null) await new Promise((resolve) => setImmediate(resolve));
+  if (vgdb.exitCode !== 0)
+    throw new Error(`vgdb, a part of valgrind, failed: ${problem ?? vgdb.signalCode ?? `exit code ${vgdb.exitCode}`}`);
+}
+
+async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
+  if (benchmark.kind === 'async') return { is: 'asynchronous' };
+  // Loading left garbage. Its collection would fall into some stretch.
+  collectGarbage();
+  await switchOnCallgrind();
+  const { extraShare = 0 } = job;
+  const { perCall, isSteady } = countUntilSteady((calls) => {
+    // Few calls cannot be divided finely, so the last one is credited in part.
+    const wanted = calls * (1 + extraShare);
+    const made = Math.ceil(wanted);
+    return (instructionsOf(batchOf(benchmark, made)) * wanted) / made;
+  });
+  return { is: 'counted', perOperation: perCall / benchmark.operationsPerCall, isSteady };
+}
+
+async function answer(): Promise<CountAnswer> {
+  primeLoops();
+  const loaded = await loadBenchmark(job.project, job.file, job.name, job.checkout);
+  if (loaded === undefined) throw new Error(`${job.file} has no benchmark '${job.name}' this time`);
+  try {
+    return await count(loaded.benchmark);
+  } finally {
+    await loaded.close();
+  }
+}
+
+const result = await answer().catch((error: unknown): CountAnswer => ({ is: 'failed', error: errorMessage(error) }));
+writeFileSync(join(job.folder, ANSWER_FILE), JSON.stringify(result));
+exit(0);

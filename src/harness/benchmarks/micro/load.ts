@@ -1,0 +1,206 @@
+// Runs a file of benchmarks in this process, whichever runner it was written for. A process can
+// take any number of suites, but only one file for another runner.
+
+import '../../../runtime/node-22.ts';
+import { basename, dirname, join, relative } from 'node:path';
+import { attempt } from '../../../runtime/attempt.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+import { type FileKind, kindOf, NAMED_BENCHMARK } from './file-kind.ts';
+import { canContain, nameSuite, type SuiteNames } from './filter.ts';
+import { makeFormerNames, makeIds } from './former-ids.ts';
+import { type ListedBenchmark, makeKeys, nameBenchmarks } from './names.ts';
+import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
+import { hookModules } from './runners/module-hooks.ts';
+import { type Offer, offers } from './runners/offers.ts';
+import { runScript } from './runners/script.ts';
+import { findFormerTitles } from './runners/table-rows.ts';
+import { findRoot, findVitest } from './runners/vitest-project.ts';
+import { loadSuite, type NamedSuite, SuiteError, suiteOf } from './suite-file.ts';
+
+/** For a process that calls `runFile`. vitest's `import.meta.resolve` needs this one. */
+export const NODE_FLAGS = ['--experimental-import-meta-resolve'];
+
+export interface BenchmarkFile {
+  readonly project: string;
+  /** Relative to the project. */
+  readonly file: string;
+  /** Checkout whose modules are refused, because they belong to no commit. */
+  readonly forbidden?: string | undefined;
+}
+
+/**
+ * Calls `visit` for each benchmark while the file is ready for it.
+ * @param wants whether a suite of this name is worth preparing, which may take long
+ * @returns the suite, if the file exports one
+ * @throws SuiteError, or what a suite's `prepare` or `close` throws
+ */
+export async function runFile(
+  place: BenchmarkFile,
+  visit: (key: string, offer: Offer) => Promise<void>,
+  wants: (suite: SuiteNames) => boolean = () => true,
+): Promise<NamedSuite | undefined> {
+  const { project, file, forbidden } = place;
+  const kind = kindOf(join(project, file));
+  const keyOf = makeKeys();
+  offers.visit = (offer) => visit(keyOf(offer), offer);
+  let suite = kind.is === 'suite' ? await loadSuite(project, file, forbidden) : undefined;
+  suite ??= await runForeign(place, kind).catch((error: unknown) => {
+    if (error instanceof SuiteError) throw error;
+    throw new SuiteError(file, `${offers.count === 0 ? 'cannot be loaded' : 'failed'}: ${errorMessage(error)}`, { cause: error });
+  });
+  if (suite === undefined || !wants(suite)) return suite;
+  const prepared = await suite.prepare();
+  try {
+    for (const benchmark of prepared.benchmarks)
+      await offers.visit({ path: [benchmark.name], start: async () => ({ benchmark, stop: async () => {} }) });
+  } finally {
+    await prepared.close?.();
+  }
+  return suite;
+}
+
+/** Options of a configuration without which a benchmark may do something else. */
+const DECISIVE_OPTIONS = /\b(alias|define|plugins|setupFiles|globalSetup|environment|env)(?=\s*:)/;
+
+async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: FileKind): Promise<NamedSuite | undefined> {
+  if (kind.is === 'unsupported') return leaveOut(kind.reason);
+  const path = join(project, file);
+  const isJsx = file.endsWith('x');
+  const vitest = findVitest(dirname(path));
+  const root = findRoot(project, dirname(path));
+  const isOutdated = (vitest?.major ?? 0) >= 5 && /\bimport\s*\{[^}]*\bbench\b[^}]*\}\s*from\s*['"]vitest['"]/.test(kind.text);
+  const withVitest = async () => {
+    if (vitest === undefined || isOutdated) return false;
+    const { runWithVitest } = await import('./runners/vitest.ts');
+    await runWithVitest({ ...root, vitest, project, forbidden }, path);
+    return true;
+  };
+  // Only vitest compiles JSX. A file that imports no runner may get vitest from a helper.
+  const isForVitest = kind.is === 'vitest' || (kind.is !== 'script' && (isJsx || importsVitestByHelper(path, kind.text)));
+  if (isForVitest && (await withVitest())) return undefined;
+  const advice = isOutdated
+    ? 'vitest 5 exports no bench(), so take it from the context of a test'
+    : 'install vitest in this project';
+  if (isJsx)
+    return leaveOut(kind.is === 'script' ? 'JSX is compiled only in files for vitest' : `JSX needs vitest itself: ${advice}`);
+  const option = isForVitest && DECISIVE_OPTIONS.exec(textOf(root.configuration))?.[0];
+  if (option) throw new Error(`${option} in ${relative(project, root.configuration ?? '')} needs vitest itself: ${advice}`);
+  hookModules({ root: project, forbidden });
+  const standIn = await import('./runners/without-vitest.ts');
+  if (kind.is !== 'script') standIn.standIn(advice);
+  const suite = suiteOf(file, await runScript(path));
+  if (suite === undefined) await standIn.offerDeclared();
+  return suite;
+}
+
+function leaveOut(reason: string): undefined {
+  offers.notes.add(reason);
+}
+
+function textOf(path: string | undefined): string {
+  return (path === undefined ? undefined : attempt(() => readSavedTextSync(path))) ?? '';
+}
+
+/** Whether a module that it imports by a relative path is for vitest. */
+function importsVitestByHelper(path: string, text: string): boolean {
+  return [...text.matchAll(/\b(?:from|import)\s*['"](\.[^'"]+?)(?:\.[cm]?[jt]sx?)?['"]/g)].some(([, name = '']) =>
+    ['.ts', '.js', '.mts', '.mjs', '.tsx', '/index.ts', '/index.js'].some((ending) =>
+      /\bfrom\s*['"]vitest['"]/.test(textOf(join(dirname(path), name + ending))),
+    ),
+  );
+}
+
+export interface Listing {
+  readonly suite: string;
+  /** The suite's name in version 0.1. */
+  readonly formerSuite: string;
+  readonly benchmarks: readonly ListedBenchmark[];
+  /** Why the file, or a part of it, is not run, though nothing is broken. */
+  readonly notes: readonly string[];
+  /** Whether this process can list another file. */
+  readonly isReusable: boolean;
+}
+
+/** A suite without a possible match for `filter` is not prepared. @throws as `runFile` does */
+export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listing> {
+  const { project, file } = place;
+  const kind = kindOf(join(project, file));
+  const names = nameSuite(file);
+  const empty = { suite: names.name, formerSuite: names.formerName, benchmarks: [], notes: [] };
+  // Only a suite can choose its own name.
+  if (kind.is !== 'suite' && kind.is !== 'unknown' && !canContain(names, filter)) return { ...empty, isReusable: true };
+  const found: Offer[] = [];
+  const suite = await runFile(
+    place,
+    async (_, offer) => void found.push(offer),
+    (each) => canContain(each, filter),
+  );
+  if (suite !== undefined) {
+    const { name: current, formerName: former = current } = suite;
+    const benchmarks = found.map(({ path: [name = ''] }) => ({
+      name,
+      key: name,
+      formerId: makeIds(`${current}/${name}`, `${former}/${name}`).formerId,
+    }));
+    return { ...empty, suite: current, formerSuite: former, benchmarks, isReusable: kind.is === 'suite' };
+  }
+  const isSilent = found.length + offers.notes.size === 0 && NAMED_BENCHMARK.test(basename(file));
+  const notes = isSilent ? ['it exports no suite, and runs no benchmark of vitest, tinybench or mitata'] : [...offers.notes];
+  const former = findFormerNames(found);
+  const benchmarks = nameBenchmarks(found).map((each, at) => ({
+    ...each,
+    formerId: makeIds(`${names.name}/${each.name}`, `${names.formerName}/${former[at]}`).formerId,
+  }));
+  return { ...empty, benchmarks, notes, isReusable: false };
+}
+
+/** Version 0.1 numbered the tasks of tinybench as they were added, not as they ran. */
+function findFormerNames(found: readonly Offer[]): (string | undefined)[] {
+  const file = found.find(({ tasks }) => tasks !== undefined)?.tasks?.[0];
+  const titles = file && findFormerTitles(file);
+  const titleOf = ({ path, tasks }: Offer): string => path.map((name, at) => titles?.get(tasks?.[at + 1]) ?? name).join(' ');
+  const added = found.toSorted((a, b) => (a.position ?? 0) - (b.position ?? 0));
+  const names = makeFormerNames(added.map(titleOf));
+  return found.map((offer) => names[added.indexOf(offer)]);
+}
+
+export interface LoadedBenchmark {
+  readonly benchmark: ReadyBenchmark;
+  /** Runs the hooks that end the benchmark, and the rest of its file. */
+  close(): Promise<void>;
+}
+
+/**
+ * Sets the benchmark up and calls it once. Undefined if the file lacks it. Call it once in a process.
+ * @param key the key that `listFile` gave it
+ * @param forbidden checkout whose modules are refused, because they belong to no commit
+ */
+export async function loadBenchmark(
+  project: string,
+  file: string,
+  key: string,
+  forbidden?: string,
+): Promise<LoadedBenchmark | undefined> {
+  const reached = Promise.withResolvers<Offer | undefined>();
+  const released = Promise.withResolvers<void>();
+  const ended = runFile({ project, file, forbidden }, async (each, offer) => {
+    if (each !== key) return;
+    reached.resolve(offer);
+    await released.promise;
+  });
+  ended.then(() => reached.resolve(undefined), reached.reject);
+  const offer = await reached.promise;
+  if (offer === undefined) return undefined;
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(async () => {
+    released.resolve();
+    // The listing has reported what the rest of the file throws.
+    await ended.catch(() => {});
+  });
+  const started = await offer.start();
+  cleanup.defer(() => started.stop());
+  const benchmark = await getReady(started.benchmark);
+  const later = cleanup.move();
+  return { benchmark, close: () => later.disposeAsync() };
+}

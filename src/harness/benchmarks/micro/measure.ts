@@ -1,0 +1,131 @@
+// Measures one benchmark with tinybench. A sample is a batch of about 2 ms, because a single call
+// would be timed together with the clock. Time limits the number of samples, because tinybench
+// keeps them all. It reports throughput as the mean of reciprocals, so medians are made from the
+// samples here.
+
+import { Bench, type Task } from 'tinybench';
+import { getHeapStatistics } from 'node:v8';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { Microbenchmark } from '../../result/schema.ts';
+import { batchOf, calibrate, emptySink } from './batch.ts';
+import type { Benchmark } from './benchmark.ts';
+import { countTwice, doubtOf, failed } from './doubts.ts';
+import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
+import { summarise } from './statistics.ts';
+
+/** Share of the budget for compiling, and for finding the size of a batch. */
+const WARM_UP_SHARE = 0.25;
+
+/** Minimum number of samples for a 95 % interval of the median. */
+const LEAST_SAMPLES = 6;
+
+/** V8 counts allocations in buffers of this size. */
+const ALLOCATION_STEP_BYTES = 256 * 1_024;
+
+export interface MeasureOptions {
+  /** Time for warm-up and samples. A slower operation is still sampled 6 times. */
+  readonly timeBudgetMs: number;
+  /** A benchmark that has not ended by then has failed. */
+  readonly timeLimitMs: number;
+  readonly clock: Clock;
+  /** Clock for samples, in milliseconds. Default: `clock`. */
+  readonly now?: (() => number) | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** A failure is a result with status 'failed'. Undefined when the signal is aborted. */
+export async function measure(id: string, benchmark: Benchmark, options: MeasureOptions): Promise<Microbenchmark | undefined> {
+  const { clock, signal, timeLimitMs } = options;
+  // Also stops tinybench's loop, which would otherwise go on beside the next benchmark.
+  const stop = new AbortController();
+  const onAbort = () => stop.abort(signal.reason);
+  signal.addEventListener('abort', onAbort, { once: true });
+  const cancel = clock.schedule(timeLimitMs, () => stop.abort(new Error(`not finished after ${timeLimitMs} ms`)));
+  try {
+    if (signal.aborted) return undefined;
+    const stopped = new Promise<never>((_, reject) => {
+      stop.signal.addEventListener('abort', () => reject(stop.signal.reason as Error), { once: true });
+    });
+    return await Promise.race([measureUntil(id, benchmark, options, stop.signal), stopped]);
+  } catch (error) {
+    return signal.aborted ? undefined : failed(id, error);
+  } finally {
+    cancel();
+    signal.removeEventListener('abort', onAbort);
+    stop.abort();
+    emptySink();
+  }
+}
+
+async function measureUntil(
+  id: string,
+  declared: Benchmark,
+  { timeBudgetMs, clock, now = () => clock.now() }: MeasureOptions,
+  signal: AbortSignal,
+): Promise<Microbenchmark> {
+  const benchmark = await getReady(declared);
+  const calls = await calibrate(benchmark, clock, timeBudgetMs * WARM_UP_SHARE, signal);
+  const { samplesMs, allocatedBytes } = await sample(benchmark, calls, timeBudgetMs * (1 - WARM_UP_SHARE), now, signal);
+  const operationsPerSample = calls * benchmark.operationsPerCall;
+  const nanoseconds = summarise(samplesMs.map((ms) => (ms * 1e6) / operationsPerSample));
+  const doubt = doubtOf(benchmark, nanoseconds.median, clock);
+  if (doubt !== undefined) return { id, status: 'idle', error: doubt, samples: samplesMs.length, operationsPerSample };
+  const counts = await countTwice(benchmark);
+  // What hooks allocate cannot be told from what the calls do.
+  const heapBytesPerOperation =
+    benchmark.timeCalls === undefined ? heapBytes(allocatedBytes, samplesMs.length * operationsPerSample) : undefined;
+  return {
+    id,
+    status: 'ok',
+    nanoseconds,
+    samples: samplesMs.length,
+    operationsPerSample,
+    operationsPerSecond: 1e9 / nanoseconds.median,
+    ...(heapBytesPerOperation === undefined ? {} : { heapBytesPerOperation }),
+    ...(counts === undefined ? {} : { counts }),
+  };
+}
+
+async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number, now: () => number, signal: AbortSignal) {
+  const allocated = { before: 0, after: 0 };
+  const bench = new Bench({
+    time: budgetMs,
+    iterations: LEAST_SAMPLES,
+    // The operation is warm after the calibration. This is for tinybench's own loop.
+    warmupTime: 0,
+    warmupIterations: 2,
+    now,
+    retainSamples: true,
+    signal,
+  });
+  const { timeCalls } = benchmark;
+  const selfTimed = async () => {
+    const startMs = now();
+    return { overriddenDuration: await timeCalls?.(calls), overriddenIterationCost: now() - startMs };
+  };
+  bench.add('batch', timeCalls === undefined ? batchOf(benchmark, calls) : selfTimed, {
+    async: benchmark.kind === 'async',
+    beforeAll: () => void (allocated.before = getHeapStatistics().total_allocated_bytes),
+    afterAll: () => void (allocated.after = getHeapStatistics().total_allocated_bytes),
+  });
+  const [task] = benchmark.kind === 'async' ? await bench.run() : bench.runSync();
+  return { samplesMs: samplesOf(task), allocatedBytes: allocated.after - allocated.before };
+}
+
+/** In milliseconds. tinybench shows a failure only in the state of the task. */
+function samplesOf(task: Task | undefined): readonly number[] {
+  const result = task?.result;
+  if (result?.state === 'errored') throw result.error;
+  const samples = result?.state === 'completed' ? result.latency.samples : undefined;
+  if (samples === undefined) throw new Error(`tinybench measured nothing: the task is ${result?.state ?? 'missing'}`);
+  return samples;
+}
+
+/** Undefined if the allocation is too small for the resolution of V8's counter. */
+function heapBytes(allocatedBytes: number, operations: number): number | undefined {
+  // Node counts allocated bytes from version 26 on.
+  if (!Number.isFinite(allocatedBytes)) return undefined;
+  const perOperation = Math.max(0, allocatedBytes) / operations;
+  const uncertainty = ALLOCATION_STEP_BYTES / operations;
+  return uncertainty <= Math.max(1, perOperation / 10) ? Math.round(perOperation) : undefined;
+}

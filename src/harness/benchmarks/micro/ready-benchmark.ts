@@ -1,0 +1,92 @@
+// A benchmark that is ready to be measured.
+
+import { spawn } from 'node:child_process';
+import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
+
+export interface SelfTimed {
+  /**
+   * Makes so many calls, and returns the milliseconds that count. For a benchmark with hooks around
+   * each call, or one that states its own time. `operation` is then never called alone.
+   */
+  readonly timeCalls?: (calls: number) => Promise<number>;
+}
+
+export interface ReadyBenchmark extends SelfTimed {
+  readonly kind: 'sync' | 'async';
+  readonly operation: () => unknown;
+  readonly operationsPerCall: number;
+  readonly count: (() => Counts | Promise<Counts>) | undefined;
+  /** Whether other processes do the work. */
+  readonly isProcess: boolean;
+}
+
+const LAST_WORDS_LENGTH = 2_000;
+
+/**
+ * Sets the benchmark up, and calls its operation once to see whether it returns a promise.
+ * @throws what the operation throws; TypeError if it is declared synchronous but returns a promise;
+ * RangeError for a bad `operationsPerCall`
+ */
+export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyBenchmark> {
+  const { count } = benchmark;
+  if (benchmark.kind === 'process') {
+    const operation = () => runCommand(benchmark);
+    await refuseRunner(benchmark);
+    return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true };
+  }
+  const { operation, operationsPerCall = 1, setUp } = benchmark;
+  if (typeof operation !== 'function') throw new TypeError(`operation must be a function, not ${typeof operation}`);
+  if (!Number.isInteger(operationsPerCall) || operationsPerCall < 1)
+    throw new RangeError(`operationsPerCall must be an integer >= 1, not ${operationsPerCall}`);
+  await setUp?.();
+  const { timeCalls } = benchmark;
+  if (timeCalls !== undefined) {
+    await timeCalls(1);
+    return { kind: 'async', operation, operationsPerCall, count, isProcess: false, timeCalls };
+  }
+  const result = operation();
+  const isPromise = typeof (result as PromiseLike<unknown> | undefined)?.then === 'function';
+  if (benchmark.kind === 'sync' && isPromise) {
+    // Nobody else handles a rejection, which would end the process.
+    await Promise.resolve(result).catch(() => undefined);
+    throw new TypeError("declared 'sync', but it returned a promise: only starting the work would be measured");
+  }
+  await result;
+  return { kind: benchmark.kind ?? (isPromise ? 'async' : 'sync'), operation, operationsPerCall, count, isProcess: false };
+}
+
+/** Runs the command once. @throws Error if it fails, or is itself a benchmark runner */
+async function refuseRunner(benchmark: ProcessBenchmark): Promise<void> {
+  // The gate starts a process for every round, and this module would double the time of a start.
+  const { whyNotTimed } = await import('../formats/figures.ts');
+  const command = benchmark.command.join(' ');
+  let why = whyNotTimed(command);
+  let end = '';
+  if (why === undefined)
+    await runCommand(benchmark, (text) => {
+      why ??= whyNotTimed(command, end + text);
+      end = (end + text).slice(-LAST_WORDS_LENGTH);
+    });
+  if (why !== undefined) throw new Error(why);
+}
+
+/** Resolves with exit code 0. @throws Error with the command and the end of its standard error */
+function runCommand({ command, environment }: ProcessBenchmark, onOutput?: (text: string) => void): Promise<number> {
+  const [program, ...words] = command;
+  const { promise, resolve, reject } = Promise.withResolvers<number>();
+  const child = spawn(program, words, {
+    stdio: ['ignore', onOutput ? 'pipe' : 'ignore', 'pipe'],
+    env: { ...process.env, ...environment },
+  });
+  if (onOutput) child.stdout?.setEncoding('utf8').on('data', onOutput);
+  let lastWords = '';
+  child.stderr?.on('data', (bytes: Buffer) => {
+    lastWords = `${lastWords}${bytes.toString()}`.slice(-LAST_WORDS_LENGTH);
+  });
+  child.once('error', (error) => reject(new Error(`'${command.join(' ')}' cannot be started: ${error.message}`)));
+  child.once('close', (code, signal) => {
+    if (code === 0) resolve(code);
+    else reject(new Error(`'${command.join(' ')}' ended with ${signal ?? `exit code ${code}`}: ${lastWords.trim()}`));
+  });
+  return promise;
+}

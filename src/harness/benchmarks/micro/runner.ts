@@ -1,0 +1,153 @@
+// Runs suites one after another. A failure becomes a failed entry of the results, and never affects
+// other benchmarks.
+
+import { setImmediate } from 'node:timers';
+import type { Clock } from '../../../runtime/clock.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import type { Microbenchmark, Speed, ThreadUse } from '../../result/schema.ts';
+import { primeLoops } from './batch.ts';
+import type { Benchmark, PreparedSuite } from './benchmark.ts';
+import { failed } from './doubts.ts';
+import { matchesFilter } from './filter.ts';
+import { type BenchmarkIds, makeIds } from './former-ids.ts';
+import { measure } from './measure.ts';
+import { slugOf } from './names.ts';
+import type { NamedSuite } from './suite-file.ts';
+
+export interface MicroProgress {
+  /** 'suite/name' of the benchmark that begins (without `result`) or has ended. */
+  readonly id: string;
+  /** From 0. */
+  readonly suiteIndex: number;
+  readonly suiteCount: number;
+  /** From 0, among the benchmarks of the suite that pass the filter. */
+  readonly benchmarkIndex: number;
+  readonly benchmarkCount: number;
+  readonly result?: Microbenchmark;
+}
+
+export interface MicroOptions {
+  /** Milliseconds for warm-up and samples of each benchmark, above 0. Default: 500. */
+  readonly timeBudgetMs?: number;
+  /** Timeout for each benchmark. Default: 10,000 ms, or 20 budgets if that is more. */
+  readonly timeLimitMs?: number;
+  /** Text that 'suite/name' contains, or an expression that matches it. Default: all. */
+  readonly filter?: string | RegExp;
+  readonly clock?: Clock;
+  /** Clock for samples, in milliseconds. Default: `clock`. */
+  readonly now?: () => number;
+  /** Measures the speed of the machine, before and after each benchmark. */
+  readonly speedNow?: () => Speed;
+  /** Returns a function that reports how this thread spent its time since the call. */
+  readonly watchThread?: () => () => ThreadUse | undefined;
+  readonly onProgress?: (progress: MicroProgress) => void;
+  /** Ends the run. Finished benchmarks are returned. */
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Measures every benchmark that passes the filter. Failures are results with status 'failed',
+ * including those of 'suite/prepare' and 'suite/close', whatever the filter says.
+ * @throws RangeError for a bad time budget
+ */
+export async function runSuites(suites: readonly NamedSuite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
+  const { timeBudgetMs = 500, clock = systemClock, signal = new AbortController().signal } = options;
+  if (!(timeBudgetMs > 0 && timeBudgetMs < Infinity)) throw new RangeError(`timeBudgetMs must be > 0, not ${timeBudgetMs}`);
+  const { timeLimitMs = Math.max(10_000, 20 * timeBudgetMs) } = options;
+  primeLoops();
+  const results: Microbenchmark[] = [];
+  for (const [suiteIndex, suite] of suites.entries()) {
+    if (signal.aborted) break;
+    await withPrepared(suite, results, async (prepared) => {
+      const benchmarks = selected(suite, prepared, options.filter, results);
+      for (const [benchmarkIndex, benchmark] of benchmarks.entries()) {
+        const ids = idsOf(suite, benchmark);
+        const { id } = ids;
+        const place = { id, suiteIndex, suiteCount: suites.length, benchmarkIndex, benchmarkCount: benchmarks.length };
+        options.onProgress?.(place);
+        await turnEventLoop();
+        const before = options.speedNow?.();
+        const threadUse = options.watchThread?.();
+        const measured = await measure(id, benchmark, { timeBudgetMs, timeLimitMs, clock, now: options.now, signal });
+        if (measured === undefined) return;
+        const thread = threadUse?.();
+        const after = options.speedNow?.();
+        const result = {
+          ...measured,
+          ...ids,
+          ...(before && after && { speed: between(before, after) }),
+          ...(thread && { thread }),
+        };
+        results.push(result);
+        options.onProgress?.({ ...place, result });
+      }
+    });
+  }
+  return results;
+}
+
+/** The live page accepts a request in one turn, reads it in the next, and answers in another. */
+const TURNS = 5;
+
+/** Synchronous benchmarks block the event loop; an interrupt or the live page must get a chance. */
+async function turnEventLoop(): Promise<void> {
+  for (let turn = 0; turn < TURNS; turn++) await new Promise((resolve) => setImmediate(resolve));
+}
+
+function between(before: Speed, after: Speed): Speed {
+  const mean = (kernel: keyof Speed) => Math.sqrt(before[kernel] * after[kernel]);
+  return {
+    arithmetic: mean('arithmetic'),
+    allocation: mean('allocation'),
+    memory: mean('memory'),
+    systemCall: mean('systemCall'),
+  };
+}
+
+async function withPrepared(suite: NamedSuite, results: Microbenchmark[], use: (prepared: PreparedSuite) => Promise<void>) {
+  let prepared: PreparedSuite;
+  try {
+    prepared = await suite.prepare();
+  } catch (error) {
+    results.push(failed(`${suite.name}/prepare`, error));
+    return;
+  }
+  try {
+    await use(prepared);
+  } finally {
+    try {
+      await prepared.close?.();
+    } catch (error) {
+      results.push(failed(`${suite.name}/close`, error));
+    }
+  }
+}
+
+/** Bad names become failed results, because benchmarks are looked up by name later. */
+function selected(
+  suite: NamedSuite,
+  { benchmarks }: PreparedSuite,
+  filter: MicroOptions['filter'],
+  results: Microbenchmark[],
+): Benchmark[] {
+  const names = new Set<string>();
+  return benchmarks.filter((benchmark) => {
+    const ids = idsOf(suite, benchmark);
+    const { id } = ids;
+    if (names.has(benchmark.name)) {
+      results.push(failed(id, new Error(`the suite has two benchmarks of this name`)));
+      return false;
+    }
+    names.add(benchmark.name);
+    if (slugOf(benchmark.name) !== benchmark.name) {
+      results.push(failed(id, new Error(`a name is lower case words joined with '-', not '${benchmark.name}'`)));
+      return false;
+    }
+    // search() ignores the position that test() keeps in a global expression.
+    return filter === undefined || (typeof filter === 'string' ? matchesFilter(ids, filter) : id.search(filter) >= 0);
+  });
+}
+
+function idsOf({ name, formerName = name }: NamedSuite, benchmark: Benchmark): BenchmarkIds {
+  return makeIds(`${name}/${benchmark.name}`, `${formerName}/${benchmark.name}`);
+}

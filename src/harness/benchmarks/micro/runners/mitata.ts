@@ -1,0 +1,139 @@
+// The project's mitata, whose `run` offers the benchmarks instead of measuring them.
+
+import { systemClock } from '../../../../runtime/clock.ts';
+import { keep } from '../batch.ts';
+import { isThenable, type Offer, offers, type Started } from './offers.ts';
+
+type Work = (...values: unknown[]) => unknown;
+type Arguments = Readonly<Record<string, unknown>>;
+
+/** What `bench` returns from version 1 on. Its methods fill these fields. */
+interface Trial {
+  readonly _name: string;
+  readonly _args: Readonly<Record<string, readonly unknown[]>>;
+  readonly _gc?: unknown;
+}
+
+interface Mitata {
+  bench(...words: unknown[]): Trial | undefined;
+  group(...words: unknown[]): unknown;
+}
+
+/** What a generator yields, unless it is a plain function. Numbered fields make the parameters. */
+interface Yielded {
+  readonly bench?: Work;
+  readonly manual?: Work;
+  readonly concurrency?: number;
+  readonly [parameter: number]: () => unknown;
+}
+
+const trials: { readonly groups: readonly string[]; readonly trial: Trial; readonly work: Work }[] = [];
+
+/** The exports that replace those of `real`. */
+export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'group' | 'run' | 'measure', unknown> {
+  let groups: readonly string[] = [];
+  const bench = (...words: unknown[]) => {
+    const work = words.find((word) => typeof word === 'function') as Work;
+    const trial = real.bench(...words);
+    if (words.length > 2) throw new Error("the options of bench() in mitata 0 are not supported: use mitata 1's generators");
+    trials.push({ groups, work, trial: trial ?? { _name: typeof words[0] === 'string' ? words[0] : work.name, _args: {} } });
+    return trial;
+  };
+  return {
+    bench,
+    baseline: bench,
+    group(...words: unknown[]) {
+      const outer = groups;
+      const [first] = words;
+      const name = typeof first === 'object' && first !== null && 'name' in first ? first.name : first;
+      if (typeof name === 'string') groups = [...outer, name];
+      const leave = () => void (groups = outer);
+      const ended = real.group(...words);
+      return isThenable(ended) ? ended.then(leave) : leave();
+    },
+    async run({ filter }: { readonly filter?: RegExp } = {}) {
+      for (const offer of takeMitataOffers(filter)) await offers.make(offer);
+      return { layout: [], context: {}, benchmarks: [] };
+    },
+    measure() {
+      throw new Error("mitata's measure() is not supported, because it names no benchmark: use bench() and run()");
+    },
+  };
+}
+
+/** One offer for each combination of arguments of the benchmarks that have not run yet. */
+export function takeMitataOffers(filter?: RegExp): Offer[] {
+  return trials.splice(0).flatMap(({ groups, work, trial: { _name: name, _args: lists, _gc: gc } }) => {
+    if (filter?.test(name) === false) return [];
+    if (gc === 'inner')
+      offers.notes.add(`mitata's gc('inner') is not applied: the time of '${name}' includes collecting its garbage`);
+    const combinations = Object.entries(lists).reduce<Arguments[]>(
+      (all, [key, values]) => values.flatMap((value) => all.map((each) => ({ ...each, [key]: value }))),
+      [{}],
+    );
+    return combinations.map((values) => ({ path: [...groups, nameWith(name, values)], start: () => start(work, values) }));
+  });
+}
+
+/** Arguments that the name does not mention follow it, so that names stay distinct. */
+function nameWith(name: string, values: Arguments): string {
+  return Object.entries(values).reduce(
+    (text, [key, value]) =>
+      name.includes(`$${key}`) ? text.replaceAll(`$${key}`, () => String(value)) : `${text} ${key}=${String(value)}`,
+    name,
+  );
+}
+
+async function start(work: Work, values: Arguments): Promise<Started> {
+  const get = (key: string) => values[key];
+  if (!work.constructor.name.endsWith('GeneratorFunction')) {
+    const timing = work.length > 0 && { timeCalls: (calls: number) => timeLoop(work, get, calls) };
+    return { benchmark: { name: '', operation: work, ...timing }, stop: async () => {} };
+  }
+  const generator = work({ get }) as AsyncGenerator<Work | Yielded | undefined, undefined>;
+  const { value } = await generator.next();
+  const stop = async () => void (await generator.next());
+  const yielded: Yielded = typeof value === 'function' ? { bench: value } : (value ?? {});
+  const operation = yielded.bench ?? yielded.manual;
+  if (operation === undefined) throw new Error('the generator yielded nothing to measure');
+  if (Number(yielded.concurrency ?? values['concurrency'] ?? 1) > 1) {
+    await stop();
+    throw new Error("mitata's concurrency is not supported: calls are measured one by one");
+  }
+  const timing = (operation.length > 0 || yielded.manual !== undefined) && {
+    timeCalls: (calls: number) => timeWithParameters(operation, yielded, calls),
+  };
+  return { benchmark: { name: '', operation, ...timing }, stop };
+}
+
+/** Times the loop of `for (const _ of state)`, without the code around it. */
+async function timeLoop(work: Work, get: (key: string) => unknown, calls: number): Promise<number> {
+  let [left, startMs, tookMs] = [calls, 0, -1];
+  const next = () => {
+    if (left === calls) startMs = systemClock.now();
+    if (left === 0) tookMs = systemClock.now() - startMs;
+    return { done: left-- <= 0, value: undefined };
+  };
+  await work({ get, [Symbol.iterator]: () => ({ next }), [Symbol.asyncIterator]: () => ({ next }) });
+  if (tookMs < 0) throw new Error('a function with a parameter must loop over it to its end');
+  return tookMs;
+}
+
+/** Computes fresh parameters for all calls first. A manual benchmark returns its nanoseconds. */
+async function timeWithParameters(operation: Work, yielded: Yielded, calls: number): Promise<number> {
+  const rows: unknown[][] = [];
+  for (let call = 0; call < calls; call++) {
+    const row = [];
+    for (let at = 0; at < operation.length; at++) row.push(await yielded[at]?.());
+    rows.push(row);
+  }
+  const isManual = yielded.manual !== undefined;
+  let statedNs = 0;
+  const startMs = systemClock.now();
+  for (const row of rows) {
+    let result = keep(operation(...row));
+    if (isThenable(result)) result = await result;
+    if (isManual) statedNs += Number(result);
+  }
+  return isManual ? statedNs / 1e6 : systemClock.now() - startMs;
+}

@@ -1,0 +1,104 @@
+// Gives a file the runners that offer their benchmarks, and refuses modules that belong to no commit.
+
+import { type LoadFnOutput, registerHooks, type ResolveFnOutput } from 'node:module';
+import { sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { offers } from './offers.ts';
+
+const TINYBENCH = JSON.stringify(entryPoint(new URL('./tinybench.ts', import.meta.url), import.meta.url).href);
+const MITATA = JSON.stringify(entryPoint(new URL('./mitata.ts', import.meta.url), import.meta.url).href);
+const VITEST = JSON.stringify(entryPoint(new URL('./vitest.ts', import.meta.url), import.meta.url).href);
+const TABLE_ROWS = JSON.stringify(entryPoint(new URL('./table-rows.ts', import.meta.url), import.meta.url).href);
+const WITHOUT_VITEST = entryPoint(new URL('./without-vitest.ts', import.meta.url), import.meta.url).href;
+
+/** Code that replaces exports of the module `real`. */
+const WRAPPERS = {
+  tinybench: `import { offering } from ${TINYBENCH};
+export const Bench = offering(real.Bench);
+export default Bench;`,
+  'tinybench-of-vitest': `import { offering } from ${TINYBENCH};
+import { tasksOfCurrentTest } from ${VITEST};
+export const Bench = offering(real.Bench, tasksOfCurrentTest);`,
+  mitata: `import { offeringMitata } from ${MITATA};
+export const { bench, baseline, group, run, measure } = offeringMitata(real);`,
+};
+
+/** Code for the end of the module in which vitest makes the titles of a table's rows. vitest has no hook for them. */
+const ROW_RECORDER = `
+import { recordRow as windtunnelRecordRow } from ${TABLE_ROWS};
+formatTitle = ((real) => (template, values, ...rest) => windtunnelRecordRow(real(template, values, ...rest), template, values))(formatTitle);`;
+
+const WRAPPED = /^windtunnel-([a-z-]+):(.*)$/;
+
+export interface ProjectPlace {
+  readonly root: string;
+  /** Checkout whose modules are refused, because they are not those of the commit. */
+  readonly forbidden?: string | undefined;
+  /** Folder of a vitest that runs in this process and measures with a `Bench` of its tinybench. */
+  readonly vitest?: string | undefined;
+  /** Conditions of exports, beside Node's own. */
+  readonly conditions?: readonly string[] | undefined;
+}
+
+let place: ProjectPlace | undefined;
+
+/** Affects the whole process. Later calls only change the place. */
+export function hookModules(next: ProjectPlace): void {
+  const isFirst = place === undefined;
+  place = next;
+  if (!isFirst) return;
+  registerHooks({
+    resolve(specifier, given, nextResolve) {
+      const context =
+        place?.conditions === undefined ? given : { ...given, conditions: [...given.conditions, ...place.conditions] };
+      const { parentURL } = context;
+      const ours = (name: string) => nextResolve(name, { ...context, parentURL: import.meta.url });
+      if (specifier === 'tinybench' && isWithin(parentURL, place?.vitest))
+        return wrapped('tinybench-of-vitest', nextResolve(specifier, context));
+      if (!isWithin(parentURL, place?.root) || parentURL?.includes('/node_modules/') === true)
+        return nextResolve(specifier, context);
+      const isRunner = specifier === 'vitest' || specifier === 'tinybench' || specifier === 'mitata';
+      if (isRunner) offers.runners.add(specifier);
+      if (specifier === 'vitest') return ours(WITHOUT_VITEST);
+      let found: ResolveFnOutput;
+      try {
+        found = nextResolve(specifier, context);
+      } catch (error) {
+        if (specifier !== 'tinybench') throw error;
+        found = { url: import.meta.resolve('tinybench') };
+      }
+      if (isRunner && offers.visit !== undefined) return wrapped(specifier === 'mitata' ? 'mitata' : 'tinybench', found);
+      if (!isRunner) refuseForbidden(specifier, found.url);
+      // Bundlers import JSON without the attribute.
+      const isJson = found.url.endsWith('.json') && context.conditions.includes('import');
+      return isJson ? { ...found, importAttributes: { type: 'json' } } : found;
+    },
+    load(url, context, nextLoad) {
+      const [, kind, encoded] = WRAPPED.exec(url) ?? [];
+      if (kind === undefined || encoded === undefined || !(kind in WRAPPERS)) return withRowRecorder(url, nextLoad(url, context));
+      const real = JSON.stringify(decodeURIComponent(encoded));
+      const source = `import * as real from ${real};\nexport * from ${real};\n${WRAPPERS[kind as keyof typeof WRAPPERS]}\n`;
+      return { format: 'module', source, shortCircuit: true };
+    },
+  });
+}
+
+function withRowRecorder(url: string, loaded: LoadFnOutput): LoadFnOutput {
+  if (loaded.format !== 'module' || !/\/(vitest|@vitest\/runner)\/dist\//.test(url)) return loaded;
+  const source = typeof loaded.source === 'string' ? loaded.source : new TextDecoder().decode(loaded.source);
+  return source.includes('\nfunction formatTitle(') ? { ...loaded, source: source + ROW_RECORDER } : loaded;
+}
+
+function wrapped(kind: keyof typeof WRAPPERS, { url }: ResolveFnOutput): ResolveFnOutput {
+  return { url: `windtunnel-${kind}:${encodeURIComponent(url)}`, format: 'module', shortCircuit: true };
+}
+
+function isWithin(url: string | undefined, folder: string | undefined): boolean {
+  return url !== undefined && folder !== undefined && url.startsWith(pathToFileURL(`${folder}${sep}`).href);
+}
+
+function refuseForbidden(specifier: string, url: string): void {
+  if (!isWithin(url, place?.forbidden) || isWithin(url, place?.root)) return;
+  throw new Error(`'${specifier}' is ${fileURLToPath(url)}, which belongs to the working tree and not to the commit`);
+}

@@ -1,0 +1,65 @@
+// Runs a file that is a program: it may end the process, or go on after its last line.
+
+import { systemClock } from '../../../../runtime/clock.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { importUserModule } from '../../../../runtime/user-modules.ts';
+import { takeMitataOffers } from './mitata.ts';
+import { offers } from './offers.ts';
+
+/** How long a file that keeps the process busy may offer nothing before it counts as ended. */
+const SILENCE_MS = 10_000;
+
+class Exit extends Error {}
+
+/** Resolves with the module when the file has ended, and all its benchmarks were offered. */
+export async function runScript(file: string): Promise<{ readonly default?: unknown }> {
+  const stopped = Promise.withResolvers<object>();
+  const stop = (error: unknown) => stopped.reject(error);
+  const { exit } = process as { exit: typeof process.exit };
+  process.exit = (code = process.exitCode) => {
+    if (Number(code ?? 0) === 0) stopped.resolve({});
+    else stop(new Error(`it called process.exit(${code})`));
+    throw new Exit();
+  };
+  process.on('uncaughtException', stop);
+  const load = async () => {
+    const module = await importUserModule(file);
+    if (offers.runners.has('tinybench') || offers.runners.has('mitata')) await untilEnded();
+    return module;
+  };
+  try {
+    const module = await Promise.race([stopped.promise, load()]).catch((error: unknown) => {
+      if (!offers.runners.has('mitata') || offers.count === 0 || !(error instanceof TypeError)) throw error;
+      offers.notes.add(`mitata's run() returns no results here, and the file then stopped: ${errorMessage(error)}`);
+      return {};
+    });
+    // These never ran, or ran in `runSync`, which cannot wait for us.
+    for (const offer of [...offers.declared, ...takeMitataOffers()]) await offers.make(offer);
+    await offers.queue;
+    return module;
+  } finally {
+    process.exit = exit;
+    process.off('uncaughtException', stop);
+    process.on('uncaughtException', rethrowUnlessExit);
+  }
+}
+
+function rethrowUnlessExit(error: unknown): void {
+  if (!(error instanceof Exit)) throw error;
+}
+
+/** Waits until the event loop is empty, as Node would before it exits. */
+async function untilEnded(): Promise<void> {
+  for (let seen = -1; seen !== offers.count;) {
+    seen = offers.count;
+    await offers.queue;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const cancel = systemClock.scheduleBackground(SILENCE_MS, resolve);
+    process.once('beforeExit', resolve);
+    process.channel?.unref();
+    await promise;
+    process.channel?.ref();
+    process.off('beforeExit', resolve);
+    cancel();
+  }
+}

@@ -1,0 +1,64 @@
+// Finds the vitest and the configuration that a file would run with.
+
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { attempt } from '../../../../runtime/attempt.ts';
+
+const CONFIGURATIONS = ['vitest.config', 'vite.config', 'vitest.workspace'].flatMap((name) =>
+  ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs', 'json'].map((ending) => `${name}.${ending}`),
+);
+
+export interface Vitest {
+  /** Folder of the package. */
+  readonly folder: string;
+  readonly major: number;
+}
+
+export interface VitestRoot {
+  /** Folder in which a user would start vitest. */
+  readonly root: string;
+  readonly configuration: string | undefined;
+  /** Whether a script names the configuration, so that vitest would not find it alone. */
+  readonly isNamed: boolean;
+}
+
+/** Looks upwards, as Node does. NODE_PATH does not count: package managers point it anywhere. */
+export function findVitest(from: string): Vitest | undefined {
+  const folder = join(from, 'node_modules', 'vitest');
+  const { version } = manifestIn(folder);
+  if (version !== undefined) return { folder: realpathSync(folder), major: Number.parseInt(version) };
+  return dirname(from) === from ? undefined : findVitest(dirname(from));
+}
+
+/** The nearest folder with a configuration, from `folder` up to `project`; else `project`. */
+export function findRoot(project: string, folder: string): VitestRoot {
+  const scripts = Object.values(manifestIn(folder).scripts ?? {});
+  const named = scripts
+    .map((script) => /\bvitest bench\b[^&|;]*?\s(?:--config|-c)[ =]["']?([^\s"']+)/.exec(script)?.[1])
+    .find(Boolean);
+  if (named !== undefined) return { root: folder, configuration: resolve(folder, named), isNamed: true };
+  const configuration = CONFIGURATIONS.map((name) => join(folder, name)).find(existsSync);
+  const isLast = configuration !== undefined || folder === project || !folder.startsWith(project);
+  return isLast ? { root: folder, configuration, isNamed: false } : findRoot(project, dirname(folder));
+}
+
+/** URL of an entry such as './node' in the exports of vitest. */
+export function entryOf({ folder }: Vitest, name: string): string {
+  let target = manifestIn(folder).exports?.[name];
+  while (typeof target === 'object') target = target['import'] ?? target['default'];
+  if (target === undefined) throw new Error(`the vitest in ${folder} is not supported: it lacks vitest${name.slice(1)}`);
+  return pathToFileURL(join(folder, target)).href;
+}
+
+type Target = string | { readonly [condition: string]: Target | undefined };
+
+interface Manifest {
+  readonly version?: string;
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly exports?: Readonly<Record<string, Target>>;
+}
+
+function manifestIn(folder: string): Manifest {
+  return attempt(() => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest) ?? {};
+}

@@ -1,0 +1,246 @@
+// Runs the project's vitest, with its configuration, plugins and global set-up. When vitest forks
+// a worker for a file, the client becomes that worker instead. So the benchmark runs in the process
+// that we pin, time and count, and Vite's work stays outside it.
+//
+// Started by vitest-servers.ts, in vitest's root, with `Wanted` and the path of its socket as arguments.
+
+import childProcess, { type ForkOptions } from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { createServer, type Socket } from 'node:net';
+import { join, sep } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { known } from '../../../../runtime/assert.ts';
+import { systemClock } from '../../../../runtime/clock.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
+import { entryOf } from './vitest-project.ts';
+import { type Failure, type FromServer, receive, RUNNER, send, type ToServer, type Wanted } from './vitest-protocol.ts';
+
+/** The parts of vitest's interface that we use. Optional ones depend on its version. */
+interface Instance {
+  readonly config: Configuration;
+  readonly projects: readonly Project[];
+  readonly state: { getFiles(files: string[]): Task[]; getUnhandledErrors(): Thrown[] };
+  globTestSpecifications?(): Promise<Specification[]>;
+  globTestFiles(): Promise<Specification[]>;
+  runFiles(specifications: Specification[], isAll: boolean): Promise<unknown>;
+  close(): Promise<void>;
+}
+
+interface Configuration {
+  readonly name?: string;
+  readonly runner?: string;
+  readonly browser?: { readonly enabled?: boolean };
+  readonly benchmark?: { readonly provider?: string };
+  readonly poolOptions?: Readonly<Record<string, { readonly execArgv?: readonly string[] } | undefined>>;
+  readonly pool?: string;
+}
+
+interface Project {
+  readonly config: Configuration;
+  readonly benchmark?: object;
+  createSpecification?(file: string): Specification;
+  createSpec?(file: string, pool: string): Specification;
+}
+
+/** Up to vitest 3, it is a pair. */
+type Specification = { readonly project?: Project; readonly moduleId?: string; readonly 0?: Project; readonly 1?: string };
+
+interface Thrown {
+  readonly name?: string;
+  readonly message?: string;
+  readonly cause?: Thrown;
+}
+
+interface Task {
+  readonly id: string;
+  readonly tasks?: readonly Task[];
+  readonly result?: { readonly errors?: readonly Thrown[] };
+}
+
+/** Time for the project's global teardown. */
+const CLOSE_LIMIT_MS = 10_000;
+
+const WORKER = /[/\\](workers[/\\]forks|entry[/\\]process)\.js$/;
+
+const wanted = JSON.parse(known(process.argv[2], 'what is wanted is the first argument')) as Wanted;
+const socketPath = known(process.argv[3], 'the path of the socket is the second argument');
+const folder = makeTemporaryFolder('vitest');
+const exit = process.exit.bind(process);
+process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+
+/** What vitest takes for a child process. */
+class Worker extends EventEmitter {
+  exitCode: number | null = null;
+  readonly connected = true;
+  readonly #client: Socket;
+  readonly #isJson: boolean;
+
+  constructor(client: Socket, { serialization }: ForkOptions) {
+    super();
+    this.#client = client;
+    this.#isJson = serialization !== 'advanced';
+  }
+
+  send(message: unknown): boolean {
+    const sent: unknown = this.#isJson && !Buffer.isBuffer(message) ? JSON.parse(JSON.stringify(message)) : message;
+    send(this.#client, { is: 'relay', message: sent });
+    return true;
+  }
+
+  kill(): boolean {
+    this.exitCode = 0;
+    systemClock.scheduleImmediate(() => this.emit('exit', 0, null));
+    return true;
+  }
+
+  ref(): void {}
+  unref(): void {}
+}
+
+/** The client whose file is running, and its worker once vitest has asked for one. */
+let running: { readonly client: Socket; worker?: Worker } | undefined;
+
+const { fork } = childProcess;
+childProcess.fork = ((entry: string, words: string[], options: ForkOptions) => {
+  if (!WORKER.test(entry)) return fork(entry, words, options);
+  if (running === undefined || running.worker !== undefined) throw new Error('vitest wants a second worker for one file');
+  send(running.client, { is: 'fork', entry, flags: options.execArgv ?? [], env: { ...options.env } });
+  return (running.worker = new Worker(running.client, options));
+}) as typeof fork;
+syncBuiltinESMExports();
+
+async function start(): Promise<Instance> {
+  const { vitest, root, configuration, isNamed } = wanted;
+  Object.assign(process.env, { TEST: 'true', VITEST: 'true', NODE_ENV: process.env['NODE_ENV'] ?? 'test' });
+  const { createVitest } = (await import(entryOf(vitest, './node'))) as {
+    createVitest: (...words: unknown[]) => Promise<Instance>;
+  };
+  const options = {
+    root,
+    ...(isNamed && { config: configuration }),
+    watch: false,
+    run: true,
+    // The cache lies in node_modules, whose files a tree may share with the checkout.
+    cache: false,
+    coverage: { enabled: false },
+    ...(vitest.major >= 5 ? { benchmarkOnly: true, reporters: [{}] } : { benchmark: { reporters: [{}] } }),
+  };
+  const overrides = { plugins: [{ name: 'windtunnel', enforce: 'pre', load: refuseForbidden }] };
+  const instance = await createVitest(...(vitest.major >= 5 ? [] : ['benchmark']), options, overrides);
+  // Reporters could overwrite the project's own results with those of our single calls.
+  Object.assign(instance, { reporters: [] });
+  for (const { config } of [instance, ...instance.projects]) {
+    const flags = config.poolOptions?.[config.pool ?? ''];
+    // Up to vitest 3, a pool with a minimum forks the next worker before it has a client.
+    const forks = { execArgv: flags?.execArgv ?? [], minForks: 0, maxForks: 1, isolate: true };
+    // A file waits for as long as we measure.
+    Object.assign(config, {
+      pool: 'forks',
+      poolMatchGlobs: [],
+      poolOptions: { forks },
+      isolate: true,
+      testTimeout: 0,
+      allowOnly: true,
+    });
+    Object.assign(config, { fileParallelism: true, retry: 0, bail: 0, dangerouslyIgnoreUnhandledErrors: false });
+  }
+  for (const { benchmark } of instance.projects) Object.assign(benchmark ?? {}, { writeResult: async () => {} });
+  return instance;
+}
+
+function refuseForbidden(id: string): void {
+  const { project, forbidden } = wanted;
+  if (forbidden !== undefined && id.startsWith(forbidden + sep) && !id.startsWith(project + sep))
+    throw new Error(`${id} belongs to the working tree and not to the commit`);
+}
+
+/** A module whose default export is the runner that the client has ready. Vite leaves it alone. */
+function writeRunner(): string {
+  mkdirSync(join(folder, 'node_modules'));
+  const path = join(folder, 'node_modules', 'runner.mjs');
+  writeFileSync(path, `export default await globalThis[Symbol.for('${RUNNER}')]();\n`);
+  return path;
+}
+
+const runner = writeRunner();
+const started = start();
+// Each client receives the error.
+started.catch(() => {});
+let specifications: Specification[] | undefined;
+
+const fileOf = (specification: Specification) => specification.moduleId ?? specification[1] ?? '';
+
+async function carryOut(request: Exclude<ToServer, { do: 'relay' }>, client: Socket): Promise<FromServer> {
+  const instance = await started;
+  specifications ??= await (instance.globTestSpecifications?.() ?? instance.globTestFiles());
+  if (request.do === 'find-files') return { is: 'files', files: specifications.map(fileOf) };
+  const { file } = request;
+  const [found, ...others] = specifications.filter((each) => fileOf(each) === file);
+  const project = found?.project ?? found?.[0] ?? known(instance.projects[0], 'vitest has a project');
+  refuseUnsupported(project.config);
+  if (wanted.vitest.major < 5) Object.assign(project.config, { runner });
+  const specification = found ?? project.createSpecification?.(file) ?? project.createSpec?.(file, 'forks') ?? [project, file];
+  running = { client };
+  try {
+    await instance.runFiles([specification], false);
+  } finally {
+    running = undefined;
+  }
+  const { state } = instance;
+  return {
+    is: 'ended',
+    failures: [...state.getFiles([file]).flatMap(failuresOf), ...state.getUnhandledErrors().map((error) => failureOf(error))],
+    notes: others.length === 0 ? [] : [`it belongs to several projects of vitest, and runs only in '${project.config.name}'`],
+  };
+}
+
+function refuseUnsupported({ browser, benchmark, runner: own }: Configuration): void {
+  const refused = [
+    browser?.enabled === true && 'browser',
+    own !== undefined && own !== runner && 'runner',
+    benchmark?.provider !== undefined && 'benchmark.provider',
+  ].find(Boolean);
+  if (refused) throw new Error(`vitest's option ${refused} is not supported`);
+}
+
+function failuresOf({ id, tasks, result }: Task): Failure[] {
+  const own = (result?.errors ?? []).map((error) => ({ ...failureOf(error), test: id }));
+  return [...own, ...(tasks ?? []).flatMap(failuresOf)];
+}
+
+function failureOf({ name, message = 'no reason given', cause }: Thrown): Failure {
+  const text = stripVTControlCharacters(cause?.message === undefined ? message : `${message}: ${cause.message}`);
+  return { message: text, isAssertion: name === 'AssertionError' || /\.toBe(Faster|Slower)Than/.test(text) };
+}
+
+function serve(client: Socket): void {
+  client.on('error', () => {});
+  // vitest cannot recover from every state in which it may lose a worker.
+  client.on('close', () => (running === undefined ? process.send?.('idle', () => {}) : end()));
+  receive(client, (request: ToServer) => {
+    if (request.do === 'relay') running?.worker?.emit('message', request.message);
+    else
+      void carryOut(request, client)
+        .catch((error: unknown): FromServer => ({ is: 'failed', error: stripVTControlCharacters(errorMessage(error)) }))
+        .then((answer) => send(client, answer));
+  });
+}
+
+let isEnding = false;
+
+function end(): void {
+  if (isEnding) return;
+  isEnding = true;
+  systemClock.schedule(CLOSE_LIMIT_MS, () => exit(1));
+  running?.worker?.kill();
+  void started
+    .then((instance) => instance.close())
+    .catch(() => {})
+    .then(() => exit(0));
+}
+
+process.on('disconnect', end);
+createServer(serve).listen(socketPath, () => process.send?.('listening', () => {}));

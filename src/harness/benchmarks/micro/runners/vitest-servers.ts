@@ -1,0 +1,133 @@
+// Keeps servers of vitest running between the processes that use them. Starting one takes about a
+// second, and a gate starts hundreds of processes. A server has one client at a time.
+//
+// A client is told the path of its server, and connects to it. Its connection cannot be passed on
+// instead: Node goes on reading a socket that it has sent to a child until the child confirms, and
+// discards what it reads.
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { type FromServer, type Granted, receive, send, type ToServer, type Wanted } from './vitest-protocol.ts';
+
+/** Tells the processes below this one where to ask for a server. */
+const ADDRESS = 'WINDTUNNEL_VITEST_SOCKET';
+
+const PROGRAM = fileURLToPath(entryPoint(new URL('./vitest-server.ts', import.meta.url), import.meta.url));
+
+interface Server {
+  readonly key: string;
+  readonly path: string;
+  readonly child: ChildProcess;
+  readonly ended: Promise<unknown>;
+  isIdle: boolean;
+}
+
+/** Servers start when they are first asked for. They end on disposal, or with this process. */
+export function serveVitest(): AsyncDisposable {
+  // The path of a socket has at most some 100 bytes, which `makeTemporaryFolder` may exceed.
+  const folder = mkdtempSync(join(tmpdir(), 'wt-vitest-'));
+  const servers = new Set<Server>();
+  let started = 0;
+  const listener = createServer((socket) => {
+    socket.on('error', () => {});
+    receive(socket, (wanted: Wanted) => {
+      const key = JSON.stringify(wanted);
+      const idle = [...servers].find((each) => each.key === key && each.isIdle);
+      if (idle === undefined) startServer(key, join(folder, String(started++)), wanted, socket, servers);
+      else grant(socket, idle);
+    });
+  });
+  const before = process.env[ADDRESS];
+  process.env[ADDRESS] = join(folder, 's');
+  // A client reports it if nobody listens. Projects without vitest never notice.
+  listener
+    .on('error', () => {})
+    .listen(process.env[ADDRESS])
+    .unref();
+  const remove = () => rmSync(folder, { recursive: true, force: true });
+  process.once('exit', remove);
+  return {
+    async [Symbol.asyncDispose]() {
+      if (before === undefined) delete process.env[ADDRESS];
+      else process.env[ADDRESS] = before;
+      listener.close();
+      for (const { child } of servers) if (child.connected) child.disconnect();
+      await Promise.all([...servers].map(({ ended }) => ended));
+      process.off('exit', remove);
+      remove();
+    },
+  };
+}
+
+function grant(client: Socket, server: Server): void {
+  server.isIdle = false;
+  send(client, { path: server.path });
+}
+
+function startServer(key: string, path: string, { root }: Wanted, first: Socket, servers: Set<Server>): void {
+  // Detached, so that Ctrl-C does not end it before the project's global teardown has run.
+  const child = spawn(process.execPath, [PROGRAM, key, path], {
+    cwd: root,
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    detached: true,
+  });
+  const ended = once(child, 'exit')
+    .catch(() => {})
+    .then(() => {
+      servers.delete(server);
+      first.destroy();
+    });
+  const server: Server = { key, path, child, ended, isIdle: false };
+  // The project's configuration and global set-up may send messages too.
+  child.on('message', (message) => {
+    if (message === 'idle') server.isIdle = true;
+    else if (message === 'listening') grant(first, server);
+  });
+  servers.add(server);
+}
+
+/**
+ * Sends `request` to a server, and passes on its messages until the last one.
+ * @throws Error if vitest cannot start or ends early
+ */
+export async function askVitest(
+  wanted: Wanted,
+  request: ToServer,
+  onMessage?: (message: FromServer, socket: Socket) => Promise<void> | void,
+): Promise<Extract<FromServer, { is: 'files' | 'ended' }>> {
+  await using cleanup = new AsyncDisposableStack();
+  if (process.env[ADDRESS] === undefined) cleanup.use(serveVitest());
+  const { path } = await converse<Granted>(process.env[ADDRESS] ?? '', wanted, (granted: Granted, { resolve }) =>
+    resolve(granted),
+  );
+  return await converse(path, request, (message: FromServer, { socket, resolve, reject }) => {
+    if (message.is === 'failed') reject(new Error(message.error));
+    else if (message.is === 'files' || message.is === 'ended') resolve(message);
+    else onMessage?.(message, socket)?.catch(reject);
+  });
+}
+
+/** Connects, sends `first`, and passes on the answers until `onMessage` settles the result. */
+async function converse<Result>(
+  path: string,
+  first: Wanted | ToServer,
+  onMessage: (message: never, talk: PromiseWithResolvers<Result> & { readonly socket: Socket }) => void,
+): Promise<Result> {
+  const socket = connect(path);
+  const talk = { ...Promise.withResolvers<Result>(), socket };
+  socket.on('error', (error) => talk.reject(new Error(`vitest cannot be reached: ${error.message}`)));
+  socket.on('close', () => talk.reject(new Error("vitest ended early; see what 'vitest bench' says")));
+  receive(socket, (message) => onMessage(message, talk));
+  send(socket, first);
+  try {
+    return await talk.promise;
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,150 @@
+// Runs a file with the project's vitest. This process becomes vitest's worker (see
+// vitest-server.ts), so mocks, aliases, plugins and environments are those of vitest itself.
+
+import { EventEmitter } from 'node:events';
+import { createRequire } from 'node:module';
+import type { Socket } from 'node:net';
+import { pathToFileURL } from 'node:url';
+import { garbageCollector } from '../../../../runtime/garbage-collector.ts';
+import { type Hooks, offerTree } from './describe-tree.ts';
+import { hookModules } from './module-hooks.ts';
+import { type Declared, offers } from './offers.ts';
+import { type BenchOptions, startTask, type Task } from './tinybench.ts';
+import { entryOf, type Vitest } from './vitest-project.ts';
+import { type FromServer, RUNNER, send, type Wanted } from './vitest-protocol.ts';
+import { askVitest } from './vitest-servers.ts';
+
+/** Ids of the tests that have come to a benchmark. */
+const measuring = new Set<string | undefined>();
+
+/** Resolves when all its benchmarks were offered. @throws Error with what vitest reports */
+export async function runWithVitest(wanted: Wanted, file: string): Promise<void> {
+  Object.assign(globalThis, { [Symbol.for(RUNNER)]: () => makeRunner(wanted.vitest) });
+  const inbox = new EventEmitter();
+  let loaded = Promise.resolve();
+  const answer = await askVitest(wanted, { do: 'run', file }, (message, socket) => {
+    if (message.is === 'fork') return (loaded = becomeWorker(wanted, message, inbox, socket));
+    return loaded.then(() => void (message.is === 'relay' && inbox.emit('message', message.message)));
+  });
+  if (answer.is !== 'ended') return;
+  for (const note of answer.notes) offers.notes.add(note);
+  for (const { test, message, isAssertion } of answer.failures) {
+    // A test gets the result of a single call from us, so its assertions on times mean nothing.
+    if (isAssertion && measuring.has(test))
+      offers.notes.add(
+        `a test stopped at an assertion after its benchmark, whose result is of one call here: ${message.split('\n')[0]}`,
+      );
+    else if (!message.startsWith('No test ')) throw new Error(message);
+  }
+}
+
+/** Loads the worker, with a channel to vitest in the place of this process's own channel. */
+async function becomeWorker(wanted: Wanted, fork: Extract<FromServer, { is: 'fork' }>, inbox: EventEmitter, socket: Socket) {
+  const { vitest, project, forbidden, root } = wanted;
+  process.chdir(root);
+  Object.assign(process.env, fork.env);
+  const conditions = await applyFlags(fork.flags, root);
+  hookModules({ root: project, forbidden, conditions, vitest: vitest.major >= 5 ? vitest.folder : undefined });
+  process.send = (message: unknown) => (send(socket, { do: 'relay', message }), true);
+  for (const method of ['on', 'off', 'removeAllListeners'] as const) {
+    const real = process[method].bind(process) as (...words: unknown[]) => unknown;
+    const diverted = inbox[method].bind(inbox) as (...words: unknown[]) => unknown;
+    Object.assign(process, {
+      [method]: (...words: unknown[]) => ((words[0] === 'message' ? diverted : real)(...words), process),
+    });
+  }
+  await import(pathToFileURL(fork.entry).href);
+}
+
+/** Flags that change nothing of what a benchmark does. */
+const HARMLESS = /^--(experimental-(import-meta-resolve|vm-modules)|no-warnings|disable-warning=.*|enable-source-maps)$/;
+
+/** Applies the flags that vitest would start Node with. Returns the conditions among them. */
+async function applyFlags(flags: readonly string[], root: string): Promise<string[]> {
+  const require = createRequire(`${root}/`);
+  const left = flags.flatMap((flag) => /^(--(?:conditions|require|import))=(.*)$/.exec(flag)?.slice(1) ?? [flag]);
+  const given = `${process.env['NODE_OPTIONS']}`.split(/\s+/);
+  const conditions: string[] = [];
+  for (let flag = left.shift(); flag !== undefined; flag = left.shift()) {
+    if (flag === '--conditions' || flag === '-C') conditions.push(left.shift() ?? '');
+    else if (flag === '--require' || flag === '-r') require(left.shift() ?? '');
+    else if (flag === '--import') await import(urlOf(left.shift() ?? '', require));
+    else if (/^--expose[-_]gc$/.test(flag)) Object.assign(globalThis, { gc: garbageCollector() });
+    else if (!HARMLESS.test(flag) && !given.includes(flag))
+      throw new Error(`${flag} in vitest's execArgv is not supported: put it into NODE_OPTIONS too`);
+  }
+  return conditions;
+}
+
+function urlOf(specifier: string, require: NodeJS.Require): string {
+  return /^(file|data):/.test(specifier) ? specifier : pathToFileURL(require.resolve(specifier)).href;
+}
+
+interface Test extends Declared {
+  readonly id: string;
+  readonly file: Declared;
+  readonly suite?: Test;
+  readonly filepath?: string;
+}
+
+/** The file of the running test of vitest 5, the `describe` blocks around the test, and the test. */
+export function tasksOfCurrentTest(): Declared[] {
+  const test = (globalThis as { __vitest_worker__?: { current?: Test } }).__vitest_worker__?.current;
+  measuring.add(test?.id);
+  const withParents = (task: Test | undefined): Declared[] =>
+    task === undefined || task.filepath !== undefined ? [] : [...withParents(task.suite), task];
+  return test === undefined ? [] : [test.file, ...withParents(test)];
+}
+
+interface RunnerOfBenchmarks {
+  importTinybench(): Promise<{
+    Bench: new (options: BenchOptions) => BenchOptions;
+    Task: new (bench: BenchOptions, name: string, operation: () => unknown) => Task;
+  }>;
+  importFile(file: string, source: string): Promise<unknown>;
+}
+
+interface SuiteModule {
+  getBenchFn(task: Declared): (() => unknown) | undefined;
+  getBenchOptions(task: Declared): BenchOptions;
+  getHooks(suite: Declared): Hooks | undefined;
+  getCurrentSuite(): { on: (name: string, ...hooks: unknown[]) => void };
+}
+
+/** vitest's own runner of benchmarks, up to version 4, which offers them instead of measuring. */
+async function makeRunner(vitest: Vitest): Promise<unknown> {
+  const { warn } = console;
+  // vitest 4.1 calls both entries deprecated, but has no other way to `getBenchFn`.
+  Object.assign(console, { warn() {} });
+  const { NodeBenchmarkRunner } = (await import(entryOf(vitest, './runners'))) as {
+    NodeBenchmarkRunner: new () => RunnerOfBenchmarks;
+  };
+  const declared = (await import(entryOf(vitest, './suite'))) as SuiteModule;
+  Object.assign(console, { warn });
+  if (!('getBenchFn' in declared && 'getHooks' in declared)) throw new Error('this vitest is too old: install 1.6 or newer');
+  return class extends NodeBenchmarkRunner {
+    /** Drops the hooks that set-up files put around each test. vitest runs none for benchmarks. */
+    override async importFile(file: string, source: string): Promise<unknown> {
+      if (source !== 'setup') return super.importFile(file, source);
+      const suite = declared.getCurrentSuite();
+      const { on } = suite;
+      suite.on = (name, ...hooks) => (name.endsWith('Each') ? undefined : on(name, ...hooks));
+      try {
+        return await super.importFile(file, source);
+      } finally {
+        suite.on = on;
+      }
+    }
+
+    async runSuite(file: Declared): Promise<void> {
+      const { Bench, Task } = await this.importTinybench();
+      const starterOf = (task: Declared) => {
+        const operation = declared.getBenchFn(task);
+        if (operation === undefined) return undefined;
+        const bench = new Bench(declared.getBenchOptions(task));
+        return () => startTask(bench, new Task(bench, task.name, operation), operation);
+      };
+      await offerTree({ hooksOf: (suite) => declared.getHooks(suite), starterOf }, file);
+    }
+  };
+}

@@ -1,0 +1,55 @@
+// Loads a file whose default export is a `Suite`.
+
+import { join } from 'node:path';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { importUserModule } from '../../../runtime/user-modules.ts';
+import type { Suite } from './benchmark.ts';
+import { nameSuite, type SuiteNames } from './filter.ts';
+import { hookModules } from './runners/module-hooks.ts';
+
+export class SuiteError extends ExpectedError {
+  override readonly name = 'SuiteError';
+  /** Relative to the project. */
+  readonly file: string;
+
+  constructor(file: string, problem: string, options?: ErrorOptions) {
+    super(`${file} ${problem}`, options);
+    this.file = file;
+  }
+}
+
+export type NamedSuite = Suite & SuiteNames;
+
+/** Undefined for a module without a suite, such as a helper. @throws SuiteError */
+export async function loadSuite(project: string, path: string, forbidden?: string): Promise<NamedSuite | undefined> {
+  hookModules({ root: project, forbidden });
+  const module = await importUserModule(join(project, path)).catch((error: unknown) => {
+    throw new SuiteError(path, `cannot be loaded: ${errorMessage(error)}`, { cause: error });
+  });
+  return suiteOf(path, module);
+}
+
+/** @throws SuiteError if the default export is meant as a suite, and is none */
+export function suiteOf(path: string, module: { readonly default?: unknown }): NamedSuite | undefined {
+  const exported = exportedBy(module);
+  return isSuiteLike(exported) ? { ...checked(path, exported), ...nameSuite(path, exported.name) } : undefined;
+}
+
+/** The default export. In a module that was compiled to CommonJS, it is one level deeper. */
+function exportedBy(module: { default?: unknown }): unknown {
+  const exported = module.default as { default?: unknown; __esModule?: unknown } | undefined | null;
+  return exported?.__esModule === true ? exported.default : exported;
+}
+
+function isSuiteLike(exported: unknown): exported is Partial<Suite> {
+  return typeof exported === 'object' && exported !== null && ('prepare' in exported || 'benchmarks' in exported);
+}
+
+function checked(path: string, suite: Partial<Suite>): Pick<Suite, 'prepare'> {
+  const { name, prepare } = suite;
+  if (name !== undefined && (typeof name !== 'string' || !/^[a-z][a-z0-9-]*$/.test(name)))
+    throw new SuiteError(path, `calls its suite ${JSON.stringify(name)}: a name is lower case letters, digits and '-'`);
+  if (typeof prepare !== 'function') throw new SuiteError(path, 'has a suite without prepare()');
+  return { prepare: () => prepare.call(suite) };
+}

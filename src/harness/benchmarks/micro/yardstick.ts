@@ -1,0 +1,166 @@
+// Measures this machine's current speed with a few fixed pieces of work. They take longer on a
+// slower or busier machine, as benchmarks do, so results from different times and machines can be
+// compared.
+
+import { closeSync, fdatasyncSync, fstatSync, openSync, rmSync, writeSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { once } from 'node:events';
+import { listen } from '../../../runtime/listen.ts';
+import { medianOf } from '../../../runtime/median.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import type { Speed, Yardstick } from '../../result/schema.ts';
+
+/** Raise it when any of the work below changes: only equal versions are compared. */
+const YARDSTICK_VERSION = 1;
+
+/** Runs of each kernel, of which the median counts. */
+const REPETITIONS = 5;
+
+/** Receives results, so that the compiler cannot drop the work. */
+const sink: { value: unknown } = { value: undefined };
+
+function arithmetic(): void {
+  let state = 1;
+  for (let step = 0; step < 100_000; step++) state = Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + step;
+  sink.value = state;
+}
+
+function allocation(): void {
+  let last: object | undefined;
+  for (let step = 0; step < 10_000; step++)
+    last = { step, before: step % 100 === 0 ? undefined : last, values: [step, step + 1] };
+  sink.value = last;
+}
+
+const MEMORY_STEPS = 10_000;
+
+/** One cycle through 8 MiB, more than most L2 caches hold. Each slot points to the next. */
+const chain = new Int32Array(2 ** 21);
+
+/** A linear congruential generator of full period visits each place once (Hull, Dobell, 1962). */
+function fillChain(): void {
+  for (let place = 0; place < chain.length; place++)
+    chain[place] = (Math.imul(place, 1_664_525) + 1_013_904_223) & (chain.length - 1);
+}
+
+let place = 0;
+function memory(): void {
+  for (let step = 0; step < MEMORY_STEPS; step++) place = chain[place] as number;
+  sink.value = place;
+}
+
+const SYSTEM_CALLS = 200;
+const SYNCS = 5;
+const ROUND_TRIPS = 40;
+
+/** Median nanoseconds of a piece of work, above 0. */
+function timed(now: () => number, work: () => void): number {
+  const times = Array.from({ length: REPETITIONS }, () => {
+    const startMs = now();
+    work();
+    return now() - startMs;
+  });
+  return Math.max(1, 1e6 * medianOf(times));
+}
+
+export class MachineSpeed {
+  readonly #now: () => number;
+  readonly #folder: string | undefined;
+  /** Undefined if the temporary folder has no room. */
+  readonly #file: number | undefined;
+  readonly #seen: Speed[] = [];
+
+  /** @param now milliseconds, without the time that others took from this thread */
+  constructor(now: () => number) {
+    this.#now = now;
+    try {
+      this.#folder = makeTemporaryFolder('yardstick');
+      this.#file = openSync(join(this.#folder, 'file'), 'w');
+    } catch {
+      // The run goes on without a yardstick.
+    }
+    fillChain();
+    // The kernels must be compiled before they count.
+    for (let time = 0; time < 10; time++) this.#measure();
+  }
+
+  /** Takes about 5 ms. */
+  now(): Speed {
+    const speed = this.#measure();
+    this.#seen.push(speed);
+    return speed;
+  }
+
+  #measure(): Speed {
+    const systemCall = () => {
+      for (let call = 0; call < SYSTEM_CALLS; call++) sink.value = fstatSync(this.#file ?? process.stderr.fd);
+    };
+    return {
+      arithmetic: timed(this.#now, arithmetic),
+      allocation: timed(this.#now, allocation),
+      memory: timed(this.#now, memory),
+      systemCall: timed(this.#now, systemCall),
+    };
+  }
+
+  /**
+   * Medians so far, with disk and network as they are now. Takes some tens of milliseconds.
+   * Undefined if the disk cannot be written.
+   */
+  async summary(): Promise<Yardstick | undefined> {
+    const fsync = this.#fsync();
+    if (fsync === undefined) return undefined;
+    if (this.#seen.length === 0) this.now();
+    const typical = (kernel: keyof Speed) => medianOf(this.#seen.map((speed) => speed[kernel]));
+    return {
+      version: YARDSTICK_VERSION,
+      arithmetic: typical('arithmetic'),
+      allocation: typical('allocation'),
+      memory: typical('memory'),
+      systemCall: typical('systemCall'),
+      fsync,
+      loopback: await roundTrips(this.#now),
+    };
+  }
+
+  #fsync(): number | undefined {
+    const file = this.#file;
+    if (file === undefined) return undefined;
+    const block = Buffer.alloc(512, 1);
+    try {
+      return timed(this.#now, () => {
+        for (let sync = 0; sync < SYNCS; sync++) {
+          writeSync(file, block);
+          fdatasyncSync(file);
+        }
+      });
+    } catch {
+      return undefined;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#file !== undefined) closeSync(this.#file);
+    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true });
+  }
+}
+
+/** Nanoseconds of `ROUND_TRIPS` round trips of a byte between two sockets of this process. */
+async function roundTrips(now: () => number): Promise<number> {
+  const server = createServer((socket) => socket.pipe(socket));
+  let socket: Socket | undefined;
+  try {
+    socket = connect(await listen(server), '127.0.0.1').setNoDelay(true);
+    await once(socket, 'connect');
+    const startMs = now();
+    for (let trip = 0; trip < ROUND_TRIPS; trip++) {
+      socket.write('x');
+      await once(socket, 'data');
+    }
+    return Math.max(1, 1e6 * (now() - startMs));
+  } finally {
+    socket?.destroy();
+    server.close();
+  }
+}

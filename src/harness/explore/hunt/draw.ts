@@ -1,0 +1,110 @@
+// Draws the plan of a try from a seed. Each try has only a few kinds of faults, so that those which
+// matter are not crowded out by the rest (Groce and others, "Swarm Testing", ISSTA 2012).
+
+import { known } from '../../../runtime/assert.ts';
+import { Random } from '../../../runtime/random.ts';
+import { aimsAtLeader } from '../../faults/begin-fault.ts';
+import { faultKind } from '../../faults/registry.ts';
+import { collide, harmsSyncedData } from '../../faults/together.ts';
+import { weighted } from '../../scenario/nemesis.ts';
+import { type Choice, endOf, type Ground, type Plan, type Template, tenths, type TimedFault } from './plan.ts';
+
+/** When the second fault of a pair begins: after the first one's recovery, in it, or before it. */
+const RHYTHMS = ['apart', 'in-recovery', 'overlapping'] as const;
+type Rhythm = (typeof RHYTHMS)[number];
+
+/** One try in so many is the scenario as it is written, beginning with the first. */
+const AS_WRITTEN_EVERY = 4;
+const MOST_KINDS = 3;
+/** Share of the faults that are drawn among those on a leader. The rest may hit one too. */
+const AT_LEADERS = 0.6;
+
+/** @param attempt gives another plan for the same try, if one turns out to be impossible */
+export function drawPlan(ground: Ground, huntSeed: number, number: number, attempt = 0): Plan {
+  const random = new Random(huntSeed).fork(`try ${number}/${attempt}`);
+  const seed = random.integer(1, 999_999_999);
+  const sizes = Object.fromEntries(Object.entries(ground.loads).map(([name, { size }]) => [name, size]));
+  if (ground.asWritten && (number % AS_WRITTEN_EVERY === 1 || ground.choices.length === 0))
+    return { seed, sizes, ...ground.asWritten(seed) };
+  return { seed, sizes, durationMs: ground.durationMs, faults: drawFaults(ground, random) };
+}
+
+function drawFaults(ground: Ground, random: Random): TimedFault[] {
+  const rhythm = random.pick(RHYTHMS);
+  const mix = someOf(ground.choices, random.integer(rhythm === 'overlapping' ? 2 : 1, MOST_KINDS), random);
+  const untilMs = ground.durationMs - ground.recoveryMs;
+  const faults: TimedFault[] = [];
+  for (;;) {
+    const hasHarm = faults.some(({ fault }) => harmsSyncedData(fault));
+    const template = drawTemplate(mix, hasHarm, random);
+    if (template === undefined) return faults;
+    const drawn = { ...template, id: faults.length, optional: true, atMs: 0, durationMs: drawDuration(ground, random) };
+    // Faults come in pairs, and the system recovers between the pairs.
+    const next = placed(drawn, faults, faults.length % 2 === 1 ? rhythm : 'apart', ground, random);
+    const durationMs = Math.min(next.durationMs, untilMs - next.atMs);
+    const leastMs = Math.max(0, ...faults.map((fault) => endOf(fault) - next.atMs)) + ground.shortestFaultMs;
+    if (durationMs < leastMs) return faults;
+    faults.push({ ...next, durationMs });
+  }
+}
+
+function someOf(choices: readonly Choice[], count: number, random: Random): Choice[] {
+  const first = count > 0 ? weighted(choices, random) : undefined;
+  if (first === undefined) return [];
+  const rest = choices.filter((choice) => choice !== first);
+  return [first, ...someOf(rest, count - 1, random)];
+}
+
+/** @param hasHarm whether a member has lost data already; no system survives that again and again */
+function drawTemplate(mix: readonly Choice[], hasHarm: boolean, random: Random): Template | undefined {
+  const allowed = mix.filter(({ kind }) => !(hasHarm && harmsSyncedData({ kind })));
+  const templates = weighted(allowed, random)?.templates;
+  if (templates === undefined) return undefined;
+  const aimed = templates.filter(({ fault }) => aimsAtLeader(fault));
+  return random.pick(aimed.length > 0 && random.chance(AT_LEADERS) ? aimed : templates);
+}
+
+/** Most faults outlast the usual timeouts of failure detectors. Some end before anybody notices. */
+function drawDuration({ lasts, shortestFaultMs }: Ground, random: Random): number {
+  const luck = random.float();
+  const [low, high] = lasts
+    ? [lasts.shortestMs, lasts.longestMs]
+    : luck < 0.2
+      ? [500, 2_000]
+      : luck < 0.8
+        ? [3_000, 7_000]
+        : [7_000, 14_000];
+  return Math.max(shortestFaultMs, between(low, high, random));
+}
+
+function placed(next: TimedFault, earlier: readonly TimedFault[], rhythm: Rhythm, ground: Ground, random: Random): TimedFault {
+  if (earlier.length === 0) return { ...next, atMs: ground.firstFaultMs + between(0, 1_500, random) };
+  const last = known(earlier.at(-1), 'there is an earlier fault');
+  if (rhythm === 'apart' || isSolitary(last) || isSolitary(next))
+    return { ...next, atMs: endOf(last) + ground.recoveryMs + between(0, 1_500, random) };
+  if (rhythm === 'overlapping') {
+    // Each of the two has some time alone, in which it can show its effect.
+    const atMs = last.atMs + Math.max(ground.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
+    const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + ground.shortestFaultMs) };
+    if (atMs < endOf(last) && mayOverlap(last, overlapping, ground)) return overlapping;
+  }
+  return { ...next, atMs: endOf(last) + between(100, 1_500, random) };
+}
+
+/** Nobody has said that a system should bear a harsh or an unknown fault along with another one. */
+function isSolitary({ fault }: Template): boolean {
+  const { hunted } = faultKind(fault.kind);
+  return hunted === undefined || hunted.isHarsh === true;
+}
+
+function mayOverlap(first: TimedFault, second: TimedFault, { members, majorities }: Ground): boolean {
+  const timed = ({ fault, atMs, durationMs }: TimedFault) => ({ ...fault, atMs, durationMs });
+  const killsBoth = [first, second].every(({ fault }) => faultKind(fault.kind).needs.includes('processes'));
+  // A fault that only slows traffic cannot show that on a way that is closed.
+  const isHidden = faultKind(second.fault.kind).impact === 'slower';
+  return (majorities || !killsBoth) && !isHidden && !collide(timed(first), timed(second), members);
+}
+
+function between(lowMs: number, highMs: number, random: Random): number {
+  return tenths(lowMs + random.float() * (highMs - lowMs));
+}

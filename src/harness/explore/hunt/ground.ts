@@ -1,0 +1,113 @@
+// Turns a scenario into the bounds of its hunt, and a plan back into a scenario.
+
+import { known } from '../../../runtime/assert.ts';
+import { ScenarioError } from '../../result/options/options.ts';
+import { faultsOf } from '../../scenario/nemesis.ts';
+import type { Variant } from '../../scenario/scenario.ts';
+import { validateScenario } from '../../scenario/validate.ts';
+import { varied } from '../../scenario/variant.ts';
+import { factsOf } from '../../systems/registry.ts';
+import { ownTemplate, type Quarry } from './choices.ts';
+import { durationText, isStretchable, loadChanges, sizeOf, spanOf } from './loads.ts';
+import { type Choice, type Ground, type Plan, tenths, type TimedFault } from './plan.ts';
+
+export interface GroundOptions {
+  readonly choices: readonly Choice[];
+  readonly majorities: boolean;
+  /** Of each try with drawn faults. Default: the scenario's, within `TRY_MS`. */
+  readonly durationMs?: number | undefined;
+  /** Longest try of the scenario as it is written. 0: there is none. */
+  readonly asWrittenUpToMs: number;
+}
+
+/** Several faults need room, and many short tries find more than a few long ones. */
+const TRY_MS = { least: 30_000, most: 60_000 };
+/** A hunt judges no times, so it waits for no warm-up of its own. */
+const LONGEST_WARMUP_MS = 2_000;
+/** Load before the first fault, which needs something to disturb. */
+const BASELINE_MS = 1_000;
+const RECOVERY_MS = { least: 1_000, most: 5_000 };
+/** A fault that deposes an elected leader is proven by the next one, and elections take time. */
+const SHORTEST_FAULT_MS = { withElections: 3_000, without: 500 };
+
+export function groundOf(quarry: Quarry, options: GroundOptions): Ground {
+  const { valid } = quarry;
+  const { members, elects } = factsOf(valid.system);
+  const spanMs = spanOf(quarry);
+  const isFixed = !isStretchable(quarry);
+  const durationMs = isFixed ? valid.totalDurationMs : (options.durationMs ?? within(tenths(spanMs), TRY_MS));
+  const hasOwnFaults = valid.faults.length > 0 || valid.nemesis !== undefined;
+  const isWritten = hasOwnFaults && spanMs > 0 && spanMs <= options.asWrittenUpToMs;
+  return {
+    members,
+    loads: Object.fromEntries(Object.entries(valid.loads).map(([name, load]) => [name, sizeOf(load)])),
+    choices: options.choices,
+    durationMs,
+    shortestRunMs: isFixed ? durationMs : 0,
+    firstFaultMs: warmupOf(quarry) + BASELINE_MS,
+    recoveryMs: within(valid.recoveryMs, RECOVERY_MS),
+    shortestFaultMs: elects === true ? SHORTEST_FAULT_MS.withElections : SHORTEST_FAULT_MS.without,
+    lasts: valid.nemesis?.lasts,
+    majorities: options.majorities,
+    asWritten: isWritten ? (seed) => ({ durationMs: spanMs, faults: ownFaults(quarry, spanMs, seed) }) : undefined,
+    problem: (plan) => problemOf(quarry, plan),
+  };
+}
+
+function within(ms: number, { least, most }: { readonly least: number; readonly most: number }): number {
+  return Math.min(most, Math.max(least, ms));
+}
+
+function warmupOf({ valid }: Quarry): number {
+  return Math.min(valid.warmupMs, LONGEST_WARMUP_MS);
+}
+
+/** The scenario's faults, and those that its nemesis draws from the seed. */
+function ownFaults(quarry: Quarry, totalDurationMs: number, seed: number): TimedFault[] {
+  const { faults, nemesis } = quarry.valid;
+  // A drawn fault has all fields of its template, and so tells where it comes from.
+  const marked = nemesis && { ...nemesis, mix: nemesis.mix.map((template, place) => ({ ...template, place })) };
+  return faultsOf({ ...quarry.valid, nemesis: marked, totalDurationMs }, seed)
+    .map(({ fault, by }) => {
+      const { atMs, durationMs, optional = false } = fault;
+      return by === 'scenario'
+        ? { ...ownTemplate(quarry, 'faults', faults.indexOf(fault)), atMs, durationMs, optional }
+        : {
+            ...ownTemplate(quarry, 'nemesis.mix', fault['place'] as number),
+            atMs: Math.ceil(atMs),
+            durationMs: Math.ceil(durationMs),
+            optional: true,
+          };
+    })
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map((fault, id) => ({ ...fault, id }));
+}
+
+/** What a plan changes in the scenario. */
+export function variantOf(quarry: Quarry, plan: Plan): Omit<Variant<string>, 'basedOn'> {
+  const faults = plan.faults.map(({ written, atMs, durationMs, optional }) => ({
+    ...written,
+    at: durationText(atMs),
+    duration: durationText(durationMs),
+    ...(optional && { optional }),
+  }));
+  return {
+    warmup: durationText(warmupOf(quarry)),
+    warmupLimit: '0s',
+    loads: loadChanges(quarry, plan),
+    faults: faults as unknown as NonNullable<Variant<string>['faults']>,
+    // Operations may fail, and may be slow. Only wrong results, dead members and failures that last count.
+    thresholds: { operations_failed: ['rate<1'] },
+  };
+}
+
+function problemOf(quarry: Quarry, plan: Plan): string | undefined {
+  const { name, module, basedOn } = quarry.valid;
+  try {
+    validateScenario(varied(quarry.written, { basedOn: name, ...variantOf(quarry, plan) }, name), name, module, basedOn);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    return known(error.problems[0], 'an error has a problem');
+  }
+}

@@ -1,0 +1,202 @@
+// The course of a hunt: search, shrink, repeat. It only decides, and `play` runs the tries.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { ConfigurationError, EXIT } from '../../../runtime/exit-code.ts';
+import { type Finding, type Hunt, HUNT_VERSION, type HuntFailure, type HuntTry } from '../../result/hunt.ts';
+import { withoutIdle } from './choices.ts';
+import { drawPlan } from './draw.ts';
+import { CUT_SHORT, type Outcome } from './outcome.ts';
+import type { Ground, Plan } from './plan.ts';
+import { Shrinker, type Sighting } from './shrink.ts';
+import { faultWords, sizeWords } from './words.ts';
+
+/** A try before it has run. */
+export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs' | 'loads' | 'planned'>;
+
+export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'> {
+  readonly ground: Ground;
+  /** No try of the search begins later, in milliseconds. */
+  readonly budgetMs: number;
+  /** The same for shrinking, from its start. */
+  readonly shrinkMs: number;
+  /** Valid runs of the smallest case, from which its rate of failure is told. */
+  readonly repeats: number;
+  readonly clock: Clock;
+  /** When aborted, no further try begins. */
+  readonly signal: AbortSignal;
+  play(plan: Plan, announced: Announced): Promise<Outcome>;
+  /** Awaited after each try. `smallest` is the plan of `hunt.failure`. */
+  onTry(hunt: Hunt, smallest: Plan | undefined): Promise<void> | void;
+}
+
+export interface Hunted {
+  readonly hunt: Hunt;
+  readonly smallest: Plan | undefined;
+}
+
+/** Tries in a row that could not even begin, after which the search is given up. */
+const MOST_BROKEN = 3;
+const MOST_DRAWS = 50;
+
+/** @throws ConfigurationError if no valid scenario can be drawn */
+export async function hunt(options: HuntOptions): Promise<Hunted> {
+  const hunter = new Hunter(options);
+  return hunter.run();
+}
+
+class Hunter {
+  readonly #options: HuntOptions;
+  readonly #startMs: number;
+  readonly #tries: HuntTry[] = [];
+  #broken = 0;
+  #failure: HuntFailure | undefined;
+  #smallest: Plan | undefined;
+
+  constructor(options: HuntOptions) {
+    this.#options = options;
+    this.#startMs = options.clock.now();
+  }
+
+  async run(): Promise<Hunted> {
+    const found = await this.#search();
+    if (found !== undefined) {
+      const smallest = await this.#shrink(found.plan, found.finding, found.failure);
+      await this.#repeat(smallest, found.failure);
+    }
+    const isBroken = found === undefined && this.#broken >= Math.min(MOST_BROKEN, this.#tries.length);
+    const status = this.#options.signal.aborted ? 'interrupted' : isBroken ? 'broken' : 'complete';
+    return { hunt: this.#soFar(status), smallest: this.#smallest };
+  }
+
+  async #search(): Promise<{ plan: Plan; finding: Finding; failure: HuntFailure } | undefined> {
+    const { clock, budgetMs, signal } = this.#options;
+    const hasTime = (): boolean => this.#tries.length === 0 || clock.now() - this.#startMs < budgetMs;
+    while (!signal.aborted && this.#broken < MOST_BROKEN && hasTime()) {
+      const plan = this.#draw();
+      const { findings, number } = await this.#play(plan, 'search');
+      const [finding] = findings;
+      if (finding !== undefined) {
+        const repeats = { failed: 0, runs: 0, invalid: 0 };
+        this.#failure = { kind: finding.kind, first: number, smallest: number, shrinking: 'cut-short', repeats };
+        this.#smallest = plan;
+      }
+      await this.#report();
+      if (finding && this.#failure) return { plan, finding, failure: this.#failure };
+    }
+    return undefined;
+  }
+
+  #draw(): Plan {
+    const { ground, seed } = this.#options;
+    const lively = { ...ground, choices: withoutIdle(ground.choices, this.#tries) };
+    for (let attempt = 0; ; attempt++) {
+      const plan = drawPlan(lively, seed, this.#tries.length + 1, attempt);
+      const problem = ground.problem(plan);
+      if (problem === undefined) return plan;
+      if (attempt === MOST_DRAWS) throw new ConfigurationError(`the hunt cannot vary this scenario: ${problem}`);
+    }
+  }
+
+  async #shrink(plan: Plan, { atMs }: Finding, failure: HuntFailure): Promise<Plan> {
+    const { ground, clock, shrinkMs, signal } = this.#options;
+    const untilMs = clock.now() + shrinkMs;
+    const shrinker = new Shrinker(ground, plan, atMs);
+    for (let step = shrinker.next(); step !== undefined; step = shrinker.next()) {
+      if (signal.aborted || clock.now() >= untilMs) return shrinker.smallest;
+      const played = await this.#play(step.plan, 'shrink');
+      if (shrinker.saw(step, sightingOf(played, failure.kind))) {
+        failure.smallest = played.number;
+        this.#smallest = step.plan;
+      }
+      await this.#report();
+    }
+    failure.shrinking = 'complete';
+    return shrinker.smallest;
+  }
+
+  /** The runs that chose the smallest case do not count, because they were chosen for failing. */
+  async #repeat(plan: Plan, failure: HuntFailure): Promise<void> {
+    const { repeats: wanted, signal } = this.#options;
+    const { repeats } = failure;
+    while (!signal.aborted && repeats.runs < wanted && repeats.invalid < wanted) {
+      const played = await this.#play(plan, 'repeat');
+      const { outcome } = sightingOf(played, failure.kind);
+      if (outcome !== 'invalid') repeats.runs++;
+      else if (!signal.aborted) repeats.invalid++;
+      if (outcome === 'same') {
+        repeats.failed++;
+        failure.smallest = played.number;
+      }
+      await this.#report();
+    }
+  }
+
+  async #play(plan: Plan, stage: HuntTry['stage']): Promise<HuntTry> {
+    const announced = {
+      number: this.#tries.length + 1,
+      stage,
+      seed: plan.seed,
+      durationMs: plan.durationMs,
+      loads: sizeWords(plan, this.#options.ground),
+      planned: plan.faults.map((each) => ({
+        kind: each.fault.kind,
+        words: faultWords(each),
+        atMs: each.atMs,
+        durationMs: each.durationMs,
+      })),
+    };
+    const { isBroken, ...outcome } = await this.#options.play(plan, announced);
+    this.#broken = isBroken ? this.#broken + 1 : 0;
+    const played: HuntTry = {
+      ...announced,
+      outcome: outcome.findings.length > 0 ? 'failed' : outcome.doubts.length > 0 ? 'invalid' : 'passed',
+      ...outcome,
+      // Whatever the run then says about itself follows from that.
+      ...(this.#options.signal.aborted && outcome.doubts.length > 0 && { doubts: [CUT_SHORT] }),
+    };
+    this.#tries.push(played);
+    return played;
+  }
+
+  async #report(): Promise<void> {
+    await this.#options.onTry(this.#soFar('running'), this.#smallest);
+  }
+
+  #soFar(status: Hunt['status']): Hunt {
+    const { scenario, seed, notDrawn, clock, ground } = this.#options;
+    const lively = withoutIdle(
+      ground.choices,
+      this.#tries.filter(({ stage }) => stage === 'search'),
+    );
+    const idle = ground.choices.filter(({ kind }) => !lively.some((choice) => choice.kind === kind));
+    return {
+      schema: 'windtunnel-hunt',
+      schemaVersion: HUNT_VERSION,
+      scenario,
+      seed,
+      status,
+      elapsedMs: clock.now() - this.#startMs,
+      notDrawn: [
+        ...notDrawn,
+        ...idle.map(({ kind }) => ({ kind, reason: 'given up: it never had an effect that could be observed' })),
+      ],
+      tries: [...this.#tries],
+      ...(this.#failure && { failure: structuredClone(this.#failure) }),
+    };
+  }
+}
+
+/** A run that failed in another way has shown that this failure is absent. */
+function sightingOf({ findings, outcome }: HuntTry, kind: string): Sighting {
+  const same = findings.find((finding) => finding.kind === kind);
+  return same ? { outcome: 'same', atMs: same.atMs } : { outcome: outcome === 'invalid' ? 'invalid' : 'absent' };
+}
+
+/** A hunt passes only if at least one try counted. */
+export function exitCodeOf({ status, tries, failure }: Hunt): number {
+  const findings = tries.flatMap((each) => each.findings);
+  if (failure !== undefined) return findings.some(({ what }) => what === 'violation') ? EXIT.violated : EXIT.thresholds;
+  if (status === 'interrupted') return EXIT.interrupted;
+  if (status === 'broken') return EXIT.error;
+  return tries.some(({ outcome }) => outcome === 'passed') ? EXIT.passed : EXIT.invalid;
+}

@@ -1,0 +1,120 @@
+// Stretches a scenario's loads to the duration of a try, and scales them to its sizes.
+
+import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
+import { executorOf } from '../../workloads/executors/registry.ts';
+import type { ValidStage } from '../../workloads/executors/stages.ts';
+import type { ValidLoad } from '../../scenario/valid-scenario.ts';
+import type { Quarry } from './choices.ts';
+import { endOf, type LoadSize, type Plan } from './plan.ts';
+
+type Options = Readonly<Record<string, unknown>>;
+
+/** Options that say how many users a load has, and those that say its rate. */
+const USERS = ['vus', 'startVUs', 'preAllocatedVUs', 'connections'];
+const RATES = ['rate', 'startRate'];
+/** At a lower rate, a short fault meets no operation. */
+const LEAST_RATE = 2;
+/** Users for each operation that can wait at once, since a timeout may be noticed late. */
+const HEADROOM = 1.5;
+
+export function sizeOf(load: ValidLoad): LoadSize {
+  const { users, ratePerSecond } = executorOf(load).demand(load);
+  const isOpen = ratePerSecond !== undefined;
+  const size = Math.max(1, Math.ceil(ratePerSecond ?? users));
+  const canShrink = [...USERS, ...RATES].some((option) => typeof load[option] === 'number');
+  return { size, least: canShrink ? Math.min(size, isOpen ? LEAST_RATE : 1) : size, isOpen };
+}
+
+/** False if an executor of the user's own has no option that we know to be its duration. */
+export function isStretchable({ valid, written }: Quarry): boolean {
+  return Object.entries(valid.loads).every(
+    ([name, load]) => isCounted(load) || 'stages' in load || 'duration' in (written.loads[name] ?? {}),
+  );
+}
+
+/** How long the scenario lasts. A number of iterations says nothing about that. 0 if nothing does. */
+export function spanOf({ valid: { loads, faults, recoveryMs, totalDurationMs } }: Quarry): number {
+  const timed = Object.values(loads).map((load) => (isCounted(load) ? 0 : load.startTimeMs + load.durationMs));
+  return Math.min(totalDurationMs, Math.max(0, ...timed, ...faults.map((fault) => endOf(fault) + recoveryMs)));
+}
+
+/** The options that differ from the scenario's, for each load of the plan. */
+export function loadChanges(quarry: Quarry, { sizes, durationMs }: Plan): Record<string, Options> {
+  const { loads, operationTimeoutMs } = quarry.valid;
+  const stretch = isStretchable(quarry) ? durationMs / (spanOf(quarry) || durationMs) : 1;
+  return Object.fromEntries(
+    Object.entries(loads).flatMap(([name, load]) => {
+      const size = sizes[name];
+      if (size === undefined) return [];
+      const share = size / sizeOf(load).size;
+      const changes = {
+        ...timesOf(load, stretch, durationMs),
+        ...sizesOf(load, share),
+        ...stagesOf(load, stretch, share),
+        ...enoughUsers(load, share, operationTimeoutMs),
+      };
+      return [[name, changes]];
+    }),
+  );
+}
+
+function isCounted(load: ValidLoad): boolean {
+  return load.executor === 'shared-iterations';
+}
+
+function timesOf(load: ValidLoad, stretch: number, totalMs: number): Options {
+  const startMs = Math.round(load.startTimeMs * stretch);
+  const start = startMs === load.startTimeMs ? {} : { startTime: durationText(startMs) };
+  // Its iterations might be over before the first fault.
+  if (isCounted(load))
+    return {
+      ...start,
+      executor: 'constant-vus',
+      duration: durationText(Math.max(1, totalMs - startMs)),
+      iterations: undefined,
+      maxDuration: undefined,
+    };
+  if (stretch === 1 || 'stages' in load) return start;
+  return { ...start, duration: durationText(Math.max(1, Math.round((load.startTimeMs + load.durationMs) * stretch) - startMs)) };
+}
+
+function sizesOf(load: ValidLoad, share: number): Options {
+  if (share === 1) return {};
+  const scaled = (options: readonly string[], scale: (value: number, share: number) => number) =>
+    options.flatMap((option) => (typeof load[option] === 'number' ? [[option, scale(load[option], share)] as const] : []));
+  return Object.fromEntries([...scaled(USERS, usersAt), ...scaled(RATES, rateAt)]);
+}
+
+function stagesOf(load: ValidLoad, stretch: number, share: number): Options {
+  if (!Array.isArray(load['stages']) || (stretch === 1 && share === 1)) return {};
+  const scale = sizeOf(load).isOpen ? rateAt : usersAt;
+  const stages = (load['stages'] as readonly ValidStage[]).map(({ target, durationMs }) => ({
+    target: scale(target, share),
+    duration: durationText(Math.ceil(durationMs * stretch)),
+  }));
+  return { stages };
+}
+
+/** While nobody answers, each arrival needs a user until its timeout. Dropping it spoils the try. */
+function enoughUsers(load: ValidLoad, share: number, operationTimeoutMs: number): Options {
+  const { ratePerSecond } = executorOf(load).demand(load);
+  const own = load['maxVUs'];
+  if (ratePerSecond === undefined || typeof own !== 'number') return {};
+  const { timeoutMs = operationTimeoutMs } = load.workload as { readonly timeoutMs?: number | undefined };
+  const needed = Math.min(MAX_VIRTUAL_USERS, Math.ceil(((ratePerSecond * share * timeoutMs) / 1_000) * HEADROOM) + 1);
+  return needed > own ? { maxVUs: needed } : {};
+}
+
+function usersAt(users: number, share: number): number {
+  // Without the slack, 10 x 0.3 would be 4.
+  return Math.max(Math.min(1, users), Math.ceil(users * share - 1e-9));
+}
+
+function rateAt(rate: number, share: number): number {
+  return Number((rate * share).toPrecision(4));
+}
+
+/** Exact, unlike `formatDuration`: '4s', '4.5s', '250ms'. */
+export function durationText(ms: number): string {
+  return ms % 100 === 0 && (ms >= 1_000 || ms === 0) ? `${ms / 1_000}s` : `${Number(ms.toFixed(3))}ms`;
+}

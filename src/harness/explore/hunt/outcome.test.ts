@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { exitOf } from '../../report/text/exit.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { sampleRun } from '../../result/testing/sample-run.ts';
+import { AFTER, countedScenario, CRASH, type Tries } from '../../verdict/testing/counted-scenario.ts';
+import { outcomeOf } from './outcome.ts';
+
+function outcomeWith(changes: Partial<ScenarioResult>) {
+  const scenarios = [{ ...(sampleRun().scenarios[1] as ScenarioResult), ...changes }];
+  const exit = exitOf({ status: 'complete', microbenchmarks: [], scenarios });
+  return outcomeOf({ scenarios, exit }, [{ id: 'db-2', service: 'db', hasRoles: false }]);
+}
+const kindsWith = (changes: Partial<ScenarioResult>) => outcomeWith(changes).findings.map(({ kind }) => kind);
+const check = { checker: 'answers', workload: 'set', verdict: 'violated' as const, operations: 9, durationMs: 1, counts: {} };
+const casualty = { member: 'db-2', what: 'ended' as const, atMs: 5, reason: 'db-2 ended', lastLines: [], excused: false };
+
+test('an INVALID run counts as nothing, unless it has a violation', () => {
+  expect(outcomeWith({})).toMatchObject({ findings: [], doubts: [] });
+  expect(outcomeWith({ invalid: ['late'] })).toMatchObject({ findings: [], doubts: ['late'] });
+  expect(outcomeWith({ invalid: ['late'], checks: [check] })).toMatchObject({
+    findings: [{ kind: 'answers of set' }],
+    doubts: [],
+  });
+});
+
+test('a run that could not be decided counts as nothing', () => {
+  expect(outcomeWith({ checks: [{ ...check, verdict: 'unknown' }] }).doubts).toEqual(['answers of set could not be decided']);
+});
+
+test('each symptom that the checker names is a kind of its own', () => {
+  expect(kindsWith({ checks: [{ ...check, symptoms: ['lost'], counts: { lost: 1, duplicated: 2 } }] })).toEqual([
+    'answers of set: lost',
+  ]);
+  expect(kindsWith({ checks: [{ ...check, symptoms: ['G-single-item', 'G2-item'] }] })).toEqual([
+    'answers of set: G-single-item',
+    'answers of set: G2-item',
+  ]);
+});
+
+test('an operation that does not recover, and a check that fails, are findings', () => {
+  const kindsOf = (...tries: Tries[]) =>
+    kindsWith(countedScenario({ tries: [{ ok: 50 }, ...tries], faults: [CRASH], thresholds: { operations_failed: 'rate<1' } }));
+  const recovered = { in: AFTER, ok: 50 };
+  expect(kindsOf({ in: CRASH, failed: 50 }, recovered)).toEqual([]);
+  expect(kindsOf({ in: AFTER, failed: 50 })).toEqual(['the load a does not recover']);
+  expect(kindsOf(recovered, { name: 'buy', failed: 9 })).toEqual(['`buy` keeps failing']);
+  expect(kindsOf(recovered, { kind: 'check', ok: 5, failed: 5 })).toEqual(['a check of a flow fails']);
+});
+
+test('a dead member is a finding after the violations, unless it is excused or Ctrl-C may have hit it', () => {
+  expect(kindsWith({ casualties: [casualty], checks: [check] })).toEqual(['answers of set', 'a member of db ends by itself']);
+  expect(kindsWith({ casualties: [{ ...casualty, excused: true }] })).toEqual([]);
+  expect(kindsWith({ casualties: [casualty], status: 'interrupted' })).toEqual([]);
+});

@@ -1,0 +1,100 @@
+// Reads from the result of a run what a hunt needs to know.
+
+import { EXIT } from '../../../runtime/exit-code.ts';
+import { describeReason } from '../../report/text/reason-sentences.ts';
+import { nameSubject } from '../../report/text/subject-sentences.ts';
+import { nameOfCheck } from '../../result/evidence.ts';
+import type { Finding, HuntTry } from '../../result/hunt.ts';
+import { metricNameOf } from '../../result/metric-names.ts';
+import type { Reason } from '../../result/reasons.ts';
+import type { Casualty, CheckResult, Run, ScenarioResult } from '../../result/schema.ts';
+import type { Member } from '../../systems/running-system.ts';
+import { isWarning, reasonsFor } from '../../verdict/decide.ts';
+
+export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'faults' | 'checked' | 'folder'> {
+  /** Whether the load never began. */
+  readonly isBroken: boolean;
+}
+
+/** The only doubt of a try that was under way when the hunt was interrupted. Stored hunts have these words. */
+export const CUT_SHORT = 'the hunt was interrupted during this try';
+
+const FAILED_CHECK = 'a check of a flow fails';
+
+/** Violations come first among the findings. They stand whatever else went wrong with the run. */
+export function outcomeOf(run: Pick<Run, 'scenarios' | 'exit'>, members: readonly Member[]): Outcome {
+  const [scenario] = run.scenarios;
+  if (scenario === undefined) return brokenOutcome(run.exit.reasons.join('; '));
+  const reasons = reasonsFor(scenario).filter((reason) => !isWarning(reason));
+  const findings = reasons.flatMap((reason) => findingsFor(reason, scenario, members));
+  const doubts = [
+    ...(scenario.status === 'interrupted' || run.exit.code === EXIT.interrupted ? ['interrupted before the end'] : []),
+    ...reasons.flatMap(
+      (reason) => (reason.kind === 'invalid' ? scenario.invalid[reason.invalid] : describeReason(reason, scenario)) ?? [],
+    ),
+  ];
+  const isBroken = scenario.status === 'failed' && scenario.durationMs === 0;
+  return {
+    findings,
+    doubts: findings.length > 0 ? [] : isBroken ? [scenario.statusReason ?? 'it did not start'] : doubts,
+    // A fault that Ctrl-C cut short had no chance to prove itself.
+    faults:
+      scenario.status === 'interrupted'
+        ? []
+        : scenario.faults.map(({ kind, target, proof }) => ({ kind, target, proven: proof.proven })),
+    checked: scenario.checked?.operations ?? 0,
+    isBroken,
+  };
+}
+
+export function brokenOutcome(reason: string): Outcome {
+  return { findings: [], doubts: [reason], faults: [], checked: 0, isBroken: true };
+}
+
+function findingsFor(reason: Reason, scenario: ScenarioResult, members: readonly Member[]): Finding[] {
+  if (reason.kind === 'violation') {
+    const check = scenario.checks[reason.check ?? -1];
+    return check === undefined ? [] : violationsOf(check);
+  }
+  // Ctrl-C may have reached the members too.
+  if (scenario.status === 'interrupted') return [];
+  if (reason.kind === 'casualty') {
+    const casualty = scenario.casualties?.[reason.casualty];
+    return casualty === undefined ? [] : [casualtyFinding(casualty, members)];
+  }
+  const kind = failureKind(reason, scenario);
+  return kind === undefined ? [] : [{ kind, what: 'failure', reason: describeReason(reason, scenario) ?? kind }];
+}
+
+/** Names a failure that lasts, or that shows a wrong response. Operations may fail while a fault lasts. */
+function failureKind(reason: Reason, scenario: ScenarioResult): string | undefined {
+  switch (reason.kind) {
+    case 'not-recovered':
+      return `${nameSubject(reason.subject, scenario)} does not recover`;
+    case 'never-succeeded':
+    case 'too-many-failures':
+      return reason.subject.kind === 'check' ? FAILED_CHECK : `${nameSubject(reason.subject, scenario)} keeps failing`;
+    case 'threshold':
+      return metricNameOf(scenario.thresholds[reason.threshold]?.metric ?? '') === 'checks' ? FAILED_CHECK : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function violationsOf(check: CheckResult): Finding[] {
+  const { symptoms = [], reason = 'no reason given', atMs } = check;
+  const name = nameOfCheck(check);
+  const kinds = symptoms.length === 0 ? [name] : symptoms.map((symptom) => `${name}: ${symptom}`);
+  return kinds.map((kind) => ({
+    kind,
+    what: 'violation',
+    reason: `${name} violated: ${reason}`,
+    ...(atMs !== undefined && { atMs }),
+  }));
+}
+
+function casualtyFinding({ member, what, reason, atMs }: Casualty, members: readonly Member[]): Finding {
+  const service = members.find(({ id }) => id === member)?.service ?? member;
+  const kind = `a member of ${service} ${what === 'ended' ? 'ends by itself' : 'does not start again'}`;
+  return { kind, what: 'casualty', reason, atMs };
+}

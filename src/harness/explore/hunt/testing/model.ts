@@ -1,0 +1,61 @@
+// Hunts a model of a system in virtual time: a function that says how likely a plan is to fail.
+
+import { Random } from '../../../../runtime/random.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { processes, type Scenario } from '../../../scenario/scenario.ts';
+import { validateScenario } from '../../../scenario/validate.ts';
+import { choicesFor, type Quarry, type Wishes } from '../choices.ts';
+import { groundOf } from '../ground.ts';
+import { hunt, type Hunted, type HuntOptions } from '../hunt.ts';
+import type { Outcome } from '../outcome.ts';
+import type { Ground, Plan } from '../plan.ts';
+
+const client = () => ({ add: async () => {}, readAll: async () => [] });
+export const VOTES = { kind: 'set', client } as const;
+
+/** Three members with a leader, which nothing starts. */
+export function quarryOf(changes: object = {}): Quarry {
+  const written: Scenario = {
+    name: 'model',
+    description: 'a model',
+    system: processes({ db: { count: 3, command: ['db'], role: async () => 'leader' as const } }),
+    loads: { votes: { executor: 'constant-vus', vus: 16, duration: '40s', workload: VOTES } },
+    ...changes,
+  };
+  return { written, valid: validateScenario(written, 'model', '/project/model.scenario.ts') };
+}
+
+export function groundFor(quarry: Quarry, wishes: Partial<Wishes> = {}): Ground {
+  const { kinds, majorities = false } = wishes;
+  return groundOf(quarry, { choices: choicesFor(quarry, { kinds, majorities }), majorities, asWrittenUpToMs: 60_000 });
+}
+
+export function failing(kind = 'lost'): Partial<Outcome> {
+  return { findings: [{ kind, what: 'violation', reason: `something is ${kind}` }] };
+}
+
+export type Model = (plan: Plan, random: Random, number: number) => Partial<Outcome>;
+
+/** A try takes as long as its load. By default it passes, and proves all its faults. */
+export function huntModel(ground: Ground, model: Model, options: Partial<HuntOptions> = {}): Promise<Hunted> {
+  const clock = new VirtualClock();
+  const random = new Random(options.seed ?? 1).fork('the system');
+  return hunt({
+    scenario: 'model',
+    seed: 1,
+    notDrawn: [],
+    ground,
+    budgetMs: 3_600_000,
+    shrinkMs: 3_600_000,
+    repeats: 5,
+    clock,
+    signal: new AbortController().signal,
+    async play(plan, { number }) {
+      clock.advance(plan.durationMs);
+      const faults = plan.faults.map(({ fault: { kind, target = '' } }) => ({ kind, target, proven: true }));
+      return { findings: [], doubts: [], faults, checked: 100, isBroken: false, ...model(plan, random, number) };
+    },
+    onTry() {},
+    ...options,
+  });
+}

@@ -1,0 +1,158 @@
+// The progress of a hunt, and its account at the end.
+
+import { known } from '../../../runtime/assert.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { count } from '../../faults/evidence.ts';
+import { fit, hang, joinSections, layoutOf, plain, plainDeep, type Style, table, type TextOptions } from '../../report/text/text.ts';
+import type { Hunt, HuntFailure, HuntTry } from '../../result/hunt.ts';
+import type { Announced } from './hunt.ts';
+import { CUT_SHORT } from './outcome.ts';
+
+/** Where a failure was left, as the user can type it. */
+export interface Left {
+  readonly report: string;
+  readonly scenario: string;
+  readonly command: string;
+}
+
+const MOST_DOUBTS = 5;
+const LONGEST_LINE = 300;
+const DOING: Readonly<Record<HuntTry['stage'], string>> = { search: 'searching', shrink: 'shrinking', repeat: 'repeating' };
+
+export function beginningLine(announced: Announced, elapsedMs: number): string {
+  const { number, stage, planned } = announced;
+  const faults = planned.map(({ words, atMs, durationMs }) => `${words} ${formatDuration(atMs)}+${formatDuration(durationMs)}`);
+  const time = formatDuration(Math.max(1_000, elapsedMs));
+  return plain(`[${time}] try ${number}, ${DOING[stage]}: ${loadWords(announced)}; ${faults.join(', ') || 'no fault'}`);
+}
+
+export function endingLine({ outcome, findings, doubts, checked }: HuntTry): string {
+  const words = {
+    failed: `FAILED: ${findings[0]?.reason}`,
+    invalid: `counts as nothing: ${doubts[0]}`,
+    passed: `passed, ${count(checked, 'operation')} checked`,
+  }[outcome];
+  return `  ${fit(plain(words.split('\n', 1)[0] ?? ''), LONGEST_LINE)}`;
+}
+
+/** Such as 'fails in 4 of 5 runs'. */
+export function repeatWords({ repeats: { failed, runs, invalid } }: HuntFailure): string {
+  const others = invalid === 0 ? '' : `; ${invalid} more had no finding, but ${invalid === 1 ? 'was' : 'were'} INVALID`;
+  return `${runs === 0 ? 'was not repeated' : `failed in ${failed} of ${count(runs, 'run')}`}${others}`;
+}
+
+export function tryNumbered({ tries }: Hunt, number: number): HuntTry {
+  return known(tries[number - 1], `there is a try ${number}`);
+}
+
+/** The reason that the smallest case gave. */
+export function reasonOf(hunt: Hunt, failure: HuntFailure): string {
+  return tryNumbered(hunt, failure.smallest).findings.find(({ kind }) => kind === failure.kind)?.reason ?? failure.kind;
+}
+
+export function huntText(whole: Hunt, left: Left | undefined, options: TextOptions): string {
+  const hunt = plainDeep(whole);
+  const { style, width } = layoutOf(options);
+  const { failure } = hunt;
+  const title = `hunt of ${hunt.scenario}, seed ${hunt.seed}, ${formatDuration(hunt.elapsedMs)}`;
+  return joinSections([
+    [style.strong(`${title}${hunt.status === 'interrupted' ? ', interrupted' : ''}`)],
+    failure === undefined ? nothingLines(whole, style, width) : failureLines(hunt, failure, style, width),
+    searchLines(hunt, style, width),
+    doubtLines(hunt, width),
+    hunt.tries.filter(wasCutShort).map(({ number }) => `  try ${number} was interrupted, and does not count`),
+    [...Map.groupBy(hunt.notDrawn, ({ reason }) => reason)].flatMap(([reason, all]) =>
+      hang('  not drawn: ', `${all.map(({ kind }) => kind).join(', ')} (${reason})`, width),
+    ),
+    left === undefined ? [] : [`  report    ${left.report}`, `  scenario  ${left.scenario}`, `  repeat    ${left.command}`],
+  ]);
+}
+
+function nothingLines({ status, tries }: Hunt, style: Style, width: number): string[] {
+  if (status === 'broken') {
+    const [first = '', ...output] = tries.at(-1)?.doubts[0]?.split('\n').map(plain) ?? [];
+    return [...hang('  the scenario cannot be run: ', first, width).map(style.bad), ...output.map((line) => `  ${line}`)];
+  }
+  const passed = tries.filter(({ outcome }) => outcome === 'passed');
+  if (passed.length === 0) return [style.doubtful('  undecided: no try counted')];
+  const isBlind = passed.every(({ checked }) => checked === 0);
+  return [
+    style.good(`  nothing found in ${count(passed.length, 'run')}`),
+    ...(isBlind
+      ? hang('  ', 'No answer was checked, only that members survive and operations recover. Use a checked workload.', width).map(
+          style.doubtful,
+        )
+      : []),
+  ];
+}
+
+function failureLines(hunt: Hunt, failure: HuntFailure, style: Style, width: number): string[] {
+  const [first, smallest] = [tryNumbered(hunt, failure.first), tryNumbered(hunt, failure.smallest)];
+  const size = (each: HuntTry): string => `${count(each.planned.length, 'fault')}, ${loadWords(each)}`;
+  const runs = count(hunt.tries.filter(({ stage }) => stage === 'shrink').length, 'run');
+  const others = new Map(
+    hunt.tries.toReversed().flatMap(({ findings, folder }) => findings.map(({ kind }) => [kind, folder] as const)),
+  );
+  others.delete(failure.kind);
+  return [
+    `  ${style.alarm(' FOUND ')} ${style.bad(failure.kind)}`,
+    ...hang('    ', reasonOf(hunt, failure), width),
+    '',
+    ...hang('  found in   ', `try ${first.number}: ${size(first)}`, width),
+    ...hang(
+      '  shrunk to  ',
+      `${size(smallest)} (${runs}${failure.shrinking === 'complete' ? '' : '; it may shrink further'})`,
+      width,
+    ),
+    ...smallest.planned.flatMap(({ words, atMs, durationMs }) =>
+      hang('               ', `at ${formatDuration(atMs)} for ${formatDuration(durationMs)}: ${words}`, width),
+    ),
+    ...hang('  this case  ', repeatWords(failure), width).map(style.strong),
+    ...[...others].flatMap(([kind, folder]) => hang('  also seen  ', `${kind} (${folder})`, width)),
+  ];
+}
+
+/** Only tries that count are in the sums. */
+function searchLines({ tries }: Hunt, style: Style, width: number): string[] {
+  const search = tries.filter(({ stage }) => stage === 'search');
+  const counted = search.filter(({ outcome }) => outcome !== 'invalid');
+  const faults = counted.flatMap((each) => each.faults).filter(({ proven }) => proven);
+  const checked = counted.reduce((sum, each) => sum + each.checked, 0);
+  const rows = [...Map.groupBy(faults, ({ kind }) => kind)]
+    .toSorted(([a, some], [b, others]) => others.length - some.length || a.localeCompare(b))
+    .map(([kind, { length }]) => [kind, String(length)]);
+  const sums = `${counted.length} of ${count(search.length, 'try', 'tries')} counted, with ${count(faults.length, 'proven fault')} and ${count(checked, 'checked operation')}`;
+  return [
+    ...hang('  the search: ', sums, width).map(style.strong),
+    ...(rows.length === 0 ? [] : table(rows, { align: 'lr', indent: 4, width })),
+  ];
+}
+
+function wasCutShort({ doubts }: HuntTry): boolean {
+  return doubts[0] === CUT_SHORT;
+}
+
+function doubtLines({ tries, status }: Hunt, width: number): string[] {
+  const invalid = tries.filter((each) => each.stage === 'search' && each.outcome === 'invalid' && !wasCutShort(each));
+  if (invalid.length === 0 || status === 'broken') return [];
+  // Reasons that differ only in numbers and details are one.
+  const shape = (reason: string): string => (reason.split(/[:;]/, 1)[0] ?? '').replaceAll(/[\d.,]+\w*/g, '');
+  const groups = [
+    ...Map.groupBy(
+      invalid.map(({ doubts }) => doubts[0] ?? ''),
+      shape,
+    ).values(),
+  ].toSorted((a, b) => b.length - a.length);
+  return [
+    `  ${count(invalid.length, 'try', 'tries')} found nothing, but ${invalid.length === 1 ? 'was INVALID and counts' : 'were INVALID and count'} as nothing:`,
+    ...groups
+      .slice(0, MOST_DOUBTS)
+      .flatMap((all) => hang(all.length === 1 ? '    ' : `    ${all.length} like: `, fit(all[0] ?? '', LONGEST_LINE), width)),
+    ...(groups.length > MOST_DOUBTS ? ['    hunt.json has the other reasons'] : []),
+  ];
+}
+
+function loadWords({ loads, durationMs }: Announced): string {
+  const sizes = Object.entries(loads).map(([name, size]) => `${name} ${size}`);
+  return `${sizes.join(', ')} for ${formatDuration(durationMs)}`;
+}

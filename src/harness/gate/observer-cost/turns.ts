@@ -1,0 +1,54 @@
+// Lets programs use the machine in short turns. All but one are frozen, so each pays for its own
+// work, including garbage collection and timers. The speed of a shared machine changes by tens of
+// percent within seconds, but hardly from one turn to the next.
+
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Random } from '../../../runtime/random.ts';
+import { membersOfFamily, signal } from '../../systems/members/process-family.ts';
+import { startResumeGuard } from '../../systems/members/process-pause.ts';
+
+export const TURN_MS = 50;
+
+/** In milliseconds since the Unix epoch. */
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export interface TurnOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly isOver: () => boolean;
+}
+
+/**
+ * Returns the turns of each program. Afterwards all programs run again, even if this process dies.
+ * @param roots the first process of each program. Processes that they start later are not frozen
+ */
+export async function takeTurns(roots: readonly number[], { clock, random, isOver }: TurnOptions): Promise<Period[][]> {
+  const programs = roots.map((root) => ({ pids: membersOfFamily({ root }), turns: [] as Period[] }));
+  const guard = startResumeGuard();
+  try {
+    for (const pid of programs.flatMap(({ pids }) => pids)) {
+      guard.add(pid);
+      signal(pid, 'SIGSTOP');
+    }
+    while (!isOver()) {
+      for (const { pids, turns } of random.shuffle([...programs])) {
+        const startMs = clock.wallTime();
+        for (const pid of pids) signal(pid, 'SIGCONT');
+        await sleep(clock, TURN_MS);
+        for (const pid of pids) signal(pid, 'SIGSTOP');
+        turns.push({ startMs, endMs: clock.wallTime() });
+      }
+    }
+  } finally {
+    await guard.resume();
+  }
+  return programs.map(({ turns }) => turns);
+}
+
+/** Milliseconds of these turns that lie within a period. */
+export function timeWithin(turns: readonly Period[], { startMs, endMs }: Period): number {
+  return turns.reduce((sum, turn) => sum + Math.max(0, Math.min(turn.endMs, endMs) - Math.max(turn.startMs, startMs)), 0);
+}

@@ -1,0 +1,22 @@
+// Lets all generators of an agent share one copy of each data file.
+
+import { once } from 'node:events';
+import { sep } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { entryPoint } from '../../../../runtime/entry-point.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { knownDataFiles } from '../../../workloads/users/load-files.ts';
+
+/** Never rejects: generators read and report a file that could not be read here. */
+export async function shareDataFiles(scenario: ValidScenario): Promise<void> {
+  if (scenario.generators === 1 || Object.values(scenario.loads).every(({ inputs }) => inputs?.data === undefined)) return;
+  const program = entryPoint(new URL('./data-worker.ts', import.meta.url), import.meta.url);
+  const worker = new Worker(program, { workerData: scenario, execArgv: [] });
+  const [files = []] = (await once(worker, 'message').catch(() => [])) as [typeof knownDataFiles?];
+  for (const [key, file] of files) knownDataFiles.set(key, file);
+}
+
+/** Lets go of the memory of all data files below a folder. */
+export function forgetDataFiles(folder: string): void {
+  for (const [key, { path }] of knownDataFiles) if (path.startsWith(folder + sep)) knownDataFiles.delete(key);
+}

@@ -1,0 +1,139 @@
+// Collects the scenario files that remote generators need: its module with all imports, and
+// the files that its loads name. Of installed packages it gives only the names and versions.
+
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { findPackageJSON } from 'node:module';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { attempt } from '../../../../runtime/attempt.ts';
+import { OUR_FOLDER, usedAliases } from '../../../../runtime/user-modules.ts';
+import { executors } from '../../../workloads/executors/registry.ts';
+import { publishedFiles } from '../../../systems/packaging/installed-packages.ts';
+import { type ImportedPackage, userImports } from '../../../systems/packaging/user-imports.ts';
+import { type ValidWorkload, workloadKind, workloadKinds } from '../../../workloads/registry.ts';
+import { folderOf, hasFunctions, type ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { clientFiles } from '../../../workloads/clients/options.ts';
+import { loadFilesAt, pathsOfLoad } from '../../../workloads/users/options.ts';
+import { GeneratorError } from '../generator.ts';
+import { MAX_MESSAGE_BYTES, type ShippedFile, type ShippedPackage } from './agent-protocol.ts';
+
+/** Prefix of paths below the folder of the run, which only the agent knows. */
+const RUN_FOLDER = 'run-folder:';
+
+/** All files go in one message, which also has their paths. */
+const MOST_BYTES = MAX_MESSAGE_BYTES - 2 ** 20;
+
+export interface Shipment {
+  readonly files: readonly ShippedFile[];
+  readonly packages: readonly ShippedPackage[];
+  /** The scenario, with its paths rewritten for the agent. */
+  readonly scenario: ValidScenario;
+}
+
+/** @throws GeneratorError if the files are too large; PackagingError */
+export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
+  const entries = [scenario.module, scenario.basedOn].filter((path) => path !== undefined).map(asLoaded);
+  const { modules, packages } =
+    isModuleNeeded(scenario) && entries.length > 0 ? userImports(entries) : { modules: [], packages: [] };
+  const ofLinked = packages
+    .filter(({ isLinked }) => isLinked)
+    .flatMap((found) => ['package.json', ...publishedFiles(found)].map((path) => join(found.folder, path)));
+  // They tell ES modules from CommonJS, and define imports that begin with '#'.
+  const manifests = modules.flatMap((path) => findPackageJSON(pathToFileURL(path)) ?? []);
+  const ofLoads = await Promise.all(
+    Object.values(scenario.loads).map(async ({ workload }) => workloadKind(workload.kind).files?.paths(workload) ?? []),
+  );
+  const beside = (path: string) => resolve(folderOf(scenario.basedOn ?? scenario.module), path);
+  const ofData = Object.values(scenario.loads).flatMap(({ inputs }) => pathsOfLoad(inputs).map(beside));
+  const ofClients = await clientFiles.paths(scenario.clients ?? {});
+  const paths = [
+    ...new Set([...modules, ...manifests, ...ofLinked, ...ofLoads.flat(), ...ofData, ...ofClients].map((path) => resolve(path))),
+  ];
+  checkSize(paths);
+  const root = commonFolder([...entries, ...paths]);
+  const below = (path: string) => relative(root, resolve(path)).split(sep).join('/');
+  const there = (path: string) => RUN_FOLDER + below(path);
+  const moved = (workload: ValidWorkload): unknown => workloadKind(workload.kind).files?.moved(workload, there) ?? workload;
+  const loads = Object.entries(scenario.loads).map(([name, load]) => [
+    name,
+    {
+      ...load,
+      workload: moved(load.workload),
+      ...(load.inputs && { inputs: loadFilesAt(load.inputs, (path) => there(beside(path))) }),
+    },
+  ]);
+  const files = [
+    ...paths.map((path) => ({ path, content: readFileSync(path) })),
+    ...(modules.length === 0 ? [] : [...aliasFiles(), ...linkToUs(root, paths)]),
+  ];
+  return {
+    files: files.map(({ path, content }) => ({ path: below(path), content })),
+    packages: packages.map((found) => shipped(found, below)),
+    scenario: {
+      ...scenario,
+      ...(scenario.module !== undefined && { module: there(asLoaded(scenario.module)) }),
+      ...(scenario.clients && { clients: clientFiles.moved(scenario.clients, there) }),
+      loads: Object.fromEntries(loads) as ValidScenario['loads'],
+    },
+  };
+}
+
+/** Node names a module by its path without links. */
+function asLoaded(module: string): string {
+  return attempt(() => realpathSync(module)) ?? module;
+}
+
+function checkSize(paths: readonly string[]): void {
+  const files = paths.map((path) => ({ path, bytes: statSync(path).size })).toSorted((a, b) => b.bytes - a.bytes);
+  const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
+  if (bytes <= MOST_BYTES) return;
+  const size = `${(bytes / 2 ** 20).toFixed(1)} MiB, and agents take ${MOST_BYTES / 2 ** 20} MiB`;
+  throw new GeneratorError(`the scenario's files have ${size}; the largest is ${files[0]?.path}`);
+}
+
+/** Generators load the module only for its code. All else of a scenario is data. */
+function isModuleNeeded({ loads, hooks }: ValidScenario): boolean {
+  const hasCode = ({ executor, workload }: ValidScenario['loads'][string]) =>
+    hasFunctions(workload) || !executors.isBuiltIn(executor) || !workloadKinds.isBuiltIn(workload.kind);
+  return hooks?.setup === true || hooks?.teardown === true || Object.values(loads).some(hasCode);
+}
+
+function shipped(found: ImportedPackage, below: (path: string) => string): ShippedPackage {
+  const { name, version, isEager, foundAt, folder, isLinked } = found;
+  const path = below(foundAt).startsWith('../') ? `node_modules/${name}` : below(foundAt);
+  return { name, version, path, isEager, shippedTo: isLinked ? below(folder) : undefined };
+}
+
+/** A tsconfig.json for each folder that uses aliases. The user's own may extend any other file. */
+function aliasFiles(): ShippedFile[] {
+  return [...usedAliases()].map(([folder, found]) => {
+    const paths = Object.entries(found).map(([specifier, path]) => [specifier, [`./${relative(folder, path)}`]] as const);
+    const content = Buffer.from(JSON.stringify({ compilerOptions: { paths: Object.fromEntries(paths) } }));
+    return { path: join(folder, 'tsconfig.json'), content };
+  });
+}
+
+/** Scenarios in a checkout of Windtunnel import its modules by their path. */
+function linkToUs(root: string, paths: readonly string[]): ShippedFile[] {
+  const way = relative(root, OUR_FOLDER).split(sep);
+  // The agent links its packages already, and no file may be written through a link.
+  if (way.includes('..') || way.includes('node_modules') || paths.some((path) => path.startsWith(OUR_FOLDER))) return [];
+  return [{ path: OUR_FOLDER, content: 'windtunnel' }];
+}
+
+/** Replaces the paths in `data` by those that the files have in `folder`. */
+export function located<T>(data: T, folder: string): T {
+  if (typeof data === 'string') return (data.startsWith(RUN_FOLDER) ? join(folder, data.slice(RUN_FOLDER.length)) : data) as T;
+  if (Array.isArray(data)) return data.map((each: unknown) => located(each, folder)) as T;
+  if (typeof data !== 'object' || data === null || Object.getPrototypeOf(data) !== Object.prototype) return data;
+  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, located(value, folder)])) as T;
+}
+
+function commonFolder(paths: readonly string[]): string {
+  const [first = process.cwd(), ...others] = paths.map((path) => dirname(path));
+  return others.reduce((common, folder) => {
+    let shared = common;
+    while (relative(shared, folder).startsWith('..')) shared = dirname(shared);
+    return shared;
+  }, first);
+}

@@ -1,0 +1,89 @@
+import { isIPv6 } from 'node:net';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import type { SystemAddresses } from '../../../systems/system-kind.ts';
+import { Agent, type AgentAddress } from './agent.ts';
+import { shipmentOf } from './agent-files.ts';
+import { judgePackages } from './agent-packages.ts';
+import { GeneratorError } from '../generator.ts';
+
+export interface AgentsOptions {
+  readonly addresses: readonly AgentAddress[];
+  /** Our version of Windtunnel, which all agents must share. */
+  readonly version: string;
+}
+
+export interface AgentsContext {
+  readonly signal: AbortSignal;
+  readonly onStep: (step: string) => void;
+}
+
+/** Provides a run with agents of its own, until they are disposed. */
+export type AgentsSource = (context: AgentsContext) => Promise<AgentsOptions & AsyncDisposable>;
+
+/** Limit for the drift between clocks. Beyond it, times cannot be compared. */
+const MOST_DRIFT_MS = 5;
+
+/** Connects with all agents, or with none. @throws GeneratorError */
+export async function connectAgents(
+  { addresses, version }: AgentsOptions,
+  clock: Clock,
+  signal?: AbortSignal,
+): Promise<readonly Agent[]> {
+  const answers = await Promise.allSettled(addresses.map((address) => Agent.connect(address, version, clock, signal)));
+  const agents = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+  const problems = answers.flatMap((answer) => (answer.status === 'rejected' ? [errorMessage(answer.reason)] : []));
+  if (problems.length === 0) return agents;
+  for (const agent of agents) agent.close();
+  throw new GeneratorError(problems.join('; '));
+}
+
+/** @throws GeneratorError if agents on other machines cannot reach the system's addresses */
+export function checkReach(agents: readonly Agent[], { endpoints, httpEndpoints }: SystemAddresses): void {
+  const here = [...endpoints, ...httpEndpoints].find(isLoopback);
+  const far = agents.find(({ address }) => address.pod !== undefined || !isLoopback(address.endpoint));
+  if (here === undefined || far === undefined) return;
+  throw new GeneratorError(
+    `the agent ${far.name} cannot reach the system at ${here}, which is an address of this machine only: use external({...}) with addresses that all agents can reach`,
+  );
+}
+
+/**
+ * Sends the agents the scenario's files. Returns the scenario as they have it, and notes on their packages.
+ * @throws GeneratorError if one lacks a package, or is gone
+ */
+export async function supplyAgents(
+  agents: readonly Agent[],
+  original: ValidScenario,
+): Promise<{ readonly scenario: ValidScenario; readonly notes: readonly string[] }> {
+  const { files, packages, scenario } = await shipmentOf(original);
+  const reports = await Promise.all(agents.map(async (agent) => ({ ...(await agent.send(files, packages)), agent: agent.name })));
+  return { scenario, notes: judgePackages(reports, original.module) };
+}
+
+/** Adds to the failures of generators what has ended their agents, if that is known. */
+export function withCauses(failures: readonly string[], agents: readonly Pick<Agent, 'name' | 'address'>[]): Promise<string[]> {
+  return Promise.all(
+    failures.map(async (failure) => {
+      // A generator's name ends with that of its agent.
+      const cause = await agents.find(({ name }) => failure.includes(`(${name})`))?.address.whyGone?.();
+      return cause === undefined ? failure : `${failure}; ${cause}`;
+    }),
+  );
+}
+
+/** Reasons why the run's numbers must not be used. */
+export function agentProblems(agents: readonly Agent[]): string[] {
+  return agents.flatMap(({ name, result: { clockDriftMs } }) =>
+    clockDriftMs > MOST_DRIFT_MS
+      ? [`the clock of the agent ${name} moved by ${formatDuration(clockDriftMs)} against ours: its times cannot be compared`]
+      : [],
+  );
+}
+
+function isLoopback(address: string): boolean {
+  const host = address.replace(/:\d+$/, '').replaceAll(/[[\]]/g, '');
+  return host === 'localhost' || host.startsWith('127.') || (isIPv6(host) && host === '::1');
+}

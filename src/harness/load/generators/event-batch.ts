@@ -1,0 +1,376 @@
+// Carries a generator's events to the thread that counts for all generators: numbers in one buffer,
+// and the strings they refer to. So histograms are exact, and phases are decided where faults begin
+// and end.
+
+import { assert, known } from '../../../runtime/assert.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { cut, cutIfAny } from '../../result/text-limits.ts';
+import type { Measures, SampleKind } from '../../workloads/measures.ts';
+import type {
+  Answer,
+  EndEvent,
+  Exchange,
+  LoadEvent,
+  PlannedOperation,
+  Redirected,
+  RequestLine,
+  Step,
+} from '../../workloads/operation.ts';
+import type { LoadRecorder } from '../users/run-loads.ts';
+import { countedAs, type Ended } from '../statistics/ended.ts';
+import { MOST_MESSAGES } from '../statistics/failure-counts.ts';
+import type { Recorder } from '../statistics/recorder.ts';
+
+/** Fields shared by operations that ended the same way. */
+export type Label = Pick<Ended, 'load' | 'operation' | 'isRead' | 'outcome' | 'code' | 'message' | 'stack'>;
+
+/** The events since the last batch. Times are milliseconds since the start of the scenario. */
+export interface EventBatch {
+  /** The events in order. Each is its kind, followed by its numbers. */
+  readonly values: Float64Array<ArrayBuffer>;
+  /** New entries. Events refer to them by their index among all entries of the generator. */
+  readonly loads: readonly string[];
+  readonly labels: readonly Label[];
+  /** Labels that are not remembered. Events of this batch refer to them by -1, -2 and so on. */
+  readonly once?: readonly Label[];
+  /** Request lines of requests with a trace. Events refer to them by their index in this batch. */
+  readonly lines: readonly RequestLine[];
+  /** Server-Timing headers of requests with a trace, referred to in the same way. */
+  readonly timings?: readonly string[];
+  /** Redirects of the requests that followed any, referred to in the same way. */
+  readonly redirects?: readonly Redirected[];
+}
+
+const SCHEDULED = 0;
+const DROPPED = 1;
+const STARTED = 2;
+const ENDED = 3;
+/** Like ENDED, followed by the network measurements. */
+const EXCHANGED = 4;
+/** A step of the operation that ended just before. */
+const STEP = 5;
+/** A request inside an operation, followed by the network measurements. */
+const REQUEST = 6;
+/** A value of a check, a metric or a stream. The code of its label is its kind. */
+const SAMPLE = 7;
+/** Numbers that an event of each kind takes, the kind included. */
+const LENGTHS = [2, 3, 3, 7, 20, 4, 17, 4];
+const LONGEST = Math.max(...LENGTHS);
+
+/** Stands for the number of a missing trace. */
+const NO_TRACE = 0;
+/** Stands for a part of an exchange that did not occur. */
+const ABSENT = -1;
+
+const FIRST_CAPACITY = 4_096;
+
+/**
+ * Number of labels that both threads remember. Messages, codes and names may contain an id, so that
+ * each is new. Successes have more room, so that a flood of errors does not slow them down.
+ */
+const MOST_LABELS = { ok: 2_000, fail: 1_000, info: 1_000 } as const;
+
+interface Ending {
+  /** Index of the label without a message. */
+  at: number | undefined;
+  readonly messages: Map<string, number>;
+}
+
+export class EventBatchWriter implements LoadRecorder, Measures {
+  #values = new Float64Array(FIRST_CAPACITY);
+  #size = 0;
+  readonly #loads = new Map<string, number>();
+  /** By load, operation, whether it reads, and result. */
+  readonly #labels = new Map<string, Map<string, Map<string, Ending>[]>>();
+  #newLoads: string[] = [];
+  #newLabels: Label[] = [];
+  #once: Label[] = [];
+  #labelCount = 0;
+  #lines: RequestLine[] = [];
+  #timings: string[] = [];
+  #redirects: Redirected[] = [];
+  #clock: Clock | undefined;
+  #originMs = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  scheduled(atMs: number): void {
+    this.#grow();
+    this.#values[this.#size++] = SCHEDULED;
+    this.#values[this.#size++] = atMs;
+  }
+
+  dropped(load: string, atMs: number): void {
+    this.#grow();
+    this.#values[this.#size++] = DROPPED;
+    this.#values[this.#size++] = this.#loadOf(load);
+    this.#values[this.#size++] = atMs;
+  }
+
+  record(event: LoadEvent): void {
+    this.#grow();
+    if (event.type === 'invoke') {
+      this.#values[this.#size++] = STARTED;
+      this.#values[this.#size++] = event.scheduledMs;
+      this.#values[this.#size++] = event.atMs;
+      return;
+    }
+    const { exchange } = event;
+    this.#values[this.#size++] = exchange === undefined ? ENDED : EXCHANGED;
+    this.#values[this.#size++] = this.#labelOf(event);
+    this.#values[this.#size++] = event.scheduledMs;
+    this.#values[this.#size++] = event.sentMs;
+    this.#values[this.#size++] = event.atMs;
+    this.#values[this.#size++] = event.pausedMs ?? 0;
+    this.#values[this.#size++] = event.trace ?? NO_TRACE;
+    if (exchange !== undefined) this.#recordExchange(exchange, event.trace !== undefined);
+    if (event.steps !== undefined) this.#recordSteps(event, event.steps);
+  }
+
+  /** Earlier requests and samples are not counted. @param originMs start of the scenario */
+  measureFrom(clock: Clock, originMs: number): void {
+    this.#clock = clock;
+    this.#originMs = originMs;
+  }
+
+  request(load: string, name: string, startMs: number, endMs: number, answer: Answer): void {
+    if (this.#clock === undefined) return;
+    const { outcome, exchange = {} } = answer;
+    const code = outcome === 'ok' ? undefined : cutIfAny(answer.code, 'code');
+    const message = outcome === 'ok' ? undefined : cutIfAny(answer.message, 'message');
+    this.#grow();
+    this.#values[this.#size++] = REQUEST;
+    this.#values[this.#size++] = this.#indexOf(load, cut(name, 'name'), false, outcome, code, message);
+    this.#values[this.#size++] = Math.max(0, startMs - this.#originMs);
+    this.#values[this.#size++] = Math.max(0, endMs - this.#originMs);
+    this.#recordExchange(exchange, false);
+  }
+
+  sample(load: string, kind: SampleKind, name: string, value: number): void {
+    if (this.#clock === undefined) return;
+    this.#grow();
+    this.#values[this.#size++] = SAMPLE;
+    this.#values[this.#size++] = this.#indexOf(load, cut(name, 'name'), false, 'ok', kind);
+    this.#values[this.#size++] = Math.max(0, this.#clock.now() - this.#originMs);
+    this.#values[this.#size++] = value;
+  }
+
+  #recordExchange(exchange: Exchange, isTraced: boolean): void {
+    this.#values[this.#size++] = exchange.waitMs ?? ABSENT;
+    this.#values[this.#size++] = exchange.connectMs ?? ABSENT;
+    this.#values[this.#size++] = exchange.tlsMs ?? ABSENT;
+    this.#values[this.#size++] = exchange.firstByteMs ?? ABSENT;
+    this.#values[this.#size++] = exchange.bodyMs ?? ABSENT;
+    this.#values[this.#size++] = exchange.bytesSent ?? ABSENT;
+    this.#values[this.#size++] = exchange.bytesReceived ?? ABSENT;
+    this.#values[this.#size++] = exchange.resent ?? ABSENT;
+    this.#values[this.#size++] = exchange.status ?? ABSENT;
+    this.#values[this.#size++] = exchange.loopMs ?? ABSENT;
+    this.#values[this.#size++] = isTraced && exchange.line !== undefined ? this.#lineOf(exchange.line) : ABSENT;
+    const { serverTiming, redirected } = exchange;
+    this.#values[this.#size++] = isTraced && serverTiming !== undefined ? this.#timings.push(serverTiming) - 1 : ABSENT;
+    this.#values[this.#size++] = redirected === undefined ? ABSENT : this.#redirects.push(redirected) - 1;
+  }
+
+  /** Requests of a load mostly share one object, so comparing with the last one suffices. */
+  #lineOf(line: RequestLine): number {
+    if (this.#lines.at(-1) !== line) this.#lines.push(line);
+    return this.#lines.length - 1;
+  }
+
+  #recordSteps(event: EndEvent, steps: readonly Step[]): void {
+    for (const { name, startMs, durationMs, outcome, code, message } of steps) {
+      const operation = { ...event.operation, operation: name } as PlannedOperation;
+      this.#grow();
+      this.#values[this.#size++] = STEP;
+      this.#values[this.#size++] = this.#labelOf({ ...event, operation, type: outcome, code, message, stack: undefined });
+      this.#values[this.#size++] = startMs;
+      this.#values[this.#size++] = startMs + durationMs;
+    }
+  }
+
+  /** The buffer may be transferred. */
+  take(): EventBatch {
+    const values = this.#values.slice(0, this.#size);
+    const batch = {
+      values,
+      loads: this.#newLoads,
+      labels: this.#newLabels,
+      once: this.#once,
+      lines: this.#lines,
+      timings: this.#timings,
+      redirects: this.#redirects,
+    };
+    this.#size = 0;
+    this.#newLoads = [];
+    this.#newLabels = [];
+    this.#once = [];
+    this.#lines = [];
+    this.#timings = [];
+    this.#redirects = [];
+    return batch;
+  }
+
+  #grow(): void {
+    if (this.#size + LONGEST <= this.#values.length) return;
+    const grown = new Float64Array(this.#values.length * 2);
+    grown.set(this.#values);
+    this.#values = grown;
+  }
+
+  #loadOf(load: string): number {
+    let at = this.#loads.get(load);
+    if (at === undefined) {
+      this.#loads.set(load, (at = this.#loads.size));
+      this.#newLoads.push(load);
+    }
+    return at;
+  }
+
+  #labelOf(event: EndEvent): number {
+    const { load, operation } = event.operation;
+    const { isRead, outcome } = countedAs(event);
+    return this.#indexOf(load, operation, isRead, outcome, event.code, event.message, event.stack);
+  }
+
+  /** Looks labels up by their fields, without building a key, because most already exist. */
+  #indexOf(
+    load: string,
+    operation: string,
+    isRead: boolean,
+    outcome: Label['outcome'],
+    code?: string,
+    message?: string,
+    stack?: string,
+  ): number {
+    const words = code === undefined ? outcome : `${outcome} ${code}`;
+    const ending = this.#labels.get(load)?.get(operation)?.[isRead ? 1 : 0]?.get(words);
+    const same = message === undefined ? ending?.at : ending?.messages.get(message);
+    if (same !== undefined) return same;
+    const label = { load, operation, isRead, outcome, code, message, stack: message && stack };
+    const isFull = this.#labelCount >= MOST_LABELS[outcome] || (message !== undefined && ending?.messages.size === MOST_MESSAGES);
+    return isFull ? -this.#once.push(label) : this.#remember(label, ending ?? this.#addEnding(label, words));
+  }
+
+  #addEnding({ load, operation, isRead }: Label, words: string): Ending {
+    let ofLoad = this.#labels.get(load);
+    if (ofLoad === undefined) this.#labels.set(load, (ofLoad = new Map<string, Map<string, Ending>[]>()));
+    let ofOperation = ofLoad.get(operation);
+    if (ofOperation === undefined) ofLoad.set(operation, (ofOperation = [new Map(), new Map()]));
+    const ending: Ending = { at: undefined, messages: new Map() };
+    known(ofOperation[isRead ? 1 : 0], 'there is one for reads and one for all others').set(words, ending);
+    return ending;
+  }
+
+  #remember(label: Label, ending: Ending): number {
+    const at = this.#labelCount++;
+    this.#newLabels.push(label);
+    if (label.message === undefined) ending.at = at;
+    else ending.messages.set(label.message, at);
+    return at;
+  }
+}
+
+export type BatchReceiver = Pick<Recorder, 'scheduled' | 'dropped' | 'started' | 'ended' | 'stepEnded'> &
+  Partial<Pick<Recorder, 'sampled'>>;
+
+/** Reads batches in the counting thread. Each generator needs its own. */
+export class EventBatchReader {
+  readonly #loads: string[] = [];
+  readonly #labels: Label[] = [];
+  readonly #receiver: BatchReceiver;
+
+  constructor(receiver: BatchReceiver) {
+    this.#receiver = receiver;
+  }
+
+  read(batch: EventBatch): void {
+    const { values, loads, labels, once = [] } = batch;
+    this.#loads.push(...loads);
+    for (const label of labels) {
+      const [load, operation, outcome] = [interned(label.load), interned(label.operation), interned(label.outcome)];
+      this.#labels.push({ ...label, load, operation, outcome });
+    }
+    for (let at = 0; at < values.length;) {
+      const next = at + known(LENGTHS[values[at] as number], 'the kind of an event is known');
+      assert(next <= values.length, 'a batch holds whole events');
+      this.#readEvent(values, at, once, batch);
+      at = next;
+    }
+  }
+
+  #readEvent(values: Float64Array, at: number, once: readonly Label[], batch: EventBatch): void {
+    const receiver = this.#receiver;
+    const kind = values[at];
+    const first = values[at + 1] as number;
+    if (kind === SCHEDULED) return receiver.scheduled(first);
+    const second = values[at + 2] as number;
+    if (kind === STARTED) return receiver.started(first, second);
+    if (kind === DROPPED) return receiver.dropped(known(this.#loads[first], 'a load of the batch is known'), second);
+    const label = known(first < 0 ? once[-first - 1] : this.#labels[first], 'a label of the batch is known');
+    const third = values[at + 3] as number;
+    if (kind === STEP) return receiver.stepEnded({ ...label, scheduledMs: second, sentMs: second, atMs: third });
+    if (kind === SAMPLE)
+      return receiver.sampled?.({
+        load: label.load,
+        kind: label.code as SampleKind,
+        name: label.operation,
+        atMs: second,
+        value: third,
+      });
+    if (kind === REQUEST) return receiver.stepEnded(requestOf(label, second, third, exchangeOf(values, at + 4, batch)));
+    // Spreading the label would take longer than counting the operation.
+    receiver.ended({
+      load: label.load,
+      operation: label.operation,
+      isRead: label.isRead,
+      outcome: label.outcome,
+      code: label.code,
+      message: label.message,
+      stack: label.stack,
+      scheduledMs: second,
+      sentMs: third,
+      atMs: values[at + 4] as number,
+      pausedMs: values[at + 5],
+      trace: values[at + 6] || undefined,
+      exchange: kind === ENDED ? undefined : exchangeOf(values, at + 7, batch),
+    });
+  }
+}
+
+function requestOf({ load, operation, outcome, code, message }: Label, startMs: number, atMs: number, exchange: Exchange): Ended {
+  const sentMs = Math.min(atMs, startMs + (exchange.waitMs ?? 0));
+  return { load, operation, isRead: false, outcome, code, message, scheduledMs: startMs, sentMs, atMs, exchange };
+}
+
+/** V8 keeps one copy of each property name, and compares such strings by their address. */
+function interned<Word extends string>(word: Word): Word {
+  return Object.keys({ [word]: true })[0] as Word;
+}
+
+function exchangeOf(values: Float64Array, at: number, { lines, timings, redirects }: EventBatch): Exchange {
+  const line = present(values[at + 10]);
+  const timing = present(values[at + 11]);
+  const redirect = present(values[at + 12]);
+  return {
+    waitMs: present(values[at]),
+    connectMs: present(values[at + 1]),
+    tlsMs: present(values[at + 2]),
+    firstByteMs: present(values[at + 3]),
+    bodyMs: present(values[at + 4]),
+    bytesSent: present(values[at + 5]),
+    bytesReceived: present(values[at + 6]),
+    resent: present(values[at + 7]),
+    status: present(values[at + 8]),
+    loopMs: present(values[at + 9]),
+    line: line === undefined ? undefined : lines[line],
+    serverTiming: timing === undefined ? undefined : timings?.[timing],
+    redirected: redirect === undefined ? undefined : redirects?.[redirect],
+  };
+}
+
+function present(value: number | undefined): number | undefined {
+  return value === ABSENT ? undefined : value;
+}

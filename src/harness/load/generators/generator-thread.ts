@@ -1,0 +1,46 @@
+import { Worker } from 'node:worker_threads';
+import { systemClock } from '../../../runtime/clock.ts';
+import { entryPoint } from '../../../runtime/entry-point.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { exitWithoutThreads } from '../../../runtime/exit-at-once.ts';
+import { shareLoadSecrets } from '../../../runtime/secrets.ts';
+import type { GeneratorWire } from './generator.ts';
+import type { FromGenerator, GeneratorData } from './protocol.ts';
+
+/** A thread that is blocked in a system call cannot be ended. After this time it is left behind. */
+const EXIT_WITHIN_MS = 2_000;
+
+export function generatorThread(data: GeneratorData): GeneratorWire {
+  shareLoadSecrets();
+  const worker = new Worker(entryPoint(new URL('./generator-worker.ts', import.meta.url), import.meta.url), {
+    workerData: data,
+    // Flags of this process, such as --input-type and --inspect, are not for its threads.
+    execArgv: [],
+  });
+  const exited = Promise.withResolvers<void>();
+  let isEnding = false;
+  return {
+    listen({ message, ended }) {
+      worker.on('message', (each: FromGenerator) => message(each));
+      worker.on('error', (error) => ended(`crashed: ${errorMessage(error)}`, error));
+      worker.on('exit', (code) => {
+        ended(`ended by itself, with code ${code}`);
+        exited.resolve();
+      });
+    },
+    tell: (message) => worker.postMessage(message, []),
+    async terminate() {
+      // Each call of `terminate` makes the process wait for the thread again.
+      if (isEnding) return exited.promise;
+      isEnding = true;
+      void worker.terminate();
+      const cancel = systemClock.schedule(EXIT_WITHIN_MS, () => {
+        worker.unref();
+        exitWithoutThreads();
+        exited.resolve();
+      });
+      await exited.promise;
+      cancel();
+    },
+  };
+}

@@ -1,0 +1,92 @@
+// Judges whether the generators were good enough for the run's numbers to count.
+
+import { highMedianOf } from '../../../runtime/median.ts';
+import { known } from '../../../runtime/assert.ts';
+import type { LatencyHistogram } from '../../result/histogram.ts';
+import type { GeneratorInstrument, Instrument } from '../../result/schema.ts';
+import type { Measured } from '../statistics/ended.ts';
+import { defaultLimits, instrumentProblems, lagOf } from '../users/instrument.ts';
+import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
+
+/** @param lag of all operations, in microseconds; several percentiles cannot be combined */
+export function instrumentOf(lag: LatencyHistogram, generators: readonly GeneratorInstrument[]): Instrument {
+  const most = (measure: (generator: GeneratorInstrument) => number) => Math.max(0, ...generators.map(measure));
+  return {
+    lag: lagOf(lag),
+    eventLoopDelay: {
+      p99: most(({ eventLoopDelay }) => eventLoopDelay.p99),
+      max: most(({ eventLoopDelay }) => eventLoopDelay.max),
+    },
+    utilization: most(({ utilization = 0 }) => utilization),
+    cpu: most(({ cpu }) => cpu),
+    dropped: generators.reduce((sum, { dropped }) => sum + dropped, 0),
+    generators: [...generators],
+  };
+}
+
+/** Share of busy time above which a generator sends its requests late. */
+const BUSY = 0.85;
+
+/**
+ * Names closed loops that were limited by the generators and not by the system. A user sends its
+ * next request after seeing an answer, so a busy generator sees answers late and asks too rarely.
+ * Open loops have a schedule and are judged by their lag. Only moments entirely within the time of
+ * a load count. Loads without any success are skipped, because refusals are quick.
+ */
+export function limitedLoads(
+  generators: readonly GeneratorInstrument[],
+  { loads, warmupMs }: ValidScenario,
+  measured: readonly Pick<Measured, 'load' | 'outcome' | 'count'>[],
+): string[] {
+  return Object.entries(loads).flatMap(([name, { executor, startTimeMs, durationMs }]) => {
+    const hasSuccess = measured.some(({ load, outcome, count }) => load === name && outcome === 'ok' && count > 0);
+    if (executor.endsWith('-arrival-rate') || !hasSuccess) return [];
+    const [fromMs, toMs] = [Math.max(warmupMs, startTimeMs), startTimeMs + durationMs];
+    const busy = generators.flatMap(({ moments }) =>
+      moments.flatMap(({ atMs, utilization = 0 }, at) =>
+        atMs >= fromMs && (moments[at + 1]?.atMs ?? Number.POSITIVE_INFINITY) <= toMs ? [utilization] : [],
+      ),
+    );
+    const median = highMedianOf(busy);
+    if (median < BUSY) return [];
+    const who = generators.length === 1 ? 'the generator' : `the ${generators.length} generators`;
+    return [
+      `the load ${name} was limited by ${who}, not by the system: event loop busy for ${Math.round(median * 100)}% of the time; use more generators (--generators ${generators.length + 1}) where there are cores for them, or fewer users`,
+    ];
+  });
+}
+
+/** Share of a core below which a late generator was not busy, but kept waiting. */
+const IDLE_CPU = 0.5;
+
+/**
+ * Reasons why the run's numbers must not be used. One bad generator is enough.
+ * @param wholeP99Ms lag of all operations. It counts for generators that reached it and have too
+ *   few operations for a p99, so that a run does not become valid by having more generators.
+ */
+export function generatorProblems(
+  generators: readonly GeneratorInstrument[],
+  scenario: ValidScenario,
+  names: readonly string[],
+  wholeP99Ms = Number.POSITIVE_INFINITY,
+): string[] {
+  const functions = Object.entries(scenario.loads).flatMap(([name, { workload }]) => (isFlow(workload) ? [name] : []));
+  return generators.flatMap((each, at) => {
+    const who = known(names[at], 'every generator has a name');
+    const moments = each.moments.filter(({ atMs }) => atMs >= scenario.warmupMs);
+    // A percentile is the end of its bucket, up to a thousandth above its sample.
+    const lag = each.lag.max * 1.001 >= wholeP99Ms ? { p99: wholeP99Ms, ...each.lag } : each.lag;
+    // A thread is busy compiling at first. That says nothing about a load of less than a second.
+    const limits = { ...defaultLimits(scenario), ...(each.moments.length === 1 && { cpu: Number.POSITIVE_INFINITY }) };
+    const problems = instrumentProblems({ ...each, lag, moments }, scenario, limits, who);
+    if (problems.length === 0) return [];
+    const causes: string[] = [];
+    if (each.cpu < IDLE_CPU)
+      causes.push(`${who} used ${each.cpu.toFixed(2)} of a core: other work on its machine kept it waiting`);
+    if (functions.length > 0)
+      causes.push(
+        `${who} also runs the functions of ${functions.join(', ')}: while one computes, nothing else is issued or answered`,
+      );
+    return [...problems, ...causes];
+  });
+}

@@ -1,0 +1,291 @@
+// The thread of one generator, whose event loop only generates load. It runs its share of the
+// loads, writes its share of the history, and reports to the controlling thread.
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { known } from '../../../runtime/assert.ts';
+import { Alarms } from '../../../runtime/alarms.ts';
+import { type Cancel, sharedTimeOffsetMs, sleep, systemClock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { rememberSecretsOfSetup } from '../../../runtime/hidden-values.ts';
+import { Random } from '../../../runtime/random.ts';
+import { collectFingerprints } from '../../../runtime/secrets.ts';
+import { generatorResource } from '../../../telemetry/resource.ts';
+import { Tracing } from '../../../telemetry/tracing.ts';
+import { takeUserSpans } from '../../../telemetry/user-spans.ts';
+import { CLIENT_METRICS, SHARED_METRICS } from '../../../telemetry/catalogue.ts';
+import { watchEventLoop } from '../../../telemetry/event-loop.ts';
+import { GENERATOR_METRICS } from '../../../telemetry/harness-metrics.ts';
+import { DistributedMetrics } from '../../../telemetry/metrics.ts';
+import { sendContext } from '../../../telemetry/sent-context.ts';
+import { watchTracing } from '../../../telemetry/trace-metrics.ts';
+import { executorOf } from '../../workloads/executors/registry.ts';
+import { runLoads } from '../users/run-loads.ts';
+import { HistorySink } from '../users/history-sink.ts';
+import { InstrumentProbe } from '../users/instrument.ts';
+import { readBack } from '../users/final-reads.ts';
+import { OperationIds } from '../users/operation-ids.ts';
+import type { WarmUp } from '../../result/schema.ts';
+import { loadOwnKinds } from '../../scenario/discover.ts';
+import { runsUserCode } from '../../scenario/valid-scenario.ts';
+import { frozen } from '../../workloads/users/frozen.ts';
+import type { SetupResult } from '../../workloads/users/load-users.ts';
+import { catchStrayErrors } from '../../workloads/stray-errors.ts';
+import { connectDrivers, type ConnectOptions, type Drivers } from './connect.ts';
+import { EventBatchWriter } from './event-batch.ts';
+import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
+import { warmUp } from './warm-up.ts';
+
+/** In short runs at 5,000 requests/s, the p99 was lower than with 100 ms. The cause is unknown. */
+const BATCH_EVERY_MS = 20;
+const SAMPLE_EVERY_MS = 1_000;
+/** Time limit for sending the last spans. */
+const TRACES_TIMEOUT_MS = 2_000;
+
+type Post = (message: FromGenerator, transfer?: ArrayBuffer[]) => void;
+
+/** What the drivers know of their generator. */
+interface Links {
+  readonly writer: EventBatchWriter;
+  readonly setup: SetupResult;
+}
+
+class GeneratorHost {
+  readonly #data: GeneratorData;
+  readonly #post: Post;
+  readonly #random: Random;
+  readonly #connect: typeof connectDrivers;
+  readonly #drivers: Drivers;
+  readonly #history: HistorySink;
+  readonly #tracing: Tracing | undefined;
+  readonly #metrics: DistributedMetrics;
+  /** Only for arrival rates. */
+  readonly #alarms: Alarms | undefined;
+  readonly #writer: EventBatchWriter;
+  readonly #setup: SetupResult;
+  readonly #stop = new AbortController();
+  /** Reading of this thread's clock at the start of the scenario. */
+  #originMs: number | undefined;
+  #probe: InstrumentProbe | undefined;
+  #nextSampleMs = SAMPLE_EVERY_MS;
+  #cancelBatch: Cancel = () => {};
+
+  private constructor(
+    data: GeneratorData,
+    post: Post,
+    random: Random,
+    connect: typeof connectDrivers,
+    drivers: Drivers,
+    history: HistorySink,
+    metrics: DistributedMetrics,
+    tracing: Tracing | undefined,
+    alarms: Alarms | undefined,
+    { writer, setup }: Links,
+  ) {
+    this.#writer = writer;
+    this.#setup = setup;
+    this.#data = data;
+    this.#post = post;
+    this.#random = random;
+    this.#connect = connect;
+    this.#drivers = drivers;
+    this.#history = history;
+    this.#tracing = tracing;
+    this.#metrics = metrics;
+    this.#alarms = alarms;
+  }
+
+  static async connect(data: GeneratorData, post: Post): Promise<GeneratorHost> {
+    const { scenario, addresses, seed, share, drivers, folder, historyPart } = data;
+    await loadOwnKinds(scenario);
+    const random = new Random(seed);
+    // With a shared stream, the retries of all generators would run in lockstep.
+    const clientRandom = random.fork(share.of === 1 ? 'client' : `client/${share.index}`);
+    const functionRandom = random.fork('client');
+    const connect = drivers === undefined ? connectDrivers : await importDrivers(drivers);
+    const tracing =
+      data.tracing && (await Tracing.start({ ...data.tracing, resource: generatorResource(data.tracing.resource, share.index) }));
+    const tracer = tracing?.tracer;
+    sendContext(data.tracing?.sentContext ?? 'as sampled');
+    if (tracer && runsUserCode(scenario)) await takeUserSpans(tracer);
+    const metrics = generatorMetrics(tracing);
+    const links = { writer: new EventBatchWriter(), setup: { value: undefined } };
+    const connected = await connect({
+      ...addresses,
+      scenario,
+      clock: systemClock,
+      random: clientRandom,
+      functionRandom,
+      preparesSystem: share.index === 0,
+      tracer,
+      metrics,
+      measures: links.writer,
+      setup: links.setup,
+    });
+    const history = await HistorySink.open(folder, scenario, seed, systemClock, historyPart);
+    const isOpen = Object.values(scenario.loads).some((load) => executorOf(load).demand(load).ratePerSecond !== undefined);
+    const alarms = isOpen ? await Alarms.start() : undefined;
+    const host = new GeneratorHost(data, post, random, connect, connected, history, metrics, tracing, alarms, links);
+    host.#batchLater();
+    await host.#sendMetrics();
+    return host;
+  }
+
+  async handle(message: ToGenerator): Promise<void> {
+    switch (message.type) {
+      case 'hook':
+        return this.#post({ type: 'hook-ended', ...(await this.#drivers.runHook?.(message.name)) });
+      case 'set-up':
+        // Another agent may have run `setup`.
+        if (this.#data.isRemote === true) rememberSecretsOfSetup(message.value);
+        this.#setup.value = frozen(message.value);
+        return;
+      case 'warm-up':
+        return this.#post({ type: 'warm', report: await this.#warmUp() });
+      case 'begin':
+        return this.#run(message.sharedOriginMs - sharedTimeOffsetMs());
+      case 'stop':
+        return this.#stop.abort(new Error('the run ends'));
+      case 'take-spans':
+        for (const spans of this.#tracing?.take(message.traceIds) ?? []) {
+          this.#post({ type: 'spans', spans });
+          // Lets the load continue.
+          await sleep(systemClock, 0);
+        }
+        return this.#post({ type: 'spans', spans: [] });
+      case 'read-back':
+        return this.#post({ type: 'was-read-back', problem: await this.#readBack(message) });
+      case 'close':
+        return this.#close();
+    }
+  }
+
+  #warmUp(): Promise<WarmUp> {
+    const { scenario, addresses, share } = this.#data;
+    const random = this.#random.fork(`warm-up/${share.index}`);
+    const { signal } = this.#stop;
+    return warmUp({ scenario, addresses, share, random, connect: this.#connect, tracer: this.#tracing?.tracer, signal });
+  }
+
+  async #run(originMs: number): Promise<void> {
+    this.#originMs = originMs;
+    this.#writer.measureFrom(systemClock, originMs);
+    const { share, tracing } = this.#data;
+    const scenario = { ...this.#data.scenario, loads: this.#drivers.loads ?? this.#data.scenario.loads };
+    const probe = new InstrumentProbe(systemClock);
+    this.#probe = probe;
+    const warmupEndsMs = originMs + scenario.warmupMs - systemClock.now();
+    const cancelBegin = systemClock.schedule(Math.max(0, warmupEndsMs), () => probe.begin());
+    const { durationMs, finalReads, loads } = await runLoads({
+      scenario,
+      share,
+      originMs,
+      setAlarm: this.#alarms?.set,
+      random: this.#random,
+      recorder: this.#writer,
+      invoke: this.#drivers.invoke,
+      drivers: this.#drivers.byLoad,
+      ids: tracing && new OperationIds(tracing.seed, tracing.sample),
+      sink: this.#history.record,
+      signal: this.#stop.signal,
+    });
+    cancelBegin();
+    this.#batch(true);
+    this.#probe = undefined;
+    this.#post({ type: 'loaded', durationMs, finalReads, loads });
+  }
+
+  #readBack({ reads, members, timeoutMs }: Extract<ToGenerator, { readonly type: 'read-back' }>): Promise<string | undefined> {
+    const { invoke, byLoad: drivers } = this.#drivers;
+    const run = { scenario: this.#data.scenario, history: this.#history, clock: systemClock, elapsedMs: () => this.#elapsedMs() };
+    return readBack(reads, { ...run, invoke, drivers, members, timeoutMs });
+  }
+
+  async #close(): Promise<void> {
+    // A client's library may still throw after its driver has closed.
+    catchStrayErrors(() => {});
+    await this.#history.close();
+    await this.#drivers.close();
+    await this.#alarms?.close();
+    await this.#tracing?.close(TRACES_TIMEOUT_MS);
+    this.#cancelBatch();
+    const histories = this.#history.files.map(({ path }) => path);
+    const notes = [...(this.#drivers.byLoad?.values() ?? [])].flatMap((driver) => driver.notes?.() ?? []);
+    this.#post({ type: 'closed', histories, traces: this.#tracing?.counts, notes });
+  }
+
+  #elapsedMs(): number {
+    return this.#originMs === undefined ? 0 : systemClock.now() - this.#originMs;
+  }
+
+  #batchLater(): void {
+    this.#cancelBatch = systemClock.schedule(BATCH_EVERY_MS, () => {
+      this.#batch(this.#elapsedMs() >= this.#nextSampleMs);
+      this.#batchLater();
+    });
+  }
+
+  async #sendMetrics(): Promise<void> {
+    const { text } = await this.#metrics.expose();
+    this.#post({ type: 'metrics', text });
+  }
+
+  #batch(withSample: boolean): void {
+    const events = this.#writer.take();
+    const probe = withSample ? this.#probe : undefined;
+    const untilMs = this.#elapsedMs();
+    if (withSample) {
+      this.#nextSampleMs = (Math.floor(untilMs / SAMPLE_EVERY_MS) + 1) * SAMPLE_EVERY_MS;
+      void this.#sendMetrics();
+    }
+    this.#post(
+      {
+        type: 'batch',
+        untilMs,
+        events,
+        ...(probe !== undefined && { sample: { recent: probe.sample(), soFar: probe.soFar() } }),
+      },
+      [events.values.buffer],
+    );
+  }
+}
+
+function generatorMetrics(tracing: Tracing | undefined): DistributedMetrics {
+  const metrics = new DistributedMetrics({ metrics: { ...GENERATOR_METRICS, ...CLIENT_METRICS, ...SHARED_METRICS } });
+  watchEventLoop(metrics);
+  if (tracing !== undefined) watchTracing(metrics, () => tracing.counts);
+  metrics.collect('distributed_generator_cpu_seconds_total', {}, () => {
+    const { user, system } = process.threadCpuUsage();
+    return (user + system) / 1e6;
+  });
+  return metrics;
+}
+
+async function importDrivers({ module, export: name }: DriversModule) {
+  const exports = (await import(module)) as Record<string, (options: ConnectOptions) => Promise<Drivers>>;
+  return known(exports[name], `${module} exports ${name}`);
+}
+
+async function main(): Promise<void> {
+  const port = known(parentPort, 'generator-worker.ts runs in a worker thread');
+  const data = workerData as GeneratorData;
+  const takeFingerprints = data.isRemote === true ? collectFingerprints() : undefined;
+  const post: Post = (message, transfer = []) => {
+    const fingerprints = takeFingerprints?.();
+    if (fingerprints?.length) port.postMessage({ type: 'secrets', fingerprints } satisfies FromGenerator, []);
+    port.postMessage(message, transfer);
+  };
+  const attempt = async (work: () => Promise<void>): Promise<void> => {
+    try {
+      await work();
+    } catch (error) {
+      post({ type: 'failed', reason: errorMessage(error) });
+    }
+  };
+  await attempt(async () => {
+    const host = await GeneratorHost.connect(data, post);
+    port.on('message', (message: ToGenerator) => void attempt(() => host.handle(message)));
+    post({ type: 'ready' });
+  });
+}
+
+void main();

@@ -1,0 +1,187 @@
+// The controlling end of one generator. A crash, an exit or a long silence also counts as an
+// answer.
+
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { assert } from '../../../runtime/assert.ts';
+import { type Cancel, type Clock, every } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { addFingerprints } from '../../../runtime/secrets.ts';
+import type { Span } from '../../../telemetry/span.ts';
+import type { OperationIds } from '../users/operation-ids.ts';
+import type { FromGenerator, GeneratorBatch, ToGenerator } from './protocol.ts';
+
+/** A generator could not connect, crashed, or did not answer. Its earlier reports still count. */
+export class GeneratorError extends ExpectedError {
+  override readonly name = 'GeneratorError';
+  readonly code = 'generator';
+}
+
+export interface GeneratorListener {
+  readonly message: (message: FromGenerator) => void;
+  /** The generator is gone or cannot be reached: 'ended by itself, with code 3'. */
+  readonly ended: (reason: string, cause?: unknown) => void;
+}
+
+export interface GeneratorWire {
+  /** Called once, synchronously after the wire was made. */
+  listen(listener: GeneratorListener): void;
+  tell(message: ToGenerator): void;
+  /** Resolves when the generator is gone. */
+  terminate(): Promise<void>;
+}
+
+export interface GeneratorOptions {
+  readonly name: string;
+  readonly wire: GeneratorWire;
+  /** Undefined: nothing is traced. */
+  readonly ids: OperationIds | undefined;
+  readonly clock: Clock;
+  /** Time limit for connecting. */
+  readonly startLimitMs: number;
+  /** Longest silence after that. A working event loop sends batches many times a second. */
+  readonly silenceLimitMs: number;
+}
+
+type Answer<T extends FromGenerator['type']> = Extract<FromGenerator, { readonly type: T }>;
+
+interface Question {
+  readonly type: FromGenerator['type'];
+  readonly resolve: (answer: FromGenerator) => void;
+  readonly reject: (error: GeneratorError) => void;
+}
+
+const CHECK_EVERY_MS = 500;
+
+/** Takes one question at a time. After a failure, it rejects all with the same GeneratorError. */
+export class Generator {
+  readonly name: string;
+  readonly ids: OperationIds | undefined;
+  readonly #clock: Clock;
+  readonly #wire: GeneratorWire;
+  readonly #cancelChecks: Cancel;
+  #onBatch: (batch: GeneratorBatch) => void = () => {};
+  #metrics = '';
+  #spans: { readonly all: Span[]; readonly resolve: (spans: readonly Span[]) => void } | undefined;
+  #question: Question | undefined;
+  #failure: GeneratorError | undefined;
+  #wasEnded = false;
+  #silenceLimitMs: number;
+  #heardAtMs: number;
+  #wasSilent = false;
+  /** Resolves when the generator has connected. */
+  readonly ready: Promise<void>;
+
+  constructor({ name, wire, ids, clock, startLimitMs, silenceLimitMs }: GeneratorOptions) {
+    this.name = name;
+    this.ids = ids;
+    this.#clock = clock;
+    this.#heardAtMs = clock.now();
+    this.#silenceLimitMs = startLimitMs;
+    this.#wire = wire;
+    wire.listen({
+      message: (message) => this.#receive(message),
+      ended: (reason, cause) => this.#fail(reason, cause),
+    });
+    this.#cancelChecks = every(clock, CHECK_EVERY_MS, () => this.#checkSilence());
+    this.ready = this.#expect('ready').then(() => {
+      this.#silenceLimitMs = silenceLimitMs;
+    });
+  }
+
+  /** Why the generator failed. Undefined if it works, or was terminated. */
+  get failure(): GeneratorError | undefined {
+    return this.#wasEnded ? undefined : this.#failure;
+  }
+
+  /** Whether it works, and has answered its last question. */
+  get isIdle(): boolean {
+    return this.#failure === undefined && this.#question === undefined;
+  }
+
+  /** The latest metrics in Prometheus text format, or ''. */
+  get metrics(): string {
+    return this.#metrics;
+  }
+
+  set onBatch(listener: (batch: GeneratorBatch) => void) {
+    this.#onBatch = listener;
+  }
+
+  tell(message: ToGenerator): void {
+    this.#wire.tell(message);
+  }
+
+  /** Returns each span of these traces once. Call it again only after the answer. Never rejects. */
+  takeSpans(traceIds: readonly string[]): Promise<readonly Span[]> {
+    assert(this.#spans === undefined, `${this.name} is asked for spans before it has given out those that it was asked for`);
+    if (this.#failure !== undefined) return Promise.resolve([]);
+    return new Promise((resolve) => {
+      this.#spans = { all: [], resolve };
+      this.tell({ type: 'take-spans', traceIds });
+    });
+  }
+
+  /** Rejects with GeneratorError if no answer can come any more. */
+  ask<T extends FromGenerator['type']>(message: ToGenerator, type: T): Promise<Answer<T>> {
+    const answer = this.#expect(type);
+    if (this.#failure === undefined) this.tell(message);
+    return answer;
+  }
+
+  async terminate(): Promise<void> {
+    this.#wasEnded ||= this.#failure === undefined;
+    this.#fail('was ended');
+    await this.#wire.terminate();
+  }
+
+  #expect<T extends FromGenerator['type']>(type: T): Promise<Answer<T>> {
+    assert(this.#question === undefined, `${this.name} is asked for '${type}' before it answered '${this.#question?.type}'`);
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    return new Promise((resolve, reject) => {
+      this.#question = { type, resolve: (answer) => resolve(answer as Answer<T>), reject };
+    });
+  }
+
+  #receive(message: FromGenerator): void {
+    // The message was on its way when we gave up.
+    if (this.#failure !== undefined) return;
+    this.#heardAtMs = this.#clock.now();
+    this.#wasSilent = false;
+    if (message.type === 'failed') this.#fail(`failed: ${message.reason}`);
+    else if (message.type === 'batch') this.#onBatch(message);
+    else if (message.type === 'metrics') this.#metrics = message.text;
+    else if (message.type === 'secrets') addFingerprints(message.fingerprints);
+    else if (message.type === 'spans') this.#hearSpans(message.spans);
+    else {
+      const question = this.#question;
+      assert(question?.type === message.type, `${this.name} answered '${message.type}', but was asked for '${question?.type}'`);
+      this.#question = undefined;
+      question.resolve(message);
+    }
+  }
+
+  #hearSpans(part: readonly Span[]): void {
+    this.#spans?.all.push(...part);
+    if (part.length > 0) return;
+    this.#spans?.resolve(this.#spans.all);
+    this.#spans = undefined;
+  }
+
+  /** Fails only at the second check, because this process itself may have been blocked. */
+  #checkSilence(): void {
+    const silentMs = this.#clock.now() - this.#heardAtMs;
+    if (silentMs <= this.#silenceLimitMs) return;
+    if (this.#wasSilent) this.#fail(`did not answer for ${formatDuration(silentMs)}: its event loop is blocked`);
+    this.#wasSilent = true;
+  }
+
+  #fail(reason: string, cause?: unknown): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = new GeneratorError(`${this.name} ${reason}`, { cause });
+    this.#cancelChecks();
+    this.#question?.reject(this.#failure);
+    this.#question = undefined;
+    this.#hearSpans([]);
+    void this.#wire.terminate();
+  }
+}

@@ -1,0 +1,373 @@
+// The generators of a run, each with a share of every load. This end counts their operations.
+
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { known } from '../../../runtime/assert.ts';
+import { type Clock, sharedTimeOffsetMs } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { generatorResource } from '../../../telemetry/resource.ts';
+import { cryptoIds } from '../../../telemetry/trace-ids.ts';
+import type { TraceCounts } from '../../../telemetry/tracing.ts';
+import { mergeHistories } from '../../history/merge.ts';
+import { withoutRepetitions } from '../users/run-loads.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import type { KnownMember } from '../../workloads/driver.ts';
+import type { PlannedOperation } from '../../workloads/operation.ts';
+import type { LoadSummary } from '../users/running-load.ts';
+import { OperationIds } from '../users/operation-ids.ts';
+import type { Ended } from '../statistics/ended.ts';
+import type { Recorder } from '../statistics/recorder.ts';
+import type { GeneratorInstrument, Second, WarmUp } from '../../result/schema.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { RunAddresses } from './connect.ts';
+import { receivedSpans } from '../../observe/traces/received-span.ts';
+import type { SpanSource } from '../../observe/traces/span-sources.ts';
+import { EventBatchReader } from './event-batch.ts';
+import type { Agent } from './agents/agent.ts';
+import { withPackageAdvice } from './agents/agent-packages.ts';
+import { supplyAgents } from './agents/agents.ts';
+import { Generator } from './generator.ts';
+import { generatorThread } from './generator-thread.ts';
+import { GeneratorWatch } from './generator-watch.ts';
+import type { GeneratorBatch, GeneratorTracing, DriversModule } from './protocol.ts';
+import { RunHooks } from './run-hooks.ts';
+import { joinWarmUps } from './warm-up.ts';
+
+export interface GeneratorsOptions {
+  readonly scenario: ValidScenario;
+  readonly addresses: RunAddresses;
+  /** Folder for the histories. */
+  readonly folder: string;
+  readonly seed: number;
+  /** Must be the machine's clock, because threads share no other. */
+  readonly clock: Clock;
+  /** Default: nothing is traced. */
+  readonly tracing?: Omit<GeneratorTracing, 'seed'> | undefined;
+  /** Each runs as many generators as the scenario says. Default: threads of this process. */
+  readonly agents?: readonly Agent[] | undefined;
+  /** Replaces the system at `addresses` in tests. */
+  readonly drivers?: DriversModule;
+  /** Time for a generator to connect. Default 90 s, as the system may take 30 s to become ready. */
+  readonly startLimitMs?: number;
+  /** Silence after which a generator counts as stuck. Default 30 s, to spare slow ones. */
+  readonly silenceLimitMs?: number;
+}
+
+export interface OperationTrace {
+  readonly ids: OperationIds;
+  /** Number of the trace among `ids`. */
+  readonly number: number;
+  /** Index of the generator, from 0. */
+  readonly generator: number;
+}
+
+export interface GenerateOptions {
+  /** Reading of the clock at the start of the scenario, not in the future. */
+  readonly originMs: number;
+  readonly recorder: Recorder;
+  /** Called for every ended operation that has a trace. */
+  readonly onTrace?: (event: Ended, trace: OperationTrace) => void;
+  /** Called for each second that all generators have reported, and for the shorter last one. */
+  readonly onSecond: (second: Second) => void;
+  /** When aborted, nothing new begins. Operations under way have their graceful stop. */
+  readonly signal: AbortSignal;
+}
+
+export interface GenerateReport {
+  /** From the start of the scenario to the end of the last operation. */
+  readonly durationMs: number;
+  /** Reads of everything that was changed, once for each object. */
+  readonly finalReads: readonly PlannedOperation[];
+  /** One for each load of each generator. */
+  readonly loads: readonly LoadSummary[];
+  readonly generators: readonly GeneratorInstrument[];
+}
+
+export interface Histories {
+  readonly files: readonly string[];
+  /** Whether the files have every operation that may have happened. False after a failure. */
+  readonly complete: boolean;
+  /** Numbers of spans sent and lost, for generators that could report them. */
+  readonly traces: readonly TraceCounts[];
+}
+
+export class Generators {
+  /** What the drivers have to say. Complete after `close`. */
+  readonly notes: string[] = [];
+  readonly #options: GeneratorsOptions;
+  readonly #threads: readonly Generator[];
+  readonly hooks: RunHooks;
+
+  private constructor(options: GeneratorsOptions, threads: readonly Generator[]) {
+    this.#options = options;
+    this.#threads = threads;
+    this.hooks = new RunHooks(options.scenario, options.addresses, options.clock, threads);
+  }
+
+  /** @throws GeneratorError if a generator cannot connect; all are then terminated */
+  static async start(options: GeneratorsOptions): Promise<Generators> {
+    const {
+      addresses,
+      folder,
+      seed,
+      clock,
+      drivers,
+      tracing,
+      agents = [],
+      startLimitMs = 90_000,
+      silenceLimitMs = 30_000,
+    } = options;
+    const { scenario, notes } = agents.length === 0 ? { ...options, notes: [] } : await supplyAgents(agents, options.scenario);
+    const of = scenario.generators * Math.max(1, agents.length);
+    const threads = Array.from({ length: of }, (_, index) => {
+      const agent = agents[index % agents.length];
+      const number = of === 1 ? 'the generator' : `generator ${index + 1}`;
+      const historyPart = of === 1 ? '' : `.g${index + 1}`;
+      const own = tracing && { ...tracing, seed: cryptoIds.traceId() };
+      const data = { scenario, addresses, seed, share: { index, of }, folder, historyPart, drivers, tracing: own };
+      return new Generator({
+        name: agent === undefined ? number : `${number} (${agent.name})`,
+        wire: agent === undefined ? generatorThread(data) : agent.generator(index, data, folder),
+        ids: own && new OperationIds(own.seed, own.sample),
+        clock,
+        startLimitMs,
+        silenceLimitMs,
+      });
+    });
+    const generators = new Generators(options, threads);
+    generators.notes.push(...notes);
+    try {
+      await Promise.all(threads.map((thread) => thread.ready));
+      return generators;
+    } catch (error) {
+      await generators.terminate();
+      throw agents.length === 0 ? error : withPackageAdvice(error, options.scenario.module);
+    }
+  }
+
+  /** Names for messages, such as 'generator 2 (10.0.0.5:7480)'. */
+  get names(): readonly string[] {
+    return this.#threads.map(({ name }) => name);
+  }
+
+  get failures(): readonly string[] {
+    return this.#threads.flatMap(({ failure }) => failure?.message ?? []);
+  }
+
+  /** The latest metrics of each generator and its client, in Prometheus text format. */
+  get metrics(): readonly string[] {
+    return this.#threads.map((thread) => thread.metrics);
+  }
+
+  /**
+   * Warms up the system with load that is not counted, until response times stop falling. Ends
+   * early if `signal` is aborted or a generator fails. Undefined if there was no warm-up.
+   */
+  async warmUp(signal: AbortSignal): Promise<WarmUp | undefined> {
+    if (signal.aborted) return undefined;
+    const stop = () => stopAll(this.#threads);
+    signal.addEventListener('abort', stop, { once: true });
+    try {
+      const answers = await Promise.allSettled(this.#living().map((thread) => thread.ask({ type: 'warm-up' }, 'warm')));
+      return joinWarmUps(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.report] : [])));
+    } finally {
+      signal.removeEventListener('abort', stop);
+    }
+  }
+
+  /**
+   * Resolves when all operations are recorded, except those of failed generators. If one generator
+   * fails, the others stop. Rejects with errors of `onSecond` or the recorder. Then the generators
+   * may be terminated.
+   */
+  run(options: GenerateOptions): Promise<GenerateReport> {
+    return new GenerateRun(this.#threads, this.#options.scenario.warmupMs, options).run();
+  }
+
+  /** Empty if nothing is traced. */
+  get operationIds(): readonly OperationIds[] {
+    return this.#threads.flatMap(({ ids }) => ids ?? []);
+  }
+
+  get spanSources(): readonly SpanSource[] {
+    const { tracing } = this.#options;
+    if (tracing === undefined) return [];
+    return this.#threads.map((thread, index) => {
+      const resource = generatorResource(tracing.resource, index);
+      return { take: async (traceIds) => receivedSpans(await thread.takeSpans(traceIds), resource) };
+    });
+  }
+
+  /** Appends reads to the end of the history. Resolves with the problem, if any. */
+  async readBack(
+    reads: readonly PlannedOperation[],
+    timeoutMs: number,
+    members: readonly KnownMember[] = [],
+  ): Promise<string | undefined> {
+    const thread = this.#living()[0];
+    if (thread === undefined) return 'no generator is left for the final reads';
+    try {
+      return (await thread.ask({ type: 'read-back', reads, timeoutMs, members }, 'was-read-back')).problem;
+    } catch (error) {
+      return `the final reads failed: ${errorMessage(error)}`;
+    }
+  }
+
+  /** Ends the generators and merges their histories. Rejects with errors of reading or writing. */
+  async close(): Promise<Histories> {
+    const closed = await Promise.allSettled(this.#living().map((thread) => thread.ask({ type: 'close' }, 'closed')));
+    // Evaluated now, to include generators that failed during `close`.
+    const complete = this.failures.length === 0;
+    await this.terminate();
+    const answers = closed.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    this.notes.push(...answers.flatMap(({ notes = [] }) => notes.map((note) => hideSecrets(note))));
+    const parts = answers.map(({ histories }) => histories);
+    const traces = answers.flatMap((answer) => answer.traces ?? []);
+    if (!complete) return { files: await this.#filesThatAreThere(), complete, traces };
+    if (parts.length === 1) return { files: parts.flat(), complete, traces };
+    return { files: await this.#merge(parts), complete, traces };
+  }
+
+  async terminate(): Promise<void> {
+    await Promise.all(this.#threads.map((thread) => thread.terminate()));
+  }
+
+  #living(): Generator[] {
+    return this.#threads.filter(({ failure }) => failure === undefined);
+  }
+
+  async #merge(parts: readonly (readonly string[])[]): Promise<string[]> {
+    // All generators have the same histories in the same order.
+    const { agents = [] } = this.#options;
+    // The clocks of two agents differ by their errors.
+    const errorsNs = parts.map((_, index) =>
+      agents.length < 2 ? 0 : Math.ceil((agents[index % agents.length]?.clockErrorMs ?? 0) * 1e6),
+    );
+    const files: string[] = [];
+    for (const [at, first] of known(parts[0], 'a generator').entries()) {
+      const ofKind = parts.map((histories) => known(histories[at], 'a part of each history'));
+      const merged = first.replace(/\.g\d+\.jsonl$/, '.jsonl');
+      await mergeHistories(ofKind, merged, errorsNs);
+      await Promise.all(ofKind.map((part) => rm(part)));
+      files.push(merged);
+    }
+    return files;
+  }
+
+  async #filesThatAreThere(): Promise<string[]> {
+    const { folder } = this.#options;
+    return (await readdir(folder)).filter((name) => /^history-.*\.jsonl$/.test(name)).map((name) => join(folder, name));
+  }
+}
+
+function stopAll(threads: readonly Generator[]): void {
+  for (const thread of threads) thread.tell({ type: 'stop' });
+}
+
+interface Running {
+  readonly thread: Generator;
+  readonly watch: GeneratorWatch;
+  readonly reader: EventBatchReader;
+  /** Time up to which it has reported everything. Infinity at its end. */
+  untilMs: number;
+}
+
+class GenerateRun {
+  readonly #options: GenerateOptions;
+  readonly #running: readonly Running[];
+  readonly #bug = Promise.withResolvers<never>();
+  #finishedSeconds = 0;
+  #lastMs = 0;
+
+  constructor(threads: readonly Generator[], warmupMs: number, options: GenerateOptions) {
+    this.#options = options;
+    const { recorder } = options;
+    this.#running = threads.map((thread, at) => {
+      const watch = new GeneratorWatch(at + 1, warmupMs);
+      const reader = new EventBatchReader({
+        scheduled: (atMs) => recorder.scheduled(atMs),
+        dropped(load, atMs) {
+          recorder.dropped(load, atMs);
+          watch.dropped();
+        },
+        started(scheduledMs, sentMs) {
+          recorder.started(scheduledMs, sentMs);
+          watch.started(scheduledMs, sentMs);
+        },
+        stepEnded: (step) => recorder.stepEnded(step),
+        sampled: (sample) => recorder.sampled(sample),
+        ended(event) {
+          recorder.ended(event);
+          const { trace } = event;
+          const { ids } = thread;
+          if (trace !== undefined && ids !== undefined) options.onTrace?.(event, { ids, number: trace, generator: at });
+        },
+      });
+      return { thread, watch, reader, untilMs: 0 };
+    });
+  }
+
+  async run(): Promise<GenerateReport> {
+    const { originMs, signal, recorder } = this.#options;
+    const sharedOriginMs = originMs + sharedTimeOffsetMs();
+    for (const running of this.#running) running.thread.onBatch = (batch) => this.#guard(() => this.#receive(running, batch));
+    signal.addEventListener('abort', this.#stop, { once: true });
+    if (signal.aborted) this.#stop();
+    try {
+      const ended = Promise.all(this.#running.map((running) => this.#load(running, sharedOriginMs)));
+      const reports = (await Promise.race([ended, this.#bug.promise])).filter((report) => report !== undefined);
+      while (recorder.unfinishedSeconds > 0) this.#finishSecond();
+      return {
+        durationMs: Math.max(this.#lastMs, ...reports.map(({ durationMs }) => durationMs)),
+        finalReads: withoutRepetitions(reports.flatMap(({ finalReads }) => finalReads)),
+        loads: reports.flatMap(({ loads = [] }) => loads),
+        generators: this.#running.map(({ watch }) => watch.instrument()),
+      };
+    } finally {
+      signal.removeEventListener('abort', this.#stop);
+      for (const { thread } of this.#running) thread.onBatch = () => {};
+    }
+  }
+
+  readonly #stop = (): void => stopAll(this.#running.map(({ thread }) => thread));
+
+  /** Resolves with undefined if the generator failed. The others stop then. */
+  async #load(running: Running, sharedOriginMs: number) {
+    try {
+      return await running.thread.ask({ type: 'begin', sharedOriginMs }, 'loaded');
+    } catch {
+      this.#stop();
+      return undefined;
+    } finally {
+      running.untilMs = Infinity;
+      this.#guard(() => this.#finishSeconds());
+    }
+  }
+
+  #receive(running: Running, { untilMs, events, sample }: GeneratorBatch): void {
+    running.reader.read(events);
+    if (sample !== undefined) running.watch.sample(sample, untilMs);
+    running.untilMs = untilMs;
+    this.#lastMs = Math.max(this.#lastMs, untilMs);
+    this.#finishSeconds();
+  }
+
+  #finishSeconds(): void {
+    const isOver = (endMs: number) => endMs <= this.#lastMs && this.#running.every(({ untilMs }) => endMs <= untilMs);
+    while (isOver((this.#finishedSeconds + 1) * 1_000)) this.#finishSecond();
+  }
+
+  #finishSecond(): void {
+    this.#finishedSeconds++;
+    this.#options.onSecond(this.#options.recorder.finishSecond());
+  }
+
+  /** Errors of the recorder must not reach the generators' messages. They end the run instead. */
+  #guard(action: () => void): void {
+    try {
+      action();
+    } catch (error) {
+      this.#bug.reject(error);
+    }
+  }
+}

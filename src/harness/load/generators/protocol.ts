@@ -1,0 +1,120 @@
+// Messages between a generator's thread and the controlling thread.
+
+import type { ResourceAttributes } from '../../../telemetry/readable-span.ts';
+import type { Span } from '../../../telemetry/span.ts';
+import type { SentContext } from '../../../telemetry/sent-context.ts';
+import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
+import type { TraceCounts } from '../../../telemetry/tracing.ts';
+import type { KnownMember } from '../../workloads/driver.ts';
+import type { PlannedOperation } from '../../workloads/operation.ts';
+import type { Share } from '../../workloads/executors/share.ts';
+import type { ThreadLoad } from '../users/instrument.ts';
+import type { WarmUp } from '../../result/schema.ts';
+import type { HookName, HookOutcome } from '../../scenario/hooks.ts';
+import type { LoadSummary } from '../users/running-load.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { RunAddresses } from './connect.ts';
+import type { EventBatch } from './event-batch.ts';
+
+/** A module for tests, with an export that connects like `connectDrivers`. */
+export interface DriversModule {
+  /** URL of the module. */
+  readonly module: string;
+  readonly export: string;
+}
+
+export interface GeneratorData {
+  readonly scenario: ValidScenario;
+  readonly addresses: RunAddresses;
+  readonly seed: number;
+  readonly share: Share;
+  /** Folder for the histories, and a part of their names. */
+  readonly folder: string;
+  readonly historyPart: string;
+  readonly drivers: DriversModule | undefined;
+  /** Undefined: nothing is traced. */
+  readonly tracing: GeneratorTracing | undefined;
+  /** Whether it runs in an agent, and so shares no memory with the run. Default false. */
+  readonly isRemote?: boolean;
+}
+
+export interface GeneratorTracing {
+  /** Where sampled traces go. */
+  readonly destination: TraceDestination | undefined;
+  readonly resource: ResourceAttributes;
+  /** Share of traces that are sampled, 0 to 1. */
+  readonly sample: number;
+  /** Default 'as sampled'. */
+  readonly sentContext?: SentContext;
+  /** See OperationIds. */
+  readonly seed: string;
+}
+
+/** In this order: setup, warm-up, begin, stop, read-back, teardown, close. Most are optional. */
+export type ToGenerator =
+  /** Runs the scenario's `setup` or `teardown`. Only one generator is asked. */
+  | { readonly type: 'hook'; readonly name: HookName }
+  /** What `setup` has returned. */
+  | { readonly type: 'set-up'; readonly value: unknown }
+  /** Starts load on separate tables, which is not counted. */
+  | { readonly type: 'warm-up' }
+  /** When the scenario started, on the clock that threads share. See `sharedTimeOffsetMs`. */
+  | { readonly type: 'begin'; readonly sharedOriginMs: number }
+  /** Begins nothing new. Operations under way have their graceful stop. */
+  | { readonly type: 'stop' }
+  /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */
+  | { readonly type: 'take-spans'; readonly traceIds: readonly string[] }
+  /** Reads everything that was changed, for the end of the history. */
+  | {
+      readonly type: 'read-back';
+      readonly reads: readonly PlannedOperation[];
+      readonly timeoutMs: number;
+      readonly members: readonly KnownMember[];
+    }
+  | { readonly type: 'close' };
+
+export type FromGenerator =
+  /** Connected. From now on, fifty batches a second are the generator's heartbeat. */
+  | { readonly type: 'ready' }
+  | GeneratorBatch
+  | ({ readonly type: 'hook-ended' } & HookOutcome)
+  | { readonly type: 'warm'; readonly report: WarmUp }
+  /** The next part of the spans. The last one is empty. */
+  | { readonly type: 'spans'; readonly spans: readonly Span[] }
+  /** Metrics of the generator and its client, in Prometheus text format. Sent once a second. */
+  | { readonly type: 'metrics'; readonly text: string }
+  /** Fingerprints of the secrets that an agent's load has met. They precede messages that may quote them. */
+  | { readonly type: 'secrets'; readonly fingerprints: Int32Array }
+  /** Every operation has ended and was reported. */
+  | {
+      readonly type: 'loaded';
+      readonly durationMs: number;
+      readonly finalReads: readonly PlannedOperation[];
+      readonly loads?: readonly LoadSummary[];
+    }
+  | { readonly type: 'was-read-back'; readonly problem: string | undefined }
+  /** The histories are on disk, the spans are sent, and the connections are closed. */
+  | {
+      readonly type: 'closed';
+      readonly histories: readonly string[];
+      readonly traces: TraceCounts | undefined;
+      readonly notes?: readonly string[];
+    }
+  /** The generator has failed permanently. */
+  | { readonly type: 'failed'; readonly reason: string };
+
+export interface GeneratorBatch {
+  readonly type: 'batch';
+  /** Milliseconds since the start of the scenario up to which all is reported. 0 before it. */
+  readonly untilMs: number;
+  readonly events: EventBatch;
+  /** Once a second. */
+  readonly sample?: ThreadSample;
+}
+
+export interface ThreadSample {
+  /** Since the last sample. */
+  readonly recent: ThreadLoad;
+  /** Since the end of the warm-up, or since the beginning while it lasts. */
+  readonly soFar: ThreadLoad;
+}

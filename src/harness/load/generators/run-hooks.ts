@@ -1,0 +1,67 @@
+// Has one generator run the scenario's `setup` and `teardown`. With agents, only generators may be
+// able to reach the system.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { Random } from '../../../runtime/random.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { connectDrivers, type RunAddresses } from './connect.ts';
+import type { Generator } from './generator.ts';
+
+export class SetupError extends ExpectedError {
+  override readonly name = 'SetupError';
+  readonly code = 'setup';
+}
+
+export class RunHooks {
+  readonly #scenario: ValidScenario;
+  readonly #addresses: RunAddresses;
+  readonly #clock: Clock;
+  readonly #generators: readonly Generator[];
+  #value: unknown;
+  #owesTeardown = false;
+
+  constructor(scenario: ValidScenario, addresses: RunAddresses, clock: Clock, generators: readonly Generator[]) {
+    this.#scenario = scenario;
+    this.#addresses = addresses;
+    this.#clock = clock;
+    this.#generators = generators;
+  }
+
+  /** Runs `setup`, and hands its result to all. @throws SetupError or GeneratorError */
+  async setUp(): Promise<void> {
+    const { hooks } = this.#scenario;
+    if (hooks?.setup === true) {
+      const { value, problem } = await (this.#generators[0] as Generator).ask({ type: 'hook', name: 'setup' }, 'hook-ended');
+      if (problem !== undefined) throw new SetupError(problem);
+      this.#value = value;
+      for (const generator of this.#generators) generator.tell({ type: 'set-up', value });
+    }
+    this.#owesTeardown = hooks?.teardown === true;
+  }
+
+  /** Runs `teardown` once, if `setUp` has succeeded. Resolves with the problem, and never rejects. */
+  async tearDown(): Promise<string | undefined> {
+    if (!this.#owesTeardown) return undefined;
+    this.#owesTeardown = false;
+    const generator = this.#generators.find(({ isIdle }) => isIdle);
+    try {
+      return (await (generator?.ask({ type: 'hook', name: 'teardown' }, 'hook-ended') ?? this.#tearDownHere())).problem;
+    } catch (error) {
+      return `teardown failed: ${errorMessage(error)}`;
+    }
+  }
+
+  /** The system must be cleaned up even if a flow has crashed every generator. */
+  async #tearDownHere() {
+    const scenario = { ...this.#scenario, loads: {} };
+    const setup = { value: this.#value };
+    const drivers = await connectDrivers({ ...this.#addresses, scenario, clock: this.#clock, random: new Random(0), setup });
+    try {
+      return (await drivers.runHook?.('teardown')) ?? {};
+    } finally {
+      await drivers.close();
+    }
+  }
+}

@@ -1,0 +1,119 @@
+// Finds the knee of a load that rises in steps, and whether the system or the generator caused it.
+
+import { highMedianOf } from '../../../runtime/median.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import type { InstrumentLimits } from '../users/instrument.ts';
+import type { MeasuredStep } from '../statistics/step-recorder.ts';
+import { formatShare } from '../../report/text/numbers.ts';
+import type { GeneratorInstrument, Saturation, ThresholdResult } from '../../result/schema.ts';
+import type { ValidSaturation } from '../../scenario/valid-scenario.ts';
+
+/** Share of due operations to answer in time. The rest allows for edges and Poisson arrivals. */
+const KEEPS_UP = 0.95;
+/** Largest share of failures in a step that holds. Failures have no response time. */
+const MOST_ERRORS = 0.01;
+
+type SaturationStep = Saturation['steps'][number];
+
+/** @param generators their moments show how they fared in each step */
+export function saturationOf(
+  { load, operation, p99Ms }: ValidSaturation,
+  measured: readonly MeasuredStep[],
+  generators: readonly GeneratorInstrument[],
+  limits: InstrumentLimits,
+): Saturation {
+  const steps = measured.map((step): SaturationStep => {
+    const late = generatorTrouble(step, generators, limits);
+    return { ...judged(step, p99Ms), ...(late !== undefined && { generator: late }) };
+  });
+  const held = steps.filter((step) => step.held).map(({ rate }) => rate);
+  const knee = held.length === 0 ? undefined : Math.max(...held);
+  return {
+    load,
+    ...(operation !== undefined && { operation }),
+    limitMs: p99Ms,
+    outcome: outcomeOf(steps, knee),
+    ...(knee !== undefined && { knee }),
+    steps,
+  };
+}
+
+/**
+ * A step that held counts, even if the generator had trouble, because response times include its
+ * delays. A step that did not hold then says nothing about the system.
+ */
+function outcomeOf(steps: readonly SaturationStep[], knee: number | undefined): Saturation['outcome'] {
+  if (steps.length === 0) return 'not-measured';
+  const above = steps.filter(({ rate }) => knee === undefined || rate > knee).sort((a, b) => a.rate - b.rate);
+  const [next] = above;
+  if (next === undefined) return 'not-reached';
+  if (next.generator !== undefined) return 'generator-limited';
+  return knee === undefined ? 'below-first-step' : 'found';
+}
+
+function judged(step: MeasuredStep, limitMs: number): Omit<SaturationStep, 'generator'> {
+  const seconds = (step.endMs - step.startMs) / 1_000;
+  const { responseTime } = step;
+  const [p50, p99] = [inMs(responseTime.percentile(50)), inMs(responseTime.percentile(99))];
+  const max = responseTime.count === 0 ? undefined : responseTime.max / 1_000;
+  const reasons: string[] = [];
+  // With too few operations for a p99, all of them must be below the limit.
+  const [name, slowest] = p99 === undefined ? (['max', max] as const) : (['p99', p99] as const);
+  if (slowest === undefined) reasons.push('nothing was answered');
+  else if (slowest >= limitMs) reasons.push(`${name} ${formatDuration(slowest)}`);
+  if (step.answered < step.due * KEEPS_UP) reasons.push(`${Math.floor((step.answered * 100) / step.due)}% answered in time`);
+  if (step.errors > step.due * MOST_ERRORS) reasons.push(`${formatShare(step.errors / step.due)} failed`);
+  if (step.dropped > 0) reasons.push(`${step.dropped.toLocaleString('en')} dropped`);
+  return {
+    rate: step.rate,
+    startMs: step.startMs,
+    endMs: step.endMs,
+    offered: step.due / seconds,
+    achieved: step.answered / seconds,
+    ...(p50 !== undefined && { p50 }),
+    ...(p99 !== undefined && { p99 }),
+    ...(max !== undefined && { max }),
+    errors: step.errors,
+    dropped: step.dropped,
+    held: reasons.length === 0,
+    reasons,
+  };
+}
+
+/** How the generator may have caused a step not to hold, if anything suggests that. */
+function generatorTrouble(
+  { startMs, endMs, lag }: MeasuredStep,
+  generators: readonly GeneratorInstrument[],
+  { latenessMs, cpu: cpuLimit }: InstrumentLimits,
+): string | undefined {
+  const lagMs = inMs(lag.percentile(99) ?? lag.percentile(50)) ?? 0;
+  if (lagMs > latenessMs) return `started late by ${formatDuration(lagMs)}`;
+  for (const { moments } of generators) {
+    const inside = moments.filter(({ atMs }) => atMs >= startMs && atMs < endMs);
+    // The median, because a single long pause shows in the lag if it mattered.
+    const delayMs = highMedianOf(inside.map(({ eventLoopDelay }) => eventLoopDelay.p99));
+    if (delayMs > latenessMs) return `event loop late by ${formatDuration(delayMs)}`;
+    const cpu = highMedianOf(inside.map((moment) => moment.cpu));
+    if (cpu > cpuLimit) return `${cpu.toFixed(2)} of a core`;
+  }
+  return undefined;
+}
+
+/**
+ * Reasons not to use the run: the generator prevented an answer to the scenario's question. A lower
+ * bound for the knee may satisfy the thresholds, though.
+ */
+export function saturationProblems({ outcome, knee, steps }: Saturation, thresholds: readonly ThresholdResult[]): string[] {
+  if (outcome !== 'generator-limited') return [];
+  const undecided = thresholds.some(({ metric, passed }) => metric.trim() === 'knee' && !passed);
+  if (knee !== undefined && !undecided) return [];
+  const next = steps.find(({ rate, generator }) => generator !== undefined && (knee === undefined || rate > knee));
+  const known = knee === undefined ? 'nothing is known of the knee' : `the knee is only known to be at least ${knee}/s`;
+  return [
+    `the generator, not the system, was the limit at ${next?.rate ?? 0}/s (${next?.generator ?? 'late'}): ${known}; use more generators or a faster machine`,
+  ];
+}
+
+function inMs(us: number | undefined): number | undefined {
+  return us === undefined ? undefined : us / 1_000;
+}

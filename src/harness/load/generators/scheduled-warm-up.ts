@@ -1,0 +1,66 @@
+// Warms up a system that already runs. It gets only the scheduled requests, because each may matter
+// to it. So the first part of the schedule is the warm-up, until response times stop falling.
+
+import type { Second, WarmUp } from '../../result/schema.ts';
+import type { PhaseTracker } from '../../scenario/phases.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { isCounted, latestWarmupEndMs } from '../../scenario/warm-up-length.ts';
+import { factsOf } from '../../systems/registry.ts';
+import { isFalling } from './settling.ts';
+
+/** Number of seconds without improvement that end the warm-up. */
+const LOOK = 2;
+/** Largest share of the scenario that the warm-up may take. The rest is measured. */
+const LARGEST_SHARE = 1 / 3;
+
+export class ScheduledWarmUp {
+  readonly #tracker: Pick<PhaseTracker, 'warmupMs' | 'extendWarmUp'>;
+  readonly #limitMs: number;
+  readonly #medians: number[] = [];
+  #settled = false;
+  #isOver = false;
+
+  /** @param tracker whose phase `warmup` is extended if necessary */
+  constructor(scenario: ValidScenario, tracker: Pick<PhaseTracker, 'warmupMs' | 'extendWarmUp'>) {
+    this.#tracker = tracker;
+    this.#limitMs = isFlexible(scenario) ? limitOf(scenario) : 0;
+  }
+
+  /** Call it after each second. @param nowMs since the start of the scenario */
+  second({ p50, fail, info }: Pick<Second, 'p50' | 'fail' | 'info'>, nowMs: number): void {
+    if (this.#isOver || nowMs >= this.#tracker.warmupMs) return;
+    if (p50 !== undefined) this.#medians.push(p50);
+    this.#settled = !isFalling(this.#medians, LOOK);
+    // Constant failures do not become faster.
+    this.#isOver = this.#settled || (p50 === undefined && fail + info > 0);
+    // The next second has begun already, and the phase of its operations is decided when it ends.
+    const wantedMs = Math.min(this.#limitMs, (Math.floor(nowMs / 1_000) + 2) * 1_000);
+    if (!this.#isOver && wantedMs > this.#tracker.warmupMs) this.#tracker.extendWarmUp(wantedMs);
+  }
+
+  /** Undefined if the scenario fixes the length, or too little succeeded to judge. */
+  get report(): WarmUp | undefined {
+    const [firstP50Ms] = this.#medians;
+    const lastP50Ms = this.#medians.at(-1);
+    if (this.#limitMs === 0 || firstP50Ms === undefined || lastP50Ms === undefined) return undefined;
+    if (this.#medians.length < 2 * LOOK) return undefined;
+    return { durationMs: this.#tracker.warmupMs, settled: this.#settled, firstP50Ms, lastP50Ms };
+  }
+}
+
+/** A load that ends within the scenario's own warm-up, such as one that fills a cache, is no limit. */
+function limitOf({ loads, warmupMs, warmupLimitMs, totalDurationMs }: ValidScenario): number {
+  const measured = Object.values(loads).filter((load) => isCounted(load) || load.startTimeMs + load.durationMs > warmupMs);
+  return Math.min(warmupLimitMs, totalDurationMs * LARGEST_SHARE, latestWarmupEndMs(measured));
+}
+
+/** Faults and steps of a ramp have scheduled times, and need a `baseline` of fixed length. */
+function isFlexible({ system, faults, nemesis, saturation, warmupMs }: ValidScenario): boolean {
+  return (
+    factsOf(system).store?.warmUp !== true &&
+    faults.length === 0 &&
+    nemesis === undefined &&
+    saturation === undefined &&
+    warmupMs > 0
+  );
+}

@@ -1,0 +1,84 @@
+// Tests whether a baseline was steady. If response times rise or fall throughout, they show
+// something other than the system at work, such as its compiler, a filling cache or a growing
+// queue.
+
+import { known } from '../../../runtime/assert.ts';
+import { medianOf } from '../../../runtime/median.ts';
+import { trendOf } from '../../benchmarks/compare/mann-kendall.ts';
+import type { Ended } from '../statistics/ended.ts';
+import type { Listener } from '../statistics/recorder.ts';
+import type { Steadiness } from '../../result/schema.ts';
+import type { PhaseInterval } from '../../scenario/phases.ts';
+import { executors } from '../../workloads/executors/registry.ts';
+import type { ValidLoad } from '../../scenario/valid-scenario.ts';
+import { WindowedMedian } from './settling.ts';
+
+const WINDOW_MS = 500;
+const FEWEST_WINDOWS = 8;
+/**
+ * Number of stretches to compare. Neighbouring windows resemble each other, which looks like a
+ * trend. Medians of longer stretches are more independent: with a correlation of 0.5 between
+ * windows, only one in a hundred steady loads is called unsteady.
+ */
+const MOST_STRETCHES = 10;
+const MOST_PROBABLE = 0.005;
+/** Smallest change over the whole baseline that matters, in either direction. */
+const SMALLEST_RATIO = 1.25;
+
+/** Median response time of each load for every half second. */
+export class ResponseMedians implements Listener {
+  readonly #windows = new Map<string, { readonly median: WindowedMedian; readonly known: { endMs: number; ms: number }[] }>();
+
+  ended({ load, outcome, scheduledMs, atMs }: Ended): void {
+    if (outcome !== 'ok') return;
+    let windows = this.#windows.get(load);
+    if (windows === undefined) {
+      const medians: { endMs: number; ms: number }[] = [];
+      windows = { median: new WindowedMedian(0, WINDOW_MS, (ms, endMs) => medians.push({ endMs, ms })), known: medians };
+      this.#windows.set(load, windows);
+    }
+    windows.median.add(atMs, atMs - scheduledMs);
+  }
+
+  dropped(): void {}
+
+  /** Medians in milliseconds, for the windows between two instants. */
+  between(load: string, fromMs: number, toMs: number): number[] {
+    const windows = this.#windows.get(load)?.known ?? [];
+    return windows.filter(({ endMs }) => endMs - WINDOW_MS >= fromMs && endMs <= toMs).map(({ ms }) => ms);
+  }
+}
+
+/** Judges each load that is not a ramp and ran long enough during the baseline. */
+export function steadinessOf(
+  loads: Readonly<Record<string, ValidLoad>>,
+  phases: readonly PhaseInterval[],
+  medians: ResponseMedians,
+): Steadiness[] {
+  const baseline = phases.find(({ phase }) => phase === 'baseline');
+  if (baseline === undefined) return [];
+  return Object.entries(loads).flatMap(([load, { executor, startTimeMs, durationMs }]) => {
+    if (executors.named(executor).isRamp) return [];
+    const fromMs = Math.max(baseline.startMs, startTimeMs);
+    const toMs = Math.min(baseline.endMs, startTimeMs + durationMs);
+    const series = medians.between(load, fromMs, toMs);
+    return series.length < FEWEST_WINDOWS ? [] : [{ load, ...judge(series) }];
+  });
+}
+
+/** @param series at least 8 values in milliseconds */
+export function judge(series: readonly number[]): Omit<Steadiness, 'load'> {
+  const count = Math.min(MOST_STRETCHES, series.length);
+  const stretches = Array.from({ length: count }, (_, at) => {
+    const [from, to] = [at, at + 1].map((edge) => Math.floor((edge * series.length) / count));
+    return medianOf(series.slice(from, to));
+  });
+  // Compares ratios, because a fall from 300 to 6 ms is not linear. 0 has no ratio.
+  const { probability, change } = trendOf(stretches.map((ms) => Math.log(Math.max(ms, 0.001))));
+  return {
+    isSteady: probability > MOST_PROBABLE || Math.abs(change) < Math.log(SMALLEST_RATIO),
+    firstP50Ms: known(stretches[0], 'there are stretches'),
+    lastP50Ms: known(stretches.at(-1), 'there are stretches'),
+    probability,
+  };
+}

@@ -1,0 +1,104 @@
+// Arrivals that were never sent, because all virtual users of their load were waiting. They would
+// have waited longest, so without them a slow system looks faster than it is.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { executorOf } from '../../workloads/executors/registry.ts';
+import { LatencyHistogram } from '../../result/histogram.ts';
+import type { Phase } from '../../result/schema.ts';
+import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { ArrivalCounts } from './arrival-counts.ts';
+import type { Measured } from './ended.ts';
+import type { Dropped } from './recorder.ts';
+
+/** Implemented by Recorder. */
+export interface ArrivalRecord {
+  readonly arrivals: ArrivalCounts;
+  measured(): readonly Measured[];
+  droppedByPhase(): readonly Dropped[];
+}
+
+/**
+ * Why the run is invalid: dropped arrivals that no threshold judges. Those of the warm-up alone are
+ * no reason, because they falsify no time that is used.
+ */
+export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord): string[] {
+  return Object.entries(scenario.loads).flatMap(([name, load]) => {
+    const { users, ratePerSecond } = executorOf(load).demand(load);
+    const of = record.droppedByPhase().filter((each) => each.load === name);
+    if (ratePerSecond === undefined || of.every(({ phase }) => phase === 'warmup' || isJudged(scenario, name, phase))) return [];
+    const dropped = of.reduce((sum, { count }) => sum + count, 0);
+    const sent = record
+      .measured()
+      .filter((each) => each.load === name)
+      .reduce((sum, { count }) => sum + count, 0);
+    // A function has no timeout.
+    const { timeoutMs: ownMs } = load.workload as { readonly timeoutMs?: number | undefined };
+    const timeoutMs = isFlow(load.workload) ? Number.POSITIVE_INFINITY : (ownMs ?? scenario.operationTimeoutMs);
+    const enough = enoughUsers(name, users, timeoutMs, record);
+    return [
+      `${dropped} of ${sent + dropped} arrivals of the load ${name} were never sent, because all ${users} virtual users were waiting: true response times are longer. ${enough} would have been enough (maxVUs, or --vus on the command line); a threshold on dropped_iterations allows drops`,
+    ];
+  });
+}
+
+/**
+ * Why the run is invalid: shared iterations that were not made in time, unless a threshold counts
+ * operations. For runs that were not stopped early.
+ */
+export function unfinishedProblems(scenario: ValidScenario, record: Pick<ArrivalRecord, 'measured'>): string[] {
+  return Object.entries(scenario.loads).flatMap(([name, load]) => {
+    const executor = executorOf(load);
+    const wanted = executor.mustComplete === true ? executor.iterations?.(load) : undefined;
+    if (wanted === undefined) return [];
+    const isCounted = scenario.thresholds.some(
+      ({ selector: { name: metric, tags }, expression: { aggregation } }) =>
+        metric === 'operations' &&
+        aggregation.kind === 'count' &&
+        (tags.load ?? name) === name &&
+        (tags.outcome ?? 'ok') === 'ok',
+    );
+    const made = record.measured().reduce((sum, cell) => sum + (cell.load === name ? cell.count : 0), 0);
+    if (isCounted || made >= wanted) return [];
+    return [
+      `${made} of ${wanted} iterations of the load ${name} were made before its maxDuration of ${formatDuration(load.durationMs)} was over: give it more time or more virtual users; a threshold on the count of operations{load:${name}} allows fewer`,
+    ];
+  });
+}
+
+/**
+ * A saturation judges each of its steps. A threshold on one phase also allows drops around faults,
+ * unless that phase is the warm-up.
+ */
+function isJudged({ thresholds, saturation }: ValidScenario, load: string, phase: Phase): boolean {
+  const covers = (judged: Phase = phase) => judged === phase || (judged !== 'warmup' && phase !== 'baseline');
+  return (
+    saturation?.load === load ||
+    thresholds.some(
+      ({ selector: { name, tags } }) => name === 'dropped_iterations' && (tags.load ?? load) === load && covers(tags.phase),
+    )
+  );
+}
+
+/** If the median is more than this many times the shortest response time, operations queue. */
+const QUEUEING = 2;
+
+/**
+ * How many virtual users would have held every arrival. A system that answers many as quickly as
+ * one needs a user for each arrival within a response time (Little's law). If operations queue,
+ * each dropped arrival would have waited too, at most until its deadline.
+ */
+export function enoughUsers(
+  load: string,
+  users: number,
+  timeoutMs: number,
+  record: Pick<ArrivalRecord, 'arrivals' | 'measured'>,
+): number {
+  const { arrivals } = record;
+  const all = new LatencyHistogram();
+  for (const cell of record.measured()) if (cell.load === load) all.merge(cell.responseTime);
+  const within = (us: number) => Math.ceil((arrivals.most(load) * us) / 1e6) + 1;
+  const queueing = Math.min(users + arrivals.longestQueue(load), Math.max(users + 1, within(timeoutMs * 1_000)));
+  const quick = within(all.percentile(99) ?? all.max);
+  const isQueueing = (all.percentile(50) ?? all.max) > all.min * QUEUEING;
+  return isQueueing || quick <= users ? queueing : Math.min(quick, queueing);
+}

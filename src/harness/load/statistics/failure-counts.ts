@@ -1,0 +1,72 @@
+// Counts failures by code and message, in bounded memory. Every failure is counted, but codes and
+// messages may contain an id or a time, so that each is new.
+
+import { assert } from '../../../runtime/assert.ts';
+import type { Failure, Phase } from '../../result/schema.ts';
+import type { Ended } from './ended.ts';
+import { NameLimit } from './name-limit.ts';
+
+/** Most codes of one load. */
+export const MOST_CODES = 50;
+/** Most messages of failures with the same load, operation, outcome and code. */
+export const MOST_MESSAGES = 5;
+/** Number of a load's messages after which only the first one of each code is kept. */
+const MOST_MESSAGES_OF_LOAD = 100;
+
+/** Failures with the same load, operation, outcome and code. */
+interface Kind {
+  readonly messages: Set<string>;
+  readonly failures: Failure[];
+}
+
+interface Load {
+  readonly kinds: Map<string, Kind>;
+  readonly codesWithMessage: Set<string>;
+  messages: number;
+}
+
+export class FailureCounts {
+  readonly #codes: NameLimit;
+  readonly #loads = new Map<string, Load>();
+  readonly #all: Failure[] = [];
+
+  /** @param isJudged whether a code is kept beyond the limit */
+  constructor(isJudged: (code: string) => boolean) {
+    this.#codes = new NameLimit(MOST_CODES, isJudged);
+  }
+
+  /** In order of appearance. Live: do not change. */
+  get all(): readonly Failure[] {
+    return this.#all;
+  }
+
+  add({ load, operation, outcome, code: own = 'unknown', message: said, stack }: Ended, phase: Phase): void {
+    assert(outcome !== 'ok', 'a success is no failure');
+    const code = this.#codes.of(load, own);
+    let ofLoad = this.#loads.get(load);
+    if (ofLoad === undefined) this.#loads.set(load, (ofLoad = { kinds: new Map(), codesWithMessage: new Set(), messages: 0 }));
+    const key = `${outcome} ${code.length} ${code}${operation}`;
+    let kind = ofLoad.kinds.get(key);
+    if (kind === undefined) ofLoad.kinds.set(key, (kind = { messages: new Set(), failures: [] }));
+    const message = said !== undefined && keeps(ofLoad, kind, code, said) ? said : undefined;
+    let same = kind.failures.find((failure) => failure.phase === phase && failure.message === message);
+    if (same === undefined) {
+      const words = message === undefined ? {} : { message, ...(stack !== undefined && { stack }) };
+      same = { load, operation, code, outcome, phase, count: 0, ...words };
+      kind.failures.push(same);
+      this.#all.push(same);
+    }
+    same.count++;
+  }
+}
+
+/** Whether the message is known, or there was room to add it. */
+function keeps(load: Load, { messages }: Kind, code: string, message: string): boolean {
+  if (messages.has(message)) return true;
+  if (messages.size >= MOST_MESSAGES) return false;
+  if (load.messages >= MOST_MESSAGES_OF_LOAD && load.codesWithMessage.has(code)) return false;
+  messages.add(message);
+  load.codesWithMessage.add(code);
+  load.messages++;
+  return true;
+}

@@ -1,0 +1,110 @@
+// The cost of each fault of a run, at the end or so far.
+
+import type { RoleChange } from '../../result/schema.ts';
+import type { FaultMetric } from '../../scenario/thresholds.ts';
+import type { FaultSpan } from './fault-spans.ts';
+import type { RecoveryTime } from './p99-recovery.ts';
+import type { Recorder } from './recorder.ts';
+import type { Wait } from './success-times.ts';
+
+/** Shorter stretches without a success do not count as unavailability. */
+export const UNAVAILABLE_GAP_MS = 200;
+
+/** Milliseconds; a lower bound until the awaited event occurs. */
+export interface Figure {
+  readonly ms: number;
+  readonly isFinal: boolean;
+}
+
+export interface FaultFigures {
+  readonly span: FaultSpan;
+  /** End of its recovery, or of the run. */
+  readonly windowEndMs: number;
+  /** Whether another fault or its recovery overlapped with this one. */
+  readonly overlaps: boolean;
+  /** By the names that thresholds use; absent if there is nothing to measure. */
+  readonly figures: Readonly<Partial<Record<FaultMetric, Figure>>>;
+  /** Undefined until the fault has ended. */
+  readonly recovery: RecoveryTime | undefined;
+}
+
+export type FigureSource = Pick<Recorder, 'faults' | 'writes' | 'hasWrites' | 'availability' | 'recovery'>;
+
+/** A member began to lead, in ms from the start of the scenario. */
+export type Election = Pick<RoleChange, 'node' | 'atMs'>;
+
+type Window = Pick<FaultFigures, 'span' | 'windowEndMs'>;
+
+export function faultFigures(source: FigureSource, elections: readonly Election[], untilMs: number): FaultFigures[] {
+  const spans = source.faults.all();
+  const windows = spans.map((span) => ({ span, windowEndMs: Math.max(span.startMs, source.faults.windowEndOf(span, untilMs)) }));
+  return windows.map(({ span, windowEndMs }) => {
+    const recovery = recoveryOf(span, spans, source, untilMs);
+    const { startMs } = span;
+    const wait = waitForWrite(span, source, untilMs);
+    const electedMs = elections.find((election) => isCauseOf(election, { span, windowEndMs }, windows))?.atMs;
+    return {
+      span,
+      windowEndMs,
+      overlaps: windows.some((other) => other.span !== span && other.span.startMs < windowEndMs && startMs < other.windowEndMs),
+      recovery,
+      figures: {
+        ...(electedMs !== undefined && { election: final(electedMs - effectBefore(electedMs, span, wait)) }),
+        ...(source.hasWrites && {
+          first_write: { ms: wait.ms, isFinal: wait.isFinal },
+          write_gap: final(source.writes.longestGap(startMs, windowEndMs)),
+        }),
+        unavailable: final(source.availability.unavailable(startMs, windowEndMs, UNAVAILABLE_GAP_MS)),
+        ...recoveredFigure(span, recovery, untilMs),
+      },
+    };
+  });
+}
+
+/** Whether the fault took that service's leader, and no other fault explains the election better. */
+function isCauseOf({ node, atMs }: Election, own: Window, all: readonly Window[]): boolean {
+  const mayBe = ({ span, windowEndMs }: Window) =>
+    atMs >= span.startMs && atMs <= windowEndMs && span.threat?.successors.includes(node) === true;
+  const follows = (a: FaultSpan, b: FaultSpan) => a.startMs >= (b.endMs ?? Infinity);
+  const isBetter = ({ span }: Window) =>
+    follows(span, own.span) || (!follows(own.span, span) && (span.threat?.force ?? 0) > (own.span.threat?.force ?? 0));
+  return mayBe(own) && !all.some((other) => other.span !== own.span && mayBe(other) && isBetter(other));
+}
+
+/**
+ * A write sent before the fault took effect does not show how the system copes with it. Carrying
+ * out a fault may take seconds, and it takes effect at an unknown instant of them: a kill early, a
+ * rule on packets late. The instant with the longest wait hides no outage, and adds no preparation.
+ */
+function waitForWrite({ startMs, carriedOutMs }: FaultSpan, { writes }: FigureSource, untilMs: number): Wait & Figure {
+  return {
+    ...writes.longestWait(startMs, carriedOutMs ?? untilMs, untilMs),
+    isFinal: carriedOutMs !== undefined && writes.firstSentAfter(carriedOutMs) !== undefined,
+  };
+}
+
+/** When the fault took effect. Only an outage of the writes shows that this was after its start. */
+function effectBefore(electedMs: number, { startMs }: FaultSpan, { sinceMs, ms }: Wait): number {
+  return ms > UNAVAILABLE_GAP_MS && sinceMs <= electedMs ? sinceMs : startMs;
+}
+
+/** Looks for recovery only until the next fault, which could explain any later slowness. */
+function recoveryOf(
+  { endMs }: FaultSpan,
+  spans: readonly FaultSpan[],
+  { recovery }: FigureSource,
+  untilMs: number,
+): RecoveryTime | undefined {
+  if (endMs === undefined) return undefined;
+  const nextMs = Math.min(untilMs, ...spans.map(({ startMs }) => startMs).filter((startMs) => startMs >= endMs));
+  return recovery.after(endMs, nextMs);
+}
+
+function recoveredFigure({ endMs }: FaultSpan, recovery: RecoveryTime | undefined, untilMs: number) {
+  if (endMs === undefined || recovery === undefined || recovery.kind === 'unknown') return {};
+  return { recovered: recovery.kind === 'recovered' ? final(recovery.afterMs) : { ms: untilMs - endMs, isFinal: false } };
+}
+
+function final(ms: number): Figure {
+  return { ms, isFinal: true };
+}

@@ -1,0 +1,110 @@
+// The values of thresholds on requests, checks, metrics of flows, and streamed answers.
+
+import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
+import type { SampleKind } from '../../workloads/measures.ts';
+import type { Measured } from './ended.ts';
+import type { RunningTime } from './load-times.ts';
+import { listed, matches, type Measurements, type Observation, runningMsOf } from './operation-figures.ts';
+import { isEvent, type SampleCell, totalOf } from './sample-recorder.ts';
+
+/** The same measurements, in which a flow that makes requests is replaced by them. */
+export function asRequests(measurements: Measurements): Measurements {
+  const keyOf = ({ load, operation }: { readonly load: string; readonly operation: string }) => `${load} ${operation}`;
+  const operations = measurements.measured();
+  const inFlows = (measurements.steps?.() ?? []).filter(({ isRequest }) => isRequest);
+  const ofFlows = new Set(inFlows.map(keyOf));
+  const flowLoads = new Set(inFlows.map(({ load }) => load));
+  // A mix may have plain requests beside its flows.
+  const plain = new Set(operations.filter(({ isRequest }) => isRequest).map(keyOf));
+  const isPlain = (cell: Parameters<typeof keyOf>[0]) => !flowLoads.has(cell.load) || plain.has(keyOf(cell));
+  return {
+    measured: () => [...operations.filter(isPlain), ...inFlows],
+    droppedByPhase: () => measurements.droppedByPhase(),
+    failures: () => [
+      ...measurements.failures().filter(isPlain),
+      ...(measurements.stepFailures?.() ?? []).filter((failure) => ofFlows.has(keyOf(failure))),
+    ],
+  };
+}
+
+/**
+ * Explains that a threshold on requests has judged whole iterations, because a flow sends its requests
+ * with `fetch` or a library. @param requests the result of `asRequests`
+ */
+export function uncountedRequests(requests: Measurements, tags: ThresholdTags): string | undefined {
+  const flows = requests.measured().filter((cell) => cell.operation === 'function' && matches(cell, tags));
+  const loads = [...new Set(flows.map(({ load }) => load))];
+  if (loads.length === 0) return undefined;
+  return `the flow of ${listed(loads)} made no request with http or grpc, so its iterations count instead; fetch does not fail for a status such as 500`;
+}
+
+/** Streams are named by the tag `operation`, and all others by `name`. */
+export function samplesFor(
+  measurements: Measurements,
+  isMeant: (cell: SampleCell) => boolean,
+  tags: ThresholdTags,
+): SampleCell[] {
+  const { name = tags.operation } = tags;
+  return (measurements.samples?.cells() ?? []).filter(
+    (cell) => isMeant(cell) && (name ?? cell.name) === cell.name && matches({ ...cell, operation: cell.name }, tags),
+  );
+}
+
+/** Explains that nothing of this kind had the name, which may be misspelled. */
+export function missingSample(
+  measurements: Measurements,
+  kind: SampleKind,
+  { name, load }: ThresholdTags,
+): Observation | undefined {
+  const cells = samplesFor(measurements, (cell) => cell.kind === kind, load === undefined ? {} : { load });
+  const names = [...new Set(cells.map((cell) => cell.name))];
+  if (name === undefined || names.includes(name)) return undefined;
+  return { note: `no ${kind} was called '${name}'${names.length === 0 ? '' : `; there were ${listed(names)}`}` };
+}
+
+/** Counts the streams that ended without an event. Only a name that had an event is known to be a stream. */
+export function streamsWithoutEvent(measurements: Measurements, tags: ThresholdTags): number {
+  const { phase: _, ...ofAnyPhase } = tags;
+  const firstEvents = samplesFor(measurements, ({ kind }) => kind === 'first_event', ofAnyPhase);
+  const requests = (measurements.steps?.() ?? []).filter(
+    (cell) => cell.isRequest === true && firstEvents.some(({ load, name }) => load === cell.load && name === cell.operation),
+  );
+  const count = (cells: readonly Measured[]): number => cells.reduce((sum, cell) => sum + cell.count, 0);
+  // A stream may begin in one phase, and have its first event in the next.
+  const inPhase =
+    count(requests.filter((cell) => matches(cell, tags))) -
+    totalOf(
+      samplesFor(measurements, ({ kind }) => kind === 'first_event', tags),
+      'count',
+    );
+  return Math.max(0, Math.min(inPhase, count(requests) - totalOf(firstEvents, 'count')));
+}
+
+/** The metrics `checks` and `rate`. */
+export function shareFigure(
+  measurements: Measurements,
+  kind: 'check' | 'rate',
+  tags: ThresholdTags,
+  aggregation: Aggregation,
+): Observation | number | undefined {
+  const cells = samplesFor(measurements, (cell) => cell.kind === kind, tags);
+  const count = totalOf(cells, 'count');
+  if (count === 0) return missingSample(measurements, kind, tags) ?? (aggregation.kind === 'count' ? 0 : undefined);
+  return aggregation.kind === 'count' ? count : totalOf(cells, 'sum') / count;
+}
+
+/** The metrics `counter` and `events`. A counter that was never raised is 0, with a note. */
+export function sumFigure(
+  measurements: Measurements,
+  metric: 'counter' | 'events',
+  tags: ThresholdTags,
+  aggregation: Aggregation,
+  runningTime: RunningTime,
+): Observation | undefined {
+  const cells = samplesFor(measurements, metric === 'events' ? isEvent : ({ kind }) => kind === 'counter', tags);
+  const sum = totalOf(cells, metric === 'events' ? 'count' : 'sum');
+  const runningMs = runningMsOf(runningTime, tags);
+  if (runningMs <= 0) return undefined;
+  const observed = aggregation.kind === 'count' ? sum : (sum * 1_000) / runningMs;
+  return { observed, ...(metric === 'counter' && missingSample(measurements, 'counter', tags)) };
+}

@@ -1,0 +1,73 @@
+// Records the steps and requests of flows. They are parts of operations, so no total includes them.
+
+import { LatencyHistogram } from '../../result/histogram.ts';
+import type { Failure, Phase } from '../../result/schema.ts';
+import type { Step } from '../../workloads/operation.ts';
+import type { Ended, Measured } from './ended.ts';
+import { FailureCounts } from './failure-counts.ts';
+import { type Judged, MOST_OPERATIONS, NameLimit } from './name-limit.ts';
+
+/** @param step with `startMs` from the start of the scenario */
+export function endedStep(load: string, { name, startMs, durationMs, outcome, code, message }: Step): Ended {
+  const times = { scheduledMs: startMs, sentMs: startMs, atMs: startMs + durationMs };
+  return { load, operation: name, isRead: false, outcome, code, message, ...times };
+}
+
+export class FlowRecorder {
+  readonly #phaseAt: (ms: number) => Phase;
+  readonly #cells = new Map<string, { -readonly [K in keyof Measured]: Measured[K] }>();
+  readonly #names: NameLimit;
+  readonly #failures: FailureCounts;
+  /** By load and name. */
+  readonly #areRequests = new Map<string, Map<string, boolean>>();
+
+  constructor(phaseAt: (ms: number) => Phase, judged: Judged) {
+    this.#phaseAt = phaseAt;
+    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
+    this.#failures = new FailureCounts(judged.code);
+  }
+
+  /** The operation of `step` is its name. A request has an exchange. Returns the name that it got. */
+  ended(step: Ended): string {
+    const { load, outcome, scheduledMs, sentMs, atMs, exchange } = step;
+    const isRequest = exchange !== undefined;
+    const operation = this.nameOf(load, step.operation, isRequest);
+    const phase = this.#phaseAt(scheduledMs);
+    if (outcome !== 'ok') this.#failures.add({ ...step, operation }, phase);
+    // Names of loads contain no blanks.
+    const key = `${load} ${outcome} ${phase} ${operation}`;
+    let cell = this.#cells.get(key);
+    if (cell === undefined) {
+      const times = { responseTime: new LatencyHistogram(), serviceTime: new LatencyHistogram() };
+      this.#cells.set(
+        key,
+        (cell = { load, operation, outcome, phase, count: 0, completed: 0, isRequest, firstByte: undefined, ...times }),
+      );
+    }
+    cell.count++;
+    cell.completed++;
+    cell.responseTime.record((atMs - scheduledMs) * 1_000);
+    cell.serviceTime.record((atMs - sentMs) * 1_000);
+    if (exchange?.firstByteMs !== undefined) (cell.firstByte ??= new LatencyHistogram()).record(exchange.firstByteMs * 1_000);
+    return operation;
+  }
+
+  /** Returns the name under which a step or request is counted. A step may have the name of its request, which ends first. */
+  nameOf(load: string, given: string, isRequest: boolean): string {
+    const name = this.#names.of(load, given);
+    let kinds = this.#areRequests.get(load);
+    if (kinds === undefined) this.#areRequests.set(load, (kinds = new Map<string, boolean>()));
+    const first = kinds.get(name);
+    if (first === undefined) kinds.set(name, isRequest);
+    return (first ?? isRequest) === isRequest ? name : `${name} (${isRequest ? 'request' : 'step'})`;
+  }
+
+  failures(): readonly Failure[] {
+    return this.#failures.all;
+  }
+
+  /** Step measurements in order of appearance. Live: do not change. */
+  measured(): Measured[] {
+    return [...this.#cells.values()];
+  }
+}

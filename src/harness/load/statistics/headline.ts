@@ -1,0 +1,59 @@
+// Summarises each phase of a scenario in a few numbers.
+
+import { LatencyHistogram } from '../../result/histogram.ts';
+import { percentilesMs } from '../../result/latency.ts';
+import type { Headline, Phase } from '../../result/schema.ts';
+import type { PhaseInterval } from '../../scenario/phases.ts';
+import type { Measured } from './ended.ts';
+import type { LoadTimes } from './load-times.ts';
+import type { Dropped, Recorder } from './recorder.ts';
+
+/**
+ * One row per phase, in order, each followed by a row per load if there are several. The operations
+ * and failures of the warm-up count in the baseline, but not its times. Without a baseline, it has
+ * its own row. @param phases the phases so far
+ */
+export function headlineOf(
+  recorder: Pick<Recorder, 'measured' | 'droppedByPhase'>,
+  times: LoadTimes,
+  phases: readonly PhaseInterval[],
+): Headline[] {
+  const ended = recorder.measured().filter(({ count }) => count > 0);
+  const dropped = recorder.droppedByPhase();
+  const due = new Set([...ended, ...dropped].map(({ phase }) => phase));
+  const inOrder = [...new Set(phases.map(({ phase }) => phase))].filter((phase) => due.has(phase));
+  const shown = due.has('baseline') ? inOrder.filter((phase) => phase !== 'warmup') : inOrder;
+  const loads = [...new Set([...ended, ...dropped].map(({ load }) => load))];
+  return shown.flatMap((phase) =>
+    [undefined, ...(loads.length > 1 ? loads : [])].map((load) => {
+      const within = <T extends Dropped>(cells: readonly T[], wanted: Phase) =>
+        cells.filter((cell) => cell.phase === wanted && (load === undefined || cell.load === load));
+      const name = { phase, ...(load !== undefined && { load }) };
+      const untimed = phase === 'baseline' ? within(ended, 'warmup') : [];
+      return entryOf(name, within(ended, phase), untimed, within(dropped, phase), times.during(phases)(name));
+    }),
+  );
+}
+
+function entryOf(
+  name: Pick<Headline, 'phase' | 'load'>,
+  ended: readonly Measured[],
+  untimed: readonly Measured[],
+  dropped: readonly Dropped[],
+  runningMs: number,
+): Headline {
+  const ok = ended.filter(({ outcome }) => outcome === 'ok');
+  const sum = (all: readonly { readonly count: number }[]) => all.reduce((total, { count }) => total + count, 0);
+  const completed = ok.reduce((total, cell) => total + cell.completed, 0);
+  const times = new LatencyHistogram();
+  for (const { responseTime } of ok) times.merge(responseTime);
+  return {
+    ...name,
+    ended: sum(ended) + sum(untimed),
+    failed: sum([...ended, ...untimed].filter(({ outcome }) => outcome !== 'ok')),
+    dropped: sum(dropped),
+    okPerSecond: runningMs > 0 ? (completed * 1_000) / runningMs : 0,
+    ...percentilesMs(times, 'p50', 'p95', 'p99'),
+    ...(times.count > 0 && { max: times.max / 1_000 }),
+  };
+}

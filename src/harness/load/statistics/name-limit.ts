@@ -1,0 +1,38 @@
+// Limits how many different names a load may have, because each costs memory and a row in results.
+
+import { cut } from '../../result/text-limits.ts';
+
+/** Stands for all names and codes beyond the limit. */
+export const OTHER = '(other)';
+
+/** Tells which names and codes a threshold counts. These are kept beyond the limits. */
+export interface Judged {
+  readonly operation: (name: string) => boolean;
+  readonly code: (code: string) => boolean;
+}
+
+export const NOTHING_JUDGED: Judged = { operation: () => false, code: () => false };
+
+/** Most names of operations of one load, and as many of its steps. */
+export const MOST_OPERATIONS = 100;
+
+export class NameLimit {
+  readonly #most: number;
+  readonly #isJudged: (name: string) => boolean;
+  readonly #loads = new Map<string, Set<string>>();
+
+  constructor(most: number, isJudged: (name: string) => boolean) {
+    this.#most = most;
+    this.#isJudged = isJudged;
+  }
+
+  /** Returns the name under which `name` is counted, which is the same every time. */
+  of(load: string, name: string): string {
+    let names = this.#loads.get(load);
+    if (names === undefined) this.#loads.set(load, (names = new Set<string>()));
+    if (names.has(name) || this.#isJudged(name)) return name;
+    const short = cut(name, 'name');
+    if (names.size < this.#most) names.add(short);
+    return names.has(short) ? short : OTHER;
+  }
+}

@@ -1,0 +1,168 @@
+// When response times were back to normal after a fault: p99 within 20 % of the baseline.
+//
+// An operation is slow if it took longer than that, failed, was dropped or has no answer yet, so
+// only due and fast ones are counted. The p99 of one second depends on too few samples. So
+// the test is whether more than one in a hundred were slow, beyond chance.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { LatencyHistogram } from '../../result/histogram.ts';
+import type { Phase } from '../../result/schema.ts';
+
+/** p99 is normal up to this many times its baseline. */
+export const TOLERANCE = 1.2;
+
+const SLICE_MS = 100;
+/** Windows last a second. One begins every 100 ms. */
+const WINDOW_SLICES = 10;
+/** All windows within this time must be normal. */
+const HOLD_SLICES = 20;
+/** Minimum operations per second for a meaningful percentile. */
+const FEWEST_PER_SECOND = 20;
+/** Minimum operations for a baseline p99. */
+const FEWEST_IN_BASELINE = 100;
+/** A normal window looks too slow by chance once in this many cases. */
+const FALSE_ALARMS = 1_000;
+
+export type RecoveryTime =
+  /** From the end of the fault to the first normal window, in steps of 100 ms. */
+  | { readonly kind: 'recovered'; readonly afterMs: number }
+  | { readonly kind: 'not-recovered' }
+  | { readonly kind: 'unknown'; readonly reason: string };
+
+/** All instants are milliseconds from the start of the scenario, >= 0. */
+export class P99Recovery {
+  readonly #phaseAt: (ms: number) => Phase;
+  /** Operations that were due and answered between the warm-up and the first fault. */
+  readonly #baseline = new LatencyHistogram();
+  #baselineFromMs = Number.POSITIVE_INFINITY;
+  #baselineToMs = 0;
+  /** In microseconds. Fixed by the first operation due after a fault began. */
+  #limitUs: number | undefined;
+  /** Operations due in each slice, after the baseline. A day takes 7 MB. */
+  #due = new Uint32Array(1_024);
+  #lastDueMs = 0;
+  #fast = new Uint32Array(1_024);
+  #hasPauses = false;
+
+  constructor(phaseAt: (ms: number) => Phase) {
+    this.#phaseAt = phaseAt;
+  }
+
+  due(atMs: number): void {
+    if (this.#countDue(atMs, 1)) this.#lastDueMs = Math.max(this.#lastDueMs, atMs);
+  }
+
+  /** Moves an operation that had think time from its schedule to `dueMs`, where `answered` counts it. */
+  postponed(dueMs: number, pausedMs: number): void {
+    this.#hasPauses = true;
+    this.#countDue(dueMs - pausedMs, -1);
+    this.#countDue(dueMs, 1);
+  }
+
+  /** Returns false, and counts nothing, before the first fault. */
+  #countDue(atMs: number, change: number): boolean {
+    if (isBeforeFaults(this.#phaseAt(atMs))) return false;
+    const slice = this.#sliceOf(atMs);
+    this.#due[slice] = Math.max(0, (this.#due[slice] as number) + change);
+    return true;
+  }
+
+  answered(scheduledMs: number, atMs: number): void {
+    const responseUs = (atMs - scheduledMs) * 1_000;
+    const phase = this.#phaseAt(scheduledMs);
+    if (!isBeforeFaults(phase)) {
+      this.#limitUs ??= this.#limitNow();
+      if (responseUs > this.#limitUs) return;
+      const slice = this.#sliceOf(scheduledMs);
+      this.#fast[slice] = (this.#fast[slice] as number) + 1;
+    } else if (phase === 'baseline' && isBeforeFaults(this.#phaseAt(atMs))) {
+      this.#baseline.record(responseUs);
+      this.#baselineFromMs = Math.min(this.#baselineFromMs, scheduledMs);
+      this.#baselineToMs = Math.max(this.#baselineToMs, scheduledMs);
+    }
+  }
+
+  /** Milliseconds that p99 must come back to; undefined without a baseline. */
+  get limitMs(): number | undefined {
+    return this.#baseline.count < FEWEST_IN_BASELINE ? undefined : (this.#limitUs ?? this.#limitNow()) / 1_000;
+  }
+
+  /** @param untilMs start of the next fault, or end of the run */
+  after(faultEndMs: number, untilMs: number): RecoveryTime {
+    const { count } = this.#baseline;
+    const perSecond = (count * 1_000) / Math.max(1, this.#baselineToMs - this.#baselineFromMs);
+    if (count < FEWEST_IN_BASELINE || perSecond < FEWEST_PER_SECOND)
+      return { kind: 'unknown', reason: `too few operations to compare with before the first fault (${count})` };
+    // After the last operation, as after Ctrl-C, nothing is fast or slow.
+    const endMs = Math.min(untilMs, this.#lastDueMs + SLICE_MS);
+    const [first, end] = [Math.ceil(faultEndMs / SLICE_MS), Math.floor(endMs / SLICE_MS)];
+    if (end - first < HOLD_SLICES) {
+      const left = formatDuration(Math.max(0, endMs - faultEndMs));
+      const reason = `the load went on for ${left} until the next fault or its end, less than ${formatDuration(HOLD_SLICES * SLICE_MS)}`;
+      return { kind: 'unknown', reason };
+    }
+    let normal = 0;
+    let begin = first;
+    for (let at = first; at + WINDOW_SLICES <= end; at++) {
+      const state = this.#judgeWindow(at);
+      if (state === 'slow') normal = 0;
+      if (state !== 'normal') continue;
+      if (normal++ === 0) begin = at;
+      if (normal > HOLD_SLICES - WINDOW_SLICES)
+        return { kind: 'recovered', afterMs: begin === first ? 0 : begin * SLICE_MS - faultEndMs };
+    }
+    return { kind: 'not-recovered' };
+  }
+
+  /** Few operations in a window mean that users are waiting for responses, unless they have think time. */
+  #judgeWindow(slice: number): 'normal' | 'slow' | 'idle' {
+    let [due, fast] = [0, 0];
+    for (let at = slice; at < slice + WINDOW_SLICES; at++) {
+      due += this.#due[at] ?? 0;
+      fast += this.#fast[at] ?? 0;
+    }
+    if (due < FEWEST_PER_SECOND) return this.#hasPauses && due <= fast ? 'idle' : 'slow';
+    return due - fast <= mostSlowByChance(due) ? 'normal' : 'slow';
+  }
+
+  /** With few samples, their maximum replaces the percentile, as everywhere. */
+  #limitNow(): number {
+    return (this.#baseline.percentile(99) ?? this.#baseline.max) * TOLERANCE;
+  }
+
+  #sliceOf(atMs: number): number {
+    // Adding and subtracting think time must not round an instant down into the slice before.
+    const slice = Math.floor((atMs + 1e-6) / SLICE_MS);
+    if (slice >= this.#due.length) {
+      this.#due = grown(this.#due, slice + 1);
+      this.#fast = grown(this.#fast, slice + 1);
+    }
+    return slice;
+  }
+}
+
+function isBeforeFaults(phase: Phase): boolean {
+  return phase === 'warmup' || phase === 'baseline';
+}
+
+function grown(counts: Uint32Array<ArrayBuffer>, length: number): Uint32Array<ArrayBuffer> {
+  const larger = new Uint32Array(Math.max(length, counts.length * 2));
+  larger.set(counts);
+  return larger;
+}
+
+/** The number of slow operations, at 1 % each, that chance exceeds in under 1 of 1,000 cases. */
+export function mostSlowByChance(operations: number): number {
+  const share = 0.01;
+  // Above this, the normal distribution is close enough, and the binomial's first term underflows.
+  if (operations > 20_000) return Math.ceil(operations * share + 3.1 * Math.sqrt(operations * share * (1 - share)));
+  let probability = (1 - share) ** operations;
+  let cumulative = probability;
+  let slow = 0;
+  while (1 - cumulative >= 1 / FALSE_ALARMS && slow < operations) {
+    slow++;
+    probability *= (((operations - slow + 1) / slow) * share) / (1 - share);
+    cumulative += probability;
+  }
+  return slow;
+}

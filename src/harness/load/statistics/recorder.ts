@@ -1,0 +1,358 @@
+// Records what was scheduled, and how every operation ended. Its memory does not depend on the
+// rate, nor on the duration, apart from a few numbers per second.
+
+import { LatencyHistogram } from '../../result/histogram.ts';
+import { latencyOf } from '../../result/latency.ts';
+import { PHASES } from '../../result/schema.ts';
+import type { Failure, Outcome, Phase, ScenarioResult, Second, Statistic } from '../../result/schema.ts';
+import { ArrivalCounts } from './arrival-counts.ts';
+import { Availability } from './availability.ts';
+import { countedAs, type Ended, type Measured } from './ended.ts';
+import { FailureCounts } from './failure-counts.ts';
+import { FaultSpans } from './fault-spans.ts';
+import { endedStep, FlowRecorder } from './flow-recorder.ts';
+import { phaseOfOperation } from '../../scenario/phases.ts';
+import type { LoadTimes } from './load-times.ts';
+import { MOST_OPERATIONS, NameLimit, NOTHING_JUDGED } from './name-limit.ts';
+import type { LoadEvent } from '../../workloads/operation.ts';
+import { OperationRecorder } from './operation-recorder.ts';
+import { P99Recovery } from './p99-recovery.ts';
+import { type Sample, SampleRecorder } from './sample-recorder.ts';
+import { Silences } from './silences.ts';
+import { SuccessTimes } from './success-times.ts';
+import { Timeline } from './timeline.ts';
+
+const OUTCOMES = ['ok', 'fail', 'info'] as const satisfies readonly Outcome[];
+
+export interface Dropped {
+  readonly load: string;
+  readonly phase: Phase;
+  readonly count: number;
+}
+
+export interface RecorderSnapshot {
+  readonly scheduled: number;
+  readonly started: number;
+  readonly inFlight: number;
+  readonly ok: number;
+  readonly failed: number;
+  readonly dropped: number;
+  readonly second: Second | undefined;
+}
+
+/** Receives the outcome of every arrival. */
+export interface Listener {
+  scheduled?(atMs: number): void;
+  started?(scheduledMs: number, sentMs: number): void;
+  ended(event: Ended, phase: Phase): void;
+  dropped(load: string, atMs: number): void;
+  /** A request inside an operation has ended. Its name is its `operation`. */
+  requestEnded?(request: Ended): void;
+  /** A step or a request inside an operation has ended. */
+  stepEnded?(step: Ended): void;
+  /** The error of a step or request has failed its operation. */
+  uncaught?(source: Pick<Sample, 'load' | 'name' | 'atMs'>, isRequest: boolean): void;
+  sampled?(sample: Sample): void;
+}
+
+type Errors = ScenarioResult['errors'];
+type Totals = ScenarioResult['totals'];
+
+type Cell = { -readonly [K in keyof Measured]: Measured[K] };
+
+/** The operations of one load that have the same name and outcome. */
+interface Group {
+  /** In the order of PHASES. */
+  readonly cells: (Cell | undefined)[];
+  /** The shortest response time. */
+  shortestMs: number;
+}
+
+export class Recorder {
+  readonly #phaseAt: (ms: number) => Phase;
+  readonly #timeline: Timeline;
+  /** By load and operation, in the order of OUTCOMES. */
+  readonly #groups = new Map<string, Map<string, readonly Group[]>>();
+  readonly #dropped: { load: string; phase: Phase; count: number }[] = [];
+  readonly #failures: FailureCounts;
+  readonly #names: NameLimit;
+  readonly #times: LoadTimes | undefined;
+  readonly #flow: FlowRecorder;
+  readonly #outcomes: Record<Outcome, number> = { ok: 0, fail: 0, info: 0 };
+  #scheduled = 0;
+  #started = 0;
+  #droppedCount = 0;
+  #conditionNotMet = 0;
+  /** Microseconds from the due time to the actual send, after the warm-up. */
+  readonly lag = new LatencyHistogram();
+  /** Successful operations other than reads. */
+  readonly writes = new SuccessTimes();
+  readonly availability = new Availability();
+  readonly arrivals = new ArrivalCounts();
+  readonly silences = new Silences();
+  readonly operations = new OperationRecorder();
+  readonly recovery: P99Recovery;
+  readonly samples: SampleRecorder;
+  /** Must be told when faults begin and end. */
+  readonly faults: FaultSpans;
+  #hasWrites = false;
+  readonly #listeners: readonly Listener[];
+
+  /** @param times when the loads ran; by default always */
+  constructor(
+    phaseAt: (ms: number) => Phase,
+    recoveryMs = 0,
+    listeners: readonly Listener[] = [],
+    times?: LoadTimes,
+    judged = NOTHING_JUDGED,
+  ) {
+    this.#failures = new FailureCounts(judged.code);
+    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
+    this.#phaseAt = phaseAt;
+    this.#times = times;
+    this.#listeners = listeners;
+    this.#timeline = new Timeline(phaseAt);
+    this.#flow = new FlowRecorder(phaseAt, judged);
+    this.samples = new SampleRecorder(judged);
+    this.recovery = new P99Recovery(phaseAt);
+    this.faults = new FaultSpans(recoveryMs);
+  }
+
+  scheduled(atMs: number): void {
+    this.#scheduled++;
+    for (const listener of this.#listeners) listener.scheduled?.(atMs);
+    this.#timeline.scheduled(atMs);
+    this.availability.due(atMs);
+    this.recovery.due(atMs);
+  }
+
+  dropped(load: string, atMs: number): void {
+    this.#droppedCount++;
+    this.#timeline.dropped(atMs);
+    this.arrivals.dropped(load, atMs);
+    this.availability.settled(atMs);
+    for (const listener of this.#listeners) listener.dropped(load, atMs);
+    const phase = this.#phaseAt(atMs);
+    const same = this.#dropped.find((dropped) => dropped.load === load && dropped.phase === phase);
+    if (same === undefined) this.#dropped.push({ load, phase, count: 1 });
+    else same.count++;
+  }
+
+  /** Takes events in the order in which they happened. */
+  record(event: LoadEvent): void {
+    if (event.type === 'invoke') this.started(event.scheduledMs, event.atMs);
+    else {
+      const { load, operation } = event.operation;
+      this.ended({ ...event, load, operation, ...countedAs(event) });
+      for (const step of event.steps ?? []) this.stepEnded(endedStep(load, step));
+    }
+  }
+
+  /** The operation of `step` is the step's name. */
+  stepEnded(step: Ended): void {
+    const operation = this.#flow.ended(step);
+    const named = operation === step.operation ? step : { ...step, operation };
+    this.operations.stepEnded(named);
+    for (const listener of this.#listeners) listener.stepEnded?.(named);
+    if (step.exchange !== undefined) for (const listener of this.#listeners) listener.requestEnded?.(named);
+  }
+
+  sampled(given: Sample): void {
+    if (given.kind === 'uncaught-request' || given.kind === 'uncaught-step') {
+      const isRequest = given.kind === 'uncaught-request';
+      const name = this.#flow.nameOf(given.load, given.name, isRequest);
+      for (const listener of this.#listeners) listener.uncaught?.({ ...given, name }, isRequest);
+      return;
+    }
+    const { name } = this.samples.add(given, this.#phaseAt(given.atMs));
+    const sample = name === given.name ? given : { ...given, name };
+    for (const listener of this.#listeners) listener.sampled?.(sample);
+  }
+
+  started(scheduledMs: number, sentMs: number): void {
+    const lagMs = sentMs - scheduledMs;
+    this.#started++;
+    for (const listener of this.#listeners) listener.started?.(scheduledMs, sentMs);
+    if (this.#phaseAt(scheduledMs) !== 'warmup') this.lag.record(lagMs * 1_000);
+    this.#timeline.started(sentMs, lagMs);
+  }
+
+  ended(given: Ended): void {
+    const known = this.#groups.get(given.load)?.get(given.operation);
+    const event = known === undefined ? this.#withLimitedName(given) : given;
+    const { load, isRead, outcome, code, scheduledMs, sentMs, atMs, pausedMs = 0 } = event;
+    const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
+    for (const listener of this.#listeners) listener.ended(event, phase);
+    const group = (known ?? this.#groupsOf(event))[OUTCOMES.indexOf(outcome)] as Group;
+    const cell = cellOf(group, event, phase);
+    this.#complete(group, event);
+    this.arrivals.due(load, scheduledMs);
+    const responseUs = (atMs - scheduledMs) * 1_000;
+    const serviceUs = (atMs - sentMs) * 1_000;
+    cell.count++;
+    cell.responseTime.record(responseUs);
+    cell.serviceTime.record(serviceUs);
+    const firstByteMs = event.exchange?.firstByteMs;
+    cell.isRequest ||= event.exchange !== undefined;
+    if (firstByteMs !== undefined) (cell.firstByte ??= new LatencyHistogram()).record(firstByteMs * 1_000);
+    this.#outcomes[outcome]++;
+    this.#timeline.ended(atMs, outcome, responseUs);
+    this.operations.ended(event);
+    this.#hasWrites ||= !isRead;
+    if (outcome === 'ok') {
+      if (!isRead) this.writes.record(sentMs, atMs);
+      if (code !== undefined) this.#conditionNotMet++;
+    } else this.#failures.add(event, phase);
+    const isError = outcome !== 'ok';
+    this.faults.count(scheduledMs, isError);
+    this.silences.ended(load, sentMs, atMs, isError);
+    this.availability.settled(scheduledMs, pausedMs, isError ? undefined : atMs);
+    if (pausedMs > 0) this.recovery.postponed(scheduledMs, pausedMs);
+    if (isError) return;
+    this.availability.succeeded(atMs);
+    this.recovery.answered(scheduledMs, atMs);
+  }
+
+  /** Whether any operation other than a read has ended. */
+  get hasWrites(): boolean {
+    return this.#hasWrites;
+  }
+
+  #complete(group: Group, event: Ended): void {
+    const { load, scheduledMs, sentMs, atMs } = event;
+    group.shortestMs = Math.min(group.shortestMs, atMs - scheduledMs);
+    const doneMs = atMs - group.shortestMs;
+    if (this.#times?.isRunning(load, doneMs) === false) return;
+    this.#times?.busy(load, sentMs + group.shortestMs);
+    cellOf(group, event, this.#phaseAt(doneMs)).completed++;
+  }
+
+  #withLimitedName(event: Ended): Ended {
+    const operation = this.#names.of(event.load, event.operation);
+    return operation === event.operation ? event : { ...event, operation, ownOperation: event.operation };
+  }
+
+  #groupsOf({ load, operation }: Ended): readonly Group[] {
+    let operations = this.#groups.get(load);
+    if (operations === undefined) this.#groups.set(load, (operations = new Map<string, readonly Group[]>()));
+    let groups = operations.get(operation);
+    if (groups === undefined) {
+      groups = OUTCOMES.map(() => ({ cells: [], shortestMs: Number.POSITIVE_INFINITY }));
+      operations.set(operation, groups);
+    }
+    return groups;
+  }
+
+  /** Closes and returns the next second of the timeline. */
+  finishSecond(): Second {
+    return this.#timeline.finishNext();
+  }
+
+  get unfinishedSeconds(): number {
+    return this.#timeline.unfinished;
+  }
+
+  /** Measurements by load (in order of appearance) and operation name. Live: do not change. */
+  measured(): Measured[] {
+    return [...this.#groups.values()]
+      .flatMap((operations) => [...operations].sort(([a], [b]) => (a < b ? -1 : 1)))
+      .flatMap(([, groups]) => groups.flatMap(({ cells }) => cells))
+      .filter((cell) => cell !== undefined);
+  }
+
+  /** Steps and requests of user flows. `operation` is the name of each. */
+  steps(): readonly Measured[] {
+    return this.#flow.measured();
+  }
+
+  stepFailures(): readonly Failure[] {
+    return this.#flow.failures();
+  }
+
+  droppedByPhase(): readonly Dropped[] {
+    return this.#dropped;
+  }
+
+  statistics(): Statistic[] {
+    return this.measured().flatMap((cell) => (cell.count > 0 ? [statisticOf(cell)] : []));
+  }
+
+  stepStatistics(): Statistic[] {
+    return this.steps().map((cell) => ({ ...statisticOf(cell), ...(cell.isRequest === true && { isRequest: true }) }));
+  }
+
+  timeline(): Second[] {
+    return this.#timeline.seconds();
+  }
+
+  /** @param durationMs how long the loads ran, for `okPerSecond` */
+  totals(durationMs: number): Totals {
+    const { ok, fail, info } = this.#outcomes;
+    const completed = this.measured().reduce((sum, cell) => sum + (cell.outcome === 'ok' ? cell.completed : 0), 0);
+    const okPerSecond = durationMs > 0 ? (completed * 1_000) / durationMs : 0;
+    return {
+      scheduled: this.#scheduled,
+      started: this.#started,
+      ok,
+      conditionNotMet: this.#conditionNotMet,
+      fail,
+      info,
+      dropped: this.#droppedCount,
+      okPerSecond,
+    };
+  }
+
+  /** Failed operations, the most frequent first. */
+  failures(): Failure[] {
+    return this.#failures.all.toSorted(byFrequency);
+  }
+
+  /** Count for each error code, the most frequent first. */
+  errors(): Errors {
+    const sums = new Map<string, Errors[number]>();
+    for (const { code, outcome, count } of this.#failures.all) {
+      const key = `${outcome} ${code}`;
+      const sum = sums.get(key);
+      if (sum === undefined) sums.set(key, { code, outcome, count });
+      else sum.count += count;
+    }
+    return [...sums.values()].sort(byFrequency);
+  }
+
+  snapshot(): RecorderSnapshot {
+    const { ok, fail, info } = this.#outcomes;
+    return {
+      scheduled: this.#scheduled,
+      started: this.#started,
+      inFlight: this.#started - ok - fail - info,
+      ok,
+      failed: fail + info,
+      dropped: this.#droppedCount,
+      second: this.#timeline.last,
+    };
+  }
+}
+
+function cellOf({ cells }: Group, { load, operation, outcome }: Ended, phase: Phase): Cell {
+  return (cells[PHASES.indexOf(phase)] ??= {
+    load,
+    operation,
+    outcome,
+    phase,
+    count: 0,
+    completed: 0,
+    responseTime: new LatencyHistogram(),
+    serviceTime: new LatencyHistogram(),
+    isRequest: false,
+    firstByte: undefined,
+  });
+}
+
+function statisticOf({ load, operation, outcome, phase, count, responseTime, serviceTime }: Measured): Statistic {
+  const times = { responseTime: latencyOf(responseTime), serviceTime: latencyOf(serviceTime) };
+  return { load, operation, outcome, phase, count, ...times };
+}
+
+function byFrequency(a: { count: number; code: string }, b: { count: number; code: string }): number {
+  return b.count - a.count || (a.code < b.code ? -1 : 1);
+}

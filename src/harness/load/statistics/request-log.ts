@@ -1,0 +1,192 @@
+// Writes every request of a run into one file, for analyses beyond percentiles. All generators'
+// events arrive here, so there is one file, in the order of arrival.
+
+import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs';
+import { extname } from 'node:path';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import type { Ended } from './ended.ts';
+import type { Listener } from './recorder.ts';
+
+export class RequestLogError extends ExpectedError {
+  override readonly name = 'RequestLogError';
+}
+
+/** Milliseconds from the start of the scenario. Absent fields did not occur. */
+interface Entry {
+  readonly scenario: string;
+  readonly load: string;
+  readonly operation?: string | undefined;
+  /** When it was due, in UTC (ISO 8601). */
+  readonly time: string;
+  readonly scheduledMs: number;
+  readonly sentMs?: number;
+  readonly answeredMs?: number;
+  /** `dropped`: never sent, because no virtual user was free. */
+  readonly outcome: Ended['outcome'] | 'dropped';
+  readonly code?: string | undefined;
+  readonly message?: string | undefined;
+  /** Without the overhead of HTTP/2 and TLS. Absent if the client does not count them. */
+  readonly bytesSent?: number | undefined;
+  readonly bytesReceived?: number | undefined;
+}
+
+const COLUMNS = [
+  'scenario',
+  'load',
+  'operation',
+  'time',
+  'scheduledMs',
+  'sentMs',
+  'answeredMs',
+  'outcome',
+  'code',
+  'message',
+  'bytesSent',
+  'bytesReceived',
+] as const satisfies readonly (keyof Entry)[];
+
+/** Buffer size in characters. */
+const MOST_WAITING = 64 * 1_024;
+
+/** Bytes that the file gives back when the disk is full, so that the result of the run has room. */
+const RESERVE_BYTES = 16 << 20;
+
+/** A length at which the file ends with a whole line. */
+interface Mark {
+  readonly bytes: number;
+  readonly requests: number;
+}
+
+export class RequestLog {
+  readonly path: string;
+  readonly #file: number;
+  readonly #format: (entry: Entry) => string;
+  #waiting = '';
+  #count = 0;
+  /** The oldest is the last one that is RESERVE_BYTES before the end, or the start. */
+  readonly #marks: Mark[] = [{ bytes: 0, requests: 0 }];
+  #problem: RequestLogError | undefined;
+
+  /** Replaces the file. @throws RequestLogError for a bad extension, or if it cannot be opened */
+  constructor(path: string) {
+    const kind = extname(path);
+    if (kind !== '.csv' && kind !== '.jsonl')
+      throw new RequestLogError(`the requests are written to a file that ends in .csv or .jsonl, not '${path}'`);
+    this.path = path;
+    this.#format = kind === '.csv' ? csvLine : jsonLine;
+    try {
+      this.#file = openSync(path, 'w');
+    } catch (error) {
+      throw new RequestLogError(`the requests cannot be written: ${errorMessage(error)}`, { cause: error });
+    }
+    if (kind === '.csv') this.#waiting = `${COLUMNS.join(',')}\n`;
+  }
+
+  /** Number of requests, including those that were never sent. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** @param startedWallMs start of the scenario, in milliseconds since the Unix epoch */
+  listener(scenario: string, startedWallMs: () => number): Listener {
+    const timeOf = (ms: number) => new Date(startedWallMs() + ms).toISOString();
+    return {
+      ended: ({ load, operation, ownOperation, outcome, code, message, scheduledMs, sentMs, atMs, exchange }) =>
+        this.#add({
+          scenario,
+          load,
+          operation: ownOperation ?? operation,
+          time: timeOf(scheduledMs),
+          scheduledMs,
+          sentMs,
+          answeredMs: atMs,
+          outcome,
+          code: code && hideSecrets(code),
+          message: message && hideSecrets(message),
+          bytesSent: exchange?.bytesSent,
+          bytesReceived: exchange?.bytesReceived,
+        }),
+      dropped: (load, atMs) => this.#add({ scenario, load, time: timeOf(atMs), scheduledMs: atMs, outcome: 'dropped' }),
+    };
+  }
+
+  /** After a failure, only `close` reports it: the run is worth more than the file. */
+  flush(): void {
+    const text = this.#waiting;
+    this.#waiting = '';
+    if (this.#problem !== undefined || text === '') return;
+    try {
+      const bytes = Buffer.from(text);
+      for (let written = 0; written < bytes.length;) written += writeSync(this.#file, bytes, written);
+      this.#mark(bytes.length);
+    } catch (error) {
+      this.#giveUp(error);
+    }
+  }
+
+  /** @throws RequestLogError when the file is incomplete */
+  close(): void {
+    this.flush();
+    try {
+      closeSync(this.#file);
+    } catch (error) {
+      this.#problem ??= new RequestLogError(`${this.path} may be incomplete: ${errorMessage(error)}`, { cause: error });
+    }
+    if (this.#problem !== undefined) throw this.#problem;
+  }
+
+  #mark(addedBytes: number): void {
+    const marks = this.#marks;
+    const bytes = (marks.at(-1) as Mark).bytes + addedBytes;
+    marks.push({ bytes, requests: this.#count });
+    while ((marks[1] as Mark).bytes <= bytes - RESERVE_BYTES) marks.shift();
+  }
+
+  /** Ends the file with a whole line. If it has filled the disk, it gives some room back. */
+  #giveUp(error: unknown): void {
+    const { code } = error as NodeJS.ErrnoException;
+    const { bytes, requests } = this.#marks.at(code === 'ENOSPC' || code === 'EDQUOT' ? 0 : -1) as Mark;
+    let kept = `it was cut after ${requests} requests`;
+    try {
+      ftruncateSync(this.#file, bytes);
+    } catch {
+      kept = 'its last line may be cut';
+    }
+    this.#problem = new RequestLogError(`${this.path} is incomplete: ${errorMessage(error)}; ${kept}`, { cause: error });
+  }
+
+  #add(entry: Entry): void {
+    this.#count++;
+    if (this.#problem !== undefined) return;
+    this.#waiting += this.#format(entry);
+    if (this.#waiting.length >= MOST_WAITING) this.flush();
+  }
+}
+
+function csvLine(entry: Entry): string {
+  return `${COLUMNS.map((column) => cell(entry[column])).join(',')}\n`;
+}
+
+/** Beginnings that make a spreadsheet compute a cell. It may skip blanks before them. */
+const FORMULA = /^(\s*[=+\-@]|[\t\r\n])/;
+
+/**
+ * Quoted only if necessary (RFC 4180), or if a spreadsheet might split it at a semicolon or tab. An
+ * apostrophe keeps a formula text.
+ */
+function cell(value: string | number | undefined): string {
+  if (value === undefined) return '';
+  if (typeof value === 'number') return rounded(value).toString();
+  const text = FORMULA.test(value) ? `'${value}` : value;
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+function jsonLine(entry: Entry): string {
+  return `${JSON.stringify(entry, (_, value: unknown) => (typeof value === 'number' ? rounded(value) : value))}\n`;
+}
+
+function rounded(ms: number): number {
+  return Math.round(ms * 1_000) / 1_000;
+}

@@ -1,0 +1,116 @@
+// Records the checks and metrics of flows, and the events of streamed answers.
+
+import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
+import type { Phase } from '../../result/schema.ts';
+import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../workloads/measures.ts';
+import { type Judged, MOST_OPERATIONS, NameLimit } from './name-limit.ts';
+import { ValueHistogram } from './value-histogram.ts';
+
+export interface Sample {
+  readonly load: string;
+  readonly kind: SampleKind;
+  readonly name: string;
+  readonly value: number;
+  /** Milliseconds from the start of the scenario. */
+  readonly atMs: number;
+}
+
+/** The samples with the same load, kind, name and phase. */
+export interface SampleCell extends Pick<Sample, 'load' | 'kind' | 'name'> {
+  readonly phase: Phase;
+  count: number;
+  sum: number;
+  /** Empty for checks, rates and counters. */
+  readonly values: ValueHistogram;
+}
+
+export class SampleRecorder {
+  readonly #cells = new Map<string, SampleCell>();
+  readonly #names: NameLimit;
+
+  constructor(judged: Judged) {
+    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
+  }
+
+  /** Returns the sample's cell, whose name may be another one because of the limit on names. */
+  add({ load, kind, name: given, value }: Sample, phase: Phase): SampleCell {
+    // Names of loads contain no blanks.
+    const name = this.#names.of(`${load} ${kind}`, given);
+    const key = `${load} ${kind} ${phase} ${name}`;
+    let cell = this.#cells.get(key);
+    if (cell === undefined)
+      this.#cells.set(key, (cell = { load, kind, name, phase, count: 0, sum: 0, values: new ValueHistogram() }));
+    cell.count++;
+    cell.sum = Math.min(Number.MAX_VALUE, cell.sum + value);
+    if (kind !== 'check' && kind !== 'rate' && kind !== 'counter') cell.values.record(value);
+    return cell;
+  }
+
+  /** In order of appearance. Live: do not change. */
+  cells(): SampleCell[] {
+    return [...this.#cells.values()];
+  }
+
+  /** @param runningMs how long a load ran, with its warm-up */
+  ownMetrics(runningMs: (load: string) => number): OwnMetric[] {
+    return OWN_KINDS.flatMap((kind) =>
+      this.#groups([kind]).map(({ load, name, cells }): OwnMetric => {
+        if (kind === 'trend') return { kind, load, name, ...(figuresOf(cells) as TrendFigures) };
+        const sum = totalOf(cells, 'sum');
+        if (kind === 'counter') return { kind, load, name, sum, perSecond: perSecond(sum, runningMs(load)) };
+        return { kind, load, name, count: totalOf(cells, 'count'), passed: sum };
+      }),
+    );
+  }
+
+  /** @param runningMs how long a load ran, with its warm-up */
+  streams(runningMs: (load: string) => number): StreamResult[] {
+    return this.#groups(STREAM_KINDS).map(({ load, name, cells }) => {
+      const [firstEvent, gap, rate] = STREAM_KINDS.map((kind) => figuresOf(cells.filter((cell) => cell.kind === kind)));
+      const events = totalOf(cells.filter(isEvent), 'count');
+      const figures = { ...(firstEvent && { firstEvent }), ...(gap && { gap }), ...(rate && { rate }) };
+      return { load, operation: name, events, eventsPerSecond: perSecond(events, runningMs(load)), ...figures };
+    });
+  }
+
+  #groups(kinds: readonly SampleKind[]) {
+    const all = this.cells().filter(({ kind }) => kinds.includes(kind));
+    return [...Map.groupBy(all, ({ load, name }) => `${load} ${name}`).values()].map((cells) => ({
+      ...(cells[0] as SampleCell),
+      cells,
+    }));
+  }
+}
+
+/** Every event is the first of its stream, or ends a gap. */
+export function isEvent({ kind }: Pick<SampleCell, 'kind'>): boolean {
+  return kind === 'first_event' || kind === 'event_gap';
+}
+
+export function totalOf(cells: readonly SampleCell[], field: 'count' | 'sum'): number {
+  return Math.min(
+    Number.MAX_VALUE,
+    cells.reduce((total, cell) => total + cell[field], 0),
+  );
+}
+
+/** Leaves out the warm-up, unless that has all values. */
+export function valuesOf(cells: readonly SampleCell[]): ValueHistogram {
+  const later = cells.filter(({ phase }) => phase !== 'warmup');
+  const merged = new ValueHistogram();
+  for (const { values } of later.length > 0 ? later : cells) merged.merge(values);
+  return merged;
+}
+
+function figuresOf(cells: readonly SampleCell[]): TrendFigures | undefined {
+  const values = valuesOf(cells);
+  const { count, min, mean, max } = values;
+  const percentiles = [50, 90, 95, 99].map((p) => [`p${p}`, values.percentile(p)] as const);
+  return count === 0
+    ? undefined
+    : { count, min, mean, max, ...Object.fromEntries(percentiles.filter(([, value]) => value !== undefined)) };
+}
+
+function perSecond(sum: number, ms: number): number {
+  return ms > 0 ? Math.min(Number.MAX_VALUE, sum / (ms / 1_000)) : 0;
+}

@@ -1,0 +1,75 @@
+// Finds times in which operations of a load failed and none succeeded. A closed loop sends little
+// while it waits, so neither its percentiles nor its share of failures show such times.
+
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+
+/** Milliseconds from the start of the scenario. */
+interface Interval {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+interface Load {
+  readonly firstMs: number;
+  lastMs: number;
+  successMs: number;
+  /** When the first of the failures since the last success was sent; undefined without any. */
+  unansweredMs: number | undefined;
+  ended: number;
+  failed: number;
+  longest: Interval;
+}
+
+export class Silences {
+  readonly #loads = new Map<string, Load>();
+
+  ended(name: string, sentMs: number, atMs: number, failed: boolean): void {
+    let load = this.#loads.get(name);
+    if (load === undefined) {
+      const longest = { fromMs: sentMs, toMs: sentMs };
+      load = { firstMs: sentMs, lastMs: atMs, successMs: sentMs, unansweredMs: undefined, ended: 0, failed: 0, longest };
+      this.#loads.set(name, load);
+    }
+    load.ended++;
+    // Generators report in turn, so events arrive slightly out of order.
+    load.lastMs = Math.max(load.lastMs, atMs);
+    if (!failed) {
+      load.successMs = Math.max(load.successMs, atMs);
+      load.unansweredMs = undefined;
+      return;
+    }
+    load.failed++;
+    load.unansweredMs ??= Math.max(load.successMs, sentMs);
+    const { fromMs, toMs } = load.longest;
+    if (atMs - load.unansweredMs > toMs - fromMs) load.longest = { fromMs: load.unansweredMs, toMs: atMs };
+  }
+
+  /** Undefined if no operation of the load has ended. */
+  of(name: string): Readonly<Load> | undefined {
+    return this.#loads.get(name);
+  }
+}
+
+/** Share of a load's duration at which a silence is long. Thresholds judge shorter silences. */
+const LONG = 0.1;
+/** With more failures, the default threshold does not hold anyway. */
+const FEW_FAILURES = 0.01;
+
+/** Why the run is invalid: closed loops that had no answer for long. Faults excuse them. */
+export function silenceProblems(
+  { loads, faults, nemesis }: Pick<ValidScenario, 'loads' | 'faults' | 'nemesis'>,
+  silences: Silences,
+): string[] {
+  if (faults.length > 0 || nemesis !== undefined) return [];
+  return Object.entries(loads).flatMap(([name, { executor }]) => {
+    const load = silences.of(name);
+    if (executor.endsWith('-arrival-rate') || load === undefined || load.failed >= load.ended * FEW_FAILURES) return [];
+    const { fromMs, toMs } = load.longest;
+    const [silentMs, wholeMs] = [toMs - fromMs, load.lastMs - load.firstMs];
+    if (silentMs < wholeMs * LONG) return [];
+    return [
+      `no operation of the load ${name} succeeded for ${formatDuration(silentMs)} of its ${formatDuration(wholeMs)}, from ${formatDuration(fromMs)} on: a closed loop sends little while it waits, so its times and its share of failures look better than they are`,
+    ];
+  });
+}

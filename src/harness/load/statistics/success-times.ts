@@ -1,0 +1,105 @@
+// When operations succeeded, to the millisecond and in little memory, to measure how long a fault
+// blocked everyone, and when the first success came afterwards.
+
+import { InstantSet } from './instants.ts';
+import { firstWhere } from '../../../runtime/bisect.ts';
+
+/** All are kept up to this number, 4 MB, then only those sent 1 ms apart, then 2 ms, and so on. */
+const MAX_FIRSTS = 262_144;
+
+export interface Wait {
+  readonly sinceMs: number;
+  readonly ms: number;
+}
+
+/** All instants are milliseconds from the start of the scenario, >= 0. */
+export class SuccessTimes {
+  readonly #ended = new InstantSet();
+  /**
+   * Successes that were sent later than all that succeeded before them, ascending. The first
+   * success among the operations sent after any instant is one of these.
+   */
+  #sentMs: number[] = [];
+  #endedMs: number[] = [];
+  #resolutionMs = 0;
+  count = 0;
+
+  /** Fast if calls are nearly in the order of `endedMs`, as from several generators. */
+  record(sentMs: number, endedMs: number): void {
+    this.count++;
+    this.#ended.add(endedMs);
+    this.#keepIfApart(sentMs, endedMs);
+    if (this.#sentMs.length > MAX_FIRSTS) this.#thinOut();
+  }
+
+  /**
+   * When the first success ended among the operations sent at or after `ms`. Beyond `MAX_FIRSTS`,
+   * one sent in the first millisecond may be overlooked, then in the first two, and so on.
+   */
+  firstSentAfter(ms: number): number | undefined {
+    return this.#endedMs[firstIndex(this.#sentMs, (sentMs) => sentMs >= ms)];
+  }
+
+  /**
+   * The longest wait from an instant in [fromMs, toMs] to `firstSentAfter` that instant, or to
+   * `untilMs` if there is none.
+   */
+  longestWait(fromMs: number, toMs: number, untilMs: number): Wait {
+    let longest = { sinceMs: fromMs, ms: 0 };
+    let sinceMs = fromMs;
+    for (let at = firstIndex(this.#sentMs, (sentMs) => sentMs >= fromMs); ; at++) {
+      const ms = (this.#endedMs[at] ?? untilMs) - sinceMs;
+      if (ms > longest.ms) longest = { sinceMs, ms };
+      sinceMs = this.#sentMs[at] ?? Infinity;
+      if (sinceMs >= toMs) return longest;
+    }
+  }
+
+  /** Longest time within [fromMs, toMs] without a success, to the millisecond. */
+  longestGap(fromMs: number, toMs: number): number {
+    let longest = 0;
+    let lastMs = fromMs;
+    for (let slot = this.#ended.next(Math.ceil(fromMs)); slot !== undefined && slot <= toMs; slot = this.#ended.next(slot + 1)) {
+      longest = Math.max(longest, slot - lastMs);
+      lastMs = slot;
+    }
+    return Math.max(longest, toMs - lastMs);
+  }
+
+  #thinOut(): void {
+    while (this.#sentMs.length > MAX_FIRSTS / 2) {
+      this.#resolutionMs = Math.max(1, this.#resolutionMs * 2);
+      const [sent, ended] = [this.#sentMs, this.#endedMs];
+      this.#sentMs = [];
+      this.#endedMs = [];
+      for (const [at, sentMs] of sent.entries()) this.#keepIfApart(sentMs, ended[at] as number);
+    }
+  }
+
+  #keepIfApart(sentMs: number, endedMs: number): void {
+    const at = firstIndex(this.#endedMs, (ms) => ms > endedMs);
+    const before = this.#sentMs[at - 1];
+    if (before !== undefined && (sentMs <= before || sentMs < before + this.#resolutionMs)) return;
+    // Successes that ended later but were not sent later are no longer needed.
+    let next = at;
+    while (next < this.#sentMs.length && (this.#sentMs[next] as number) <= sentMs) next++;
+    if (at === this.#sentMs.length) {
+      this.#sentMs.push(sentMs);
+      this.#endedMs.push(endedMs);
+    } else {
+      this.#sentMs.splice(at, next - at, sentMs);
+      this.#endedMs.splice(at, next - at, endedMs);
+    }
+  }
+}
+
+/** Index of the first late instant, or the length. Searches from the end, where most are. */
+function firstIndex(ascending: readonly number[], isLate: (ms: number) => boolean): number {
+  let low = ascending.length;
+  let high = low;
+  for (let step = 1; low > 0 && isLate(ascending[low - 1] as number); step *= 4) {
+    high = low - 1;
+    low = Math.max(0, low - step);
+  }
+  return firstWhere(ascending, isLate, low, high);
+}

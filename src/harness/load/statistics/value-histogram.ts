@@ -1,0 +1,70 @@
+// Values of any size and sign, to four significant digits. LatencyHistogram is faster, but holds
+// only times up to an hour.
+
+import { quantileRanks95 } from '../../result/quantile-ranks.ts';
+
+const DIGITS = 4;
+/** As for latencies: with fewer values above it, a percentile is only noise. */
+const VALUES_ABOVE = 10;
+
+export class ValueHistogram {
+  /** Counts by rounded value: at most 9,000 for each power of ten. */
+  readonly #counts = new Map<number, number>();
+  #sum = 0;
+  count = 0;
+  min = Infinity;
+  max = -Infinity;
+
+  /** @param value finite */
+  record(value: number): void {
+    const key = rounded(value);
+    this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
+    this.#sum += value;
+    this.count++;
+    if (value < this.min) this.min = value;
+    if (value > this.max) this.max = value;
+  }
+
+  merge(other: ValueHistogram): void {
+    for (const [key, count] of other.#counts) this.#counts.set(key, (this.#counts.get(key) ?? 0) + count);
+    this.#sum += other.#sum;
+    this.count += other.count;
+    this.min = Math.min(this.min, other.min);
+    this.max = Math.max(this.max, other.max);
+  }
+
+  get mean(): number {
+    return this.#within(this.#sum / this.count);
+  }
+
+  /** Undefined if fewer than 10 values lie above it. @param p 0 to 100 */
+  percentile(p: number): number | undefined {
+    const above = Math.round(this.count * (100 - p) * 1e6) / 1e8;
+    return above >= VALUES_ABOVE ? this.#ofRank(this.count - above) : undefined;
+  }
+
+  /** Values between which the true percentile lies, with 95 % confidence. */
+  enclosing95(p: number): [number, number] {
+    const [low, high] = quantileRanks95(this.count, p / 100);
+    return [this.#ofRank(low), this.#ofRank(high)];
+  }
+
+  #ofRank(rank: number): number {
+    let seen = 0;
+    const keys = Float64Array.from(this.#counts.keys()).sort();
+    return this.#within(keys.find((key) => (seen += this.#counts.get(key) as number) >= rank) ?? this.max);
+  }
+
+  #within(value: number): number {
+    return Math.min(this.max, Math.max(this.min, value));
+  }
+}
+
+function rounded(value: number): number {
+  const exponent = DIGITS - 1 - Math.floor(Math.log10(Math.abs(value)));
+  if (exponent > 300) return 0;
+  // Powers of ten above 1 are exact, and their inverses are not.
+  return exponent >= 0
+    ? Math.round(value * 10 ** exponent) / 10 ** exponent
+    : Math.round(value / 10 ** -exponent) * 10 ** -exponent;
+}

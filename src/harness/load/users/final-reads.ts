@@ -1,0 +1,197 @@
+// Reads everything back after the load: from every member until they agree, then as any client would.
+
+import { known } from '../../../runtime/assert.ts';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import type { HistoryModel } from '../../history/event.ts';
+import { contentOf } from '../../history/replica-reads.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { Call } from '../../workloads/action.ts';
+import { CONVERGE_WITHIN_MS, type FinalReadOptions } from '../../workloads/checked/promise-options.ts';
+import type { Driver, Invoke, KnownMember, MemberReader } from '../../workloads/driver.ts';
+import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
+import { isRead, workloadKind } from '../../workloads/registry.ts';
+import type { HistorySink } from './history-sink.ts';
+
+type Read = Call & PlannedOperation;
+type Failure = Exclude<Answer, { readonly outcome: 'ok' }>;
+
+export interface FinalReadContext {
+  readonly scenario: Pick<ValidScenario, 'loads' | 'operationTimeoutMs'>;
+  readonly invoke: Invoke;
+  readonly drivers: ReadonlyMap<string, Driver> | undefined;
+  readonly members: readonly KnownMember[];
+  /** How long the system may take to serve again. */
+  readonly timeoutMs: number;
+  readonly history: Pick<HistorySink, 'final' | 'ofMember'>;
+  readonly clock: Clock;
+  readonly elapsedMs: () => number;
+}
+
+const AGAIN_AFTER_MS = 200;
+/** A queue that never runs dry is given up after so many timeouts, however much comes out. */
+const MOST_DRAIN_TIMEOUTS = 10;
+/** Errors of a member that is well, but leaves reads to another. */
+const DECLINES = /\bHTTP_(30\d|421)\b|\bMOVED\b|not.{0,12}(leader|primary|master)/i;
+
+/** Appends the reads to the history. Resolves with the problem, if one could not be done. */
+export async function readBack(reads: readonly PlannedOperation[], context: FinalReadContext): Promise<string | undefined> {
+  const calls = reads.filter((read) => read.kind === 'call');
+  for (const [load, own] of Map.groupBy(calls, (read) => read.load)) {
+    const problem = await new FinalReads(load, context).run(own);
+    if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+/** What one member has answered. */
+interface Replica {
+  readonly reader: MemberReader;
+  readonly answers: Map<Read, { readonly value: unknown; readonly content: string }>;
+  /** The read at which its last round stopped. */
+  failed?: { readonly read: Read; readonly why: string; readonly declines: boolean } | undefined;
+  limitMs: number;
+}
+
+class FinalReads {
+  readonly #context: FinalReadContext;
+  readonly #clock: Clock;
+  readonly #options: FinalReadOptions;
+  readonly #model: HistoryModel;
+  readonly #readers: readonly MemberReader[];
+  readonly #signal = new AbortController().signal;
+
+  constructor(load: string, context: FinalReadContext) {
+    const { workload } = known(context.scenario.loads[load], `there is a load ${load}`);
+    this.#context = context;
+    this.#clock = context.clock;
+    this.#options = workload as FinalReadOptions;
+    this.#model = workloadKind(workload.kind).checked?.history(workload).model ?? 'own';
+    // Nobody knows when two answers of a user's own model mean the same.
+    const asksMembers = this.#model !== 'own' && this.#options.compareMembers !== false;
+    this.#readers = (asksMembers ? context.drivers?.get(load)?.members?.(context.members) : undefined) ?? [];
+  }
+
+  async run(all: readonly Read[]): Promise<string | undefined> {
+    const reads = all.filter((read) => isRead(read));
+    if (reads.length > 0) await this.#converge(reads);
+    for (const read of all) {
+      const code = await (isRead(read) ? this.#read(read) : this.#drain(read));
+      if (code !== undefined) return `the final ${read.operation} of ${read.workload} failed: ${code}`;
+    }
+    return undefined;
+  }
+
+  /** Asks the members until they agree or their time is up, and records their last answers. */
+  async #converge(reads: readonly Read[]): Promise<void> {
+    const { timeoutMs, scenario } = this.#context;
+    const { convergeWithin } = this.#options;
+    const startMs = this.#clock.now();
+    const limitMs = Math.min(scenario.operationTimeoutMs, timeoutMs);
+    let replicas = this.#readers.map((reader): Replica => ({ reader, answers: new Map(), limitMs }));
+    let open = reads;
+    let untilMs = startMs;
+    const heard = new Set<Replica>();
+    while (replicas.length > 0) {
+      const roundMs = this.#clock.now();
+      await Promise.all(replicas.map((replica) => this.#ask(replica, open)));
+      replicas = replicas.filter(({ reader }) => reader.wasReached());
+      const answering = replicas.filter(({ failed }) => failed === undefined);
+      // A member that comes back late gets the whole time to catch up.
+      if (answering.some((replica) => !heard.has(replica))) untilMs = roundMs + (convergeWithin ?? CONVERGE_WITHIN_MS);
+      for (const replica of answering) heard.add(replica);
+      const isAwaited = replicas.some(({ failed }) => failed?.declines === false);
+      const differing = open.filter((read) => new Set(answering.map(({ answers }) => answers.get(read)?.content)).size > 1);
+      // Only a round that began after the time shows that it did not suffice.
+      const mayConverge = differing.length > 0 && roundMs < untilMs;
+      if (!mayConverge && !(isAwaited && this.#clock.now() < startMs + timeoutMs)) break;
+      if (!isAwaited) open = differing;
+      await sleep(this.#clock, AGAIN_AFTER_MS);
+    }
+    await this.#record(replicas);
+    // Without members to compare, only the time says that the system has converged.
+    const leftMs = startMs + (convergeWithin ?? 0) - this.#clock.now();
+    if (heard.size < 2 && leftMs > 0) await sleep(this.#clock, leftMs);
+  }
+
+  async #ask(replica: Replica, reads: readonly Read[]): Promise<void> {
+    replica.failed = undefined;
+    // An earlier answer must not be compared with later ones of other members.
+    for (const read of reads) replica.answers.delete(read);
+    for (const read of reads) {
+      const answer = await replica.reader.invoke(read, this.#signal, replica.limitMs);
+      if (answer.outcome !== 'ok') {
+        const why = whyOf(answer);
+        replica.failed = { read, why, declines: DECLINES.test(why) };
+        // A long answer may need more time than an operation of the load.
+        replica.limitMs = Math.min(2 * replica.limitMs, this.#context.timeoutMs);
+        return;
+      }
+      if (!replica.reader.wasReached()) return;
+      replica.answers.set(read, { value: answer.value, content: contentOf(this.#model, answer.value) });
+    }
+  }
+
+  async #record(replicas: readonly Replica[]): Promise<void> {
+    const { history, elapsedMs } = this.#context;
+    for (const { reader, answers, failed } of replicas) {
+      if (failed === undefined)
+        for (const [read, { value }] of answers) await history.ofMember(reader.name, read, elapsedMs(), { outcome: 'ok', value });
+      else
+        await history.ofMember(reader.name, failed.read, elapsedMs(), {
+          outcome: failed.declines ? 'fail' : 'info',
+          code: failed.why,
+        });
+    }
+  }
+
+  /** Retries while the system may still be recovering. Resolves with the error code after that. */
+  async #read(read: Read): Promise<string | undefined> {
+    const deadlineMs = this.#clock.now() + this.#context.timeoutMs;
+    for (;;) {
+      const answer = await this.#call(this.#context.invoke, read, deadlineMs);
+      if (answer.outcome === 'ok') return undefined;
+      if (this.#clock.now() + AGAIN_AFTER_MS >= deadlineMs) return answer.code;
+      await sleep(this.#clock, AGAIN_AFTER_MS);
+    }
+  }
+
+  /** Takes elements out, through every member too, until nothing new has come for the stated time. */
+  async #drain(take: Read): Promise<string | undefined> {
+    const { invoke, timeoutMs, scenario } = this.#context;
+    const { consistency, convergeWithin: quietMs = consistency === 'at-least-once' ? CONVERGE_WITHIN_MS : 0 } = this.#options;
+    const readers = [...this.#readers];
+    const taken = new Set<string>();
+    let newestMs = this.#clock.now();
+    const lastMs = newestMs + quietMs + MOST_DRAIN_TIMEOUTS * timeoutMs;
+    const deadlineMs = () => Math.min(newestMs + quietMs + timeoutMs, lastMs);
+    /** Resolves with undefined when it is empty, or else with an error code. */
+    const empty = async (through: Invoke<Read>, limitMs: number): Promise<string | undefined> => {
+      while (this.#clock.now() < deadlineMs()) {
+        const answer = await this.#call(through, take, Math.min(deadlineMs(), this.#clock.now() + limitMs));
+        if (answer.outcome !== 'ok') return answer.code;
+        if ((answer.value ?? null) === null) return undefined;
+        if (taken.size < taken.add(JSON.stringify(answer.value)).size) newestMs = this.#clock.now();
+      }
+      return 'it never became empty';
+    };
+    for (;;) {
+      const roundMs = this.#clock.now();
+      for (const reader of readers.splice(0))
+        if ((await empty(reader.invoke, scenario.operationTimeoutMs)) === undefined && reader.wasReached()) readers.push(reader);
+      const code = await empty(invoke, timeoutMs);
+      if (code === undefined && (quietMs === 0 || roundMs >= newestMs + quietMs)) return undefined;
+      if (code !== undefined && this.#clock.now() + AGAIN_AFTER_MS >= deadlineMs()) return code;
+      await sleep(this.#clock, AGAIN_AFTER_MS);
+    }
+  }
+
+  #call(invoke: Invoke<Read>, read: Read, deadlineMs: number): Promise<Answer> {
+    const { history, elapsedMs } = this.#context;
+    return history.final(read, elapsedMs, () => invoke(read, this.#signal, Math.max(1, deadlineMs - this.#clock.now())));
+  }
+}
+
+function whyOf({ code, message }: Failure): string {
+  return hideSecrets(message === undefined || message === '' ? code : `${code}: ${message}`);
+}

@@ -1,0 +1,193 @@
+// Watches the load generator: if it is saturated, its numbers are not the system's.
+
+import { type EventLoopUtilization, monitorEventLoopDelay, performance } from 'node:perf_hooks';
+import type { Clock } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import type { LatencyHistogram } from '../../result/histogram.ts';
+import type { GeneratorInstrument, GeneratorMoment, Instrument } from '../../result/schema.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+
+/** Sampling period of the event loop's delay. Node's histogram includes it, so it is subtracted. */
+const DELAY_RESOLUTION_MS = 10;
+
+/** Event loop delay in ms, and processor time in us, of the thread that generates load. */
+export interface InstrumentSources {
+  readonly delays: EventLoopDelays;
+  /** Delays since the last sample. Kept separately: Node's histograms cannot be subtracted. */
+  readonly recentDelays: EventLoopDelays;
+  /** Processor time of this thread. The process may use more, because it has workers. */
+  cpuMicros(): number;
+  /** Share of time since `since` in which the event loop was busy, and the next `since`. */
+  utilization(since?: EventLoopUtilization): readonly [share: number, now: EventLoopUtilization];
+}
+
+export interface EventLoopDelays {
+  percentile(p: number): number;
+  readonly max: number;
+  readonly count: number;
+  enable(): void;
+  disable(): void;
+  reset(): void;
+}
+
+export function nodeSources(): InstrumentSources {
+  return {
+    delays: monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS }),
+    recentDelays: monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS }),
+    cpuMicros() {
+      const { user, system } = process.threadCpuUsage();
+      return user + system;
+    },
+    utilization(since) {
+      const now = performance.eventLoopUtilization();
+      return [performance.eventLoopUtilization(now, since).utilization, now];
+    },
+  };
+}
+
+/** The thread's measurements of itself. How late it issued operations is in the events. */
+export type ThreadLoad = Pick<Instrument, 'eventLoopDelay' | 'utilization' | 'cpu'>;
+
+/** Measures from construction, or from the last `begin`, until `stop`. */
+export class InstrumentProbe {
+  readonly #clock: Clock;
+  readonly #sources: InstrumentSources;
+  #startedAtMs = 0;
+  #cpuAtStart = 0;
+  #busyAtStart: EventLoopUtilization | undefined;
+  #busyAtSample: EventLoopUtilization | undefined;
+  #sampledAtMs: number;
+  #cpuAtSample: number;
+
+  constructor(clock: Clock, sources: InstrumentSources = nodeSources()) {
+    this.#clock = clock;
+    this.#sources = sources;
+    this.begin();
+    this.#sampledAtMs = this.#startedAtMs;
+    this.#cpuAtSample = this.#cpuAtStart;
+    this.#busyAtSample = this.#busyAtStart;
+    sources.delays.enable();
+    sources.recentDelays.enable();
+  }
+
+  /** Forgets earlier measurements: the generator's warm-up does not count against it. */
+  begin(): void {
+    this.#startedAtMs = this.#clock.now();
+    this.#cpuAtStart = this.#sources.cpuMicros();
+    [, this.#busyAtStart] = this.#sources.utilization();
+    this.#sources.delays.reset();
+  }
+
+  stop(lag: LatencyHistogram, dropped: number): Instrument {
+    const soFar = this.soFar();
+    this.#sources.delays.disable();
+    this.#sources.recentDelays.disable();
+    return { lag: lagOf(lag), ...soFar, dropped };
+  }
+
+  soFar(): ThreadLoad {
+    const [utilization] = this.#sources.utilization(this.#busyAtStart);
+    const cpuMicros = this.#sources.cpuMicros() - this.#cpuAtStart;
+    return threadLoad(this.#sources.delays, this.#clock.now() - this.#startedAtMs, cpuMicros, utilization);
+  }
+
+  /** Returns the measurements since the last sample, or since construction. */
+  sample(): ThreadLoad {
+    const [nowMs, cpuMicros] = [this.#clock.now(), this.#sources.cpuMicros()];
+    const [utilization, busy] = this.#sources.utilization(this.#busyAtSample);
+    const sample = threadLoad(this.#sources.recentDelays, nowMs - this.#sampledAtMs, cpuMicros - this.#cpuAtSample, utilization);
+    this.#busyAtSample = busy;
+    this.#sampledAtMs = nowMs;
+    this.#cpuAtSample = cpuMicros;
+    this.#sources.recentDelays.reset();
+    return sample;
+  }
+}
+
+function threadLoad(delays: EventLoopDelays, elapsedMs: number, cpuMicros: number, utilization: number): ThreadLoad {
+  return {
+    eventLoopDelay: delays.count === 0 ? { p99: 0, max: 0 } : { p99: delayMs(delays.percentile(99)), max: delayMs(delays.max) },
+    // Node's two clocks may differ slightly.
+    utilization: Math.min(1, Math.max(0, utilization)),
+    cpu: elapsedMs > 0 ? cpuMicros / 1_000 / elapsedMs : 0,
+  };
+}
+
+export function lagOf(lag: LatencyHistogram): Instrument['lag'] {
+  const [p50, p99] = [lag.percentile(50), lag.percentile(99)];
+  return {
+    ...(p50 === undefined ? {} : { p50: p50 / 1_000 }),
+    ...(p99 === undefined ? {} : { p99: p99 / 1_000 }),
+    max: lag.max / 1_000,
+  };
+}
+
+function delayMs(nanoseconds: number): number {
+  return Math.max(0, nanoseconds / 1e6 - DELAY_RESOLUTION_MS);
+}
+
+export interface InstrumentLimits {
+  /** Limit for the p99 of schedule lag and event loop delay, in milliseconds. */
+  readonly latenessMs: number;
+  /** Share of one core. */
+  readonly cpu: number;
+}
+
+/**
+ * Allows a lateness of 1/40 of an operation's timeout (50 ms by default), which is still far from
+ * what the scenario itself calls slow, but at least 10 ms, which any busy machine takes.
+ *
+ * It is generous on purpose. On a CI machine with 2 cores, the cluster runs beside the generator,
+ * and everyone waits for 10-25 ms while a node restarts. This hides nothing, because response times
+ * count from the schedule, and the lag is reported.
+ */
+export function defaultLimits({ operationTimeoutMs }: Pick<ValidScenario, 'operationTimeoutMs'>): InstrumentLimits {
+  return { latenessMs: Math.max(10, operationTimeoutMs / 40), cpu: 0.95 };
+}
+
+/**
+ * Why the run is invalid. Dropped iterations count here only if the generator was late as well: it
+ * may have been too slow to free its users. Otherwise, dropped-arrivals.ts judges them.
+ * @param who name of the generator
+ */
+export function instrumentProblems(
+  {
+    lag,
+    eventLoopDelay,
+    cpu,
+    dropped,
+    moments = [],
+  }: Omit<Instrument, 'generators'> & Partial<Pick<GeneratorInstrument, 'moments'>>,
+  scenario: Pick<ValidScenario, 'operationTimeoutMs'>,
+  limits: InstrumentLimits = defaultLimits(scenario),
+  who = 'the generator',
+): string[] {
+  const limit = formatDuration(limits.latenessMs);
+  const problems: string[] = [];
+  // With too few operations for a p99, the median decides, because the maximum is too noisy.
+  const [name, lateMs] = lag.p99 === undefined ? (['p50', lag.p50 ?? 0] as const) : (['p99', lag.p99] as const);
+  if (lateMs > limits.latenessMs) {
+    problems.push(
+      `${who} started operations late: schedule lag ${name} ${formatDuration(lateMs)}, limit ${limit}${worst(moments, ({ lagMax = 0 }) => lagMax)}`,
+    );
+    if (dropped > 0)
+      problems.push(`${dropped} iterations were dropped while ${who} was late: they cannot be told from the system's`);
+  }
+  if (eventLoopDelay.p99 > limits.latenessMs)
+    problems.push(
+      `${who}'s event loop was blocked: delay p99 ${formatDuration(eventLoopDelay.p99)}, limit ${limit}${worst(moments, (moment) => moment.eventLoopDelay.max)}`,
+    );
+  if (cpu > limits.cpu)
+    problems.push(
+      `${who} was saturated: ${cpu.toFixed(2)} of a core, limit ${limits.cpu}${worst(moments, (moment) => moment.cpu)}; lower the rate or use a faster machine`,
+    );
+  return problems;
+}
+
+/** Names the worst moment, so that people can find it in the timeline. */
+function worst(moments: readonly GeneratorMoment[], measure: (moment: GeneratorMoment) => number): string {
+  const [first, ...others] = moments;
+  if (first === undefined) return '';
+  const { atMs } = others.reduce((found, moment) => (measure(moment) > measure(found) ? moment : found), first);
+  return `, worst at ${atMs === 0 ? '0s' : formatDuration(atMs)}`;
+}

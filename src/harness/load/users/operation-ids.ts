@@ -1,0 +1,97 @@
+// Gives every operation a trace. Hardly any is ever looked at, so an operation has only a number.
+// All ids of its trace follow from that, here and where its spans are made later.
+
+import { type BinaryTraceparent, traceIdOf } from '../../../telemetry/binary-traceparent.ts';
+import { sentFlagOf } from '../../../telemetry/sent-context.ts';
+import { traceFlagsOf } from '../../../telemetry/trace-context.ts';
+
+const WORD = 2 ** 32;
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
+/** `toString(16)` takes seven times as long, which shows at tens of thousands a second. */
+function hexOf(word: number): string {
+  return `${HEX[word >>> 24]}${HEX[(word >>> 16) & 255]}${HEX[(word >>> 8) & 255]}${HEX[word & 255]}`;
+}
+
+/** Spreads consecutive numbers over all 32 bits (the last steps of MurmurHash3). */
+function scatter(number: number): number {
+  let word = Math.imul(number ^ (number >>> 16), 0x85ebca6b);
+  word = Math.imul(word ^ (word >>> 13), 0xc2b2ae35);
+  return (word ^ (word >>> 16)) >>> 0;
+}
+
+/**
+ * Trace ids of one generator. Their last 64 bits are random, because samplers compare the last 56
+ * (W3C Trace Context level 2) or the first 63 of these with a threshold.
+ */
+export class OperationIds {
+  readonly #generator: string;
+  readonly #keys: readonly [high: number, low: number, sample: number];
+  readonly #sampledBelow: number;
+  readonly #generatorWord: number;
+  #begun = 0;
+
+  /** @param seed a random trace id @param sample share of the traces to sample, 0 to 1 */
+  constructor(seed: string, sample: number) {
+    const [generator, ...keys] = [0, 8, 16, 24].map((at) => Number.parseInt(seed.slice(at, at + 8), 16));
+    this.#generator = hexOf(generator as number);
+    this.#generatorWord = (generator as number) | 0;
+    this.#keys = keys as [number, number, number];
+    this.#sampledBelow = sample * WORD;
+  }
+
+  /** Number of a new operation, 1 to 2^32 - 1. Starts again after four billion. */
+  begin(): number {
+    this.#begun = (this.#begun + 1) % WORD || 1;
+    return this.#begun;
+  }
+
+  traceIdOf(number: number): string {
+    return traceIdOf(this.contextOf(number, false));
+  }
+
+  /** Samplers use other bits, so a collector still keeps the share that it wants. */
+  isSampled(number: number): boolean {
+    return scatter(number ^ this.#keys[2]) < this.#sampledBelow;
+  }
+
+  /** Whether the trace is one of this generator's, and is sampled. */
+  hasSampled(traceId: string): boolean {
+    return traceId.startsWith(this.#generator) && this.isSampled(Number.parseInt(traceId.slice(8, 16), 16));
+  }
+
+  /** @param isRequest whether the operation is a single request to the system */
+  contextOf(number: number, isRequest: boolean): BinaryTraceparent {
+    const high = scatter(number ^ this.#keys[0]) | 0;
+    const low = scatter(number ^ this.#keys[1]) | 0;
+    const flags = traceFlagsOf({ sampled: this.isSampled(number), random: true });
+    return [this.#generatorWord, number | 0, high, low, isRequest ? low : high, isRequest ? high : low, flags];
+  }
+
+  /** The W3C header to send, if any. Made for every request of an HTTP load, so it must be fast. */
+  traceparentOf(number: number): string | undefined {
+    const sampled = sentFlagOf(this.isSampled(number));
+    if (sampled === undefined) return undefined;
+    const [high, low] = [this.#high(number), this.#low(number)];
+    const flags = traceFlagsOf({ sampled, random: true });
+    return `00-${this.#generator}${hexOf(number)}${high}${low}-${low}${high}-0${flags}`;
+  }
+
+  #high(number: number): string {
+    return hexOf(scatter(number ^ this.#keys[0]));
+  }
+
+  #low(number: number): string {
+    return hexOf(scatter(number ^ this.#keys[1]));
+  }
+}
+
+/** Span id of an operation. */
+export function rootSpanIdOf(traceId: string): string {
+  return traceId.slice(16);
+}
+
+/** Span id of the request that an operation consists of. */
+export function requestSpanIdOf(traceId: string): string {
+  return traceId.slice(24) + traceId.slice(16, 24);
+}

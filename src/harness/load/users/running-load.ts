@@ -1,0 +1,238 @@
+// One load of a run, from its start until its last operation has ended.
+
+import { setMaxListeners } from 'node:events';
+import { known } from '../../../runtime/assert.ts';
+import type { SetAlarm } from '../../../runtime/alarms.ts';
+import type { Cancel } from '../../../runtime/clock.ts';
+import type { Random } from '../../../runtime/random.ts';
+import type { Engine, Executor } from '../../workloads/executors/executor.ts';
+import { executorOf } from '../../workloads/executors/registry.ts';
+import type { Share } from '../../workloads/executors/share.ts';
+import type { ValidLoad } from '../../scenario/valid-scenario.ts';
+import type { PlannedOperation } from '../../workloads/operation.ts';
+import type { Driver, FailureListener } from '../../workloads/driver.ts';
+import { workloadKind } from '../../workloads/registry.ts';
+import { Abandoned } from '../../workloads/stray-errors.ts';
+import { type VirtualUser, VirtualUsers } from './virtual-users.ts';
+import type { UserContext } from './virtual-users.ts';
+import { cut, cutIfAny } from '../../result/text-limits.ts';
+import { planOf } from './plan.ts';
+import type { OperationPlan, UniqueValues } from './plan.ts';
+
+export interface LoadSummary {
+  readonly name: string;
+  readonly scheduled: number;
+  /** scheduled = started + dropped. */
+  readonly started: number;
+  readonly dropped: number;
+  /** Operations still under way after the graceful stop or ramp-down, recorded as `info` unless they were pausing. */
+  readonly cutOff: number;
+  /** Iterations of flows among `cutOff` that were pausing and are recorded as `ok`, although their rest never ran. */
+  readonly cutOffInPause: number;
+  /** Time at which this generator took its last row of data, if that ended the load before its time or iterations. */
+  readonly rowsRanOutAtMs?: number;
+  readonly virtualUsers: number;
+}
+
+/** Shared by the loads of a run. All instants are milliseconds from the start of the scenario. */
+export interface RunContext extends UserContext {
+  readonly originMs: number;
+  readonly random: Random;
+  readonly setAlarm: SetAlarm;
+  driverOf(load: string): Driver;
+  scheduled(atMs: number): void;
+  dropped(load: string, atMs: number): void;
+}
+
+/** Only histories need the number of a process. */
+const NO_PROCESS = -1;
+
+/** running -> stopping (nothing new begins, operations under way may finish) -> ended. */
+export class RunningLoad {
+  readonly #name: string;
+  readonly #load: ValidLoad;
+  readonly #share: Share;
+  readonly #context: RunContext;
+  readonly #onEnded: () => void;
+  readonly #driver: Driver;
+  readonly #plan: OperationPlan;
+  readonly #users: VirtualUsers;
+  readonly #executor: Executor;
+  readonly #abort = new AbortController();
+  /** Maps this generator's count of operations to their numbers in the whole load. */
+  readonly #iterationOf: (at: number) => number;
+  /** Number of iterations of the whole load, if it has one. */
+  readonly #plannedIterations: number | undefined;
+  #isOutOfRows = false;
+  #rowsRanOutAtMs: number | undefined;
+  #state: 'running' | 'stopping' | 'ended' = 'running';
+  #cancelGrace: Cancel = () => {};
+  #scheduled = 0;
+  #dropped = 0;
+  /** Failures between operations. Each is recorded as an operation of its own. */
+  #lateFailures = 0;
+
+  constructor(name: string, load: ValidLoad, share: Share, unique: UniqueValues, context: RunContext, onEnded: () => void) {
+    this.#name = name;
+    this.#load = executorOf(load).part(load, share);
+    this.#share = share;
+    this.#context = context;
+    this.#onEnded = onEnded;
+    // Every operation under way may listen to this signal.
+    setMaxListeners(0, this.#abort.signal);
+    const stream = share.of === 1 ? name : `${name}/${share.index}`;
+    const executor = executorOf(load);
+    this.#iterationOf = (at) => executor.iterationOf?.(load, share, at) ?? at * share.of + share.index;
+    this.#plannedIterations = executor.iterations?.(load);
+    this.#plan = planOf(name, load.workload, context.random.fork(`operations/${stream}`), unique, share, this.#iterationOf);
+    this.#driver = context.driverOf(name);
+    const isRequest = workloadKind(load.workload.kind).requestSpan !== undefined;
+    const ofUsers = load.rows === undefined ? context : { ...context, emit: this.#emitAndCountRows };
+    this.#users = new VirtualUsers(ofUsers, { plan: this.#plan, driver: this.#driver, isRequest }, this.#abort.signal, (user) => {
+      if (this.#state === 'running') this.#executor.freed(user);
+      else this.#maybeEnd();
+    });
+    this.#executor = this.#createExecutor();
+  }
+
+  readonly #emitAndCountRows: UserContext['emit'] = (event, only) => {
+    this.#context.emit(event, only);
+    if (event.type === 'invoke' && only !== 'history') this.#stopWithoutRow();
+  };
+
+  /** Begins nothing new if the next iteration would have no row of data. */
+  #stopWithoutRow(): boolean {
+    this.#isOutOfRows = this.#iterationOf(this.#scheduled - this.#dropped) >= (this.#load.rows ?? Infinity);
+    if (!this.#isOutOfRows) return false;
+    if (this.#hasMoreToBegin()) this.#rowsRanOutAtMs = Math.max(this.#load.startTimeMs, this.#context.elapsedMs());
+    this.#executor.stop();
+    return true;
+  }
+
+  /** Whether the load would begin another iteration. A file may have exactly as many rows as the load needs. */
+  #hasMoreToBegin(): boolean {
+    if (this.#plannedIterations !== undefined) return this.#plannedIterations > (this.#load.rows ?? Infinity);
+    const { ratePerSecond } = executorOf(this.#load).demand(this.#load);
+    const gapMs = ratePerSecond === undefined ? 0 : (this.#share.of * 1_000) / ratePerSecond;
+    return this.#remainingMs() > gapMs;
+  }
+
+  #remainingMs(): number {
+    return Math.max(0, this.#load.startTimeMs + this.#load.durationMs - this.#context.elapsedMs());
+  }
+
+  #createExecutor(): Executor {
+    const { clock, originMs, random, setAlarm } = this.#context;
+    return executorOf(this.#load).start(this.#load, {
+      clock,
+      originMs,
+      elapsedMs: () => this.#context.elapsedMs(),
+      setAlarm,
+      random: random.fork(`arrivals/${this.#name}`),
+      share: this.#share,
+      users: this.#users,
+      engine: (begin) => this.#startEngine(begin),
+      scheduled: (atMs: number) => {
+        this.#scheduled++;
+        this.#context.scheduled(atMs);
+      },
+      dropped: (atMs: number) => {
+        this.#dropped++;
+        this.#context.dropped(this.#name, atMs);
+      },
+      finished: () => this.#beginGracefulStop(),
+    });
+  }
+
+  #startEngine(begin: Parameters<Engine>[0]): Promise<void> {
+    const saturate = known(this.#driver.saturate, `the driver of the load ${this.#name} has an engine`);
+    // All users of an executor come from `users`.
+    const next = () => (begin() as VirtualUser | undefined)?.onAnswer;
+    return saturate(this.#load, next, this.#abort.signal);
+  }
+
+  get ended(): boolean {
+    return this.#state === 'ended';
+  }
+
+  /** Whether a user's code may throw after the load has ended. */
+  get runsUserCode(): boolean {
+    return this.#driver.runsUserCode === true;
+  }
+
+  /** Records a failure between operations as one that takes no time. No history has it, because it calls nothing. */
+  readonly #recordLateFailure: FailureListener = (operation, { outcome, code, message, stack }) => {
+    const context = this.#context;
+    const atMs = context.elapsedMs();
+    const common = { process: NO_PROCESS, atMs, scheduledMs: atMs, operation };
+    const details = { code: cut(code, 'code'), message: cutIfAny(message, 'message'), stack: cutIfAny(stack, 'stack') };
+    this.#lateFailures++;
+    context.scheduled(atMs);
+    context.emit({ type: 'invoke', ...common }, 'statistics');
+    context.emit({ type: outcome, ...common, sentMs: atMs, value: undefined, ...details }, 'statistics');
+  };
+
+  /** Counts no more failures. Call it when the whole run has ended. */
+  close(): void {
+    this.#driver.watchFailures?.(undefined);
+  }
+
+  start(): void {
+    this.#driver.watchFailures?.(this.#recordLateFailure);
+    if (!this.#stopWithoutRow()) this.#executor.start();
+  }
+
+  /** Begins nothing new. Operations under way get their graceful stop. */
+  stop(): void {
+    const wasWaiting = this.#isOutOfRows && this.#state === 'stopping';
+    this.#isOutOfRows = false;
+    if (wasWaiting) this.#beginGracefulStop();
+    else this.#executor.stop();
+  }
+
+  /** Ends at once, and records what is under way as `info`. */
+  cutOff(): void {
+    this.#executor.stop();
+    if (this.#state === 'ended') return;
+    this.#users.cutOff();
+    this.#maybeEnd();
+  }
+
+  finalReads(): PlannedOperation[] {
+    return this.#plan.finalReads();
+  }
+
+  summary(): LoadSummary {
+    return {
+      name: this.#name,
+      scheduled: this.#scheduled + this.#lateFailures,
+      started: this.#scheduled + this.#lateFailures - this.#dropped,
+      dropped: this.#dropped,
+      cutOff: this.#users.cutOffs,
+      cutOffInPause: this.#users.cutOffsInPause,
+      ...(this.#rowsRanOutAtMs !== undefined && { rowsRanOutAtMs: this.#rowsRanOutAtMs }),
+      virtualUsers: this.#users.count,
+    };
+  }
+
+  #beginGracefulStop(): void {
+    this.#state = 'stopping';
+    // The iterations with the last rows have as long as the load would have lasted.
+    const leftMs = this.#isOutOfRows ? this.#remainingMs() : 0;
+    this.#cancelGrace();
+    this.#cancelGrace = this.#context.clock.schedule(leftMs + this.#load.gracefulStopMs, () => this.cutOff());
+    this.#maybeEnd();
+  }
+
+  #maybeEnd(): void {
+    if (this.#state !== 'stopping' || this.#users.busy > 0) return;
+    this.#state = 'ended';
+    this.#cancelGrace();
+    // The iterations with the last rows have filled the load's time.
+    if (this.#plannedIterations === undefined && this.#remainingMs() === 0) this.#rowsRanOutAtMs = undefined;
+    // Nobody waits any more for operations that were cut off.
+    if (this.#users.cutOffs > 0) this.#abort.abort(new Abandoned(`load '${this.#name}': the graceful stop is over`));
+    this.#driver.loadEnded?.();
+    this.#onEnded();
+  }
+}

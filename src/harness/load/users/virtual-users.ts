@@ -1,0 +1,275 @@
+// Virtual users. Each carries out one operation at a time and records its end.
+
+import { assert, known } from '../../../runtime/assert.ts';
+import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { withContext } from '../../../telemetry/current-context.ts';
+import type { User, Users } from '../../workloads/executors/executor.ts';
+import { type Answer, isRefusal, type LoadEvent, type PlannedOperation, type Step } from '../../workloads/operation.ts';
+import type { OperationIds } from './operation-ids.ts';
+import type { Caller, Driver } from '../../workloads/driver.ts';
+import { CUT_OFF } from '../../result/subjects.ts';
+import { cut, cutIfAny } from '../../result/text-limits.ts';
+import type { OperationPlan } from './plan.ts';
+
+export interface UserContext {
+  readonly clock: Clock;
+  /** Milliseconds from the start of the scenario. */
+  elapsedMs(): number;
+  nextProcess(): number;
+  readonly ids?: OperationIds | undefined;
+  /** Must not throw. @param only its single receiver. Default: both */
+  emit(event: LoadEvent, only?: 'statistics' | 'history'): void;
+}
+
+/** What the users of a load do. */
+interface Work {
+  readonly plan: OperationPlan;
+  readonly driver: Driver;
+  /** Whether an operation is a single request to the system. */
+  readonly isRequest: boolean;
+}
+
+/**
+ * Invariants: (1) a user has at most one operation; (2) an operation that began is recorded as
+ * ended exactly once, when it is answered or cut off; (3) `busy` counts those under way, and the
+ * users that pause after theirs.
+ */
+export class VirtualUsers implements Users {
+  readonly #context: UserContext;
+  readonly #plan: OperationPlan;
+  readonly #driver: Driver;
+  readonly #isRequest: boolean;
+  readonly #signal: AbortSignal;
+  readonly #onFree: (user: VirtualUser) => void;
+  readonly #users: VirtualUser[] = [];
+  #busy = 0;
+  #cutOffs = 0;
+  #cutOffsInPause = 0;
+
+  /** @param onFree called after a user's operation, never inside `begin`, and not after `cutOff` */
+  constructor(context: UserContext, { plan, driver, isRequest }: Work, signal: AbortSignal, onFree: (user: VirtualUser) => void) {
+    this.#context = context;
+    this.#plan = plan;
+    this.#driver = driver;
+    this.#isRequest = isRequest;
+    this.#signal = signal;
+    this.#onFree = onFree;
+  }
+
+  get count(): number {
+    return this.#users.length;
+  }
+
+  get busy(): number {
+    return this.#busy;
+  }
+
+  get cutOffs(): number {
+    return this.#cutOffs;
+  }
+
+  /** Operations that were cut off while they paused, and are recorded as `ok`. */
+  get cutOffsInPause(): number {
+    return this.#cutOffsInPause;
+  }
+
+  allocate(): VirtualUser {
+    const user = new VirtualUser(this.#users.length, this.#context.nextProcess(), this.#signal, this.#ended);
+    this.#users.push(user);
+    return user;
+  }
+
+  /** Starts the next operation of the plan. @param scheduledMs when it was due */
+  begin(user: VirtualUser, scheduledMs: number): void {
+    this.#carryOut(this.#next(user, scheduledMs), user);
+  }
+
+  beginForEngine(user: VirtualUser, scheduledMs: number): void {
+    this.#next(user, scheduledMs);
+  }
+
+  #next(user: VirtualUser, scheduledMs: number): PlannedOperation {
+    assert(user.operation === undefined, 'a user begins an operation when its last one has ended');
+    const operation = this.#plan.next(user.index);
+    // Not before it was due: the pacer may be early by less than clocks can tell.
+    const sentMs = Math.max(scheduledMs, this.#context.elapsedMs());
+    user.operation = operation;
+    user.scheduledMs = scheduledMs;
+    user.sentMs = sentMs;
+    user.trace = this.#context.ids?.begin();
+    this.#busy++;
+    user.isInHistory = this.#driver.invokeWhenReady === undefined;
+    const only = user.isInHistory ? undefined : 'statistics';
+    this.#context.emit({ type: 'invoke', process: user.process, atMs: sentMs, scheduledMs, operation }, only);
+    return operation;
+  }
+
+  /** A history that began an operation before its call would let checkers excuse too much. */
+  #enterHistory(user: VirtualUser, operation: PlannedOperation): void {
+    if (user.isInHistory || user.operation !== operation) return;
+    user.isInHistory = true;
+    const atMs = Math.max(user.sentMs, this.#context.elapsedMs());
+    this.#context.emit({ type: 'invoke', process: user.process, atMs, scheduledMs: user.scheduledMs, operation }, 'history');
+  }
+
+  #carryOut(operation: PlannedOperation, user: VirtualUser): void {
+    const { ids } = this.#context;
+    const driver = this.#driver;
+    const { trace } = user;
+    if (driver.send !== undefined) {
+      user.traceparent = trace === undefined ? undefined : ids?.traceparentOf(trace);
+      driver.send(operation, user);
+      return;
+    }
+    let answer: Promise<Answer>;
+    try {
+      const call = () =>
+        driver.invokeWhenReady?.(operation, this.#signal, () => this.#enterHistory(user, operation)) ??
+        driver.invoke(operation, this.#signal);
+      // A request passes its own span on. Otherwise, each call makes one below the operation's.
+      answer = trace === undefined || ids === undefined ? call() : withContext(ids.contextOf(trace, this.#isRequest), call);
+    } catch (error) {
+      answer = Promise.reject(error);
+    }
+    answer.then(user.onAnswer, user.onRejection);
+  }
+
+  /** Ends every operation under way, as `info` unless it is pausing. Ignores later answers. */
+  cutOff(): void {
+    for (const user of this.#users) if (user.operation !== undefined) this.#cutOff(user);
+  }
+
+  /** Cuts the user off and replaces it, so that a late answer cannot reach another operation. */
+  replace(user: VirtualUser): VirtualUser {
+    this.#cutOff(user);
+    const successor = new VirtualUser(user.index, user.process, this.#signal, this.#ended);
+    this.#users[user.index] = successor;
+    return successor;
+  }
+
+  #cutOff(user: VirtualUser): void {
+    if (user.cancelPause !== undefined) return this.#endPause(user);
+    const operation = known(user.operation, 'only an operation is cut off');
+    const answer = this.#driver.answerOfPausing?.(operation) ?? { outcome: 'info', code: CUT_OFF };
+    this.#record(user, answer);
+    if (answer.outcome === 'ok') this.#cutOffsInPause++;
+    this.#driver.cutOff?.(operation);
+    this.#cutOffs++;
+  }
+
+  readonly #ended = (user: VirtualUser, answer: Answer): void => {
+    // Cut off before its answer came.
+    const { operation } = user;
+    if (operation === undefined) return;
+    this.#record(user, answer);
+    if (answer.pauseAfterMs === undefined) return this.#onFree(user);
+    // The operation is recorded at its own time, but its user stays busy with it.
+    user.operation = operation;
+    this.#busy++;
+    user.cancelPause = this.#context.clock.schedule(answer.pauseAfterMs, () => {
+      this.#endPause(user);
+      this.#onFree(user);
+    });
+  };
+
+  #endPause(user: VirtualUser): void {
+    user.cancelPause?.();
+    user.cancelPause = undefined;
+    user.operation = undefined;
+    user.endedMs = this.#context.elapsedMs();
+    this.#busy--;
+  }
+
+  #record(user: VirtualUser, answer: Answer): void {
+    const operation = known(user.operation, 'an operation that ended has begun');
+    // It may have ended before its call.
+    this.#enterHistory(user, operation);
+    const { process, scheduledMs, trace } = user;
+    const { exchange, pausedMs = 0 } = answer;
+    const code = answer.outcome === 'ok' ? undefined : cutIfAny(answer.code, 'code');
+    const outcome = isRefusal(answer.outcome, code) ? 'ok' : answer.outcome;
+    const atMs = Math.max(user.sentMs, this.#context.elapsedMs());
+    user.operation = undefined;
+    user.trace = undefined;
+    user.endedMs = atMs;
+    user.failed = outcome !== 'ok';
+    this.#busy--;
+    this.#plan.learn(operation, answer);
+    this.#context.emit({
+      type: answer.outcome,
+      process,
+      atMs,
+      operation,
+      // Think time is not latency, so the operation counts as if it had begun later.
+      scheduledMs: Math.min(atMs, scheduledMs + pausedMs),
+      // Service begins when the client has a connection.
+      sentMs: Math.min(atMs, user.sentMs + pausedMs + (exchange?.waitMs ?? 0)),
+      value: answer.outcome === 'ok' ? answer.value : undefined,
+      code,
+      message: answer.outcome === 'ok' ? undefined : cutIfAny(answer.message, 'message'),
+      stack: answer.outcome === 'ok' ? undefined : cutIfAny(answer.stack, 'stack'),
+      pausedMs,
+      trace,
+      exchange,
+      steps: answer.steps?.map((step) => recordedStep(step, user.sentMs)),
+    });
+    // The last operation may still happen, concurrently with whatever a process does next.
+    if (answer.outcome === 'info') user.process = this.#context.nextProcess();
+  }
+}
+
+export class VirtualUser implements User, Caller {
+  /** Index among the users of its load. */
+  readonly index: number;
+  readonly signal: AbortSignal;
+  process: number;
+  /** Undefined while the user is free. */
+  operation: PlannedOperation | undefined = undefined;
+  /** Set while the user pauses after its operation has ended. */
+  cancelPause: Cancel | undefined = undefined;
+  /** Number of the operation's trace: see OperationIds. */
+  trace: number | undefined = undefined;
+  traceparent: string | undefined = undefined;
+  scheduledMs = 0;
+  sentMs = 0;
+  /** Whether the history has the beginning of the operation. */
+  isInHistory = true;
+  /** End of the last operation, and whether it was an error. */
+  endedMs = 0;
+  failed = false;
+  readonly #ended: (user: VirtualUser, answer: Answer) => void;
+
+  constructor(index: number, process: number, signal: AbortSignal, ended: (user: VirtualUser, answer: Answer) => void) {
+    this.index = index;
+    this.process = process;
+    this.signal = signal;
+    this.#ended = ended;
+  }
+
+  answered(answer: Answer): void {
+    this.#ended(this, answer);
+  }
+
+  // Made once, because promises need them for every operation.
+
+  readonly onAnswer = (answer: Answer): void => this.answered(answer);
+
+  /** Nobody knows what happened to the operation, and a bug must not stop the run that shows it. */
+  readonly onRejection = (error: unknown): void =>
+    this.answered({ outcome: 'info', code: codeOf(error), message: errorMessage(error) });
+}
+
+function recordedStep(step: Step, sentMs: number): Step {
+  const { name, startMs, code, message } = step;
+  const recorded = { ...step, name: cut(name, 'name'), startMs: sentMs + startMs };
+  if (code !== undefined) recorded.code = cut(code, 'code');
+  if (message !== undefined) recorded.message = cut(message, 'message');
+  return recorded;
+}
+
+function codeOf(error: unknown): string {
+  if (!(error instanceof Error)) return 'rejected';
+  const { code } = error as Error & { code?: unknown };
+  return typeof code === 'string' ? code : error.name;
+}

@@ -1,0 +1,86 @@
+// What the services did during a run, by all their spans.
+
+import type { PartKind } from '../../result/path-details.ts';
+import { extentOf, firstAfter, holesOf, type Interval, largestOf, lengthOf, gapsOf, overlapMs } from './intervals.ts';
+import type { Execution, SpanLog } from './span-log.ts';
+
+/** Chooses executions. What is left out matches all. */
+export interface Which {
+  readonly service: string;
+  readonly process?: string | undefined;
+  readonly kind?: PartKind | undefined;
+  readonly name?: string | undefined;
+}
+
+/** One request in one service, or in one span of it. */
+export interface Visit extends Interval {
+  /** The spans below it, in that service. */
+  readonly inner: readonly Execution[];
+  /** The stretches that none of them covers. */
+  readonly holes: readonly Interval[];
+}
+
+export class Activity {
+  readonly #log: SpanLog;
+  readonly #originMs: number;
+  readonly #executions = new Map<string, Execution[]>();
+  readonly #instants = new Map<string, Float64Array>();
+
+  /** @param originMs wall time of the start of the scenario */
+  constructor(log: SpanLog, originMs: number) {
+    this.#log = log;
+    this.#originMs = originMs;
+  }
+
+  /** Those that sent spans. */
+  get services(): string[] {
+    return this.#log.services;
+  }
+
+  /** Whether all spans of that time are still known. */
+  covers({ fromMs }: Interval): boolean {
+    return fromMs >= this.#log.wholeSinceMs - this.#originMs;
+  }
+
+  executions({ service, process, kind, name }: Which): Execution[] {
+    const all = this.#executions.get(service) ?? this.#log.executionsOf(service, this.#originMs);
+    this.#executions.set(service, all);
+    return all.filter(
+      ({ work }) =>
+        (process ?? work.process) === work.process && (kind ?? work.kind) === work.kind && (name ?? work.name) === work.name,
+    );
+  }
+
+  /** @param which its kind is 'own' by default: server spans, named by their routes */
+  visits({ service, process, kind = 'own', name }: Which): Visit[] {
+    const byTrace = Map.groupBy(this.executions({ service, process }), ({ trace }) => trace);
+    return this.executions({ service, process, kind, name }).map((outer) => {
+      const inner = (byTrace.get(outer.trace) ?? []).filter(
+        (each) =>
+          each.work.kind !== 'own' &&
+          each.work.process === outer.work.process &&
+          overlapMs(each, outer) > 0 &&
+          (kind === 'own' || lengthOf(each) < lengthOf(outer)),
+      );
+      return { fromMs: outer.fromMs, toMs: outer.toMs, inner, holes: holesOf(outer, inner) };
+    });
+  }
+
+  /** For each request, from its first statement to its last: about as long as it had a connection. */
+  databaseUses(which: Which): Interval[] {
+    const statements = this.executions({ ...which, kind: 'statement', name: undefined });
+    return [...Map.groupBy(statements, ({ trace }) => trace).values()].map(extentOf);
+  }
+
+  /** The longest time within `during` in which no span of the process began or ended. 0 if unknown. */
+  silenceMs({ service, process }: Which, during: Interval): number {
+    const key = `${service}\n${process}`;
+    const instants =
+      this.#instants.get(key) ??
+      Float64Array.from(this.executions({ service, process }).flatMap(({ fromMs, toMs }) => [fromMs, toMs])).sort();
+    this.#instants.set(key, instants);
+    if (instants.length === 0 || !this.covers(during)) return 0;
+    const inside = instants.subarray(firstAfter(instants, during.fromMs), firstAfter(instants, during.toMs));
+    return largestOf(gapsOf([during.fromMs, ...inside, during.toMs]));
+  }
+}

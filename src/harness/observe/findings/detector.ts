@@ -1,0 +1,121 @@
+// What a detector gets and returns, and the tests of significance that all of them share.
+
+import type { FindingLink } from '../../result/findings.ts';
+import type { PartKind } from '../../result/path-details.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import type { Activity } from './activity.ts';
+import { type Interval, largestOf, lengthOf, totalMs } from './intervals.ts';
+import type { Sample, Step } from './samples.ts';
+import { isStrained, membersOf, readingsOf } from './usage.ts';
+
+export interface Detector {
+  /** The name of the cause in run.json. */
+  readonly kind: string;
+  /** Whether it also looks at faults and recoveries. There, mere slowness is the fault's doing. */
+  readonly duringFaults?: true;
+  /** Returns nothing when in doubt: a wrong finding is worse than none. */
+  detect(evidence: Evidence): Detection[];
+}
+
+export interface Evidence {
+  readonly result: ScenarioResult;
+  readonly activity: Activity;
+  readonly sample: Sample;
+  /** The steps of the sample that no earlier detector has accounted for. */
+  readonly steps: readonly Step[];
+  /** Whether an earlier detector has accounted for the failures of the sample. */
+  readonly areFailuresExplained: boolean;
+}
+
+export interface Detection {
+  readonly service: string;
+  /** Tells apart findings of one kind in one service, such as by their statement. */
+  readonly subject?: string;
+  /** Without a full stop. The share of `steps` is added to it. */
+  readonly sentence: string;
+  readonly evidence: readonly string[];
+  /** The time that it accounts for. */
+  readonly steps: readonly Step[];
+  /** Follows the share, if `steps` has more than the sentence names. */
+  readonly including?: string | undefined;
+  /** Whether it names two causes that the evidence cannot tell apart. */
+  readonly isUndecided?: boolean;
+  /** Default: the trace with the most time in `steps`. */
+  readonly link?: FindingLink;
+  /** Of a queue: the statement or call that fills it. If that is an N+1, the queue is only its evidence. */
+  readonly filledBy?: string | undefined;
+  /** Whether it is why the requests of the sample failed. */
+  readonly explainsFailures?: boolean;
+}
+
+/** A cause must cost a request this long. Every service has a largest part, however fast it is. */
+export const LEAST_MS = 30;
+export const LEAST_SHARE = 0.3;
+
+/** Milliseconds for each request of the sample. */
+export function costOf(steps: readonly Step[], { requests }: Sample): number {
+  return totalMs(steps) / (requests.length || 1);
+}
+
+export function shareOf(steps: readonly Step[], sample: Sample): number {
+  return Math.min(1, costOf(steps, sample) / (sample.meanMs || 1));
+}
+
+export function matters(steps: readonly Step[], sample: Sample): boolean {
+  return costOf(steps, sample) >= LEAST_MS && shareOf(steps, sample) >= LEAST_SHARE;
+}
+
+/** Steps of one service, and of one name unless they were grouped by service. */
+export interface Group {
+  readonly service: string;
+  readonly name: string;
+  /** The longest of the steps. */
+  readonly worst: Step;
+  readonly steps: readonly Step[];
+}
+
+export function groupsOf(steps: readonly Step[], kinds: readonly PartKind[], by: 'part' | 'service' = 'part'): Group[] {
+  const chosen = steps.filter(({ kind }) => kind !== undefined && kinds.includes(kind));
+  return [...Map.groupBy(chosen, (step) => step[by]).values()].map((own) => {
+    const worst = own.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
+    return { service: worst.service ?? '', name: worst.name ?? '', worst, steps: own };
+  });
+}
+
+/** When the requests of the sample were under way, or else the whole phase. */
+export function windowsOf({ requests, during }: Sample): readonly Interval[] {
+  return requests.length > 0 ? requests : [during];
+}
+
+/**
+ * How long the machine alone may have held up a request. The generator's event loop is a probe of
+ * that, and so is the time that members waited for a core.
+ */
+export function noiseMs({ result, sample }: Evidence): number {
+  const waits = (result.memberResources ?? []).flatMap((member) => readingsOf(member, 'cpuWait', windowsOf(sample)));
+  return Math.max(LEAST_MS, 3 * (result.instrument.eventLoopDelay.p99 ?? 0), 1_000 * largestOf(waits.map(({ value }) => value)));
+}
+
+export function isBeyondNoise(steps: readonly Step[], evidence: Evidence): boolean {
+  return costOf(steps, evidence.sample) > noiseMs(evidence);
+}
+
+/** The steps during most of which no span of their process began or ended. */
+export function silentSteps(steps: readonly Step[], { activity }: Evidence): Step[] {
+  return steps.filter((step) => {
+    const { service, process } = step;
+    return (
+      service !== undefined && lengthOf(step) >= LEAST_MS && activity.silenceMs({ service, process }, step) >= lengthOf(step) / 2
+    );
+  });
+}
+
+/**
+ * Whether the time really passed where the steps say. A process with one thread ends a span only
+ * when it is free, so its own stall looks like a slow statement or call.
+ */
+export function isTrusted({ service, worst, steps }: Group, evidence: Evidence): boolean {
+  if (membersOf(evidence.result, service).some((member) => isStrained(member, steps))) return false;
+  const language = worst.span.resource['telemetry.sdk.language'] ?? 'nodejs';
+  return language !== 'nodejs' || totalMs(silentSteps(steps, evidence)) < totalMs(steps) / 2;
+}

@@ -1,0 +1,53 @@
+// A service with one thread computes for so long at a stretch that all its requests wait.
+
+import type { MemberResources } from '../../../result/members.ts';
+import { type Detection, type Detector, type Evidence, isBeyondNoise, matters, silentSteps } from '../detector.ts';
+import { largestOf, lengthOf, quantileOf, sumOf } from '../intervals.ts';
+import { readingsOf } from '../usage.ts';
+import { hotFunction, named, profileOf, time } from '../words.ts';
+
+/** Processor time is known by the second, so a shorter stretch drowns in the ordinary work. */
+const LEAST_STALL_MS = 100;
+const MOST_USUAL = 0.15;
+
+export const blockedThread: Detector = {
+  kind: 'blocked-thread',
+  detect: (evidence) => (evidence.result.memberResources ?? []).flatMap((member) => stallsOf(member, evidence)),
+};
+
+function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
+  const { activity, result, sample } = evidence;
+  const { service } = member;
+  const own = evidence.steps.filter((step) => step.service === service);
+  // Its ordinary work must not count. If it stalls in every second, the quietest has a stall too.
+  const seconds = readingsOf(member, 'busiestThread', [sample.during]).map(({ value }) => value);
+  const usual = Math.min(MOST_USUAL, quantileOf(seconds, 0.1));
+  const stalls = silentSteps(own, evidence)
+    .map((step) => ({ step, stillMs: activity.silenceMs({ service, process: step.process }, step) }))
+    .filter(({ step, stillMs }) => {
+      const computedMs = sumOf(readingsOf(member, 'busiestThread', [step]).map((each) => (each.value - usual) * lengthOf(each)));
+      return computedMs >= Math.max(LEAST_STALL_MS, stillMs) * 0.7;
+    });
+  const steps = stalls.map(({ step }) => step);
+  const longestMs = largestOf(stalls.map(({ stillMs }) => stillMs));
+  if (longestMs < LEAST_STALL_MS || !matters(steps, sample) || !isBeyondNoise(steps, evidence)) return [];
+  // A service that waits for its database is silent too, and may compute before and after.
+  if (!steps.some(({ kind }) => kind === 'queue' || kind === 'own' || kind === 'internal')) return [];
+  const profile = profileOf(result, service);
+  const hot = hotFunction(profile);
+  const isCollectorKnown = member.figures.gcMsPerSecond !== undefined || profile !== undefined;
+  return [
+    {
+      service,
+      sentence: `${named(service)} computes for up to ${time(longestMs)} at a stretch${hot.clause}, and serves nobody meanwhile`,
+      evidence: [
+        'It began and ended no span in that time, while one of its threads was busy.',
+        ...(isCollectorKnown ? [] : ['It reports no garbage collections, which may look the same.']),
+        hot.evidence,
+      ],
+      steps,
+      link:
+        profile === undefined ? { to: 'chart', chart: 'cpu', member: member.member } : { to: 'profile', member: profile.member },
+    },
+  ];
+}

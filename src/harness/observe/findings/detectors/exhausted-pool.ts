@@ -1,0 +1,145 @@
+// Requests wait for a connection of a pool, or give up waiting.
+
+import type { MemberResources } from '../../../result/members.ts';
+import type { RecordedException } from '../../../result/path-details.ts';
+import { exceptionsOf } from '../../traces/exceptions.ts';
+import {
+  costOf,
+  type Detection,
+  type Detector,
+  type Evidence,
+  type Group,
+  groupsOf,
+  isBeyondNoise,
+  isTrusted,
+  matters,
+  windowsOf,
+} from '../detector.ts';
+import { type Interval, largestOf, lengthOf, meanAtOnce, mostAtOnce, sumOf } from '../intervals.ts';
+import { hiddenQueueOf, hiddenQueueWords, holderOf, holderWords, limitOf } from '../queues.ts';
+import { isStrained, meanOf, membersOf, readingsOf } from '../usage.ts';
+import { counted, failureWords, named, time } from '../words.ts';
+
+/** How pools say that they gave up: pg, SQLAlchemy, psycopg, HikariCP, Knex, Prisma, Rails and others. */
+const GAVE_UP =
+  /timeout exceeded when trying to connect|connection is not available|could(n't| not) (get|obtain|acquire) a connection|pool.{0,60}(exhausted|time[d ]*out|limit|is (probably )?full)|time[d ]*out.{0,80}(pool|acquir\w+ (a )?connection)|acquire.?timeout|ResourceRequest timed out/i;
+
+export const exhaustedPool: Detector = {
+  kind: 'exhausted-pool',
+  duringFaults: true,
+  detect(evidence) {
+    const timeouts = exceptionsOf(evidence.sample.requests.map(({ trace }) => trace)).filter(({ type = '', message }) =>
+      GAVE_UP.test(`${type} ${message}`),
+    );
+    if (evidence.sample.group === 'failed' && timeouts.length > 0)
+      return timeouts.slice(0, 1).map((each) => gaveUp(each, evidence));
+    const found = [
+      ...groupsOf(evidence.steps, ['pool', 'connect'], 'service').flatMap((group) => shownPool(group, evidence)),
+      ...groupsOf(evidence.steps, ['own', 'internal']).flatMap((group) => hiddenPool(group, evidence)),
+    ];
+    return found.length > 0 ? found : (evidence.result.memberResources ?? []).flatMap((member) => reportedPool(member, evidence));
+  },
+};
+
+function gaveUp({ service, type, message, traceId }: RecordedException, evidence: Evidence): Detection {
+  const own = evidence.steps.filter((step) => step.service === service);
+  const shown = own.filter(({ kind }) => kind === 'pool' || kind === 'connect');
+  const steps = shown.length > 0 ? shown : own.filter(({ kind }) => kind === 'own');
+  return {
+    service,
+    subject: 'timeouts',
+    sentence: `${named(service)} has no free connection in its pool, and gives up waiting: ${failureWords(evidence)}`,
+    evidence: [
+      `Their spans recorded ${named(type === undefined ? message : `${type}: ${message}`)}.`,
+      ...useOfPool(service, steps, evidence),
+    ],
+    steps: [],
+    link: { to: 'trace', traceId },
+    explainsFailures: true,
+  };
+}
+
+function shownPool(group: Group, evidence: Evidence): Detection[] {
+  const { activity, sample } = evidence;
+  const { service, name, worst, steps } = group;
+  if (!matters(steps, sample)) return [];
+  const process = { service, process: worst.process };
+  const waits = steps.filter((step) => step.process === worst.process && activity.covers(step));
+  const isFull = [activity.executions({ ...process, kind: 'statement' }), activity.databaseUses(process)].some(
+    (holders) => limitOf(holders, waits) !== undefined,
+  );
+  const all = activity.executions({ ...process, kind: worst.kind, name });
+  const waiting = meanAtOnce(all, waits);
+  // Some pools call taking a connection 'connect'. Making one is never quick, and has no limit.
+  const isQueue = isFull && waiting >= 1.5 && all.some(({ work }) => work.fastestMs < lengthOf(worst) / 4);
+  if (worst.kind === 'connect' && !isQueue) return [];
+  const isCalm = !membersOf(evidence.result, service).some((member) => isStrained(member, steps));
+  if (!isTrusted(group, evidence) && !(isQueue && isCalm)) return [];
+  if (!isBeyondNoise(steps, evidence) && !(isQueue && sample.group === 'typical')) return [];
+  return [
+    {
+      service,
+      sentence: `${named(service)} has no free connection in its pool, and requests wait ${time(costOf(steps, sample))} for one`,
+      evidence: [`${Math.max(1, Math.round(waiting))} waited at once in ${named(name)}.`, ...useOfPool(service, waits, evidence)],
+      filledBy: holderOf(activity, { service, kind: 'statement' }, waits)?.name,
+      steps,
+    },
+  ];
+}
+
+function hiddenPool(group: Group, evidence: Evidence): Detection[] {
+  const { service, steps } = group;
+  const queue = matters(steps, evidence.sample) ? hiddenQueueOf(group, evidence) : undefined;
+  if (queue?.holder === undefined || queue.limit < 2) return [];
+  const { limit, holder } = queue;
+  const what = holder.kind === 'statement' ? 'use the database' : `into ${named(holder.name)}`;
+  return [
+    {
+      service,
+      sentence: `${named(service)} lets at most ${limit} requests ${what} at once, as with an exhausted pool, and requests wait ${time(costOf(steps, evidence.sample))} for their turn`,
+      evidence: [hiddenQueueWords(queue), `All ${limit} places were taken meanwhile.`, ...holderWords(holder, limit)],
+      filledBy: holder.name,
+      steps,
+    },
+  ];
+}
+
+/** By the pool's own metrics, for services without spans of it. */
+function reportedPool(member: MemberResources, { sample, result, steps: all }: Evidence): Detection[] {
+  const { service } = member;
+  const windows = windowsOf(sample);
+  const [waiting, used] = [meanOf(member, 'poolWaiting', windows), meanOf(member, 'poolUsed', windows)];
+  const steps = all.filter((step) => step.part === 'other' || (step.service === service && step.kind === 'own'));
+  if (waiting < 1 || used === 0 || !matters(steps, sample) || isStrained(member, windows)) return [];
+  // Little's law: the wait is the length of the queue, divided by the rate.
+  const requests = sumOf(result.statistics.filter(({ phase }) => phase === sample.phase).map(({ count }) => count));
+  const waitMs = (waiting * membersOf(result, service).length * lengthOf(sample.during)) / requests;
+  if (waitMs < costOf(steps, sample) / 2) return [];
+  return [
+    {
+      service,
+      sentence: `${named(service)} has no free connection in its pool`,
+      evidence: [`It reports ${counted(used, 'connection')} in use, and ${counted(waiting, 'request')} waiting for one.`],
+      steps,
+    },
+  ];
+}
+
+/** Says how large the pool is, and what holds its connections. */
+function useOfPool(service: string, waits: readonly Interval[], { activity, result }: Evidence): string[] {
+  const statements = activity.executions({ service, kind: 'statement' });
+  const reported = largestOf(
+    membersOf(result, service).flatMap((member) => readingsOf(member, 'poolUsed', waits).map(({ value }) => value)),
+  );
+  const size = Math.max(reported, mostAtOnce(statements));
+  if (size === 0 || waits.length === 0 || !waits.every((wait) => activity.covers(wait))) return [];
+  const holder = holderWords(holderOf(activity, { service, kind: 'statement' }, waits), size);
+  return [
+    reported === size
+      ? `It reports ${counted(size, 'connection')} in use.`
+      : `At most ${counted(size, 'statement')} ran at once.`,
+    ...(meanAtOnce(statements, waits) < 0.3 * size
+      ? ['They were mostly idle in that time: they are held during other work, or never given back.']
+      : holder),
+  ];
+}

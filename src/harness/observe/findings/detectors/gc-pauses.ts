@@ -1,0 +1,79 @@
+// Garbage collections stop a service for long, or take much of its time.
+
+import type { MemberResources } from '../../../result/members.ts';
+import { type Detection, type Detector, type Evidence, LEAST_MS, matters, noiseMs, silentSteps, windowsOf } from '../detector.ts';
+import { largestOf, lengthOf } from '../intervals.ts';
+import type { Step } from '../samples.ts';
+import { isStrained, meanOf, readingsOf } from '../usage.ts';
+import { formatBytes } from '../../../report/text/numbers.ts';
+import { stepsHeldUpBy } from './saturated-cpu.ts';
+import { named, percent, profileOf, time } from '../words.ts';
+
+const HEAVY_OF_ALL_TIME = 0.2;
+/** A busy machine stretches a healthy service's collections, but its other work just as much. */
+const HEAVY_OF_BUSY_TIME = 0.4;
+/** Runtimes report a collection after it has ended. */
+const REPORT_DELAY_MS = 1_500;
+const COLLECTOR = /^(\(garbage collector\)|runtime\.(gc|scanobject|greyobject|findObject|markroot))/;
+
+export const gcPauses: Detector = {
+  kind: 'gc-pauses',
+  detect: (evidence) => (evidence.result.memberResources ?? []).flatMap((member) => pausesOf(member, evidence)),
+};
+
+function pausesOf(member: MemberResources, evidence: Evidence): Detection[] {
+  const { sample, result } = evidence;
+  const { service } = member;
+  const reported = meanOf(member, 'gcMsPerSecond', [sample.during]) / 1_000;
+  const profile = profileOf(result, service);
+  const collecting = profile?.hottest
+    .filter(({ name }) => COLLECTOR.test(name))
+    .reduce((sum, { selfShare }) => sum + selfShare, 0);
+  const profiled =
+    profile === undefined || (collecting ?? 0) < 0.4 ? 0 : ((collecting ?? 0) * profile.busyMs) / profile.durationMs;
+  const share = Math.max(reported, profiled);
+  if (share === 0) return [];
+  const busy = meanOf(member, 'busiestThread', [sample.during]) + meanOf(member, 'cpuWait', [sample.during]);
+  const isHeavy = share >= Math.max(HEAVY_OF_ALL_TIME, HEAVY_OF_BUSY_TIME * busy);
+  const steps =
+    isHeavy && isStrained(member, windowsOf(sample)) ? stepsHeldUpBy(service, evidence) : stoppedSteps(member, isHeavy, evidence);
+  if (sample.requests.length === 0 ? !isHeavy || sample.meanMs < LEAST_MS : !matters(steps, sample)) return [];
+  const worstMs = largestOf(readingsOf(member, 'gcMsPerSecond', [sample.during]).map(({ value }) => value));
+  const stillMs = largestOf(steps.map((step) => evidence.activity.silenceMs({ service, process: step.process }, step)));
+  const heapBytes = largestOf(readingsOf(member, 'heapBytes', [sample.during]).map(({ value }) => value));
+  return [
+    {
+      service,
+      sentence: `${named(service)} pauses for garbage collection`,
+      evidence: [
+        `It spent ${percent(Math.min(1, share))} of its time collecting.`,
+        reported > 0
+          ? `Its runtime reports up to ${time(worstMs)} of collections in a second.`
+          : 'Its CPU profile shows the collector.',
+        ...(stillMs >= LEAST_MS ? [`It began and ended no span for up to ${time(stillMs)} while requests waited.`] : []),
+        ...(heapBytes > 0 ? [`Its heap held up to ${formatBytes(heapBytes)}.`] : []),
+      ],
+      steps,
+      link: reported > 0 ? { to: 'chart', chart: 'gc', member: member.member } : { to: 'profile', member: profile?.member ?? '' },
+    },
+  ];
+}
+
+/** The steps in which the service stood still for no longer than it reports to have collected. */
+function stoppedSteps(member: MemberResources, isHeavy: boolean, evidence: Evidence): Step[] {
+  const { service } = member;
+  const isTraced = evidence.activity.services.includes(service);
+  const candidates = isTraced
+    ? silentSteps(
+        evidence.steps.filter((step) => step.service === service),
+        evidence,
+      )
+    : evidence.steps.filter(({ part }) => part === 'other');
+  const leastMs = isHeavy ? 0 : noiseMs(evidence);
+  return candidates.filter((step) => {
+    const stillMs = isTraced ? evidence.activity.silenceMs({ service, process: step.process }, step) : lengthOf(step);
+    const around = readingsOf(member, 'gcMsPerSecond', [{ fromMs: step.fromMs, toMs: step.toMs + REPORT_DELAY_MS }]);
+    const collectedMs = largestOf(around.map((each) => (each.value * lengthOf(each)) / 1_000));
+    return around.length === 0 ? isHeavy : collectedMs > leastMs && collectedMs >= 0.7 * stillMs;
+  });
+}

@@ -1,0 +1,96 @@
+// A service's memory grows throughout a steady load.
+
+import { formatBytes } from '../../../report/text/numbers.ts';
+import type { MemberResources } from '../../../result/members.ts';
+import type { Detection, Detector, Evidence } from '../detector.ts';
+import { type Interval, largestOf, lengthOf, quantileOf, sumOf } from '../intervals.ts';
+import { isStore } from '../service-names.ts';
+import { type Reading, readingsOf } from '../usage.ts';
+import { named, time } from '../words.ts';
+
+const MIB = 2 ** 20;
+/** A young runtime grows by tens of megabytes while it compiles and sizes its heap. That ends. */
+const SHORT = { leastBytes: 80 * MIB, leastShare: 0.5 };
+const LONG = { leastBytes: 20 * MIB, leastShare: 0.2 };
+const LONG_MS = 120_000;
+/** Runtimes that fill a large heap before they first collect it. */
+const LAZY_COLLECTORS = ['java', 'dotnet'];
+
+export const growingMemory: Detector = {
+  kind: 'growing-memory',
+  detect(evidence) {
+    const { result, activity, sample } = evidence;
+    // A database is meant to grow with its data. Services have routes, or at least speak HTTP or gRPC.
+    const isService = ({ service }: MemberResources): boolean =>
+      activity.services.length > 0
+        ? activity.services.includes(service)
+        : result.network !== undefined && result.checks.length === 0 && !isStore(service);
+    return sample.group === 'tail'
+      ? (result.memberResources ?? []).filter(isService).flatMap((each) => growthOf(each, evidence))
+      : [];
+  },
+};
+
+function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
+  const { result, sample } = evidence;
+  const { service } = member;
+  const seconds = result.timeline.filter(({ phase, started, ok }) => phase === sample.phase && started + ok > 0);
+  const during = { fromMs: seconds[0]?.atMs ?? 0, toMs: (seconds.at(-1)?.atMs ?? 0) + 1_000 };
+  const readings = within(member, 'memoryBytes', during);
+  const growth = steadyGrowthOf(readings);
+  const { leastBytes, leastShare } = lengthOf(during) >= LONG_MS ? LONG : SHORT;
+  if (growth === undefined || growth.bytes < Math.max(leastBytes, leastShare * growth.first.value)) return [];
+  const language = sample.requests.flatMap(({ trace }) => trace.spans).find((span) => span.service === service)?.resource[
+    'telemetry.sdk.language'
+  ];
+  const heap = within(member, 'heapBytes', during);
+  const heapGrowth = steadyGrowthOf(heap);
+  const hasCollected = heap.some(({ value }, at) => value < (heap[at - 1]?.value ?? 0));
+  if (LAZY_COLLECTORS.includes(String(language)) && (heapGrowth === undefined || !hasCollected)) return [];
+  // Requests that pile up, and a load that rises, need memory too.
+  let waiting = 0;
+  const backlog = largestOf(seconds.map(({ started, ok, fail, info }) => (waiting += started - ok - fail - info)));
+  const rates = seconds.map(({ started }) => started).filter((count) => count > 0);
+  const third = Math.ceil(rates.length / 3);
+  if (growth.bytes < backlog * MIB || quantileOf(rates.slice(-third), 0.5) > 1.5 * quantileOf(rates.slice(0, third), 0.5))
+    return [];
+  const { first, last, bytes } = growth;
+  const perSecond = (bytes * 1_000) / (last.toMs - first.toMs);
+  const limit = member.limits?.memoryBytes;
+  return [
+    {
+      service,
+      sentence: `The memory of ${named(member.member)} keeps growing, by ${formatBytes(perSecond)} a second: from ${formatBytes(first.value)} to ${formatBytes(last.value)} in ${time(last.toMs - first.toMs)}`,
+      evidence: [
+        `It rose in every fifth of that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sumOf(rates))} for each request.`,
+        ...(heap.length === 0
+          ? []
+          : [
+              `Its heap ${(heapGrowth?.bytes ?? 0) > bytes / 3 ? 'grows with it' : 'does not: look at buffers and native code'}.`,
+            ]),
+        limit === undefined
+          ? 'A longer run tells a leak from a cache that fills.'
+          : `At this rate it reaches its limit of ${formatBytes(limit)} in ${time((Math.max(0, limit - last.value) * 1_000) / perSecond)}.`,
+      ],
+      steps: [],
+      link: { to: 'chart', chart: 'memory', member: member.member },
+    },
+  ];
+}
+
+function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', during: Interval): Reading[] {
+  return readingsOf(member, figure, [during]).filter(({ toMs }) => toMs <= during.toMs + 100);
+}
+
+/** Follows the lowest reading of each fifth, since garbage comes and goes above it. */
+function steadyGrowthOf(readings: readonly Reading[]): { first: Reading; last: Reading; bytes: number } | undefined {
+  const floors = [...Map.groupBy(readings, (_, at) => Math.floor((5 * at) / readings.length)).values()].map((fifth) =>
+    fifth.reduce((a, b) => (b.value < a.value ? b : a)),
+  );
+  const [first, last] = [floors[0], floors[4]];
+  if (first === undefined || last === undefined) return undefined;
+  const slopeOf = (from: Reading, to: Reading): number => (to.value - from.value) / (to.toMs - from.toMs);
+  const slope = slopeOf(first, last);
+  const isSteady = slope > 0 && floors.slice(1).every((floor, at) => slopeOf(floors[at] ?? floor, floor) >= 0.3 * slope);
+  return isSteady ? { first, last, bytes: last.value - first.value } : undefined;
+}

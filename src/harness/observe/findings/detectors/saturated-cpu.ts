@@ -1,0 +1,150 @@
+// A service has no processor time left, or computes for most of a request's time.
+
+import type { MemberResources } from '../../../result/members.ts';
+import { type Detection, type Detector, type Evidence, LEAST_MS, matters, windowsOf } from '../detector.ts';
+import { holesOf, lengthOf, overlapMs, quantileOf, sumOf, totalMs } from '../intervals.ts';
+import { holderOf } from '../queues.ts';
+import type { Step } from '../samples.ts';
+import { isStore } from '../service-names.ts';
+import { isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
+import { counted, hotFunction, named, percent, profileOf, time } from '../words.ts';
+
+/** Processor time for one request that no starved but healthy service reaches. */
+const HEAVY_REQUEST_MS = 30;
+/** Interpreters that run one thread of a process at a time. */
+const GLOBAL_LOCKS = ['python', 'ruby'];
+
+export const saturatedCpu: Detector = {
+  kind: 'saturated-cpu',
+  detect: (evidence) => (evidence.result.memberResources ?? []).flatMap((member) => detectionOf(member, evidence)),
+};
+
+function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
+  const { result, sample } = evidence;
+  const { service } = member;
+  if (sample.meanMs < LEAST_MS || readingsOf(member, 'cpu', windowsOf(sample)).length === 0) return [];
+  const requestMs = cpuPerRequestMs(service, evidence);
+  const limit = limitWords(member, evidence);
+  if (limit !== undefined && isCalledMuch(service, evidence)) return [ofCalled(member, limit, evidence)];
+  const isHeldUp = limit !== undefined || isHeavyAndStarved(member, requestMs, evidence);
+  const steps = isHeldUp ? stepsHeldUpBy(service, evidence) : computingSteps(member, requestMs, evidence);
+  if (sample.requests.length === 0 ? limit === undefined : !matters(steps, sample)) return [];
+  const profile = profileOf(result, service);
+  const hot = hotFunction(profile);
+  const others = othersShareOf(result, sample.during);
+  return [
+    {
+      service,
+      sentence: `${named(service)} ${limit === undefined ? `computes for ${time(requestMs)} in each request` : 'has no CPU left'}${hot.clause}`,
+      evidence: [
+        limit ?? `It used ${meanOf(member, 'cpu', [sample.during]).toFixed(2)} cores on average.`,
+        ...(limit !== undefined && requestMs > 0 ? [`A request costs it ${time(requestMs)} of CPU.`] : []),
+        hot.evidence,
+        ...(others > 0.3 ? [`Other programs used ${percent(others)} of the machine, which made it worse.`] : []),
+      ],
+      steps,
+      link:
+        profile === undefined ? { to: 'chart', chart: 'cpu', member: member.member } : { to: 'profile', member: profile.member },
+    },
+  ];
+}
+
+/** Whether it is a database or another program without spans, and the requests wait for it. */
+function isCalledMuch(service: string, { activity, steps, sample }: Evidence): boolean {
+  const isToIt = ({ kind, peer = '' }: Step): boolean =>
+    kind === 'call'
+      ? peer.includes(service)
+      : (kind === 'statement' || kind === 'pool') && (peer.includes(service) || isStore(service));
+  return !activity.services.includes(service) && matters(steps.filter(isToIt), sample);
+}
+
+/** It accounts for no steps, so that a later detector can name the statement. */
+function ofCalled({ member, service }: MemberResources, limit: string, { activity, sample }: Evidence): Detection {
+  const holders = activity.services.flatMap((caller) => holderOf(activity, { service: caller }, windowsOf(sample)) ?? []);
+  const [most] = holders.filter(({ kind }) => kind === 'statement').toSorted((a, b) => b.atOnce - a.atOnce);
+  return {
+    service,
+    sentence: `${named(service)} has no CPU left`,
+    evidence: [
+      limit,
+      ...(most === undefined || !isStore(service) ? [] : [`The statement with the most time is ${named(most.name)}.`]),
+    ],
+    steps: [],
+    link: { to: 'chart', chart: 'cpu', member },
+  };
+}
+
+/** Says which limit the member has reached. Undefined if none, or if others kept it from running. */
+function limitWords(member: MemberResources, { result, sample }: Evidence): string | undefined {
+  const windows = windowsOf(sample);
+  const [cpu, thread] = [meanOf(member, 'cpu', windows), meanOf(member, 'busiestThread', windows)];
+  const quota = member.limits?.cores;
+  if (quota !== undefined && cpu >= 0.7 * quota && (cpu >= 0.9 * quota || meanOf(member, 'throttled', windows) >= 0.5))
+    return `It used ${cpu.toFixed(2)} cores, and its limit is ${quota}.`;
+  const cores = result.machineUse?.cores ?? Infinity;
+  if (cores > 1 && cpu >= 0.7 * cores) return `It used ${cpu.toFixed(1)} of the machine's ${counted(cores, 'core')}.`;
+  if (isStrained(member, windows) && thread >= 0.7) {
+    const wait = meanOf(member, 'cpuWait', windows);
+    return `Its busiest thread ran for ${percent(thread)} of the time${wait >= 0.05 ? `, and waited for a core for ${percent(wait)}` : ''}.`;
+  }
+  const language = sample.requests.flatMap(({ trace }) => trace.spans).find(({ service }) => service === member.service)
+    ?.resource['telemetry.sdk.language'];
+  // Of several processes, one only supervises the others.
+  const workers = Math.max(1, Math.round(meanOf(member, 'processes', windows)) - 1);
+  return GLOBAL_LOCKS.includes(String(language)) && cpu >= 0.85 * workers
+    ? `It used ${cpu.toFixed(2)} cores, and each of its processes can use one.`
+    : undefined;
+}
+
+/**
+ * Whether the member shares its core with other programs, and would be slow without them too. Not
+ * if an earlier finding, such as an N+1, says where its work comes from.
+ */
+function isHeavyAndStarved(member: MemberResources, requestMs: number, { sample, steps }: Evidence): boolean {
+  const windows = windowsOf(sample);
+  const threadMs = (requestMs * meanOf(member, 'busiestThread', windows)) / (meanOf(member, 'cpu', windows) || 1);
+  const isUntouched = steps.length === sumOf(sample.requests.map((request) => request.steps.length));
+  return isUntouched && isStrained(member, windows) && threadMs >= HEAVY_REQUEST_MS;
+}
+
+function cpuPerRequestMs(service: string, { result, sample, activity }: Evidence): number {
+  const { during, phase } = sample;
+  const served = activity.executions({ service, kind: 'own' }).filter(({ toMs }) => toMs >= during.fromMs && toMs <= during.toMs);
+  const sent = sumOf(result.statistics.filter((each) => each.phase === phase).map(({ count }) => count));
+  const requests = served.length > 0 && activity.covers(during) ? served.length : sent;
+  const cores = sumOf(membersOf(result, service).map((member) => meanOf(member, 'cpu', [during])));
+  return (cores * lengthOf(during)) / (requests || Infinity);
+}
+
+/** The service's own steps, if its processor time is about as long as all of them together. */
+function computingSteps(member: MemberResources, requestMs: number, { activity, sample, steps }: Evidence): Step[] {
+  const { service } = member;
+  if (requestMs < HEAVY_REQUEST_MS) return [];
+  const visits = activity.visits({ service }).filter((visit) => overlapMs(visit, sample.during) > 0);
+  const ownMs = visits.map((visit) =>
+    totalMs(
+      holesOf(
+        visit,
+        visit.inner.filter(({ work }) => work.kind !== 'internal'),
+      ),
+    ),
+  );
+  const [cpu, wait] = [meanOf(member, 'cpu', [sample.during]), meanOf(member, 'cpuWait', [sample.during])];
+  const runnableMs = (requestMs * (cpu + wait)) / (cpu || 1);
+  // At a low rate, background work alone makes much processor time for each request.
+  const isComputing =
+    quantileOf(ownMs, 0.25) >= HEAVY_REQUEST_MS && runnableMs >= (0.7 * sumOf(ownMs)) / ownMs.length && cpu >= 0.1;
+  return isComputing ? steps.filter((step) => step.service === service && (step.kind === 'own' || step.kind === 'internal')) : [];
+}
+
+/** The steps that a service without processor time makes long. */
+export function stepsHeldUpBy(service: string, { steps, activity, sample }: Evidence): Step[] {
+  if (!activity.services.includes(service)) return steps.filter(({ part }) => part === 'other');
+  // It reads answers late, so all its calls seem slow. One that is far slower than the rest is so.
+  const calls = activity.executions({ service }).filter((each) => each.work.kind !== 'own' && overlapMs(each, sample.during) > 0);
+  const usualMs = 3 * quantileOf(calls.map(lengthOf), 0.9);
+  return steps.filter((step) => {
+    if (step.service !== service) return step.kind === 'answer' && step.caller === service;
+    return (step.kind !== 'statement' && step.kind !== 'call') || lengthOf(step) <= usualMs;
+  });
+}

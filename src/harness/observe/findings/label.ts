@@ -1,0 +1,17 @@
+// Names a span of the system as the breakdown of traces does.
+
+import type { PartKind } from '../../result/path-details.ts';
+import type { ReceivedSpan } from '../traces/received-span.ts';
+import { describeSpan } from '../traces/span-names.ts';
+
+export interface Label {
+  readonly part: string;
+  readonly service: string;
+  readonly kind: PartKind;
+  readonly name: string;
+}
+
+export function labelOf(span: ReceivedSpan): Label {
+  const { part, kind = 'internal', name = span.name } = describeSpan(span);
+  return { part, service: span.service, kind, name };
+}

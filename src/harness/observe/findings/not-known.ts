@@ -1,0 +1,94 @@
+// Says what the detectors left unexplained, and what would tell.
+
+import type { OpenQuestion } from '../../result/findings.ts';
+import { isRemainder } from '../../result/path-parts.ts';
+import { costOf, type Evidence, isBeyondNoise, LEAST_MS, shareOf, silentSteps } from './detector.ts';
+import { SERVER_ERROR } from './detectors/exception.ts';
+import { totalMs } from './intervals.ts';
+import { isDisturbed, type Step } from './samples.ts';
+import { isStarved, meanOf, membersOf, othersShareOf } from './usage.ts';
+import { failureWords, named, percent, time, whereWords } from './words.ts';
+
+type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
+
+const NEEDS_SPANS =
+  "Spans would tell: start it with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
+
+/** @param left what no detector accounted for */
+export function questionsOf(left: Evidence): OpenQuestion[] {
+  const { sample, result } = left;
+  if (isDisturbed(sample) || sample.group === 'typical') return [];
+  const questions = sample.group === 'failed' ? aboutFailures(left) : [...aboutTime(left), ...aboutStart(left)].slice(0, 1);
+  const { load, phase } = sample;
+  return questions.map(({ sentence, wouldTell }) => ({
+    sentence: `Not known: ${sentence}${whereWords(sample, result)}.`,
+    wouldTell,
+    load,
+    phase,
+  }));
+}
+
+function aboutFailures(left: Evidence): Question[] {
+  if (left.areFailuresExplained || !SERVER_ERROR.test(left.sample.code ?? '')) return [];
+  const wouldTell =
+    left.activity.services.length > 0
+      ? "Their spans recorded no exception. Record it on the request's span, or log it as an error."
+      : 'Spans with their exceptions would tell, or errors in the log of a member.';
+  return [{ sentence: `why ${failureWords(left)}`, wouldTell }];
+}
+
+function aboutStart({ sample, steps }: Evidence): Question[] {
+  const { cold, requests, meanMs } = sample;
+  // With a lasting cause, the first requests are not the news.
+  if (shareOf(steps, sample) < 0.5) return [];
+  const coldMs = totalMs(cold) / (cold.length || 1);
+  if (cold.length <= requests.length || coldMs < 2 * meanMs + LEAST_MS) return [];
+  return [
+    {
+      sentence: `why the slowest requests, which took ${time(coldMs)}, were the first ones. The system may have been cold`,
+      wouldTell: 'A warm-up would tell.',
+    },
+  ];
+}
+
+function aboutTime(left: Evidence): Question[] {
+  const { sample, result } = left;
+  const remainder = left.steps.filter(isRemainder);
+  if (costOf(remainder, sample) < LEAST_MS || shareOf(remainder, sample) <= 0.5) return [];
+  const [steps = []] = [...Map.groupBy(remainder, ({ part }) => part).values()].toSorted((a, b) => totalMs(b) - totalMs(a));
+  const { sentence, wouldTell } = aboutPart(steps, left);
+  const others = othersShareOf(result, sample.during);
+  const hasWaited = (result.memberResources ?? []).some((member) => isStarved(member, steps));
+  const machine =
+    others >= 0.3 && (hasWaited || !isBeyondNoise(steps, left))
+      ? `Other programs used ${percent(others)} of the machine, which may be all there is to it. A run on an idle machine would tell.`
+      : undefined;
+  return [{ sentence: `${sentence}: ${percent(shareOf(steps, sample))} of ${sample.words}`, wouldTell: machine ?? wouldTell }];
+}
+
+function aboutPart(steps: readonly Step[], left: Evidence): Question {
+  const [kind, service, name] = [steps[0]?.kind, steps[0]?.service ?? '', steps[0]?.name ?? ''];
+  const took = time(costOf(steps, left.sample));
+  if (kind === undefined)
+    return { sentence: `where ${took} go, because the system sends no spans for them`, wouldTell: NEEDS_SPANS };
+  const members = membersOf(left.result, service);
+  const isIdle = members.length > 0 && members.every((member) => meanOf(member, 'cpu', steps) < 0.25);
+  if (kind === 'own')
+    return {
+      sentence: `what ${named(service)} does for ${took} in ${named(name)}, outside all spans`,
+      wouldTell: isIdle
+        ? 'It used little CPU, so it waits: for a timer, a lock, a file, or a client without instrumentation. Spans around its steps would tell.'
+        : 'A CPU profile (--profile) or spans around its steps would tell.',
+    };
+  const stoodStill = totalMs(silentSteps(steps, left)) > totalMs(steps) / 2;
+  return {
+    sentence:
+      kind === 'queue'
+        ? `why requests wait ${took} in front of ${named(service)}`
+        : `why answers of ${named(service)} take ${took} to arrive`,
+    wouldTell:
+      kind === 'queue' && stoodStill
+        ? `It stood still meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. Its runtime metrics and a CPU profile (--profile) would tell why.`
+        : 'Spans of what lies between would tell: a proxy, a backlog or the network.',
+  };
+}

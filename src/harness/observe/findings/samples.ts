@@ -1,0 +1,115 @@
+// Groups the kept traces into samples: the slow, the typical and the failed requests of a load.
+
+import type { KeptTrace, Phase, ScenarioResult } from '../../result/schema.ts';
+import { assemble, type AssembledTrace } from '../traces/assembly.ts';
+import { type PathStep, pathSteps } from '../traces/critical-path.ts';
+import type { ReceivedSpan } from '../traces/received-span.ts';
+import { extentOf, type Interval, totalMs } from './intervals.ts';
+import { processOf } from './span-log.ts';
+
+/** A stretch of a request's critical path. */
+export interface Step extends Interval, Omit<PathStep, 'fromUs' | 'toUs'> {
+  readonly traceId: string;
+  /** The process in which, or in front of which, the time passed. */
+  readonly process: string;
+}
+
+export interface Request extends Interval {
+  readonly kept: KeptTrace;
+  readonly trace: AssembledTrace;
+  readonly steps: readonly Step[];
+}
+
+export interface Sample {
+  readonly group: 'tail' | 'typical' | 'failed';
+  /** What a share is of, such as 'p99'. */
+  readonly words: string;
+  readonly load: string;
+  readonly phase: Phase;
+  /** When the phase lasted. */
+  readonly during: Interval;
+  /** The error code of failed requests. */
+  readonly code?: string;
+  /** None if the run was not traced. */
+  readonly requests: readonly Request[];
+  readonly meanMs: number;
+  /** Requests of the tail that were left out, because they met the system before it was warm. */
+  readonly cold: readonly Request[];
+}
+
+/** The first requests compile code, load modules and open connections. That is no lasting cause. */
+const COLD_MS = 1_000;
+
+const WORDS = { p99: 'p99', slowest: "the slowest requests' time", p90: 'p90', p50: 'p50' } as const;
+
+/** For each load and phase after the warm-up: the tail first. */
+export function samplesOf(result: ScenarioResult, spans: ReadonlyMap<string, readonly ReceivedSpan[]>): Sample[] {
+  const originMs = Date.parse(result.startedAt);
+  const requests = (result.traces?.list ?? []).map((kept) => requestOf(kept, spans.get(kept.traceId) ?? [], originMs));
+  const strata = Map.groupBy(result.statistics, ({ load, phase }) => `${load}\n${phase}`);
+  return [...strata.values()].flatMap((statistics) => {
+    const [{ load, phase } = { load: '', phase: 'warmup' as const }] = statistics;
+    const windows = result.phases.filter((each) => each.phase === phase);
+    if (phase === 'warmup' || windows.length === 0) return [];
+    const during = extentOf(windows.map(({ startMs, endMs }) => ({ fromMs: startMs, toMs: endMs })));
+    const own = requests.filter(({ kept, steps }) => kept.load === load && kept.phase === phase && steps.length > 0);
+    const where = { load, phase, during };
+    const timed = timedSamples(own, where);
+    const slowestMs = Math.max(...statistics.map(({ responseTime }) => responseTime.p99 ?? responseTime.p90 ?? 0));
+    const untraced: Sample = { ...where, group: 'tail', words: WORDS.slowest, requests: [], meanMs: slowestMs, cold: [] };
+    return [...(timed.length > 0 ? timed : [untraced]), ...failedSamples(own, where, result)];
+  });
+}
+
+type Where = Pick<Sample, 'load' | 'phase' | 'during'>;
+
+function timedSamples(requests: readonly Request[], where: Where): Sample[] {
+  const whole = requests.filter(({ kept }) => kept.missing === undefined);
+  const keptFor = (bucket: keyof typeof WORDS): Request[] => whole.filter(({ kept }) => kept.keptFor.includes(bucket));
+  const isCold = ({ fromMs }: Request): boolean => fromMs < COLD_MS && where.during.toMs >= 3 * COLD_MS;
+  const warm = (bucket: keyof typeof WORDS): Request[] => keptFor(bucket).filter((each) => !isCold(each));
+  const tail = (['p99', 'slowest', 'p90', 'p50'] as const).find((bucket) => warm(bucket).length > 0);
+  if (tail === undefined) return [];
+  const cold = keptFor(keptFor('p99').length > 0 ? 'p99' : 'slowest').filter(isCold);
+  return [
+    { ...where, ...sampled(warm(tail)), group: 'tail', words: WORDS[tail], cold },
+    ...(warm('p50').length > 0
+      ? [{ ...where, ...sampled(warm('p50')), group: 'typical', words: WORDS.p50, cold: [] } as const]
+      : []),
+  ];
+}
+
+function failedSamples(requests: readonly Request[], where: Where, { failures = [] }: ScenarioResult): Sample[] {
+  const codes = new Set(
+    failures.filter(({ load, phase }) => load === where.load && phase === where.phase).map(({ code }) => code),
+  );
+  return [...codes].map((code) => ({
+    ...where,
+    ...sampled(requests.filter(({ kept }) => kept.code === code)),
+    group: 'failed',
+    words: "the failed requests' time",
+    code,
+    cold: [],
+  }));
+}
+
+function sampled(requests: readonly Request[]): Pick<Sample, 'requests' | 'meanMs'> {
+  return { requests, meanMs: totalMs(requests.flatMap(({ steps }) => steps)) / (requests.length || 1) };
+}
+
+function requestOf(kept: KeptTrace, spans: readonly ReceivedSpan[], originMs: number): Request {
+  const trace = assemble(kept.traceId, spans);
+  const rootMs = (trace.root?.startMs ?? 0) - originMs;
+  const steps = pathSteps(trace).map(({ fromUs, toUs, ...step }): Step => {
+    // A wait in front of a service is placed by that service's clock, like its other spans.
+    const toMs = step.waitsFor === undefined ? rootMs + toUs / 1_000 : step.waitsFor.startMs - originMs;
+    const process = processOf(step.waitsFor ?? step.span);
+    return { ...step, traceId: kept.traceId, process, fromMs: toMs - (toUs - fromUs) / 1_000, toMs };
+  });
+  return { kept, trace, steps, fromMs: kept.startMs, toMs: kept.startMs + kept.responseMs };
+}
+
+/** Whether a fault lasted, or the system was recovering from one. */
+export function isDisturbed({ phase }: Sample): boolean {
+  return phase === 'fault' || phase === 'recovery';
+}

@@ -1,0 +1,31 @@
+// Matches members to the services of spans. The run tells each member its service name, but code
+// may set another.
+
+import type { ScenarioResult } from '../../result/schema.ts';
+
+/** Whether a service has a name that databases and caches usually have. */
+export function isStore(service: string): boolean {
+  return /postgres|mysql|maria|redis|valkey|mongo|memcache|\b(db|pg|database|cache)\b/.test(service);
+}
+
+/** Other programs that send no spans of routes. */
+const MIDDLEMEN = /kafka|nats|rabbit|etcd|nginx|proxy/;
+
+/** Gives members' figures and profiles the service names of `traced`, where the match is clear. */
+export function withNamesOf(traced: readonly string[], result: ScenarioResult): ScenarioResult {
+  const { memberResources = [], profiles = [] } = result;
+  const services = new Set(memberResources.map(({ service }) => service));
+  const strangers = traced.filter((name) => !services.has(name));
+  const silent = [...services].filter((name) => !traced.includes(name) && !isStore(name) && !MIDDLEMEN.test(name));
+  const nameOf = (service: string): string => {
+    if (!silent.includes(service)) return service;
+    const isOnlyPair = silent.length === 1 && strangers.length === 1;
+    const [match, ...others] = strangers.filter((name) => isOnlyPair || name.split(/[^a-z0-9]+/i).includes(service));
+    return match !== undefined && others.length === 0 ? match : service;
+  };
+  return {
+    ...result,
+    memberResources: memberResources.map((each) => ({ ...each, service: nameOf(each.service) })),
+    profiles: profiles.map((each) => ({ ...each, service: nameOf(each.service) })),
+  };
+}

@@ -1,0 +1,99 @@
+// Decides whether a statement, call or span is slow by itself.
+
+import type { MemberResources } from '../../result/members.ts';
+import {
+  costOf,
+  type Evidence,
+  type Group,
+  isBeyondNoise,
+  isTrusted,
+  LEAST_MS,
+  LEAST_SHARE,
+  matters,
+  windowsOf,
+} from './detector.ts';
+import { type Interval, lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs } from './intervals.ts';
+import type { Step } from './samples.ts';
+import { isStarved, isStrained, othersShareOf } from './usage.ts';
+import { counted, time } from './words.ts';
+
+export interface Slowness {
+  /** Such as '152ms' or 'up to 400ms at times'. */
+  readonly takes: string;
+  readonly evidence: string[];
+}
+
+/** Work this slow is worth naming even where the queue behind it costs more. */
+const VERY_SLOW_MS = 250;
+/** A busy machine makes all spans long, but not the quickest one this long. */
+const UNMISTAKABLE_MS = 100;
+
+/**
+ * Undefined unless it is slow every time, or slow at times and beyond doubt. A busy machine makes
+ * anything slow at times, but never every time.
+ */
+export function slownessOf(group: Group, evidence: Evidence): Slowness | undefined {
+  const { sample } = evidence;
+  const { service, steps, worst } = group;
+  if (costOf(steps, sample) < LEAST_MS) return undefined;
+  const lengths = lengthsOf(group, evidence);
+  const [fastestMs, medianMs] = [quantileOf(lengths, 0), quantileOf(lengths, 0.5)];
+  const isSteady = fastestMs >= UNMISTAKABLE_MS || (fastestMs >= UNMISTAKABLE_MS / 2 && medianMs <= 3 * fastestMs);
+  const isAlways =
+    lengths.length >= 3 && (isCalm(service, evidence) ? fastestMs >= LEAST_MS / 2 && medianMs >= LEAST_MS : isSteady);
+  const isVerySlow = Math.min(medianMs, costOf(steps, sample)) >= VERY_SLOW_MS;
+  if (isAlways && (isVerySlow || costOf(steps, sample) >= LEAST_SHARE * (sample.meanMs - starvedMs(group, evidence)))) {
+    const atOnce = meanAtOnce(evidence.activity.executions({ service, kind: worst.kind, name: group.name }), steps);
+    if (medianMs > 4 * fastestMs && atOnce >= 3)
+      return {
+        takes: `${time(fastestMs)} at best, and ${time(medianMs)} with ${Math.round(atOnce)} under way`,
+        evidence: ['The difference may be a queue inside it, such as for a connection, or an overload of what it calls.'],
+      };
+    const range = `from ${time(fastestMs)} to ${time(quantileOf(lengths, 1))}`;
+    return {
+      takes: time(medianMs),
+      evidence: [`That is the median of ${counted(lengths.length, 'time')}, which range ${range}.`],
+    };
+  }
+  if (!matters(steps, sample) || !isBeyondNoise(steps, evidence) || !isTrusted(group, evidence)) return undefined;
+  const slowMs = lengthOf(worst) / 2;
+  if (lengths.length === 0) return { takes: `up to ${time(lengthOf(worst))}`, evidence: [] };
+  const slow = lengths.filter((ms) => ms >= slowMs);
+  // Once is an accident.
+  if (slow.length < 3 || slowMs < LEAST_MS / 2) return undefined;
+  return {
+    takes: `up to ${time(lengthOf(worst))} at times`,
+    evidence: [
+      `It took over ${time(slowMs)} in ${slow.length} of ${counted(lengths.length, 'time')}. Its median is ${time(medianMs)}.`,
+    ],
+  };
+}
+
+function isCalm(service: string, { result, sample: { during } }: Evidence): boolean {
+  const isTroubled = (member: MemberResources): boolean =>
+    isStarved(member, [during]) || (member.service === service && isStrained(member, [during]));
+  return othersShareOf(result, during) < 0.6 && !(result.memberResources ?? []).some(isTroubled);
+}
+
+/** The other time of a request in the generator, and in services that waited for a core. It must not hide a cause. */
+function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
+  const starved = (result.memberResources ?? [])
+    .filter((member) => isStarved(member, windowsOf(sample)))
+    .map(({ service }) => service);
+  const isStarvedStep = ({ service = '', caller = '', kind }: Step): boolean =>
+    kind === 'generator' || starved.includes(service) || (kind === 'answer' && starved.includes(caller));
+  return costOf(
+    steps.filter((step) => isStarvedStep(step) && !group.steps.includes(step)),
+    sample,
+  );
+}
+
+/** Milliseconds of each execution in the phase, without the spans below it. */
+function lengthsOf({ service, name, worst: { kind } }: Group, { activity, sample }: Evidence): number[] {
+  const isThen = (each: Interval): boolean => overlapMs(each, sample.during) > 0;
+  if (kind !== 'own' && kind !== 'internal') return activity.executions({ service, kind, name }).filter(isThen).map(lengthOf);
+  return activity
+    .visits({ service, kind, name })
+    .filter(isThen)
+    .map(({ holes }) => totalMs(holes));
+}

@@ -1,0 +1,50 @@
+// Reads the members' figures for a stretch of a run.
+
+import type { MemberFigure, MemberResources } from '../../result/members.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { type Interval, lengthOf, overlapMs, sumOf, totalMs } from './intervals.ts';
+
+export interface Reading extends Interval {
+  readonly value: number;
+}
+
+/** The values of a figure whose intervals touch any of `windows`. */
+export function readingsOf({ at, figures }: MemberResources, figure: MemberFigure, windows: readonly Interval[]): Reading[] {
+  return (figures[figure] ?? []).flatMap((value, index) => {
+    const toMs = at[index] ?? 0;
+    const interval = { fromMs: at[index - 1] ?? toMs - 1_000, toMs };
+    return value !== null && windows.some((window) => overlapMs(interval, window) > 0) ? [{ ...interval, value }] : [];
+  });
+}
+
+/** 0 if the figure is unknown. */
+export function meanOf(member: MemberResources, figure: MemberFigure, windows: readonly Interval[]): number {
+  const readings = readingsOf(member, figure, windows);
+  return sumOf(readings.map((each) => each.value * lengthOf(each))) / (totalMs(readings) || 1);
+}
+
+export function membersOf({ memberResources = [] }: ScenarioResult, service: string | undefined): MemberResources[] {
+  return memberResources.filter((member) => member.service === service);
+}
+
+/** Whether its busiest thread ran, or wanted to, nearly all the time. */
+export function isStrained(member: MemberResources, windows: readonly Interval[]): boolean {
+  return meanOf(member, 'busiestThread', windows) + meanOf(member, 'cpuWait', windows) >= 0.85;
+}
+
+/** Whether its busiest thread often waited for a core. */
+export function isStarved(member: MemberResources, windows: readonly Interval[]): boolean {
+  return meanOf(member, 'cpuWait', windows) >= 0.3;
+}
+
+/** The share of the machine's cores that other programs than the members used. 0 if unknown. */
+export function othersShareOf({ machineUse, memberResources = [], instrument }: ScenarioResult, during: Interval): number {
+  const busy = machineUse?.busyCores.filter((_, at) => isWithin(machineUse.at[at] ?? -1, during)) ?? [];
+  if (machineUse === undefined || busy.length === 0) return 0;
+  const ours = instrument.cpu + sumOf(memberResources.map((member) => meanOf(member, 'cpu', [during])));
+  return Math.max(0, sumOf(busy) / busy.length - ours) / machineUse.cores;
+}
+
+function isWithin(ms: number, { fromMs, toMs }: Interval): boolean {
+  return ms >= fromMs && ms <= toMs;
+}

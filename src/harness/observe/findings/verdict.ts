@@ -1,0 +1,64 @@
+// The verdict `explained`: complete only if findings or named parts account for most of each tail.
+
+import { gapOf } from '../../report/text/trace-gap.ts';
+import type { Diagnosis } from '../../result/findings.ts';
+import { isRemainder } from '../../result/path-parts.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { costOf, type Evidence, LEAST_MS, shareOf } from './detector.ts';
+import { overlapMs } from './intervals.ts';
+import type { Step } from './samples.ts';
+import { counted, percent, time, whereWords } from './words.ts';
+
+interface Verdict {
+  readonly explained: ScenarioResult['verdicts']['explained'];
+  readonly summary: string;
+}
+
+/**
+ * @param left for each sample, what no detector accounted for
+ * @param isUndecided whether a finding leaves the choice between two causes
+ */
+export function verdictOf(
+  result: ScenarioResult,
+  left: readonly Evidence[],
+  { findings, notKnown }: Omit<Diagnosis, 'summary'>,
+  isUndecided: boolean,
+): Verdict {
+  const partial = (summary: string): Verdict => ({ explained: 'partial', summary });
+  const gap = gapOf(result.traces);
+  if (gap !== undefined) return partial(gap);
+  const tails = left
+    .filter(({ sample }) => sample.group === 'tail' && sample.requests.length > 0)
+    .map(({ sample, steps }) => {
+      const unnamed = steps.filter((step) => isRemainder(step) && !isOfFault(step, result));
+      return { sample, unnamed, share: shareOf(unnamed, sample) };
+    });
+  const [worst] = tails.toSorted((a, b) => b.share - a.share);
+  if (worst === undefined) return partial('timeline and fault windows; no traces of the slowest requests');
+  const { sample, unnamed, share } = worst;
+  const of = `${sample.words}${whereWords(sample, result).replaceAll('`', '')}`;
+  if (share > 0.5) {
+    if (unnamed.every(({ kind }) => kind === undefined || kind === 'generator'))
+      return partial(`${percent(share)} of ${of} has no name: the system sends no spans for it`);
+    const isSmall = findings.length === 0 && costOf(unnamed, sample) < LEAST_MS;
+    return partial(
+      isSmall
+        ? `nothing stands out; ${percent(share)} of ${of}, ${time(costOf(unnamed, sample))}, lies outside named spans`
+        : `${percent(share)} of ${of} has no known cause`,
+    );
+  }
+  const by = findings.length === 0 ? 'named parts' : `${counted(findings.length, 'finding')} and named parts`;
+  const summary = `${by} account for ${percent(1 - share)} of ${of}`;
+  return notKnown.length > 0 || isUndecided ? partial(`${summary}, but not all is known`) : { explained: 'complete', summary };
+}
+
+/** A wait in or in front of a member that a fault is proven to have hit has its cause. */
+function isOfFault(step: Step, { faults, memberResources = [] }: ScenarioResult): boolean {
+  const members = memberResources.filter(({ service }) => service === step.service).map(({ member }) => member);
+  return faults.some(
+    ({ proof, nodes, startMs, endMs }) =>
+      proof.proven &&
+      overlapMs(step, { fromMs: startMs, toMs: endMs }) > 0 &&
+      nodes.some((node) => node === step.service || members.includes(node)),
+  );
+}

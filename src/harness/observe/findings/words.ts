@@ -1,0 +1,74 @@
+// Words that findings share.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { formatPercent } from '../../report/text/path-table.ts';
+import { formatCount } from '../../report/text/numbers.ts';
+import { fit, plain } from '../../report/text/text.ts';
+import type { MemberProfile } from '../../result/members.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import type { Evidence } from './detector.ts';
+import { sumOf } from './intervals.ts';
+import type { Sample } from './samples.ts';
+
+const MOST_NAME = 140;
+
+/** Text from the system under test, in backticks. */
+export function named(text: string): string {
+  return `\`${fit(plain(hideSecrets(text)).replaceAll('`', '"'), MOST_NAME)}\``;
+}
+
+export const time: (ms: number) => string = formatDuration;
+
+export function percent(share: number): string {
+  return share < 0.0005 ? '0%' : formatPercent(share);
+}
+
+/** Such as '1 worker' or '4 workers'. */
+export function counted(count: number, noun: string): string {
+  return `${formatCount(count)} ${noun}${Math.round(count) === 1 ? '' : 's'}`;
+}
+
+/** How many requests of a sample's load and phase failed with its code. */
+export function failureCount({ result, sample: { load, phase, code } }: Evidence): number {
+  const own = (result.failures ?? []).filter((each) => each.load === load && each.phase === phase && each.code === code);
+  return sumOf(own.map(({ count }) => count));
+}
+
+/** Such as '24 of 120 requests failed with HTTP_500'. */
+export function failureWords(evidence: Evidence): string {
+  const { load, phase, code = '' } = evidence.sample;
+  const countIn = (which: Sample['phase']): number =>
+    sumOf(evidence.result.statistics.filter((each) => each.load === load && each.phase === which).map(({ count }) => count));
+  // The run's totals include the warm-up.
+  const when = phase === 'baseline' && countIn('warmup') > 0 ? ' after the warm-up' : '';
+  return `${formatCount(failureCount(evidence))} of ${counted(countIn(phase), 'request')}${when} failed with ${named(code)}`;
+}
+
+export function profileOf({ profiles = [] }: ScenarioResult, service: string): MemberProfile | undefined {
+  return profiles.filter((each) => each.service === service).toSorted((a, b) => b.busyMs - a.busyMs)[0];
+}
+
+/** Below this share, the time is spread and no function is to blame. */
+const HOT_SHARE = 0.2;
+
+/** `clause` continues a sentence about computing, such as ', mostly in `hash` (user.js:12)'. */
+export function hotFunction(profile: MemberProfile | undefined): { readonly clause: string; readonly evidence: string } {
+  if (profile === undefined)
+    return { clause: '', evidence: 'A CPU profile would name the function: --profile takes one of Node and Go.' };
+  const hottest = profile.hottest.find(({ name }) => name !== '(program)');
+  if (hottest === undefined || hottest.selfShare < HOT_SHARE)
+    return { clause: '', evidence: `No function has ${percent(HOT_SHARE)} of its CPU profile.` };
+  const { name, file, line, selfShare } = hottest;
+  const place = file === undefined ? '' : ` in ${named(`${file.split('/').at(-1)}${line === undefined ? '' : `:${line}`}`)}`;
+  return {
+    clause: `, ${selfShare > 0.5 ? 'mostly' : 'above all'} in ${named(name)}`,
+    evidence: `${named(name)}${place} has ${percent(selfShare)} of its CPU profile.`,
+  };
+}
+
+/** Such as ' (orders, recovery)'. Empty where a run has nothing else. */
+export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResult): string {
+  const words = [...(loads.length > 1 ? [`load ${named(load)}`] : []), ...(phase === 'baseline' ? [] : [`phase ${phase}`])];
+  return words.length === 0 ? '' : ` (${words.join(', ')})`;
+}

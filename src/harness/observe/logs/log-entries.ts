@@ -1,0 +1,64 @@
+// Joins the lines of a log into entries: an error with its stack trace is one.
+
+import { unstamped } from '../../systems/members/log-time.ts';
+import { type Trouble, troubleIn, withoutColours } from './trouble.ts';
+
+export interface LogEntry extends Trouble {
+  readonly wallMs: number;
+  /** Its first lines. Of a Python traceback the last ones, which say most. */
+  readonly lines: readonly string[];
+}
+
+const MOST_LINES = 6;
+const CONTINUES = /^(?:\s|[}\]]$|Caused by: |goroutine \d+ \[)/;
+const TRACEBACK = 'Traceback (most recent call last):';
+/** A traceback this soon after an error belongs to it. */
+const TOGETHER_MS = 100;
+
+export class EntryReader {
+  readonly #onEntry: (entry: LogEntry) => void;
+  #open: (Trouble & { wallMs: number; lines: string[] }) | undefined;
+  #isInTraceback = false;
+
+  constructor(onEntry: (entry: LogEntry) => void) {
+    this.#onEntry = onEntry;
+  }
+
+  add(line: string): void {
+    const { time, text: raw } = unstamped(line) ?? {};
+    // The harness itself logs the command, after '$ '.
+    if (time === undefined || !raw || raw.startsWith('$ ')) return;
+    const text = withoutColours(raw);
+    if (text === TRACEBACK) return this.#beginTraceback(Date.parse(time));
+    const open = this.#open;
+    if (open !== undefined && this.#isInTraceback) {
+      if (open.lines.length === MOST_LINES) open.lines.splice(1, 1);
+      if (!/^\s*[~^]+$/.test(text)) open.lines.push(text);
+      if (CONTINUES.test(text)) return;
+      // Its last line names the exception.
+      this.#open = { ...open, level: 'error', message: text };
+      return this.end();
+    }
+    if (CONTINUES.test(text) && (open !== undefined || /^\s+at /.test(text))) {
+      if (open !== undefined && open.lines.length < MOST_LINES) open.lines.push(text);
+      // Some programs indent every line, but a stack's lines arrive together.
+      if (open === undefined || Date.parse(time) - open.wallMs <= TOGETHER_MS) return;
+      if (open.lines.at(-1) === text) open.lines.pop();
+    }
+    this.end();
+    const trouble = troubleIn(text);
+    if (trouble !== undefined) this.#open = { ...trouble, wallMs: Date.parse(time), lines: [text] };
+  }
+
+  /** Reports the entry that is still open. */
+  end(): void {
+    if (this.#open !== undefined) this.#onEntry(this.#open);
+    [this.#open, this.#isInTraceback] = [undefined, false];
+  }
+
+  #beginTraceback(wallMs: number): void {
+    if (this.#open !== undefined && (wallMs - this.#open.wallMs > TOGETHER_MS || this.#open.lines.length > 1)) this.end();
+    this.#open ??= { level: 'error', message: TRACEBACK, wallMs, lines: [TRACEBACK] };
+    this.#isInTraceback = true;
+  }
+}

@@ -1,0 +1,77 @@
+// Reads the members' logs after a run, and finds the errors that go with its troubles. Nothing is
+// examined while the load runs.
+
+import { createReadStream } from 'node:fs';
+import { relative } from 'node:path';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import type { LogPattern } from '../../result/members.ts';
+import { readLines } from '../../systems/members/output-lines.ts';
+import { EntryReader } from './log-entries.ts';
+import { type Course, occasionFor, occasionsOf } from './occasions.ts';
+import { PatternTally } from './pattern-tally.ts';
+
+export interface MemberLog {
+  readonly member: string;
+  readonly path: string;
+}
+
+export interface LoggedRun extends Course {
+  readonly startedWallMs: number;
+  /** Folder of run.json. */
+  readonly folder: string;
+}
+
+const MOST_PATTERNS = 30;
+/** So that one noisy member leaves room for the others. */
+const MOST_OF_MEMBER = 8;
+const LONGEST_EXAMPLE_LINE = 400;
+/** The lines about the last requests may arrive after their answers. */
+const LAST_LINES_MS = 20;
+
+/** Most telling first. A log that cannot be read counts as empty. */
+export async function logPatternsOf(logs: readonly MemberLog[], run: LoggedRun): Promise<LogPattern[]> {
+  const occasions = occasionsOf(run);
+  const all: LogPattern[] = [];
+  for (const { member, path } of logs) {
+    const tally = new PatternTally(run.startedWallMs, run.durationMs + LAST_LINES_MS);
+    const reader = new EntryReader((entry) => tally.add(entry));
+    await readLines(createReadStream(path), (line) => reader.add(line));
+    reader.end();
+    for (const each of tally.all()) {
+      const { level, pattern, example, times, countBefore } = each;
+      const around = occasionFor(each, occasions, run.durationMs);
+      all.push({
+        member,
+        level,
+        // A secret may have become known only after its line was written.
+        pattern: hideSecrets(pattern),
+        example: example.map((line) => shortened(hideSecrets(line))).join('\n'),
+        file: relative(run.folder, path),
+        count: times.length,
+        countBefore,
+        firstMs: times[0] as number,
+        lastMs: times.at(-1) as number,
+        ...(around && { around }),
+      });
+    }
+  }
+  return chosen(all);
+}
+
+function chosen(all: LogPattern[]): LogPattern[] {
+  const rank = ({ around, level }: LogPattern) => (around === undefined ? 2 : 0) + (level === 'error' ? 0 : 1);
+  const kept: LogPattern[] = [];
+  for (const each of all.sort((a, b) => rank(a) - rank(b) || b.count - a.count || a.firstMs - b.firstMs)) {
+    const own = kept.filter(({ member }) => member === each.member);
+    // A member may print a line, and also send it by OTLP.
+    const isTwice = own.some(
+      ({ file, pattern }) => file !== each.file && (pattern.includes(each.pattern) || each.pattern.includes(pattern)),
+    );
+    if (!isTwice && own.length < MOST_OF_MEMBER && kept.push(each) === MOST_PATTERNS) break;
+  }
+  return kept;
+}
+
+function shortened(line: string): string {
+  return line.length > LONGEST_EXAMPLE_LINE ? `${line.slice(0, LONGEST_EXAMPLE_LINE).toWellFormed()}…` : line;
+}

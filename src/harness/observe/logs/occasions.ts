@@ -1,0 +1,108 @@
+// The times at which a run was in trouble, and whether a pattern of a log goes with one of them.
+
+import { medianOf } from '../../../runtime/median.ts';
+import type { LogOccasion } from '../../result/members.ts';
+import type { FaultWindow, Second } from '../../result/schema.ts';
+import type { Tally } from './pattern-tally.ts';
+
+export type Occasion = Pick<LogOccasion, 'kind' | 'what' | 'startMs' | 'endMs'>;
+
+export interface Course {
+  readonly durationMs: number;
+  readonly faults: readonly Pick<FaultWindow, 'kind' | 'target' | 'startMs' | 'endMs' | 'windowEndMs'>[];
+  readonly timeline: readonly Pick<Second, 'atMs' | 'phase' | 'fail' | 'info' | 'max'>[];
+}
+
+/** A cause is often logged shortly before requests end badly, and its echo shortly after. */
+const NEAR_MS = 1_000;
+/** A second is slow if its slowest request took this many times as long as usual, and this much longer. */
+const SLOW = { factor: 5, byMs: 100 };
+/** How much more often than otherwise a pattern must be logged. */
+const MORE_OFTEN = 4;
+const LEAST_FREQUENT = 5;
+/** With less calm time than this, there is no usual rate to compare with. */
+const LEAST_CALM_MS = 2_000;
+
+/** Faults first, then failures, then slow stretches. */
+export function occasionsOf({ faults, timeline }: Course): Occasion[] {
+  const maxima = timeline.flatMap(({ max }) => max ?? []);
+  const usualMs = maxima.length === 0 ? Infinity : medianOf(maxima);
+  const isSlow = ({ phase, max = 0 }: Course['timeline'][number]) =>
+    phase !== 'warmup' && max >= Math.max(usualMs * SLOW.factor, usualMs + SLOW.byMs);
+  return [
+    ...faults.map(({ kind, target, startMs, endMs, windowEndMs = endMs }): Occasion => ({
+      kind: 'fault',
+      what: `${kind} ${target}`,
+      startMs,
+      endMs: windowEndMs,
+    })),
+    ...stretches(
+      'failures',
+      'failing requests',
+      timeline.filter(({ fail, info }) => fail + info > 0).map(({ atMs }) => [atMs, atMs + 1_000]),
+    ),
+    // A slow request began well before the second in which it ended.
+    ...stretches(
+      'slow',
+      'slow requests',
+      timeline.filter(isSlow).map(({ atMs, max = 0 }) => [Math.max(0, atMs - max), atMs + 1_000]),
+    ),
+  ];
+}
+
+function stretches(kind: Occasion['kind'], what: string, times: readonly (readonly [number, number])[]): Occasion[] {
+  const all: Occasion[] = [];
+  for (const [startMs, endMs] of times.toSorted(([a], [b]) => a - b)) {
+    const last = all.at(-1);
+    if (last !== undefined && startMs - last.endMs <= 2 * NEAR_MS) last.endMs = Math.max(last.endMs, endMs);
+    else all.push({ kind, what, startMs: Math.round(startMs), endMs });
+  }
+  return all;
+}
+
+/** Undefined if the pattern is logged about as often when all is well. */
+export function occasionFor(
+  { times, countBefore }: Tally,
+  occasions: readonly Occasion[],
+  durationMs: number,
+): LogOccasion | undefined {
+  // Nothing that was logged before a fault is its doing.
+  const near = occasions.map(({ kind, startMs, endMs }): [number, number] => [
+    Math.max(0, kind === 'fault' ? startMs : startMs - NEAR_MS),
+    endMs + NEAR_MS,
+  ]);
+  let [calmMs, calmCount, reachedMs] = [0, 0, 0];
+  for (const [fromMs, toMs] of [...near.toSorted(([a], [b]) => a - b), [durationMs, durationMs] as const]) {
+    if (fromMs > reachedMs) {
+      calmMs += fromMs - reachedMs;
+      calmCount += countBetween(times, reachedMs, fromMs);
+    }
+    reachedMs = Math.max(reachedMs, toMs);
+  }
+  const found = occasions.flatMap((occasion, at): LogOccasion[] => {
+    const [fromMs, toMs] = near[at] as [number, number];
+    const count = countBetween(times, fromMs, toMs);
+    const expected = calmMs === 0 ? 0 : (calmCount * (Math.min(toMs, durationMs) - fromMs)) / calmMs;
+    if (count === 0 || count < MORE_OFTEN * expected) return [];
+    if (countBefore === 0 && (times[0] as number) >= fromMs) return [{ ...occasion, count, why: 'new' }];
+    const isFrequent = count >= LEAST_FREQUENT && (calmMs >= LEAST_CALM_MS || count >= MORE_OFTEN * countBefore);
+    return isFrequent ? [{ ...occasion, count, why: 'frequent' }] : [];
+  });
+  // A fault explains more than the failures that it causes, unless it has few of the lines.
+  const most = Math.max(...found.map(({ count }) => count));
+  return found.find(({ count }) => 2 * count >= most);
+}
+
+/** @param times ascending */
+function countBetween(times: readonly number[], fromMs: number, toMs: number): number {
+  const before = (ms: number): number => {
+    let [low, high] = [0, times.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((times[middle] as number) < ms) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  };
+  return before(toMs) - before(fromMs);
+}

@@ -1,0 +1,73 @@
+// The requests, checks, own metrics and streams of flows, for Prometheus.
+
+import type { Series } from '../../../telemetry/histogram.ts';
+import type { Ended } from '../../load/statistics/ended.ts';
+import type { Sample } from '../../load/statistics/sample-recorder.ts';
+import type { SeriesReaders } from './series-readers.ts';
+
+const OUTCOMES = ['ok', 'fail', 'info'] as const;
+
+/** Names are limited before they come here. A series begins with its first value. */
+export class FlowMetrics {
+  readonly #registry: SeriesReaders;
+  readonly #requests = new Map<string, (request: Ended) => void>();
+  readonly #samples = new Map<string, (value: number) => void>();
+  readonly #histograms;
+
+  constructor(registry: SeriesReaders) {
+    this.#registry = registry;
+    this.#histograms = {
+      request: registry.histogram('distributed_flow_request_time_seconds'),
+      first_event: registry.histogram('distributed_flow_first_event_seconds'),
+      event_gap: registry.histogram('distributed_flow_event_gap_seconds'),
+    };
+  }
+
+  requestEnded(request: Ended): void {
+    const key = `${request.load} ${request.operation}`;
+    let count = this.#requests.get(key);
+    if (count === undefined) this.#requests.set(key, (count = this.#requestMeter(request)));
+    count(request);
+  }
+
+  sampled(sample: Sample): void {
+    const key = `${sample.load} ${sample.kind} ${sample.name}`;
+    let count = this.#samples.get(key);
+    if (count === undefined) this.#samples.set(key, (count = this.#sampleMeter(sample)));
+    count(sample.value);
+  }
+
+  #requestMeter({ load, operation: name }: Ended): (request: Ended) => void {
+    const ended = { ok: 0, fail: 0, info: 0 };
+    const times: Series = this.#histograms.request.series({ load, name });
+    for (const outcome of OUTCOMES)
+      this.#registry.collect('distributed_flow_requests_total', { load, name, outcome }, () => ended[outcome]);
+    return ({ outcome, sentMs, atMs }) => {
+      ended[outcome]++;
+      if (outcome === 'ok') times.observe((atMs - sentMs) / 1_000);
+    };
+  }
+
+  #sampleMeter({ load, kind, name }: Sample): (value: number) => void {
+    const [registry, labels] = [this.#registry, { load, name }];
+    if (kind === 'event_rate') return () => {};
+    if (kind === 'first_event' || kind === 'event_gap') {
+      const times = this.#histograms[kind].series(labels);
+      return (ms) => times.observe(ms / 1_000);
+    }
+    let [count, sum] = [0, 0];
+    if (kind === 'counter') registry.collect('distributed_flow_counter_total', labels, () => sum);
+    else if (kind === 'trend') {
+      registry.collect('distributed_flow_trend_values_total', labels, () => count);
+      registry.collect('distributed_flow_trend_accumulated', labels, () => sum);
+    } else {
+      const metric = kind === 'check' ? 'distributed_flow_checks_total' : 'distributed_flow_rate_values_total';
+      registry.collect(metric, { ...labels, value: 'true' }, () => sum);
+      registry.collect(metric, { ...labels, value: 'false' }, () => count - sum);
+    }
+    return (value) => {
+      count++;
+      sum += value;
+    };
+  }
+}

@@ -1,0 +1,202 @@
+// The harness's metrics of a running scenario, for Prometheus: offered and achieved load, phases,
+// faults, links and generators.
+
+import { Registry } from 'prom-client';
+import { known } from '../../../runtime/assert.ts';
+import { watchEventLoop } from '../../../telemetry/event-loop.ts';
+import { HARNESS_METRICS } from '../../../telemetry/harness-metrics.ts';
+import type { Series } from '../../../telemetry/histogram.ts';
+import type { Exposition } from '../../../telemetry/metrics.ts';
+import { prefersOpenMetrics } from '../../../telemetry/negotiation.ts';
+import { directionKey, type DirectionCounters } from '../../systems/links/rule.ts';
+import type { Ended } from '../../load/statistics/ended.ts';
+import type { Listener } from '../../load/statistics/recorder.ts';
+import type { Sample } from '../../load/statistics/sample-recorder.ts';
+import type { Outcome, Phase } from '../../result/schema.ts';
+import { ExpositionReader, type Family, formatFamilies, mergeFamilies } from './exposition.ts';
+import { FlowMetrics } from './flow-metrics.ts';
+import { SeriesReaders } from './series-readers.ts';
+
+export interface HarnessMetricsOptions {
+  readonly loads: Readonly<Record<string, readonly string[]>>;
+  readonly faults: readonly FaultName[];
+  /** Phase at `ms` milliseconds from the start of the scenario. */
+  readonly phaseAt: (ms: number) => Phase;
+  /** Milliseconds since the start of the scenario. */
+  readonly elapsedMs: () => number;
+  /** Undefined without links; may reject. */
+  readonly readLinks: (() => Promise<readonly DirectionCounters[]>) | undefined;
+  /** Latest metrics of each generator and its client, in the Prometheus text format. */
+  readonly generators: () => readonly string[];
+  /** What the members use. Default: nothing. */
+  readonly members?: () => readonly Family[];
+}
+
+interface FaultName {
+  readonly kind: string;
+  readonly target: string;
+}
+
+const { outcome: OUTCOME, phase: PHASE } = HARNESS_METRICS.distributed_load_operations_total.labels;
+
+interface OperationMeter {
+  readonly ended: Readonly<Record<Outcome, Record<Phase, number>>>;
+  readonly response: Series;
+  readonly service: Series;
+}
+
+export class HarnessMetrics implements Listener {
+  readonly #options: HarnessMetricsOptions;
+  readonly #registry = new SeriesReaders();
+  readonly #responseTime = this.#registry.histogram('distributed_load_response_time_seconds');
+  readonly #serviceTime = this.#registry.histogram('distributed_load_service_time_seconds');
+  readonly #lag = this.#registry.histogram('distributed_load_lag_seconds').series({});
+  /** Made on demand, because most runs have no flows. */
+  #flows: FlowMetrics | undefined;
+  readonly #operations = new Map<string, Map<string, OperationMeter>>();
+  readonly #stops: (() => void)[] = [];
+  readonly #lasting = new Map<string, number>();
+  readonly #directions = new Map<string, DirectionCounters>();
+  readonly #dropped = new Map<string, number>();
+  readonly #generatorReaders: ExpositionReader[] = [];
+  #offered = 0;
+  #started = 0;
+  #ended = 0;
+  #isClosed = false;
+
+  constructor(options: HarnessMetricsOptions) {
+    this.#options = options;
+    const registry = this.#registry;
+    for (const [load, operations] of Object.entries(options.loads)) {
+      registry.collect('distributed_load_dropped_total', { load }, () => this.#dropped.get(load) ?? 0);
+      for (const operation of operations) this.#meterOf(load, operation);
+    }
+    for (const fault of options.faults) this.#countFault(fault, 0);
+    for (const phase of PHASE.values)
+      registry.collect('distributed_load_phase', { phase }, () => (options.phaseAt(options.elapsedMs()) === phase ? 1 : 0));
+    this.#stops.push(
+      watchEventLoop(registry),
+      registry.collect('distributed_load_offered_total', {}, () => this.#offered),
+      registry.collect('distributed_load_started_total', {}, () => this.#started),
+      registry.collect('distributed_load_in_flight', {}, () => this.#started - this.#ended),
+    );
+  }
+
+  began(wallMs: number): void {
+    this.#registry.collect('distributed_load_start_time_seconds', {}, () => wallMs / 1_000);
+  }
+
+  scheduled(): void {
+    this.#offered++;
+  }
+
+  dropped(load: string): void {
+    this.#dropped.set(load, (this.#dropped.get(load) ?? 0) + 1);
+  }
+
+  started(scheduledMs: number, sentMs: number): void {
+    this.#started++;
+    this.#lag.observe(Math.max(0, sentMs - scheduledMs) / 1_000);
+  }
+
+  ended({ load, operation, outcome, scheduledMs, sentMs, atMs }: Ended, phase: Phase): void {
+    this.#ended++;
+    const { ended, response, service } = this.#operations.get(load)?.get(operation) ?? this.#meterOf(load, operation);
+    ended[outcome][phase]++;
+    // Only successes are timed: a failure must not count as a fast response.
+    if (outcome !== 'ok') return;
+    response.observe((atMs - scheduledMs) / 1_000);
+    service.observe((atMs - sentMs) / 1_000);
+  }
+
+  requestEnded(request: Ended): void {
+    (this.#flows ??= new FlowMetrics(this.#registry)).requestEnded(request);
+  }
+
+  sampled(sample: Sample): void {
+    (this.#flows ??= new FlowMetrics(this.#registry)).sampled(sample);
+  }
+
+  faultBegan(fault: FaultName): void {
+    this.#countFault(fault, 1);
+  }
+
+  faultEnded(fault: FaultName): void {
+    this.#countFault(fault, -1);
+  }
+
+  /** Like DistributedMetrics.expose, but includes the generators, with the label `generator`. */
+  async expose(accept?: string): Promise<Exposition> {
+    const isOpen = prefersOpenMetrics(accept);
+    const contentType = isOpen ? Registry.OPENMETRICS_CONTENT_TYPE : Registry.PROMETHEUS_CONTENT_TYPE;
+    return { contentType, text: formatFamilies(mergeFamilies([await this.families()]), isOpen) };
+  }
+
+  /** A family comes once for each thread that has it. */
+  async families(): Promise<readonly Family[]> {
+    if (!this.#isClosed) await this.#readLinks();
+    const readerOf = (at: number) => (this.#generatorReaders[at] ??= new ExpositionReader('generator', String(at + 1)));
+    return [
+      ...this.#registry.families(),
+      ...(this.#options.members?.() ?? []),
+      ...this.#options.generators().flatMap((text, at) => readerOf(at).read(text)),
+    ];
+  }
+
+  /** Stops reading sources, and keeps the counts. */
+  close(): void {
+    this.#isClosed = true;
+    for (const stop of this.#stops.splice(0)) stop();
+  }
+
+  #meterOf(load: string, operation: string): OperationMeter {
+    const none = () => Object.fromEntries(PHASE.values.map((phase) => [phase, 0])) as Record<Phase, number>;
+    const meter: OperationMeter = {
+      ended: { ok: none(), fail: none(), info: none() },
+      response: this.#responseTime.series({ load, operation }),
+      service: this.#serviceTime.series({ load, operation }),
+    };
+    for (const outcome of OUTCOME.values)
+      for (const phase of PHASE.values)
+        this.#registry.collect(
+          'distributed_load_operations_total',
+          { load, operation, outcome, phase },
+          () => meter.ended[outcome][phase],
+        );
+    const operations = this.#operations.get(load);
+    if (operations === undefined) this.#operations.set(load, new Map([[operation, meter]]));
+    else operations.set(operation, meter);
+    return meter;
+  }
+
+  /** Faults of the same name may overlap. */
+  #countFault({ kind, target }: FaultName, by: 1 | 0 | -1): void {
+    const key = JSON.stringify([kind, target]);
+    if (!this.#lasting.has(key))
+      this.#registry.collect('distributed_fault_active', { kind, target }, () => ((this.#lasting.get(key) ?? 0) > 0 ? 1 : 0));
+    this.#lasting.set(key, (this.#lasting.get(key) ?? 0) + by);
+  }
+
+  async #readLinks(): Promise<void> {
+    // Links that are gone keep their last counters.
+    const counters = (await this.#options.readLinks?.().catch(() => undefined)) ?? [];
+    for (const direction of counters) {
+      const key = directionKey(direction);
+      if (!this.#directions.has(key)) this.#watchDirection(direction, key);
+      this.#directions.set(key, direction);
+    }
+  }
+
+  #watchDirection({ from, to }: DirectionCounters, key: string): void {
+    const labels = { from, to };
+    const now = () => known(this.#directions.get(key), 'a direction that is watched was read');
+    const registry = this.#registry;
+    this.#stops.push(
+      registry.collect('distributed_link_bytes_total', labels, () => now().bytesForwarded),
+      registry.collect('distributed_link_held_bytes', labels, () => now().bytesHeld),
+      registry.collect('distributed_link_connections', labels, () => now().connectionsOpen),
+      registry.collect('distributed_link_resets_total', labels, () => now().resets),
+      registry.collect('distributed_link_refused_total', labels, () => now().connectionsRefused),
+    );
+  }
+}

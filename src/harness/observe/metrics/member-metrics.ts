@@ -1,0 +1,131 @@
+// Chooses the series of members that thresholds mean, and those that the page may show.
+
+import type { MemberFigures, Observation } from '../../load/statistics/threshold-verdicts.ts';
+import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import type { PhaseInterval } from '../../scenario/phases.ts';
+import type { Threshold, ThresholdTags } from '../../scenario/thresholds.ts';
+import { shownLabelValue } from './hidden-labels.ts';
+import { growthFigure, levelFigure, type Period } from './member-figures.ts';
+import { type MemberSeries, readSeries, type Series } from './member-series.ts';
+import { type MetricsEndpoint, NODE_JOB } from './run-metrics.ts';
+import { RUNTIME_SERIES } from './runtime-figures.ts';
+import { parseLabels } from './sample-line.ts';
+
+export type { MemberSeries };
+
+/** Series that are not worth charting. */
+const NOT_FIGURES = /_(created|info)$|^(promhttp|scrape|target)_/;
+/** Series of one member that are read only because they may be charted. Buckets have as many again. */
+const MOST_CANDIDATES = 2_000;
+const MOST_LABELS_SHOWN = 10;
+/** Labels that hold a number, which libraries write differently: '1' and '1.0'. */
+const NUMERIC_LABELS: ReadonlySet<string> = new Set(['le', 'quantile']);
+/** OpenTelemetry's conventions give these labels only to the series of failures. */
+const OPTIONAL_LABELS: ReadonlySet<string> = new Set(['error_type', 'error.type']);
+
+/** Series that thresholds name, those of runtimes, and those of the user's services. Never rejects. */
+export async function readMemberSeries(
+  path: string,
+  endpoints: readonly Pick<MetricsEndpoint, 'job' | 'instance'>[],
+  thresholds: readonly Threshold[],
+  startedWallMs: number,
+): Promise<MemberSeries[]> {
+  const named = namesIn(thresholds);
+  if (endpoints.length === 0) return [];
+  const targets = endpoints.map(({ job = NODE_JOB, instance }) => ({ job, instance }));
+  const candidates = new Map<string, number>();
+  return readSeries(path, targets, startedWallMs, ({ job, member }, name) => {
+    if (named.has(name) || RUNTIME_SERIES.has(name)) return true;
+    if (job === NODE_JOB || NOT_FIGURES.test(name)) return false;
+    const kind = `${job} ${member} ${name.endsWith('_bucket')}`;
+    candidates.set(kind, (candidates.get(kind) ?? 0) + 1);
+    return (candidates.get(kind) ?? 0) <= MOST_CANDIDATES;
+  });
+}
+
+export function namesIn(thresholds: readonly Threshold[]): ReadonlySet<string> {
+  return new Set(thresholds.flatMap(({ selector }) => selector.tags.name ?? []));
+}
+
+export function figuresOf(all: readonly MemberSeries[], phases: readonly PhaseInterval[]): MemberFigures {
+  return (tags, aggregation, expression = { aggregation, operator: '==', limit: 0 }) => {
+    const { name = '' } = tags;
+    const isGrowth = aggregation.kind === 'count' || aggregation.kind === 'rate';
+    const periods = periodsOf(phases, tags, isGrowth);
+    if (periods.length === 0) return undefined;
+    const asked = all.filter(({ member }) => tags.member === undefined || member === tags.member);
+    if (asked.length === 0) return { note: noMemberNote(all, tags) };
+    const members = mayHave(asked, name).map((member) => ({
+      ...member,
+      series: member.series.filter((series) => series.name === name && hasLabels(series, tags)),
+    }));
+    const question = { members, periods, endMs: phases.at(-1)?.endMs ?? 0, expression };
+    const figure = () => (isGrowth ? growthFigure(question) : levelFigure(question));
+    if (members.some(({ series }) => series.length > 0)) return figure();
+    return wrongSelector(asked, tags) ?? withoutSeries(figure(), asked, tags);
+  };
+}
+
+/** What counters count in the warm-up is included, as failures are. Levels leave it out. */
+function periodsOf(phases: readonly PhaseInterval[], tags: ThresholdTags, isGrowth: boolean): Period[] {
+  const periods: { startMs: number; endMs: number }[] = [];
+  for (const { phase, startMs, endMs } of phases) {
+    if (tags.phase === undefined ? phase === 'warmup' && !isGrowth : phase !== tags.phase) continue;
+    const last = periods.at(-1);
+    if (last?.endMs === startMs) last.endMs = endMs;
+    else periods.push({ startMs, endMs });
+  }
+  return periods;
+}
+
+/** If one service has the metric, the gaps of a service that answered without it do not matter. */
+function mayHave(members: readonly MemberSeries[], name: string): readonly MemberSeries[] {
+  const jobs = new Set(members.filter(({ names }) => names.has(name)).map(({ job }) => job));
+  return jobs.size === 0 ? members : members.filter(({ job, names }) => jobs.has(job) || names.size === 0);
+}
+
+function hasLabels(series: Series, { labels: wanted = {} }: ThresholdTags): boolean {
+  const own = new Map(parseLabels(series.labels));
+  return Object.entries(wanted).every(
+    ([label, value]) =>
+      own.get(label) === value ||
+      own.get(label) === shownLabelValue(value) ||
+      (/^[1-5]xx$/i.test(value) && new RegExp(`^${value[0]}\\d\\d$`).test(own.get(label) ?? '')) ||
+      (NUMERIC_LABELS.has(label) && Number(own.get(label)) === Number(value)),
+  );
+}
+
+function noMemberNote(all: readonly MemberSeries[], { member }: ThresholdTags): string {
+  if (member === undefined || all.length === 0) return 'no member has metrics: give a service the option metrics';
+  return `no member with metrics is called '${member}'; there are ${all.map((each) => each.member).join(', ')}`;
+}
+
+/** Finds a selector that cannot match, so that the absence of its series proves nothing. */
+function wrongSelector(members: readonly MemberSeries[], { name = '', labels = {} }: ThresholdTags): Observation | undefined {
+  const isReported = (each: string) => members.some(({ names }) => names.has(each));
+  if (!isReported(name)) {
+    const meant = [`${name}_total`, `${name}_count`, name.replace(/_total$/, '')].find(isReported);
+    return meant === undefined ? undefined : { note: `no member has ${name}: write ${meant}` };
+  }
+  const known = new Set(members.flatMap(({ names }) => [...(names.get(name) ?? [])]));
+  const unknown = Object.keys(labels).find((label) => !known.has(label) && !OPTIONAL_LABELS.has(label));
+  if (unknown === undefined) return undefined;
+  const others = known.size === 0 ? 'none' : [...known].slice(0, MOST_LABELS_SHOWN).join(', ');
+  return { undecided: true, note: `no series of ${name} has the label '${unknown}'; its labels: ${others}` };
+}
+
+/** Libraries make a counter's series at its first increment, so an absent one is 0. */
+function withoutSeries(
+  figure: Observation | undefined,
+  members: readonly MemberSeries[],
+  { name = '' }: ThresholdTags,
+): Observation {
+  const names = [...new Set(members.flatMap((member) => [...member.names.keys()]))];
+  const [absent, hint] = names.includes(name)
+    ? [`no series of ${name} had these labels`, '']
+    : [`no member reported ${name}`, didYouMean(name, names)];
+  if (figure === undefined && !name.endsWith('_total')) return { note: absent + hint };
+  if (figure?.note !== undefined)
+    return { ...figure, note: names.length === 0 ? figure.note : `${figure.note}; ${absent}${hint}` };
+  return { observed: 0, note: `${absent}, so it counts as 0${hint}` };
+}

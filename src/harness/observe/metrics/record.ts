@@ -1,0 +1,250 @@
+// The metrics of a run in a file, one JSON value per line. A scrape lists only the series whose
+// value changed. Most of a thousand series do not, so the record of an hour stays small.
+
+import { createReadStream, createWriteStream, type WriteStream } from 'node:fs';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { known } from '../../../runtime/assert.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { Family } from './exposition.ts';
+import { shownLabels } from './hidden-labels.ts';
+import type { Sample } from './sample-line.ts';
+
+export const METRICS_FILE = 'metrics.jsonl';
+
+const FORMAT = 'windtunnel-metrics';
+const VERSION = 1;
+
+export interface RecordLimits {
+  /** Size of the file. The record ends there. */
+  readonly bytes: number;
+  /** Distinct series that one target may bring in a run. A scrape with more counts as failed. */
+  readonly series: number;
+  /** Characters of their names and labels, in all. */
+  readonly seriesCharacters: number;
+}
+
+const RECORD_LIMITS: RecordLimits = { bytes: 256 * 2 ** 20, series: 100_000, seriesCharacters: 16 * 2 ** 20 };
+
+/** A target's labels, as Prometheus has them. */
+export interface TargetName {
+  readonly job: string;
+  readonly instance: string;
+}
+
+/** A line of the file. Targets, families and series are referred to by position. */
+export type RecordLine =
+  | { readonly format: typeof FORMAT; readonly version: number }
+  | { readonly target: TargetName }
+  | { readonly family: Omit<Family, 'samples'> }
+  | { readonly series: readonly [family: number, name: string, labels: string] }
+  /** The process of this target ended, or a new one began to serve. */
+  | { readonly exited: number; readonly at: number }
+  | { readonly started: number; readonly at: number }
+  | ScrapeLine;
+
+export type ScrapeAnswer = { readonly families: readonly Family[]; readonly tookMs: number } | { readonly problem: string };
+
+export interface ScrapeLine {
+  /** Milliseconds since the Unix epoch. */
+  readonly at: number;
+  readonly of: number;
+  /** Milliseconds until the answer; absent if the target was down, so its series are unknown. */
+  readonly took?: number;
+  /** Why the scrape failed. */
+  readonly problem?: string;
+  /** Series that changed, with their values and new exemplars. */
+  readonly changed?: readonly (readonly [series: number, value: number | string, exemplar?: string])[];
+  readonly gone?: readonly number[];
+}
+
+/** A damaged metrics record, or another file. */
+export class MetricsRecordError extends ExpectedError {
+  override readonly name = 'MetricsRecordError';
+}
+
+interface TargetState {
+  atMs: number;
+  /** The series of the last scrape, in its order. */
+  order: SeriesState[];
+  /** The same by their position in the file. */
+  readonly present: Map<number, SeriesState>;
+  /** Series that this target added to the record, and the characters of their names and labels. */
+  series: number;
+  seriesCharacters: number;
+}
+
+interface SeriesState extends Pick<Sample, 'name' | 'labels'> {
+  readonly series: number;
+  value: string | undefined;
+  /** Time of the last scrape that had it. */
+  atMs: number;
+}
+
+/** Never throws for the file. If it cannot be written, the record ends, and `problem` says why. */
+export class MetricsRecorder {
+  readonly #limits: RecordLimits;
+  readonly #stream: WriteStream;
+  readonly #families = new Map<string, number>();
+  readonly #series = new Map<string, number>();
+  readonly #targets: TargetState[] = [];
+  #bytes = 0;
+  #problem: string | undefined;
+
+  constructor(path: string, limits: Partial<RecordLimits> = {}) {
+    this.#limits = { ...RECORD_LIMITS, ...limits };
+    this.#stream = createWriteStream(path);
+    this.#stream.on('error', (error) => (this.#problem ??= errorMessage(error)));
+    this.#write({ format: FORMAT, version: VERSION });
+  }
+
+  /** Why the record ends early; undefined if it is whole. */
+  get problem(): string | undefined {
+    return this.#problem;
+  }
+
+  /** Returns the position of the target, for `scraped`. */
+  addTarget(target: TargetName): number {
+    this.#write({ target });
+    return this.#targets.push({ atMs: 0, order: [], present: new Map(), series: 0, seriesCharacters: 0 }) - 1;
+  }
+
+  lived(target: number, event: 'exited' | 'started', at: number): void {
+    this.#write(event === 'exited' ? { exited: target, at } : { started: target, at });
+  }
+
+  /** @param answer undefined if the target did not answer, for no known reason */
+  scraped(target: number, atMs: number, answer: ScrapeAnswer | undefined): void {
+    if (this.#problem !== undefined) return;
+    const state = known(this.#targets[target], 'a target that was added');
+    // A series has one value per instant, and the wall clock may have been set back.
+    const at = (state.atMs = Math.max(Math.ceil(atMs), state.atMs + 1));
+    const before = state.order;
+    state.order = [];
+    if (answer === undefined || 'problem' in answer) return this.#failed(state, { at, of: target, ...answer });
+    const changed: [number, number | string, string?][] = [];
+    for (const family of answer.families) {
+      for (const { name, labels, value, exemplar } of family.samples) {
+        // A series usually keeps its position, which saves a lookup.
+        let last = before[state.order.length];
+        if (last?.name !== name || last.labels !== labels) last = this.#stateOf(state, family, name, labels);
+        if (last === undefined) return this.#failed(state, { at, of: target, problem: this.#tooManySeries });
+        state.order.push(last);
+        last.atMs = at;
+        if (last.value === value) continue;
+        last.value = value;
+        changed.push(exemplar === undefined ? [last.series, compact(value)] : [last.series, compact(value), exemplar]);
+      }
+    }
+    const gone = before.filter((last) => last.atMs !== at).map(({ series }) => series);
+    for (const series of gone) state.present.delete(series);
+    const took = Math.round(answer.tookMs * 1_000) / 1_000;
+    this.#write({ at, of: target, took, changed, ...(gone.length > 0 && { gone }) });
+  }
+
+  /** Resolves when everything is on disk that could be written. */
+  async close(): Promise<void> {
+    this.#stream.end();
+    if (!this.#stream.closed) await new Promise<void>((resolve) => this.#stream.once('close', resolve));
+  }
+
+  #failed(state: TargetState, line: ScrapeLine): void {
+    state.order = [];
+    state.present.clear();
+    this.#write(line);
+  }
+
+  get #tooManySeries(): string {
+    const { series, seriesCharacters } = this.#limits;
+    return `more than ${series} different series in this run, or more than ${seriesCharacters} characters of their names and labels`;
+  }
+
+  /** Undefined for a new series if the target has too many. */
+  #stateOf(target: TargetState, family: Family, name: string, labels: string): SeriesState | undefined {
+    const key = `${name}{${labels}}`;
+    let series = this.#series.get(key);
+    if (series === undefined) {
+      if (target.series >= this.#limits.series || target.seriesCharacters >= this.#limits.seriesCharacters) return undefined;
+      target.series++;
+      target.seriesCharacters += key.length;
+      this.#write({ series: [this.#familyOf(family), name, shownLabels(labels)] });
+      this.#series.set(key, (series = this.#series.size));
+    }
+    let state = target.present.get(series);
+    if (state === undefined) target.present.set(series, (state = { series, name, labels, value: undefined, atMs: 0 }));
+    return state;
+  }
+
+  #familyOf({ name, type, help }: Family): number {
+    let at = this.#families.get(name);
+    if (at === undefined) {
+      this.#write({ family: { name, type, help } });
+      this.#families.set(name, (at = this.#families.size));
+    }
+    return at;
+  }
+
+  #write(line: RecordLine): void {
+    if (this.#problem !== undefined || this.#stream.writableEnded) return;
+    const text = `${JSON.stringify(line)}\n`;
+    this.#bytes += Buffer.byteLength(text);
+    if (this.#bytes <= this.#limits.bytes) this.#stream.write(text);
+    else this.#problem = `it has reached its limit of ${this.#limits.bytes / 2 ** 20} MiB`;
+  }
+}
+
+/** A number, if JSON writes it exactly as in the text. */
+function compact(value: string): number | string {
+  const number = Number(value);
+  return Number.isFinite(number) && String(number) === value ? number : value;
+}
+
+export interface MetricsRecord {
+  readonly targets: readonly TargetName[];
+  readonly families: readonly Omit<Family, 'samples'>[];
+  readonly series: readonly (readonly [family: number, name: string, labels: string])[];
+  /** In order of time for each target. */
+  readonly scrapes: readonly ScrapeLine[];
+}
+
+/** Leaves out a last line that is cut off, as in a killed run. @throws MetricsRecordError */
+export async function* recordLines(path: string): AsyncGenerator<RecordLine> {
+  let [rest, count] = ['', 0];
+  for await (const chunk of createReadStream(path, 'utf8') as AsyncIterable<string>) {
+    const lines = chunk.split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    for (const text of lines) {
+      const line = parseLine(text, path, count);
+      if (count++ === 0) checkHead(line, path);
+      else yield line;
+    }
+  }
+  if (count === 0) checkHead(undefined, path);
+}
+
+function checkHead(head: RecordLine | undefined, path: string): void {
+  if (head === undefined || !('format' in head) || head.format !== FORMAT)
+    throw new MetricsRecordError(`${path} is not a metrics record: its first line lacks "format": "${FORMAT}"`);
+  if (head.version !== VERSION)
+    throw new MetricsRecordError(`${path} has version ${head.version}, and this Windtunnel reads version ${VERSION}`);
+}
+
+/** @throws MetricsRecordError */
+export async function readMetricsRecord(path: string): Promise<MetricsRecord> {
+  const rest: RecordLine[] = [];
+  for await (const line of recordLines(path)) rest.push(line);
+  return {
+    targets: rest.flatMap((line) => ('target' in line ? [line.target] : [])),
+    families: rest.flatMap((line) => ('family' in line ? [line.family] : [])),
+    series: rest.flatMap((line) => ('series' in line ? [line.series] : [])),
+    scrapes: rest.flatMap((line) => ('of' in line ? [line] : [])),
+  };
+}
+
+function parseLine(line: string, path: string, at: number): RecordLine {
+  try {
+    return JSON.parse(line.trim()) as RecordLine;
+  } catch (error) {
+    throw new MetricsRecordError(`${path}:${at + 1} is not JSON: ${errorMessage(error)}`, { cause: error });
+  }
+}

@@ -1,0 +1,111 @@
+// The metrics of a running scenario: the harness's own, and the record of all targets.
+
+import { join } from 'node:path';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Exposition } from '../../../telemetry/metrics.ts';
+import type { RunningSystem } from '../../systems/running-system.ts';
+import { HarnessMetrics, type HarnessMetricsOptions } from './harness-metrics.ts';
+import { type Getter, readMetrics } from './read-metrics.ts';
+import { METRICS_FILE, MetricsRecorder, type TargetName } from './record.ts';
+import { type Scrape, scrapePatiently, Scraper, type ScraperOptions, type ScrapeTarget } from './scraper.ts';
+
+/** The same jobs as in the Prometheus configuration of dashboards/. */
+export const NODE_JOB = 'windtunnel-node';
+export const HARNESS_JOB = 'windtunnel-harness';
+
+export interface MetricsEndpoint {
+  /** Default: `NODE_JOB`. */
+  readonly job?: string | undefined;
+  readonly instance: string;
+  /** host:port of an HTTP server. */
+  readonly endpoint: string;
+  /** Fetches the metrics of a member that cannot be dialled. */
+  readonly get?: Getter | undefined;
+  /** A path or a whole URL. Default: '/metrics'. */
+  readonly path?: string | undefined;
+  /** See `withFirstScrapes`. */
+  readonly first?: Scrape | undefined;
+}
+
+/** Scrapes the endpoints before the load, so that what its first requests cause is counted. */
+export async function withFirstScrapes(endpoints: readonly MetricsEndpoint[], clock: Clock): Promise<MetricsEndpoint[]> {
+  const scraped = await Promise.all(
+    endpoints.map(async (each) => ({ ...each, first: await scrapePatiently(targetOf(each).read, clock) })),
+  );
+  // The record has whole milliseconds, and must show that these scrapes came first.
+  await sleep(clock, 2);
+  return scraped;
+}
+
+function targetOf({ job = NODE_JOB, instance, endpoint, path, get, first }: MetricsEndpoint): ScrapeTarget {
+  return { job, instance, first, read: (signal) => readMetrics(endpoint, signal, path, get) };
+}
+
+export interface RunMetricsOptions extends HarnessMetricsOptions, Pick<ScraperOptions, 'onScrape'> {
+  readonly folder: string;
+  readonly endpoints: readonly MetricsEndpoint[];
+  readonly clock: Clock;
+  /** Reports when members end and start, because their counters then begin anew. */
+  readonly system?: Pick<RunningSystem, 'onEvent'>;
+}
+
+export class RunMetrics {
+  /** Must receive the events of the load. */
+  readonly harness: HarnessMetrics;
+  readonly path: string;
+  /** What is missing in the record, and why. `stop` fills it. */
+  readonly notes: string[] = [];
+  readonly #record: MetricsRecorder;
+  readonly #scraper: Scraper;
+  readonly #unsubscribe: (() => void) | undefined;
+
+  constructor(options: RunMetricsOptions) {
+    const { folder, endpoints, clock, system, onScrape } = options;
+    this.harness = new HarnessMetrics(options);
+    this.path = join(folder, METRICS_FILE);
+    this.#record = new MetricsRecorder(this.path);
+    const self = { job: HARNESS_JOB, instance: 'harness', read: () => this.harness.families() };
+    this.#scraper = new Scraper({ targets: [...endpoints.map(targetOf), self], record: this.#record, clock, onScrape });
+    this.#unsubscribe = system?.onEvent(({ type, member, wallMs }) => {
+      if (type === 'exited' || type === 'started') this.#scraper.lived(member, type, wallMs);
+    });
+  }
+
+  /** @param startedWallMs time of day at which the scenario began */
+  start(startedWallMs: number): void {
+    this.harness.began(startedWallMs);
+    this.#scraper.start();
+  }
+
+  /** Records what a member has sent by itself. */
+  pushed(target: TargetName, scrape: Scrape): void {
+    this.#scraper.pushed(target, scrape);
+  }
+
+  expose(accept: string | undefined): Promise<Exposition> {
+    return this.harness.expose(accept);
+  }
+
+  /** Scrapes at once, so that even a short fault is in the record, and phases have clear edges. */
+  faultBegan(fault: { readonly kind: string; readonly target: string }): void {
+    this.harness.faultBegan(fault);
+    this.#scraper.scrapeNow();
+  }
+
+  faultEnded(fault: { readonly kind: string; readonly target: string }): void {
+    this.harness.faultEnded(fault);
+    this.#scraper.scrapeNow();
+  }
+
+  /** Scrapes one last time, and resolves when the record is on disk. Never rejects. */
+  async stop(): Promise<void> {
+    await this.#scraper.stop();
+    this.#unsubscribe?.();
+    this.harness.close();
+    await this.#record.close();
+    const { problem } = this.#record;
+    if (problem !== undefined) this.notes.push(`${METRICS_FILE} ends early: ${problem}`);
+    for (const silent of this.#scraper.silent)
+      if (silent.job !== NODE_JOB) this.notes.push(`${silent.instance} never answered with metrics: ${silent.problem}`);
+  }
+}

@@ -1,0 +1,140 @@
+// Gives the metrics of runtimes and pools one name each, whichever library reports them.
+
+import { growthOf, stepsOf } from './counter-growth.ts';
+import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
+import type { MemberFigure } from '../../result/members.ts';
+
+interface Source {
+  readonly name: string;
+  /** Text that the labels must have. */
+  readonly labels?: string;
+}
+
+const named = (...names: string[]): Source[] => names.map((name) => ({ name }));
+
+/** Gauges, whose series are added up. Of several sources, the first that a member has counts. */
+const SUMS = {
+  heapBytes: [
+    ...named('nodejs_heap_size_used_bytes', 'v8js_memory_heap_used_bytes', 'go_memstats_heap_alloc_bytes'),
+    ...named('process_runtime_go_mem_heap_alloc_bytes', 'dotnet_total_memory_bytes'),
+    { name: 'go_memory_used_bytes', labels: 'type="other"' },
+    { name: 'jvm_memory_used_bytes', labels: '="heap"' },
+    { name: 'jvm_memory_bytes_used', labels: '="heap"' },
+  ],
+  poolUsed: [
+    { name: 'db_client_connection_count', labels: 'state="used"' },
+    { name: 'db_client_connections_usage', labels: 'state="used"' },
+    ...named('hikaricp_connections_active', 'go_sql_in_use_connections'),
+  ],
+  poolLimit: named(
+    'db_client_connection_max',
+    'db_client_connections_max',
+    'hikaricp_connections_max',
+    'go_sql_max_open_connections',
+  ),
+  poolWaiting: named(
+    'db_client_connection_pending_requests',
+    'db_client_connections_pending_requests',
+    'hikaricp_connections_pending',
+  ),
+} as const satisfies Partial<Record<MemberFigure, readonly Source[]>>;
+
+const LOOP_DELAYS = [
+  { name: 'distributed_event_loop_delay_seconds', labels: 'statistic="p99"' },
+  ...named('nodejs_eventloop_lag_p99_seconds', 'nodejs_eventloop_delay_p99_seconds'),
+];
+
+/** Histograms and summaries of collections, in seconds. */
+const COLLECTIONS = [
+  'nodejs_gc_duration_seconds',
+  'v8js_gc_duration_seconds',
+  'go_gc_duration_seconds',
+  'jvm_gc_pause_seconds',
+  'jvm_gc_duration_seconds',
+  'jvm_gc_collection_seconds',
+];
+const GC_TIMES = named(...COLLECTIONS.map((name) => `${name}_sum`), 'dotnet_gc_pause_time_seconds_total');
+const GC_COUNTS = named(...COLLECTIONS.map((name) => `${name}_count`), 'dotnet_gc_collections_total');
+
+/** Names of the series that `runtimeFigures` needs. */
+export const RUNTIME_SERIES: ReadonlySet<string> = new Set(
+  [...Object.values(SUMS).flat(), ...LOOP_DELAYS, ...GC_TIMES, ...GC_COUNTS].map(({ name }) => name),
+);
+
+type Values = (number | null)[];
+
+/** A value older than this says nothing of now. */
+const STALE_MS = 2_500;
+
+/** @param at ends of the intervals, milliseconds from the start of the scenario */
+export function runtimeFigures(member: MemberSeries, at: readonly number[]): Partial<Record<MemberFigure, Values>> {
+  const figures: Partial<Record<MemberFigure, Values>> = {};
+  const set = (figure: MemberFigure, values: Values): void => {
+    if (values.some((value) => value !== null)) figures[figure] = values;
+  };
+  const moments = nearestScrapes(member, at);
+  const level = (sources: readonly Source[], join: (values: number[]) => number): Values => {
+    const all = seriesOf(member, sources).map((series) => valuesOf(series, member));
+    return moments.map((moment) => {
+      const values = all.map((each) => each[moment]).filter((value): value is number => Number.isFinite(value));
+      return values.length === 0 ? null : join(values);
+    });
+  };
+  for (const [figure, sources] of Object.entries(SUMS)) set(figure as MemberFigure, level(sources, sum));
+  set(
+    'eventLoopDelayMs',
+    level(LOOP_DELAYS, (values) => Math.max(...values) * 1_000),
+  );
+  const [seconds, counts] = [ratesOf(member, GC_TIMES, at), ratesOf(member, GC_COUNTS, at)];
+  set(
+    'gcMsPerSecond',
+    seconds.map((value) => (value === null ? null : value * 1_000)),
+  );
+  set(
+    'gcPauseMs',
+    seconds.map((value, place) => (value !== null && counts[place] ? (value * 1_000) / counts[place] : null)),
+  );
+  return figures;
+}
+
+function seriesOf({ series }: MemberSeries, sources: readonly Source[]): Series[] {
+  for (const { name, labels = '' } of sources) {
+    const found = series.filter((each) => each.name === name && each.labels.includes(labels));
+    if (found.length > 0) return found;
+  }
+  return [];
+}
+
+/** Position of the nearest scrape for each time, or -1. */
+function nearestScrapes({ scrapes }: MemberSeries, at: readonly number[]): number[] {
+  let moment = 0;
+  return at.map((ms) => {
+    const distance = (place: number) => Math.abs((scrapes[place]?.atMs ?? Infinity) - ms);
+    while (moment + 1 < scrapes.length && distance(moment + 1) <= distance(moment)) moment++;
+    return distance(moment) <= STALE_MS ? moment : -1;
+  });
+}
+
+/** Growth per second in each interval. What grew between two scrapes is spread evenly over that time. */
+function ratesOf(member: MemberSeries, sources: readonly Source[], at: readonly number[]): Values {
+  const steps = stepsOf(member);
+  const all = seriesOf(member, sources).map((series) => growthOf(series, member, steps));
+  let first = 1;
+  return at.map((toMs, place) => {
+    if (all.length === 0) return null;
+    const fromMs = at[place - 1] ?? 0;
+    while ((steps[first]?.toMs ?? Infinity) <= fromMs) first++;
+    let [grown, seenMs] = [0, 0];
+    for (let each = first, step = steps[each]; step !== undefined && step.fromMs < toMs; step = steps[++each]) {
+      const sharedMs = Math.min(toMs, step.toMs) - Math.max(fromMs, step.fromMs);
+      if (step.restart !== undefined || sharedMs <= 0) continue;
+      grown += (sum(all.map((growth) => growth[each]?.least ?? 0)) * sharedMs) / (step.toMs - step.fromMs);
+      seenMs += sharedMs;
+    }
+    return seenMs < (toMs - fromMs) / 2 || seenMs === 0 ? null : (grown * 1_000) / seenMs;
+  });
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}

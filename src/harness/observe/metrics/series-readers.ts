@@ -1,0 +1,77 @@
+// Metrics that are read at every scrape. The harness scrapes itself once a second. The detour
+// through prom-client's text took half a millisecond, which shows in the p99 on two cores.
+
+import { type CounterName, type GaugeName, type HistogramName, type LabelsOf, METRICS } from '../../../telemetry/catalogue.ts';
+import { Histogram, type Series } from '../../../telemetry/histogram.ts';
+import { LabelGuard } from '../../../telemetry/label-guard.ts';
+import { type Family, labelsText } from './exposition.ts';
+import type { Sample } from './sample-line.ts';
+
+type Name = CounterName | GaugeName;
+
+interface Metric extends Omit<Family, 'samples'> {
+  readonly guard: LabelGuard;
+  /** By labels. Labels over their cardinality limit share a series that sums its readers. */
+  readonly series: Map<string, (() => number)[]>;
+}
+
+export class SeriesReaders {
+  readonly #metrics = new Map<Name, Metric>();
+  readonly #histograms: Histogram[] = [];
+  /** The lines of a histogram's series. Making them anew would take ten times as long as the rest. */
+  readonly #heads = new Map<Series, Pick<Sample, 'name' | 'labels'>[]>();
+
+  histogram(name: HistogramName): Histogram {
+    const histogram = new Histogram(name, METRICS[name]);
+    this.#histograms.push(histogram);
+    return histogram;
+  }
+
+  /** Returns a function that removes a gauge's series. A counter stays. */
+  collect<N extends Name>(name: N, labels: LabelsOf<N>, read: () => number): () => void {
+    const { type, guard, series } = this.#metricOf(name);
+    const text = labelsText(guard.fold(labels));
+    series.set(text, [...(series.get(text) ?? []), read]);
+    return () => {
+      if (type === 'gauge') series.delete(text);
+    };
+  }
+
+  /** Reads the series of each metric in the order in which they were added. */
+  families(): Family[] {
+    const families: Family[] = [];
+    this.#metrics.forEach((metric, name) => {
+      const samples: Sample[] = [];
+      metric.series.forEach((readers, labels) => {
+        samples.push({ name, labels, value: String(readers.reduce((sum, read) => sum + read(), 0)), exemplar: undefined });
+      });
+      if (samples.length > 0) families.push({ name: metric.name, type: metric.type, help: metric.help, samples });
+    });
+    for (const histogram of this.#histograms) {
+      const samples: Sample[] = [];
+      for (const series of histogram.all()) samples.push(...this.#samplesOf(histogram, series));
+      families.push({ name: histogram.name, type: histogram.type, help: histogram.help, samples });
+    }
+    return families;
+  }
+
+  #samplesOf({ lines }: Histogram, series: Series): Sample[] {
+    let heads = this.#heads.get(series);
+    if (heads === undefined) {
+      heads = lines.map(({ metricName: name, labels }) => ({ name, labels: labelsText({ ...labels, ...series.labels }) }));
+      this.#heads.set(series, heads);
+    }
+    const values = series.values();
+    return heads.map(({ name, labels }, at) => ({ name, labels, value: String(values[at]), exemplar: undefined }));
+  }
+
+  #metricOf(name: Name): Metric {
+    let metric = this.#metrics.get(name);
+    if (metric === undefined) {
+      const { type, help, labels } = METRICS[name];
+      metric = { name: name.replace(/_total$/, ''), type, help, guard: new LabelGuard(labels), series: new Map() };
+      this.#metrics.set(name, metric);
+    }
+    return metric;
+  }
+}

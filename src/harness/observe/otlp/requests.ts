@@ -1,0 +1,149 @@
+// Decodes and checks OTLP requests with metrics or logs, in protobuf or JSON.
+
+import { fileURLToPath } from 'node:url';
+import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
+import { z } from 'zod';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { OtlpError } from '../traces/otlp-error.ts';
+import { decodeJson } from '../traces/otlp-json.ts';
+
+export type Format = 'protobuf' | 'json';
+
+const LONGEST_VALUE = 8_192;
+const DEEPEST_VALUE = 4;
+
+/** An AnyValue as text. */
+function textOf(value: unknown, depth = 0): string {
+  if (typeof value !== 'object' || value === null || depth > DEEPEST_VALUE) return '';
+  const { stringValue, intValue, doubleValue, boolValue, arrayValue, kvlistValue } = value as Record<string, unknown>;
+  const plain = stringValue ?? intValue ?? doubleValue ?? boolValue;
+  if (typeof plain === 'string' || typeof plain === 'number' || typeof plain === 'boolean')
+    return String(plain).slice(0, LONGEST_VALUE);
+  const values = ((arrayValue ?? kvlistValue) as { values?: unknown } | null | undefined)?.values;
+  if (!Array.isArray(values)) return '';
+  const item = (each: { key?: unknown; value?: unknown } | null) =>
+    typeof each?.key === 'string' ? `${each.key}=${textOf(each.value, depth + 1)}` : textOf(each, depth + 1);
+  return values.map(item).join(' ').slice(0, LONGEST_VALUE);
+}
+
+// In OTLP's JSON, a field with its default value may be absent or null, and numbers may be text.
+const list = <T extends z.ZodType>(item: T) =>
+  z
+    .array(item)
+    .nullish()
+    .transform((all) => all ?? []);
+const anyNumber = z.union([z.number(), z.string(), z.nan(), z.literal([Infinity, -Infinity])]).transform(Number);
+const number = anyNumber.nullish().transform((value) => value ?? 0);
+const text = z
+  .string()
+  .nullish()
+  .transform((value) => value ?? '');
+const anyValue = z
+  .unknown()
+  .optional()
+  .transform((value) => textOf(value));
+/** Requests consist mostly of attributes and buckets. A schema for each would double their cost. */
+const attributes = z
+  .unknown()
+  .optional()
+  .transform((all) => {
+    const found = new Map<string, string>();
+    if (Array.isArray(all))
+      for (const each of all as ({ key?: unknown; value?: unknown } | null)[])
+        if (typeof each?.key === 'string') found.set(each.key, textOf(each.value));
+    return found;
+  });
+const buckets = z
+  .unknown()
+  .optional()
+  .transform((all) => (Array.isArray(all) ? all.map((each) => (typeof each === 'object' ? NaN : Number(each))) : []));
+const resource = z
+  .object({ attributes })
+  .nullish()
+  .transform((own) => own?.attributes ?? new Map<string, string>());
+const isDelta = z
+  .unknown()
+  .optional()
+  .transform((value) => value === 1 || value === 'AGGREGATION_TEMPORALITY_DELTA');
+
+const points = <Shape extends z.ZodRawShape>(shape: Shape) =>
+  z
+    .object({
+      dataPoints: list(z.object({ attributes, ...shape })),
+      aggregationTemporality: isDelta,
+      isMonotonic: z.boolean().nullish(),
+    })
+    .nullish();
+const numbers = points({ asDouble: anyNumber.nullish(), asInt: anyNumber.nullish() });
+const counted = { count: number, sum: number };
+
+const metric = z.object({
+  name: text,
+  unit: text,
+  gauge: numbers,
+  sum: numbers,
+  histogram: points({ ...counted, bucketCounts: buckets, explicitBounds: buckets }),
+  exponentialHistogram: points({
+    ...counted,
+    scale: number,
+    positive: z.object({ offset: number, bucketCounts: buckets }).nullish(),
+  }),
+  summary: points({ ...counted, quantileValues: list(z.object({ quantile: number, value: number })) }),
+});
+export type Metric = z.output<typeof metric>;
+
+const logRecord = z.object({
+  timeUnixNano: number,
+  observedTimeUnixNano: number,
+  severityNumber: number,
+  severityText: text,
+  body: anyValue,
+  attributes,
+});
+export type LogRecord = z.output<typeof logRecord>;
+
+const metricsRequest = z.object({
+  resourceMetrics: list(z.object({ resource, scopeMetrics: list(z.object({ metrics: list(metric) })) })),
+});
+const logsRequest = z.object({
+  resourceLogs: list(z.object({ resource, scopeLogs: list(z.object({ logRecords: list(logRecord) })) })),
+});
+
+/** What one process sent. */
+export interface Batch<Item> {
+  readonly resource: ReadonlyMap<string, string>;
+  readonly items: readonly Item[];
+}
+
+/** @throws OtlpError */
+export function metricsIn(body: Buffer, format: Format): Batch<Metric>[] {
+  const { resourceMetrics } = read('ExportMetricsServiceRequest', metricsRequest, body, format);
+  return resourceMetrics.map(({ resource, scopeMetrics }) => ({
+    resource,
+    items: scopeMetrics.flatMap(({ metrics }) => metrics),
+  }));
+}
+
+/** @throws OtlpError */
+export function logsIn(body: Buffer, format: Format): Batch<LogRecord>[] {
+  const { resourceLogs } = read('ExportLogsServiceRequest', logsRequest, body, format);
+  return resourceLogs.map(({ resource, scopeLogs }) => ({ resource, items: scopeLogs.flatMap(({ logRecords }) => logRecords) }));
+}
+
+let definitions: PackageDefinition | undefined;
+
+function read<Schema extends z.ZodType>(message: string, schema: Schema, body: Buffer, format: Format): z.output<Schema> {
+  const parsed = schema.safeParse(format === 'json' ? decodeJson(body.toString('utf8')) : decodeProtobuf(message, body));
+  if (parsed.success) return parsed.data;
+  const [{ path, message: why } = { path: [], message: '' }] = parsed.error.issues;
+  throw new OtlpError(`not an ${message}: ${path.join('.') || 'the request'}: ${why}`);
+}
+
+function decodeProtobuf(message: string, bytes: Buffer): object {
+  definitions ??= loadSync(fileURLToPath(new URL('./signals.proto', import.meta.url)), { longs: Number });
+  try {
+    return (definitions[`windtunnel.otlp.${message}`] as MessageTypeDefinition<object, object>).deserialize(bytes);
+  } catch (error) {
+    throw new OtlpError(`not an ${message} in protobuf (${bytes.length} bytes): ${errorMessage(error)}`, { cause: error });
+  }
+}

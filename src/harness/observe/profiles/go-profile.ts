@@ -1,0 +1,113 @@
+// Profiles a Go member by its net/http/pprof. A request names its length beforehand and is lost in
+// a crash, so the profile is taken in pieces.
+
+import { writeFile } from 'node:fs/promises';
+import { gunzipSync } from 'node:zlib';
+import { Profile } from 'pprof-format';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { ProfiledFunction } from '../../result/members.ts';
+import { CallTree } from './call-tree.ts';
+import type { Taken } from './taken.ts';
+
+export interface GoProfileOptions {
+  /** Where it may serve pprof, such as 'http://127.0.0.1:6060'. The first that does is used. */
+  readonly origins: readonly string[];
+  /** Path of the kept files, without their ending. */
+  readonly stem: string;
+  readonly clock: Clock;
+  /** Milliseconds that the load is planned to go on. */
+  readonly leftMs: () => number;
+  /** After this, no further piece is begun. */
+  readonly ended: AbortSignal;
+  /** Gives up the piece that is under way. */
+  readonly signal: AbortSignal;
+}
+
+/** A piece is a tenth of what has been profiled, within these limits. */
+const PIECE_SECONDS = { least: 5, most: 30 };
+const ANSWER_WITHIN_MS = 5_000;
+const ASK_AGAIN_MS = 1_000;
+const LARGEST_BYTES = 64 << 20;
+
+/** Never rejects. */
+export async function profileGo({ origins, stem, clock, leftMs, ended, signal }: GoProfileOptions): Promise<Taken> {
+  const [tree, files] = [new CallTree(), [] as string[]];
+  const problems = new Map<string, string>();
+  let [durationMs, candidates] = [0, origins];
+  while (!ended.aborted && (files.length === 0 || leftMs() > 500)) {
+    const wanted = Math.min(PIECE_SECONDS.most, Math.max(PIECE_SECONDS.least, durationMs / 10_000));
+    const seconds = Math.max(1, Math.round(Math.min(wanted, leftMs() / 1_000)));
+    const origin = candidates[0];
+    if (origin === undefined) break;
+    try {
+      const bytes = await fetchPiece(origin, seconds, clock, signal);
+      addPprof(bytes, tree);
+      [durationMs, candidates] = [durationMs + seconds * 1_000, [origin]];
+      const path = `${stem}.${files.length + 1}.pprof`;
+      await writeFile(path, bytes);
+      files.push(path);
+    } catch (error) {
+      const cause = error instanceof TypeError && error.cause !== undefined ? error.cause : error;
+      problems.set(origin, errorMessage(cause).slice(0, 200));
+      // A member that is down may come back. A port that answered otherwise has no pprof.
+      const mayBeDown = durationMs > 0 || /ECONNREFUSED|ECONNRESET|other side closed/.test(errorMessage(cause));
+      candidates = [...candidates.slice(1), ...(mayBeDown ? [origin] : [])];
+      if (mayBeDown) await sleep(clock, ASK_AGAIN_MS / candidates.length, ended).catch(() => {});
+    }
+  }
+  const why = [...problems].map(([origin, problem]) => `${origin}: ${problem}`).join('; ');
+  const problem = durationMs === 0 ? `it serves no /debug/pprof/profile (${why})` : `a piece is missing (${why})`;
+  const isWhole = durationMs > 0 && !problems.has(candidates[0] ?? '');
+  return { runtime: 'go', tree, files, durationMs, ...(!isWhole && { problem }) };
+}
+
+async function fetchPiece(origin: string, seconds: number, clock: Clock, signal: AbortSignal): Promise<Buffer> {
+  const late = new AbortController();
+  const cancel = clock.schedule(seconds * 1_000 + ANSWER_WITHIN_MS, () => late.abort(new Error('no answer in time')));
+  try {
+    const options = { redirect: 'manual', signal: AbortSignal.any([signal, late.signal]) } as const;
+    const response = await fetch(`${origin}/debug/pprof/profile?seconds=${seconds}`, options);
+    const chunks: Uint8Array[] = [];
+    let bytes = 0;
+    for await (const chunk of response.body ?? []) {
+      if ((bytes += chunk.length) > LARGEST_BYTES) throw new Error(`more than ${LARGEST_BYTES >> 20} MiB`);
+      chunks.push(chunk);
+    }
+    const body = Buffer.concat(chunks);
+    // Go explains a refusal, such as another profile that is under way.
+    if (!response.ok)
+      throw new Error(`HTTP ${response.status}${response.headers.has('x-go-pprof') ? `, ${body.toString().trim()}` : ''}`);
+    return body;
+  } finally {
+    cancel();
+  }
+}
+
+/** @param bytes a CPU profile in pprof's format, compressed @throws if they are none */
+export function addPprof(bytes: Buffer, tree: CallTree): void {
+  if (bytes[0] !== 0x1f) throw new Error('the answer is no profile');
+  const profile = Profile.decode(gunzipSync(bytes, { maxOutputLength: LARGEST_BYTES }));
+  const text = (place: number | bigint) => profile.stringTable.strings[Number(place)] ?? '';
+  const column = profile.sampleType.findIndex(({ unit }) => text(unit) === 'nanoseconds');
+  if (column === -1) throw new Error('the profile has no processor times');
+  const functions = new Map(
+    profile.function.map(({ id, name, filename, startLine }): [number, ProfiledFunction] => [
+      Number(id),
+      {
+        name: text(name),
+        ...(text(filename) !== '' && { file: text(filename) }),
+        ...(startLine > 0 && { line: Number(startLine) }),
+      },
+    ]),
+  );
+  // A location has a line for each function that was inlined there, callees first.
+  const locations = new Map(
+    profile.location.map(({ id, line }) => [
+      Number(id),
+      line.flatMap(({ functionId }) => functions.get(Number(functionId)) ?? []),
+    ]),
+  );
+  for (const { locationId, value } of profile.sample)
+    tree.add(locationId.flatMap((id) => locations.get(Number(id)) ?? []).reverse(), Number(value[column] ?? 0) / 1e6);
+}

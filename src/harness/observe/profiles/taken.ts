@@ -1,0 +1,17 @@
+// What the profilers of all runtimes have in common.
+
+import type { MemberProfile } from '../../result/members.ts';
+import type { CallTree } from './call-tree.ts';
+
+export interface Period {
+  readonly fromWallMs: number;
+  readonly toWallMs: number;
+}
+
+export interface Taken extends Pick<MemberProfile, 'runtime' | 'durationMs'> {
+  readonly tree: CallTree;
+  /** Paths of the whole profiles. */
+  readonly files: readonly string[];
+  /** Why the profile is not whole. */
+  readonly problem?: string;
+}

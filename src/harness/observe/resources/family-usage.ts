@@ -1,0 +1,113 @@
+// Adds up what the processes of one member use, while they come and go.
+
+import type { Usage } from '../../systems/members/seen-member.ts';
+import {
+  type DiskBytes,
+  diskOf,
+  fileLimitOf,
+  memoryOf,
+  numbersIn,
+  openFilesOf,
+  type ProcessStat,
+  statOf,
+  type ThreadTimes,
+  threadTimesOf,
+} from './proc-files.ts';
+
+interface Reading {
+  readonly stat: ProcessStat;
+  readonly disk: DiskBytes | undefined;
+  /** By thread. It has the main thread, and the others while they are busy. */
+  readonly times: ReadonlyMap<number, ThreadTimes>;
+  readonly fileLimit: number | undefined;
+}
+
+/** Processor time in one interval from which the further threads of a process are read singly. */
+const BUSY_THREADS_SECONDS = 0.1;
+const MOST_THREADS = 64;
+
+export class FamilyUsage {
+  #last = new Map<number, Reading>();
+  readonly #totals = { cpuSeconds: 0, diskReadBytes: 0, diskWrittenBytes: 0, threadSeconds: 0, threadWaitSeconds: 0 };
+
+  /** Undefined if none of the processes is left. */
+  read(pids: readonly number[]): Usage | undefined {
+    const now = new Map<number, Reading>();
+    for (const pid of pids) {
+      const stat = statOf(pid);
+      if (stat !== undefined) now.set(pid, readingOf(pid, stat, this.#last.get(pid)));
+    }
+    this.#count(now);
+    this.#last = now;
+    const living = [...now].filter(([, { stat }]) => !stat.isZombie);
+    if (living.length === 0) return undefined;
+    const memory = living.flatMap(([pid]) => memoryOf(pid) ?? []);
+    const files = living.flatMap(([pid]) => openFilesOf(pid) ?? []);
+    // Servers raise their own limit, and the shell in front of them does not.
+    const fileLimit = Math.max(...living.map(([, reading]) => reading.fileLimit ?? 0));
+    return {
+      ...this.#totals,
+      ...(living.every(([, { disk }]) => disk === undefined) && { diskReadBytes: undefined, diskWrittenBytes: undefined }),
+      ...(living.every(([, { times }]) => times.size === 0) && { threadSeconds: undefined, threadWaitSeconds: undefined }),
+      // Exact shares of pages (smaps) would take milliseconds, and stall the member meanwhile.
+      memoryBytes: sum(memory, ({ own }) => own) + Math.max(0, ...memory.map(({ shared }) => shared)),
+      processes: living.length,
+      threads: sum(living, ([, { stat }]) => stat.threads),
+      openFiles: files.length === 0 ? undefined : sum(files, (count) => count),
+      limits: fileLimit > 0 ? { openFiles: fileLimit } : undefined,
+    };
+  }
+
+  #count(now: ReadonlyMap<number, Reading>): void {
+    const [last, totals] = [this.#last, this.#totals];
+    const gone = [...last].flatMap(([pid, reading]) => (now.has(pid) ? [] : [reading]));
+    const growth = (of: (reading: Reading) => number) =>
+      sum([...now], ([pid, reading]) => of(reading) - (last.has(pid) ? of(last.get(pid) as Reading) : 0));
+    // A parent inherits the totals of a child that ends. Their older part is counted already.
+    const inherited = gone.filter((reading) => heirOf(reading, last, now));
+    const ofChildren = growth(({ stat }) => stat.childSeconds) - sum(inherited, ({ stat }) => stat.seconds + stat.childSeconds);
+    totals.cpuSeconds +=
+      Math.max(
+        0,
+        growth(({ stat }) => stat.seconds),
+      ) + Math.max(0, ofChildren);
+    const bytes = (kind: keyof DiskBytes) =>
+      Math.max(0, growth(({ disk }) => disk?.[kind] ?? 0) - sum(inherited, ({ disk }) => disk?.[kind] ?? 0));
+    totals.diskReadBytes += bytes('read');
+    totals.diskWrittenBytes += bytes('written');
+
+    let busiest: ThreadTimes = { seconds: 0, waitSeconds: 0 };
+    for (const [pid, { times }] of now)
+      for (const [thread, { seconds, waitSeconds }] of times) {
+        const before = last.get(pid)?.times.get(thread);
+        if (before === undefined) continue;
+        const own = { seconds: seconds - before.seconds, waitSeconds: waitSeconds - before.waitSeconds };
+        if (own.seconds > busiest.seconds) busiest = own;
+      }
+    totals.threadSeconds += busiest.seconds;
+    totals.threadWaitSeconds += busiest.waitSeconds;
+  }
+}
+
+/** Whether an ancestor of an ended process still belongs to the member. */
+function heirOf({ stat: { parent } }: Reading, last: ReadonlyMap<number, Reading>, now: ReadonlyMap<number, Reading>): boolean {
+  const ended = last.get(parent);
+  return now.has(parent) || (ended !== undefined && heirOf(ended, last, now));
+}
+
+function readingOf(pid: number, stat: ProcessStat, last: Reading | undefined): Reading {
+  const main = threadTimesOf(pid, pid);
+  const times = new Map(main === undefined ? [] : [[pid, main]]);
+  const ofMain = (main?.seconds ?? 0) - (last?.times.get(pid)?.seconds ?? 0);
+  const ofOthers = stat.seconds - (last?.stat.seconds ?? 0) - ofMain;
+  if (main !== undefined && stat.threads > 1 && stat.threads <= MOST_THREADS && ofOthers >= BUSY_THREADS_SECONDS)
+    for (const thread of numbersIn(`/proc/${pid}/task`) ?? []) {
+      const own = thread === pid ? undefined : threadTimesOf(pid, thread);
+      if (own !== undefined) times.set(thread, own);
+    }
+  return { stat, times, disk: diskOf(pid) ?? last?.disk, fileLimit: last === undefined ? fileLimitOf(pid) : last.fileLimit };
+}
+
+function sum<T>(all: readonly T[], of: (each: T) => number): number {
+  return all.reduce((total, each) => total + of(each), 0);
+}

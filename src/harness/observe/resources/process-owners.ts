@@ -1,0 +1,53 @@
+// Finds the processes of each member, once a second. It looks only at processes that are new.
+
+import { carries, type Family } from '../../systems/members/process-family.ts';
+import { numbersIn, statOf } from './proc-files.ts';
+
+export class ProcessOwners {
+  /** Null for a process of no member. */
+  #owners = new Map<number, string | null>();
+
+  /** @param families of the members that run, by member */
+  find(families: ReadonlyMap<string, Family>): Map<string, number[]> {
+    // A member's new process may have been seen before it was known as such.
+    const isStale = [...families.values()].some(({ root = 0 }) => this.#owners.get(root) === null);
+    const before = isStale ? new Map<number, string | null>() : this.#owners;
+    const owners = new Map<number, string | null>();
+    const ownerOf = (pid: number): string | null => {
+      let owner = owners.has(pid) ? owners.get(pid) : before.get(pid);
+      if (owner === undefined) owner = pid > 1 ? examine(pid, families, ownerOf) : null;
+      owners.set(pid, owner);
+      return owner;
+    };
+    const found = new Map([...families.keys()].map((member) => [member, [] as number[]]));
+    for (const pid of numbersIn('/proc') ?? []) {
+      const owner = ownerOf(pid);
+      if (owner !== null) found.get(owner)?.push(pid);
+    }
+    this.#owners = owners;
+    return found;
+  }
+}
+
+function examine(pid: number, families: ReadonlyMap<string, Family>, ownerOf: (pid: number) => string | null): string | null {
+  const stat = statOf(pid);
+  if (stat === undefined) return null;
+  for (const [member, { root }] of families) if (pid === root || stat.group === root) return member;
+  const inherited = ownerOf(stat.parent);
+  // Only an orphan can belong to a member without descending from it. Our own children do not.
+  if (inherited !== null || stat.parent === process.pid || !isAncestor(stat.parent)) return inherited;
+  for (const [member, { root = 0, mark }] of families)
+    if (mark !== undefined && stat.startedTicks >= (statOf(root)?.startedTicks ?? 0) && carries(pid, mark)) return member;
+  return null;
+}
+
+let ancestors: Set<number> | undefined;
+
+/** Orphans of our descendants are adopted by process 1, or by another of our ancestors. */
+function isAncestor(pid: number): boolean {
+  if (ancestors === undefined) {
+    ancestors = new Set([1]);
+    for (let each = process.ppid; each > 1; each = statOf(each)?.parent ?? 0) ancestors.add(each);
+  }
+  return ancestors.has(pid);
+}

@@ -1,0 +1,62 @@
+// Judges thresholds on what members use, such as 'memory{member:api}': ['max<500MB'].
+
+import { medianOf } from '../../../runtime/median.ts';
+import type { MemberResources } from '../../result/members.ts';
+import type { PhaseInterval } from '../../scenario/phases.ts';
+import { RESOURCE_METRICS } from '../../scenario/resource-metrics.ts';
+import { type Aggregation, holds } from '../../scenario/thresholds.ts';
+import type { ResourceFigures } from '../../load/statistics/threshold-verdicts.ts';
+
+interface Sample {
+  readonly atMs: number;
+  readonly value: number;
+}
+
+/** Each member is judged by itself. The figure is that of the worst one. */
+export function resourceFiguresOf(all: readonly MemberResources[], phases: readonly PhaseInterval[]): ResourceFigures {
+  return (metric, tags, expression) => {
+    const meant = all.filter(({ member, service }) => tags.member === undefined || [member, service].includes(tags.member));
+    const { figure, from } = RESOURCE_METRICS[metric];
+    const having = meant.filter(({ figures }) => figures[figure] !== undefined);
+    if (meant.length === 0 && all.length > 0)
+      return { note: `nothing was seen of '${tags.member}'; there are ${all.map(({ member }) => member).join(', ')}` };
+    if (having.length === 0) return { note: `${metric} of ${tags.member ?? 'the members'} is not known: it comes from ${from}` };
+
+    const periods = phases.filter(({ phase }) => (tags.phase === undefined ? phase !== 'warmup' : phase === tags.phase));
+    const figures = having.flatMap(({ member, at, figures: { [figure]: values = [] } }) => {
+      const samples = at.flatMap((atMs, place) => {
+        const [value, middleMs] = [values[place] ?? null, (atMs + (at[place - 1] ?? 0)) / 2];
+        return value !== null && periods.some(({ startMs, endMs }) => middleMs >= startMs && middleMs < endMs)
+          ? [{ atMs, value }]
+          : [];
+      });
+      const observed = aggregate(samples, expression.aggregation);
+      return observed === undefined ? [] : [{ member, observed: Number(observed.toPrecision(12)) }];
+    });
+    const sign = expression.operator.startsWith('>') ? 1 : -1;
+    const worstFirst = figures.toSorted((a, b) => sign * (a.observed - b.observed));
+    const worst = worstFirst.find(({ observed }) => !holds(observed, expression)) ?? worstFirst[0];
+    if (worst === undefined) return { note: 'too few readings in that time: there is one each second' };
+    return { observed: worst.observed, ...(meant.length > 1 && { note: `of ${worst.member}` }) };
+  };
+}
+
+function aggregate(samples: readonly Sample[], { kind }: Aggregation): number | undefined {
+  if (kind === 'rate') return slopeOf(samples);
+  const values = samples.map(({ value }) => value);
+  if (values.length === 0) return undefined;
+  if (kind === 'med') return medianOf(values);
+  return kind === 'avg' ? meanOf(values) : values.reduce((a, b) => (kind === 'min' ? Math.min(a, b) : Math.max(a, b)));
+}
+
+/** Growth per second by least squares, so that one collection at the end hides no leak. */
+function slopeOf(samples: readonly Sample[]): number | undefined {
+  if (samples.length < 2) return undefined;
+  const [middleMs, mean] = [meanOf(samples.map(({ atMs }) => atMs)), meanOf(samples.map(({ value }) => value))];
+  const together = meanOf(samples.map(({ atMs, value }) => (atMs - middleMs) * (value - mean)));
+  return (1_000 * together) / meanOf(samples.map(({ atMs }) => (atMs - middleMs) ** 2));
+}
+
+function meanOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}

@@ -1,0 +1,126 @@
+// Reads what every member uses, once a second: from /proc, from the Docker engine, or else from the
+// member's own metrics.
+
+import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { MEMBER_METRICS } from '../../../telemetry/harness-metrics.ts';
+import { type Family, labelsText } from '../metrics/exposition.ts';
+import type { MemberResources } from '../../result/members.ts';
+import type { SeenMember, UsageStream } from '../../systems/members/seen-member.ts';
+import { FamilyUsage } from './family-usage.ts';
+import { machineTimes } from './proc-files.ts';
+import { ProcessOwners } from './process-owners.ts';
+import { reportedUsage } from './reported-usage.ts';
+import { UsageSeries } from './usage-series.ts';
+
+export interface ResourceWatchOptions {
+  readonly members: readonly SeenMember[];
+  readonly serviceOf: (member: string) => string;
+  readonly clock: Clock;
+}
+
+export interface MachineReading {
+  readonly wallMs: number;
+  readonly cores: number;
+  readonly busySeconds: number;
+}
+
+const INTERVAL_MS = 1_000;
+
+const EXPOSED: Readonly<Record<keyof typeof MEMBER_METRICS, (series: UsageSeries) => number | undefined>> = {
+  distributed_member_cpu_seconds_total: ({ totals }) => totals.cpuSeconds,
+  distributed_member_memory_bytes: ({ usage }) => usage?.memoryBytes,
+  distributed_member_threads: ({ usage }) => usage?.threads,
+  distributed_member_open_files: ({ usage }) => usage?.openFiles,
+  distributed_member_disk_read_bytes_total: ({ totals }) => totals.diskReadBytes,
+  distributed_member_disk_written_bytes_total: ({ totals }) => totals.diskWrittenBytes,
+};
+
+export class ResourceWatch {
+  /** By member. */
+  readonly series = new Map<string, UsageSeries>();
+  /** Empty unless members are processes of this machine. */
+  readonly machine: MachineReading[] = [];
+  readonly #options: ResourceWatchOptions;
+  readonly #owners = new ProcessOwners();
+  readonly #families = new Map<string, FamilyUsage>();
+  readonly #streams = new Map<string, { readonly of: UsageStream; readonly end: AbortController }>();
+  #cancel: Cancel = () => {};
+  #isStopped = false;
+
+  constructor(options: ResourceWatchOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.read();
+    this.#cancel = this.#options.clock.scheduleBackground(INTERVAL_MS, () => this.start());
+  }
+
+  /** Reads one last time. */
+  stop(): void {
+    if (this.#isStopped) return;
+    this.read();
+    this.#isStopped = true;
+    this.#cancel();
+    for (const { end } of this.#streams.values()) end.abort();
+  }
+
+  /** Takes a member's metrics, or undefined for a failed scrape. They count if nothing else does. */
+  reported(member: string, wallMs: number, families: readonly Family[] | undefined): void {
+    const known = this.series.get(member);
+    if (this.#isStopped || this.#streams.has(member) || (known !== undefined && known.source !== 'metrics')) return;
+    const usage = families && reportedUsage(families);
+    if (usage !== undefined) this.#seriesOf(member, 'metrics').add(wallMs, usage);
+    else if (families === undefined) known?.add(wallMs, undefined);
+  }
+
+  /** For Prometheus. */
+  families(): Family[] {
+    const all = [...this.series].map(([member, series]) => ({
+      series,
+      labels: labelsText({ member, service: this.#options.serviceOf(member) }),
+    }));
+    return Object.entries(MEMBER_METRICS).flatMap(([name, { type, help }]) => {
+      const samples = all.flatMap(({ series, labels }) => {
+        const value = EXPOSED[name as keyof typeof MEMBER_METRICS](series);
+        return value === undefined ? [] : [{ name, labels, value: String(Number(value.toFixed(3))), exemplar: undefined }];
+      });
+      return samples.length === 0 ? [] : [{ name: name.replace(/_total$/, ''), type, help, samples }];
+    });
+  }
+
+  /** Takes one reading of all members. */
+  read(): void {
+    const { members, clock } = this.#options;
+    const wallMs = clock.wallTime();
+    if (process.platform === 'linux') this.#readProcesses(wallMs);
+    for (const member of members) this.#follow(member, wallMs);
+  }
+
+  #readProcesses(wallMs: number): void {
+    const running = new Map(this.#options.members.flatMap(({ id, family }) => (family === undefined ? [] : [[id, family]])));
+    for (const member of running.keys()) if (!this.#families.has(member)) this.#families.set(member, new FamilyUsage());
+    if (this.#families.size === 0) return;
+    const pids = this.#owners.find(running);
+    for (const [member, usage] of this.#families) this.#seriesOf(member, 'proc').add(wallMs, usage.read(pids.get(member) ?? []));
+    const machine = machineTimes();
+    if (machine !== undefined) this.machine.push({ wallMs, ...machine });
+  }
+
+  /** Follows a member from one container to the next. */
+  #follow({ id, usage: stream }: SeenMember, wallMs: number): void {
+    const open = this.#streams.get(id);
+    if (open !== undefined && open.of !== stream) open.end.abort();
+    if (open !== undefined && stream === undefined) this.#seriesOf(id, 'docker').add(wallMs, undefined);
+    if (stream === undefined || open?.of === stream) return;
+    const end = new AbortController();
+    this.#streams.set(id, { of: stream, end });
+    void stream((usage) => this.#seriesOf(id, 'docker').add(this.#options.clock.wallTime(), usage), end.signal);
+  }
+
+  #seriesOf(member: string, source: MemberResources['source']): UsageSeries {
+    let series = this.series.get(member);
+    if (series?.source !== source) this.series.set(member, (series = new UsageSeries(source)));
+    return series;
+  }
+}

@@ -1,0 +1,102 @@
+// Finds where a Prometheus or collector takes metrics, and sends them there as OTLP over HTTP.
+
+import { OTLPExporterBase } from '@opentelemetry/otlp-exporter-base';
+import { convertLegacyHttpOptions, createOtlpHttpExportDelegate } from '@opentelemetry/otlp-exporter-base/node-http';
+import { ProtobufMetricsSerializer } from '@opentelemetry/otlp-transformer';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { webPageError } from '../../../telemetry/web-page.ts';
+import { type OtlpMetrics, otlpMetricsOf } from './otlp-metrics.ts';
+
+const OTLP_PATH = '/v1/metrics';
+/** Prometheus has OTLP's paths below this one. */
+export const PROMETHEUS_OTLP = '/api/v1/otlp';
+/** Enough for OpenTelemetry's exporter to try twice. */
+const TIMEOUT_MS = 3_000;
+const LONGEST_REASON = 300;
+
+export class MetricsReceiverError extends ExpectedError {
+  override readonly name = 'MetricsReceiverError';
+}
+
+export interface MetricsReceiver {
+  /** Without its credentials. */
+  readonly shown: string;
+  /** Resolves with the reason if the receiver did not take all of it. Never rejects. */
+  send(metrics: OtlpMetrics): Promise<string | undefined>;
+}
+
+/**
+ * Tries the address with a message without metrics, so that a mistake shows before the run.
+ * @param address of a collector or a Prometheus, with or without the path
+ * @throws MetricsReceiverError
+ */
+export async function findMetricsReceiver(address: string): Promise<MetricsReceiver> {
+  const nothing = otlpMetricsOf({ target: { job: 'windtunnel', instance: '' }, families: [], labels: {}, sinceMs: 0, atMs: 0 });
+  const problems = new Set<string>();
+  for (const url of urlsAt(address)) {
+    const receiver = receiverAt(url);
+    const problem = await receiver.send(nothing);
+    if (problem === undefined) return receiver;
+    problems.add(problem);
+  }
+  throw new MetricsReceiverError(
+    `no metrics can be pushed to ${shownUrl(address)}: ${[...problems].join('; ')}. Prometheus 3 takes them if it is started with --web.enable-otlp-receiver, and a collector on its port for OTLP over HTTP, usually 4318`,
+  );
+}
+
+function urlsAt(address: string): URL[] {
+  const url = new URL(address);
+  const base = url.pathname.replace(/\/$/, '');
+  const paths = base.endsWith(OTLP_PATH) ? [base] : [`${base}${OTLP_PATH}`, `${base}${PROMETHEUS_OTLP}${OTLP_PATH}`];
+  return paths.map((pathname) => Object.assign(new URL(url), { pathname }));
+}
+
+/** The exporter reads headers and certificates from OTEL_EXPORTER_OTLP_* itself. */
+function receiverAt(url: URL): MetricsReceiver {
+  // The exporter takes every status 200 for a success. It reads an answer and calls back in one step.
+  let refusal: string | undefined;
+  const deserializeResponse = (answer: Uint8Array): object => {
+    refusal = refusalIn(answer);
+    return {};
+  };
+  const options = { url: url.href, timeoutMillis: TIMEOUT_MS, concurrencyLimit: Infinity };
+  const exporter = new OTLPExporterBase(
+    createOtlpHttpExportDelegate<OtlpMetrics, object>(
+      convertLegacyHttpOptions(options, 'METRICS', 'v1/metrics', { 'Content-Type': 'application/x-protobuf' }),
+      { serializeRequest: (metrics) => ProtobufMetricsSerializer.serializeRequest(metrics), deserializeResponse },
+      'otlp_http_metric_exporter',
+      { name: 'metric_data_point', countItems: () => 0 },
+      undefined,
+    ),
+  );
+  return {
+    shown: shownUrl(url.href),
+    send: (metrics) =>
+      new Promise((resolve) => {
+        exporter.export(metrics, ({ error }) => {
+          const problem = error === undefined ? refusal : reasonOf(error);
+          refusal = undefined;
+          resolve(problem && hideSecrets(problem).slice(0, LONGEST_REASON));
+        });
+      }),
+  };
+}
+
+/** May throw if the answer has another format. The exporter then trusts the status. */
+function refusalIn(answer: Uint8Array): string | undefined {
+  const wrongServer = webPageError(new TextDecoder().decode(answer));
+  if (wrongServer !== undefined) return wrongServer.message;
+  const { rejectedDataPoints = 0, errorMessage: why } =
+    ProtobufMetricsSerializer.deserializeResponse(answer).partialSuccess ?? {};
+  return rejectedDataPoints > 0 ? `it rejected ${rejectedDataPoints} points${why ? `: ${why}` : ''}` : undefined;
+}
+
+/** The body of a refusal often says what is wrong. */
+function reasonOf(error: Error & { readonly data?: unknown }): string {
+  const [said = ''] = typeof error.data === 'string' ? error.data.trim().split('\n') : [];
+  const isText = said !== '' && !/^<|\p{Cc}/u.test(said);
+  return `${errorMessage(error) || 'no connection'}${isText ? ` (${said})` : ''}`;
+}

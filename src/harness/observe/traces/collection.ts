@@ -1,0 +1,287 @@
+// Collects the traces of one scenario, with the receiver, the selection and the store.
+
+import { join } from 'node:path';
+import { known } from '../../../runtime/assert.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { sleep } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { Random } from '../../../runtime/random.ts';
+import type { FaultWindow, KeptTrace, ScenarioTraces, Statistic } from '../../result/schema.ts';
+import { assemble, type AssembledTrace } from './assembly.ts';
+import { addressesWithSpans, BatchDelay, requestsWithoutSpans, USUAL_DELAY_MS } from './awaited-batches.ts';
+import type { ReceiverLimits } from './body-reader.ts';
+import { failedPaths, pathShares } from './path-shares.ts';
+import { percentilesOf } from './percentiles.ts';
+import { type ReceivedSpan, withoutSecrets } from './received-span.ts';
+import { type OnSignal, type ReceiverOptions, startTraceReceiver, type TraceReceiver } from './receiver.ts';
+import { type ChosenTrace, type EndedOperation, type SelectionLimits, TraceSelection } from './selection.ts';
+import { wasGivenUp } from './span-names.ts';
+import { writeTraces, TRACES_FILE } from './trace-file.ts';
+import { type StoreLimits, TraceStore } from './trace-store.ts';
+
+export interface CollectionOptions {
+  readonly random: Random;
+  readonly clock: Clock;
+  /** Receives every batch that arrives at the receiver, with its secrets. Must not throw. */
+  readonly onSpans?: ((spans: readonly ReceivedSpan[]) => void) | undefined;
+  readonly onSignal?: OnSignal | undefined;
+  readonly limits?: {
+    readonly receiver?: Partial<ReceiverLimits>;
+    readonly selection?: Partial<SelectionLimits>;
+    readonly store?: Partial<StoreLimits>;
+  };
+}
+
+export interface GatherOptions {
+  /** Statistics of the whole scenario, for its percentiles. */
+  readonly statistics: readonly Statistic[];
+  /** Asks all processes for their spans of these traces, and adds them. May take long. */
+  readonly ask: (traceIds: readonly string[]) => Promise<void>;
+  /** Like `ask`, for a store that has the spans only after the system has sent its last batch. */
+  readonly read?: ((traceIds: readonly string[]) => Promise<void>) | undefined;
+  /** Whether the user said that the system sends spans, so that even its first are awaited. */
+  readonly expectsSpans?: boolean;
+  /** Returns spans of a chosen operation that are known without asking a process. Default: none. */
+  readonly ownSpans?: (operation: EndedOperation) => readonly ReceivedSpan[];
+  /** Milliseconds to wait for spans in flight. Default 10 s. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface FinishOptions {
+  /** Folder of run.json. The file goes to the folder `scenario` below it. */
+  readonly folder: string;
+  readonly scenario: string;
+  /** Faults that may explain missing spans. */
+  readonly faults: readonly Pick<FaultWindow, 'kind' | 'nodes' | 'startMs'>[];
+  readonly onKept?: (spans: readonly ReceivedSpan[]) => void;
+}
+
+/** Silence after which no more spans are expected. Other systems send them at any time. */
+const QUIET_MS = 1_500;
+const POLL_MS = 50;
+const READ_POLL_MS = 1_000;
+/** Age up to which a fault may kill spans with their process, because nobody asked for them yet. */
+const UNASKED_MS = 2_000;
+
+export class TraceCollection {
+  readonly #clock: Clock;
+  readonly #onSpans: CollectionOptions['onSpans'];
+  readonly #receiving: ReceiverOptions;
+  /** One for each address of this machine. The first is on loopback. */
+  readonly #receivers: TraceReceiver[] = [];
+  readonly #selection: TraceSelection;
+  readonly #store: TraceStore;
+  /** Candidates that `takeWanted` has not returned yet. */
+  readonly #unasked = new Set<string>();
+  readonly #delay = new BatchDelay();
+  #chosen: readonly ChosenTrace[] = [];
+
+  private constructor({ random, clock, limits = {}, onSpans, onSignal }: CollectionOptions) {
+    this.#clock = clock;
+    this.#onSpans = onSpans;
+    this.#receiving = { onSpans: (spans) => this.#receive(spans), onSignal, limits: limits.receiver ?? {} };
+    this.#selection = new TraceSelection(random, limits.selection);
+    this.#store = new TraceStore(limits.store);
+  }
+
+  /** Rejects if it cannot listen. */
+  static async start(options: CollectionOptions): Promise<TraceCollection> {
+    const collection = new TraceCollection(options);
+    await collection.listenAt('127.0.0.1');
+    return collection;
+  }
+
+  /** Also receives at another address of this machine. Resolves with the URL, or rejects. */
+  async listenAt(host: string, port = 0): Promise<string> {
+    const receiver = await startTraceReceiver({ ...this.#receiving, host, port });
+    this.#receivers.push(receiver);
+    return receiver.url;
+  }
+
+  get url(): string {
+    return known(this.#receivers[0], 'a collection listens').url;
+  }
+
+  /** Reports an ended operation, whose spans are still at the processes. */
+  offer(operation: EndedOperation): void {
+    this.#selection.offer(operation);
+  }
+
+  add(spans: readonly ReceivedSpan[]): void {
+    this.#store.add(spans);
+  }
+
+  /** Keeps the spans of new candidates. Call it every second, as other spans wait only briefly. */
+  keepCandidates(): void {
+    const [forgotten, wanted] = [this.#selection.takeForgotten(), this.#selection.take()];
+    this.#store.forget(forgotten);
+    this.#store.want(wanted);
+    for (const traceId of forgotten) this.#unasked.delete(traceId);
+    for (const traceId of wanted) this.#unasked.add(traceId);
+  }
+
+  /** Returns the traces to ask every process for: candidates that are new since the last call. */
+  takeWanted(): string[] {
+    this.keepCandidates();
+    const wanted = [...this.#unasked];
+    this.#unasked.clear();
+    return wanted;
+  }
+
+  /**
+   * Chooses the traces to keep, and waits for their spans. The processes must still run. Rejects
+   * with the signal's reason.
+   */
+  async gather(options: GatherOptions): Promise<void> {
+    const { ask, read, signal, timeoutMs = 10_000, expectsSpans = false } = options;
+    const chosen = (this.#chosen = this.#selection.choose(percentilesOf(options.statistics)));
+    this.#store.want(chosen.map(({ traceId }) => traceId));
+    this.#store.add(chosen.flatMap(({ offered }) => options.ownSpans?.(offered) ?? []));
+    const beganMs = this.#clock.now();
+    const untilMs = beganMs + timeoutMs;
+    let [received, quietSinceMs] = [-1, 0];
+    for (let open = chosen; open.length > 0;) {
+      const traceIds = open.map(({ traceId }) => traceId);
+      await atMost(this.#clock, untilMs - this.#clock.now(), ask(traceIds), signal);
+      // Nothing in a trace shows that a service has not sent its part yet.
+      const lastBatchMs = Math.min(untilMs, beganMs + (this.#delay.longestMs ?? (expectsSpans ? USUAL_DELAY_MS : 0)));
+      if (this.#clock.now() < lastBatchMs) await sleep(this.#clock, lastBatchMs - this.#clock.now(), signal);
+      const before = new Map(traceIds.map((traceId) => [traceId, this.#store.spansOf(traceId).length]));
+      if (read !== undefined) await atMost(this.#clock, untilMs - this.#clock.now(), read(traceIds), signal);
+      const nowMs = this.#clock.now();
+      const { counts } = this.#store;
+      if (counts.received !== received) [received, quietSinceMs] = [counts.received, nowMs];
+      // A store writes the spans of a batch one by one, and nothing shows that a leaf is still to come.
+      const hasGrown = (traceId: string): boolean =>
+        read !== undefined && this.#store.spansOf(traceId).length > (before.get(traceId) ?? Infinity);
+      open = this.#assembled((traceId) => this.#store.spansOf(traceId)).filter(
+        ({ trace, isOpen }) => isOpen || trace.missing.length > 0 || hasGrown(trace.traceId),
+      );
+      if (nowMs - quietSinceMs >= QUIET_MS || nowMs >= untilMs) return;
+      await sleep(this.#clock, read === undefined ? POLL_MS : READ_POLL_MS, signal);
+    }
+  }
+
+  /**
+   * Writes the file of the traces that `gather` chose, and returns the summary. Call it when the
+   * members have stopped, because many send their last spans then. If the file cannot be written,
+   * its spans count as lost.
+   */
+  async finish(options: FinishOptions): Promise<ScenarioTraces> {
+    const all = this.#assembled((traceId) => withoutSecrets(this.#store.spansOf(traceId)));
+    const kept = all.filter(({ trace }) => trace.spans.length > 0);
+    const loss = await writeKept(
+      join(options.folder, options.scenario, TRACES_FILE),
+      kept.map(({ trace }) => trace),
+    );
+    for (const { trace } of kept) options.onKept?.(trace.spans);
+    const list = all.map(({ trace, ...chosen }): KeptTrace => {
+      const { traceId, keptFor, load, operation, phase, outcome, code, startMs, responseMs, serviceMs } = chosen;
+      const missing = explainedMissing(trace, chosen, options.faults);
+      return {
+        traceId,
+        keptFor: [...keptFor],
+        load,
+        operation,
+        phase,
+        outcome,
+        ...(code !== undefined && { code }),
+        startMs,
+        responseMs,
+        serviceMs,
+        ...(missing.length > 0 && { missing }),
+      };
+    });
+    const failed = failedPaths(all);
+    const { received, dropped } = this.#store.counts;
+    return {
+      ...(kept.length > 0 && loss === undefined && { file: `${options.scenario}/${TRACES_FILE}` }),
+      kept: list.length,
+      incomplete: list.filter(({ missing }) => missing !== undefined).length,
+      spansReceived: received,
+      spansDropped: dropped,
+      spansLost: 0,
+      ...loss,
+      list,
+      criticalPaths: pathShares(all),
+      ...(failed.length > 0 && { failedPaths: failed }),
+    };
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#receivers.map((receiver) => receiver.close()));
+  }
+
+  #receive(spans: readonly ReceivedSpan[]): number {
+    this.#delay.note(spans, this.#clock.wallTime());
+    // Otherwise a burst could push out the spans of requests that are candidates already.
+    this.keepCandidates();
+    this.#onSpans?.(spans);
+    return this.#store.add(spans);
+  }
+
+  /** A trace `isOpen` if a service that traces has not sent its span of a request. */
+  #assembled(
+    spansOf: (traceId: string) => readonly ReceivedSpan[],
+  ): (ChosenTrace & { trace: AssembledTrace; isOpen: boolean })[] {
+    const all = this.#chosen.map((operation) => ({
+      ...operation,
+      trace: assemble(operation.traceId, spansOf(operation.traceId)),
+    }));
+    const served = all.flatMap(({ trace }) => addressesWithSpans(trace));
+    return all.map(({ trace, ...operation }) => {
+      const unserved = requestsWithoutSpans(trace, served);
+      const missing = [
+        ...trace.missing,
+        // A request that was given up may never have arrived.
+        ...(unserved.some((request) => !wasGivenUp(request)) ? ["the service's span of the request"] : []),
+        ...(this.#store.hasHoles(trace.traceId) ? ['spans that the receiver had no room for'] : []),
+      ];
+      return { ...operation, trace: { ...trace, missing }, isOpen: unserved.length > 0 };
+    });
+  }
+}
+
+/** Returns the loss if the file cannot be written. */
+async function writeKept(
+  path: string,
+  traces: readonly AssembledTrace[],
+): Promise<Pick<ScenarioTraces, 'spansLost' | 'lostBecause'> | undefined> {
+  try {
+    if (traces.length > 0) await writeTraces(path, traces);
+    return undefined;
+  } catch (error) {
+    const spansLost = traces.reduce((sum, { spans }) => sum + spans.length, 0);
+    return { spansLost, lostBecause: `${TRACES_FILE} could not be written: ${errorMessage(error)}` };
+  }
+}
+
+/** Waits for `what`, but at most `longestMs`. Rejects like `what`, or with the signal's reason. */
+async function atMost(clock: Clock, longestMs: number, what: Promise<void>, signal?: AbortSignal): Promise<void> {
+  const over = new AbortController();
+  try {
+    await Promise.race([what, sleep(clock, Math.max(0, longestMs), AbortSignal.any([over.signal, ...(signal ? [signal] : [])]))]);
+  } finally {
+    over.abort();
+  }
+}
+
+/** What is missing, and which processes were killed at that time. */
+function explainedMissing(
+  { missing }: AssembledTrace,
+  { startMs, responseMs }: EndedOperation,
+  faults: FinishOptions['faults'],
+): string[] {
+  if (missing.length === 0) return [];
+  const killed = faults.filter(
+    ({ kind, startMs: killedMs }) => kind === 'crash' && killedMs >= startMs && killedMs <= startMs + responseMs + UNASKED_MS,
+  );
+  return [
+    ...missing,
+    ...killed.map(
+      ({ nodes, startMs: killedMs }) => `${nodes.join(', ')} was killed at ${formatDuration(killedMs)} with the spans it held`,
+    ),
+  ];
+}

@@ -1,0 +1,95 @@
+// Finds out what a request spent its time on, from its scheduled start to its end.
+//
+// The walk starts at the end of a span. The child that ended last is what the span waited for.
+// Before the start of that child, the next one is found in the same way. Time without a child is
+// the span's own. This is the algorithm of CRISP (Zhang et al., USENIX ATC 2022), which Jaeger's
+// page uses too.
+
+import type { PathPart } from '../../result/schema.ts';
+import type { AssembledTrace } from './assembly.ts';
+import { type Awaited, awaitedSpans } from './awaited-spans.ts';
+import { kindOf, type ReceivedSpan } from './received-span.ts';
+import { divisionOf, type Gap } from './self-time.ts';
+import { hasFailed, type PartLabel } from './span-names.ts';
+
+/** A stretch of the critical path, in whole microseconds since the start of the root. */
+export interface PathStep extends PartLabel {
+  /** The span whose own time it is. */
+  readonly span: ReceivedSpan;
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** The server span that had not begun yet, if the kind is 'queue'. */
+  readonly waitsFor?: ReceivedSpan;
+}
+
+/** Whole microseconds by part. Their sum is exactly the duration of the root. */
+export type PathTimes = ReadonlyMap<PathPart, number>;
+
+/** Empty if the trace has no root. */
+export function criticalPath(trace: AssembledTrace): PathTimes {
+  const times = new Map<PathPart, number>();
+  for (const { part, fromUs, toUs } of pathSteps(trace)) times.set(part, (times.get(part) ?? 0) + toUs - fromUs);
+  return times;
+}
+
+/** The steps in the order of time, without gaps. Empty if the trace has no root. */
+export function pathSteps(trace: AssembledTrace): PathStep[] {
+  const root = awaitedSpans(trace);
+  const steps: PathStep[] = [];
+  if (root !== undefined) walk({ of: root, parent: undefined, fromUs: root.fromUs, toUs: root.toUs, isPeer: false }, steps);
+  return steps.sort((a, b) => a.fromUs - b.fromUs);
+}
+
+/** Divides the time of a span, cut to the stretch in which it was waited for. */
+function walk(stretch: Omit<Gap, 'previous' | 'next'>, steps: PathStep[]): void {
+  const { of, fromUs } = stretch;
+  const { span } = of;
+  const kind = kindOf(span);
+  if (kind === 'retry.attempt' && hasFailed(span)) {
+    steps.push({ part: 'failed attempts', span, fromUs, toUs: stretch.toUs });
+    return;
+  }
+  const isPeer = stretch.isPeer || kind === 'raft.replicate';
+  let next: Awaited | undefined;
+  for (let endUs = stretch.toUs; endUs > fromUs;) {
+    const previous = lastOf(of.children, fromUs, endUs);
+    const gapUs = previous === undefined ? fromUs : Math.min(previous.toUs, endUs);
+    if (gapUs < endUs) steps.push(...stepsOf({ ...stretch, previous, next, fromUs: gapUs, toUs: endUs }));
+    if (previous === undefined) return;
+    endUs = Math.max(previous.fromUs, fromUs);
+    walk({ of: previous, parent: span, fromUs: endUs, toUs: gapUs, isPeer }, steps);
+    next = previous;
+  }
+}
+
+/** The span that ends last in the remaining time. Ties go to the one that began last. */
+function lastOf(all: readonly Awaited[], fromUs: number, endUs: number): Awaited | undefined {
+  let found: Awaited | undefined;
+  for (const each of all) {
+    const toUs = Math.min(each.toUs, endUs);
+    if (toUs <= Math.max(each.fromUs, fromUs)) continue;
+    const foundUs = found === undefined ? -Infinity : Math.min(found.toUs, endUs);
+    if (toUs > foundUs || (toUs === foundUs && each.fromUs > (found?.fromUs ?? 0))) found = each;
+  }
+  return found;
+}
+
+function stepsOf(gap: Gap): PathStep[] {
+  const { first = [], rest, last = [], waitsFor } = divisionOf(gap);
+  const { span } = gap.of;
+  const steps: PathStep[] = [];
+  let { fromUs, toUs } = gap;
+  const lengthOf = (ms: number): number => Math.max(0, Math.min(toUs - fromUs, Math.round(ms * 1_000)));
+  for (const { label, ms } of last) {
+    const us = lengthOf(ms);
+    steps.push({ ...label, span, fromUs: toUs - us, toUs });
+    toUs -= us;
+  }
+  for (const { label, ms } of first) {
+    const us = lengthOf(ms);
+    steps.push({ ...label, span, fromUs, toUs: fromUs + us });
+    fromUs += us;
+  }
+  steps.push({ ...rest, span, fromUs, toUs, ...(waitsFor && { waitsFor }) });
+  return steps.filter((step) => step.toUs > step.fromUs);
+}

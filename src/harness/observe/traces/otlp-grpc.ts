@@ -1,0 +1,81 @@
+// OTLP over gRPC: three methods, each with one message in and one out. Node's own HTTP/2 suffices
+// for that, shares the limits of the receiver, and spares every run the loading of a gRPC library.
+
+import { createServer, type Http2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
+import { systemClock } from '../../../runtime/clock.ts';
+import { type BodyReader, Refusal, refusalOf } from './body-reader.ts';
+import { OtlpError } from './otlp-error.ts';
+import { encodeResponse } from './otlp-protobuf.ts';
+
+export type Signal = 'traces' | 'metrics' | 'logs';
+export type Format = 'protobuf' | 'json';
+
+/** Takes the unpacked body of a request, and returns OTLP's response. @throws OtlpError */
+export type Accept = (signal: Signal, body: Buffer, format: Format) => object;
+
+const METHODS: ReadonlyMap<string | undefined, Signal> = new Map([
+  ['/opentelemetry.proto.collector.trace.v1.TraceService/Export', 'traces'],
+  ['/opentelemetry.proto.collector.metrics.v1.MetricsService/Export', 'metrics'],
+  ['/opentelemetry.proto.collector.logs.v1.LogsService/Export', 'logs'],
+]);
+
+/** A message begins with a byte that says whether it is compressed, and four for its length. */
+const PREFIX_BYTES = 5;
+const MOST_STREAMS = 32;
+const HEADERS = { ':status': 200, 'content-type': 'application/grpc', 'grpc-accept-encoding': 'gzip' };
+
+/** By HTTP status: UNIMPLEMENTED, RESOURCE_EXHAUSTED, INTERNAL, and UNAVAILABLE, which is retried. */
+const STATUS_CODES: Readonly<Record<number, number>> = { 404: 12, 413: 8, 500: 13, 503: 14 };
+const INVALID_ARGUMENT = 3;
+
+/** The google.rpc.Code of a refusal. */
+export function statusCodeOf(httpStatus: number): number {
+  return STATUS_CODES[httpStatus] ?? INVALID_ARGUMENT;
+}
+
+/** A server that does not listen. It serves the sockets that it gets as `connection` events. */
+export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number): Http2Server {
+  return createServer({ settings: { maxConcurrentStreams: MOST_STREAMS } }).on('stream', (stream: ServerHttp2Stream, headers) => {
+    // A sender that goes away is no error of the run.
+    stream.on('error', () => {});
+    stream.once(
+      'close',
+      systemClock.scheduleBackground(requestMs, () => stream.destroy()),
+    );
+    void call(stream, headers, reader, accept).then(
+      (response) => respond(stream, response),
+      (error: unknown) => refuse(stream, refusalOf(error)),
+    );
+  });
+}
+
+async function call(
+  stream: ServerHttp2Stream,
+  headers: IncomingHttpHeaders,
+  reader: BodyReader,
+  accept: Accept,
+): Promise<Buffer> {
+  const signal = METHODS.get(headers[':path']);
+  if (signal === undefined)
+    throw new Refusal(404, `there is no method ${headers[':path']}: over HTTP/2, only OTLP by gRPC is taken`);
+  const framed = await reader.receive(stream);
+  if (framed.length < PREFIX_BYTES || framed.readUInt32BE(1) !== framed.length - PREFIX_BYTES)
+    throw new OtlpError(`a call has one whole message, and ${framed.length} bytes are not that`);
+  const encoding = framed[0] === 0 ? undefined : String(headers['grpc-encoding']);
+  return encodeResponse(accept(signal, await reader.unpacked(framed.subarray(PREFIX_BYTES), encoding), 'protobuf'));
+}
+
+function respond(stream: ServerHttp2Stream, message: Buffer): void {
+  if (stream.destroyed || stream.closed) return;
+  const prefix = Buffer.alloc(PREFIX_BYTES);
+  prefix.writeUInt32BE(message.length, 1);
+  stream.respond(HEADERS, { waitForTrailers: true });
+  stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 }));
+  stream.end(Buffer.concat([prefix, message]));
+}
+
+function refuse(stream: ServerHttp2Stream, { status, message }: Refusal): void {
+  if (stream.destroyed || stream.closed) return;
+  const trailers = { 'grpc-status': statusCodeOf(status), 'grpc-message': encodeURI(message.toWellFormed()) };
+  stream.resume().respond({ ...HEADERS, ...trailers }, { endStream: true });
+}

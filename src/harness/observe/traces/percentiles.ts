@@ -1,0 +1,31 @@
+// Percentiles for each load and phase, by which traces are chosen.
+
+import { LatencyHistogram } from '../../result/histogram.ts';
+import { SHOWN_PERCENTILES } from '../../result/latency.ts';
+import { PHASES, type PathBucket, type Phase, type Statistic } from '../../result/schema.ts';
+
+export interface PhasePercentiles {
+  readonly load: string;
+  readonly phase: Phase;
+  /** Successful operations only. Omits percentiles with fewer than 10 samples above them. */
+  readonly at: readonly { readonly bucket: Exclude<PathBucket, 'slowest'>; readonly ms: number }[];
+}
+
+/** Sorted by load and phase. */
+export function percentilesOf(statistics: readonly Statistic[]): PhasePercentiles[] {
+  const ok = statistics.filter(({ outcome }) => outcome === 'ok');
+  const loads = [...new Set(ok.map(({ load }) => load))];
+  return loads.flatMap((load) =>
+    PHASES.flatMap((phase) => {
+      const own = ok.filter((each) => each.load === load && each.phase === phase);
+      if (own.length === 0) return [];
+      const merged = new LatencyHistogram();
+      for (const { responseTime } of own) merged.merge(LatencyHistogram.decode(responseTime.histogram));
+      const at = SHOWN_PERCENTILES.flatMap(([bucket, percentile]) => {
+        const us = merged.percentile(percentile);
+        return us === undefined ? [] : [{ bucket, ms: us / 1_000 }];
+      });
+      return [{ load, phase, at }];
+    }),
+  );
+}

@@ -1,0 +1,51 @@
+// A span as it arrived, with its sender.
+
+import { type SpanName, SPANS } from '../../../telemetry/catalogue.ts';
+import { OWN_SCOPE, type ResourceAttributes } from '../../../telemetry/readable-span.ts';
+import { attributesWithoutSecrets, spanWithoutSecrets } from '../../../telemetry/span-secrets.ts';
+import type { Span } from '../../../telemetry/span.ts';
+
+export interface ReceivedSpan extends Span {
+  /** Resource attribute `service.name`, or 'unknown_service'. */
+  readonly service: string;
+  /** Resource attribute `service.instance.id`: a node (n1), a generator (g1), or ''. */
+  readonly instance: string;
+  /** All attributes of the resource. Spans of one message share the object. */
+  readonly resource: ResourceAttributes;
+  /** Name of the instrumentation scope. See OWN_SCOPE. */
+  readonly scope: string;
+}
+
+/** For spans of our own processes. */
+export function receivedSpans(spans: readonly Span[], resource: ResourceAttributes): ReceivedSpan[] {
+  const [service, instance] = [String(resource['service.name']), String(resource['service.instance.id'])];
+  return spans.map((span) => ({ ...span, service, instance, resource, scope: OWN_SCOPE }));
+}
+
+/** Prepares spans to be stored or sent on. Those that shared a resource still do. */
+export function withoutSecrets(spans: readonly ReceivedSpan[]): ReceivedSpan[] {
+  return spans.map((span) => {
+    const resource = shownResources.get(span.resource) ?? attributesWithoutSecrets(span.resource);
+    shownResources.set(span.resource, resource);
+    return { ...spanWithoutSecrets(span), resource };
+  });
+}
+
+const shownResources = new WeakMap<ResourceAttributes, ResourceAttributes>();
+
+/** Attributes that identify spans whose names describe the operation. */
+const MARKS: readonly (readonly [attribute: string, kind: SpanName])[] = [
+  ['windtunnel.load', 'load.operation'],
+  ['windtunnel.attempts', 'client.execute'],
+  ['windtunnel.attempt', 'retry.attempt'],
+  ['windtunnel.node.id', 'rpc.server'],
+  ['http.request.method', 'http.request'],
+  ['rpc.method', 'grpc.call'],
+];
+
+/** The kind of a span of ours. Undefined for all others, including those of a scenario's code. */
+export function kindOf({ scope, name, attributes }: ReceivedSpan): SpanName | undefined {
+  if (scope !== OWN_SCOPE) return undefined;
+  if (Object.hasOwn(SPANS, name)) return name as SpanName;
+  return MARKS.find(([attribute]) => attributes[attribute] !== undefined)?.[1];
+}

@@ -1,0 +1,30 @@
+// Measures the network between the load and a service on another machine. A TCP handshake takes one
+// round trip and needs no work of the service, so the quickest one is close to the network's time.
+
+import type { Exchange } from '../../workloads/operation.ts';
+
+const LOOPBACK = /^(\w+:\/\/)?(localhost|127\.[\d.]+|\[::1\])([:/]|$)/;
+
+export class RoundTrips {
+  /** By load. Without a handshake, nothing is known. */
+  readonly #least = new Map<string, { connectMs: number; firstByteMs: number }>();
+
+  /** Must be fast, because it is called for every request. */
+  note(load: string, { connectMs, firstByteMs = Infinity }: Exchange): void {
+    const least = this.#least.get(load);
+    if (least === undefined) {
+      if (connectMs !== undefined) this.#least.set(load, { connectMs, firstByteMs });
+      return;
+    }
+    if (connectMs !== undefined && connectMs < least.connectMs) least.connectMs = connectMs;
+    if (firstByteMs < least.firstByteMs) least.firstByteMs = firstByteMs;
+  }
+
+  /** Undefined if not measured, and on loopback, where a handshake only measures the generator. */
+  msOf(load: string, { line }: Exchange): number | undefined {
+    const least = this.#least.get(load);
+    if (least === undefined || line === undefined || LOOPBACK.test(line.url)) return undefined;
+    // The first handshake includes looking up the name, but no answer is quicker than the network.
+    return Math.min(least.connectMs, least.firstByteMs);
+  }
+}

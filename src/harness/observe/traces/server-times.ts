@@ -1,0 +1,43 @@
+// Divides a request's time by its Server-Timing header (W3C), for services that send no spans.
+
+import { parseServerTiming, type Timing } from '../../../telemetry/server-timing.ts';
+
+export interface ServerTimes {
+  /** Each without the others that it contains. Their sum is at most the time of the request. */
+  readonly timings: readonly Timing[];
+  /** Whether one of them is the server's total, so that the rest passed outside the server. */
+  readonly hasTotal: boolean;
+}
+
+const TOTAL = /^total([_.-]?(time|duration))?$/i;
+/** Servers round their durations. */
+const ROUNDING = 1.02;
+
+/**
+ * The header does not say which metrics contain others. One named `total` does, and so does the
+ * longest whenever all together would take longer than there was time. A metric that is longer
+ * than the request is left out: it comes from a cache, or adds up work that ran side by side.
+ */
+export function serverTimesOf(header: string, requestMs: number): ServerTimes {
+  const all = parseServerTiming(header)
+    .filter(({ ms }) => ms <= requestMs * ROUNDING + 1)
+    .toSorted((a, b) => b.ms - a.ms || Number(TOTAL.test(b.name)) - Number(TOTAL.test(a.name)));
+  return { timings: nested(all, requestMs), hasTotal: TOTAL.test(all[0]?.name ?? '') };
+}
+
+/** @param all longest first */
+function nested(all: readonly Timing[], roomMs: number): Timing[] {
+  const [longest, ...rest] = all;
+  if (longest === undefined) return [];
+  const sumMs = sumOf(all);
+  if (!TOTAL.test(longest.name) && sumMs <= roomMs * ROUNDING)
+    return all.map(({ name, ms }) => ({ name, ms: ms * Math.min(1, roomMs / sumMs) }));
+  const outerMs = Math.min(longest.ms, roomMs);
+  const inner = nested(rest, outerMs);
+  const name = TOTAL.test(longest.name) && inner.length > 0 ? `rest of ${longest.name}` : longest.name;
+  return [{ name, ms: Math.max(0, outerMs - sumOf(inner)) }, ...inner];
+}
+
+function sumOf(timings: readonly Timing[]): number {
+  return timings.reduce((sum, { ms }) => sum + ms, 0);
+}

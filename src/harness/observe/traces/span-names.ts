@@ -1,0 +1,166 @@
+// Reads what a span of the system under test did. OpenTelemetry's semantic conventions renamed most
+// attributes for HTTP, RPC and databases, so each is looked up under its new and its old name.
+
+import { isIP } from 'node:net';
+import { OWN_SCOPE } from '../../../telemetry/readable-span.ts';
+import type { PartKind } from '../../result/path-details.ts';
+import type { PathShare } from '../../result/schema.ts';
+import { commandWithoutLiterals, nameWithoutLiterals, pathWithoutLiterals, sqlWithoutLiterals } from './literals.ts';
+import type { ReceivedSpan } from './received-span.ts';
+
+/** The name of a part, and what it stands for. */
+export type PartLabel = Pick<PathShare, 'part' | 'kind' | 'service' | 'name' | 'caller' | 'peer'>;
+
+/** Whether the system under test made the span, and neither the load nor one of our nodes. */
+export function isForeign({ scope }: ReceivedSpan): boolean {
+  return scope !== OWN_SCOPE;
+}
+
+const labels = new WeakMap<ReceivedSpan, PartLabel>();
+
+/** The part to which the time of a foreign span belongs, without that of the spans below it. */
+export function describeSpan(span: ReceivedSpan): PartLabel {
+  const label = labels.get(span) ?? labelOf(span);
+  labels.set(span, label);
+  return label;
+}
+
+function labelOf(span: ReceivedSpan): PartLabel {
+  const { service } = span;
+  const label = (kind: PartKind, name: string, peer?: string): PartLabel => ({
+    part: `${service}: ${kind === 'own' ? `own time in ${name}` : name}`,
+    kind,
+    service,
+    name,
+    ...(peer !== undefined && { peer }),
+  });
+  if (span.kind === 'server') return label('own', routeOf(span));
+  const database = databaseOf(span);
+  const wait = queryOf(span) === undefined && methodOf(span) === undefined ? waitOf(span) : undefined;
+  if (wait !== undefined) return label(wait, nameWithoutLiterals(span.name), database);
+  const statement = statementOf(span);
+  if (statement !== undefined) return label('statement', statement, database);
+  if (span.kind === 'client') return label('call', callOf(span), peerOf(span));
+  return label(span.kind === 'producer' ? 'call' : 'internal', nameWithoutLiterals(span.name));
+}
+
+/** No convention marks these waits, so the name decides. */
+function waitOf({ name, scope }: ReceivedSpan): PartKind | undefined {
+  const words = name
+    .replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')
+    .replaceAll(/[^a-z]+/gi, ' ')
+    .toLowerCase();
+  if (/\b(release|unlock|held|hold)\b/.test(words)) return undefined;
+  if (/\b(lock|mutex|semaphore)\b/.test(words)) return 'lock';
+  if (/pool\b/.test(words) && /\b(connect(ion)?|acquire|wait|get(conn)?|checkout|borrow)\b/.test(words)) return 'pool';
+  // SQLAlchemy's `connect` takes a connection from its pool.
+  if (/\b(get|acquire) conn(ection)?\b/.test(words) || (words === 'connect' && scope.includes('sqlalchemy'))) return 'pool';
+  return /\b(connect|dns lookup|tls handshake)$/.test(words) ? 'connect' : undefined;
+}
+
+/** The statement without its literals. Undefined if the span is no call to a database. */
+export function statementOf(span: ReceivedSpan): string | undefined {
+  const [database, query] = [databaseOf(span), queryOf(span)];
+  if (query !== undefined && /redis|valkey|memcached/.test(database ?? '')) return commandWithoutLiterals(query);
+  // A query in JSON has its values everywhere.
+  if (query !== undefined && !/^\s*[[{]/.test(query)) return sqlWithoutLiterals(query, database);
+  if (database === undefined && query === undefined) return undefined;
+  const operation = textOf(span, 'db.operation.name', 'db.operation');
+  const collection = textOf(span, 'db.collection.name', 'db.sql.table', 'db.mongodb.collection');
+  const both = operation !== undefined && collection !== undefined ? `${operation} ${collection}` : undefined;
+  return nameWithoutLiterals(textOf(span, 'db.query.summary') ?? both ?? span.name);
+}
+
+/** What a server span handled, such as 'GET /orders/:id' or 'shop.Cart/Add'. */
+export function routeOf(span: ReceivedSpan): string {
+  const [method, path] = [methodOf(span), pathOf(span)];
+  const route = textOf(span, 'http.route') ?? (path && pathWithoutLiterals(path));
+  return procedureOf(span) ?? (route === undefined ? nameWithoutLiterals(span.name) : `${method ?? ''} ${route}`.trim());
+}
+
+/** Addresses and ports differ from run to run, so only the name of a host is a part of the name. */
+function callOf(span: ReceivedSpan): string {
+  const path = pathOf(span);
+  const route = textOf(span, 'url.template') ?? (path && pathWithoutLiterals(path));
+  if (route === undefined) return procedureOf(span) ?? nameWithoutLiterals(span.name);
+  const host = hostOf(span) ?? '';
+  const isName = host !== 'localhost' && isIP(host.replaceAll(/[[\]]/g, '')) === 0;
+  return procedureOf(span) ?? `${methodOf(span) ?? nameWithoutLiterals(span.name)} ${isName ? host : ''}${route}`;
+}
+
+function procedureOf(span: ReceivedSpan): string | undefined {
+  const [service, method] = [textOf(span, 'rpc.service'), textOf(span, 'rpc.method')];
+  return service === undefined || method === undefined ? method : `${service}/${method}`;
+}
+
+function peerOf(span: ReceivedSpan): string | undefined {
+  const [host, port] = [hostOf(span), textOf(span, 'server.port', 'net.peer.port') ?? urlOf(span)?.port];
+  return textOf(span, 'service.peer.name', 'peer.service') ?? (host && port ? `${host}:${port}` : host);
+}
+
+function hostOf(span: ReceivedSpan): string | undefined {
+  return textOf(span, 'server.address', 'net.peer.name') ?? urlOf(span)?.hostname;
+}
+
+function pathOf(span: ReceivedSpan): string | undefined {
+  return textOf(span, 'url.path', 'http.target') ?? urlOf(span)?.pathname;
+}
+
+function urlOf(span: ReceivedSpan): URL | undefined {
+  return URL.parse(textOf(span, 'url.full', 'http.url') ?? '') ?? undefined;
+}
+
+function methodOf(span: ReceivedSpan): string | undefined {
+  return textOf(span, 'http.request.method', 'http.method');
+}
+
+function databaseOf(span: ReceivedSpan): string | undefined {
+  return textOf(span, 'db.system.name', 'db.system');
+}
+
+function queryOf(span: ReceivedSpan): string | undefined {
+  return textOf(span, 'db.query.text', 'db.statement');
+}
+
+function httpStatusOf(span: ReceivedSpan): number {
+  return Number(textOf(span, 'http.response.status_code', 'http.status_code') ?? 0);
+}
+
+export function hasFailed(span: ReceivedSpan): boolean {
+  return span.error !== undefined || span.attributes['error.type'] !== undefined || httpStatusOf(span) >= 500;
+}
+
+/** gRPC statuses that a client makes by itself. */
+const UNANSWERED: ReadonlySet<string> = new Set(['1', '4', '14', 'CANCELLED', 'DEADLINE_EXCEEDED', 'UNAVAILABLE']);
+
+/** Whether a call failed without an answer, so that the other side may have gone on working. */
+export function wasGivenUp(span: ReceivedSpan): boolean {
+  if (span.kind !== 'client' || !hasFailed(span) || httpStatusOf(span) > 0) return false;
+  const status = textOf(span, 'rpc.status_code', 'rpc.response.status_code', 'rpc.grpc.status_code');
+  return status === undefined || UNANSWERED.has(status);
+}
+
+/** The layer of a web framework that a span stands for, if any. */
+export function layerOf(span: ReceivedSpan): 'middleware' | 'routing' | undefined {
+  const type = textOf(span, ...FRAMEWORKS);
+  if (type === undefined || span.kind !== 'internal') return undefined;
+  return type === 'middleware' && !/anonymous|patched/.test(span.name) ? 'middleware' : 'routing';
+}
+
+const FRAMEWORKS: readonly string[] = [
+  'express',
+  'router',
+  'koa',
+  'fastify',
+  'hapi',
+  'restify',
+  'connect',
+  'nestjs',
+  'asgi.event',
+].map((name) => `${name}.type`);
+
+/** The first of these attributes that the span has, unless it is empty. */
+function textOf({ attributes }: ReceivedSpan, ...names: readonly string[]): string | undefined {
+  const value = names.map((name) => attributes[name]).find((each) => each !== undefined && each !== '');
+  return value === undefined ? undefined : String(value);
+}

@@ -1,0 +1,49 @@
+// Stores traces as OpenTelemetry's file exporter does: OTLP in JSON, a line for each trace.
+
+import { createReadStream } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { writeWhole } from '../../result/whole-file.ts';
+import { type AssembledTrace, assemble } from './assembly.ts';
+import { OtlpError } from './otlp-error.ts';
+import { decodeJson, encodeJson } from './otlp-json.ts';
+import { spansOf } from './otlp-spans.ts';
+import type { ReceivedSpan } from './received-span.ts';
+
+export const TRACES_FILE = 'traces.jsonl';
+
+/** Limit for the length of a line. */
+const MOST_LINE = 32 * 2 ** 20;
+
+/** Writes the complete file, or nothing. */
+export async function writeTraces(path: string, traces: readonly AssembledTrace[]): Promise<void> {
+  await writeWhole(path, async (file) => {
+    // Unlike `write`, this fails if the disk takes only a part.
+    for (const { spans } of traces) if (spans.length > 0) await file.appendFile(`${encodeJson(spans)}\n`);
+  });
+}
+
+/** The spans by trace. Rejects with OtlpError that names the line, or with a file error. */
+export async function readTraces(path: string): Promise<Map<string, ReceivedSpan[]>> {
+  const lines: ReceivedSpan[][] = [];
+  let number = 0;
+  for await (const line of createInterface({ input: createReadStream(path, 'utf8'), crlfDelay: Infinity })) {
+    number++;
+    if (line.trim() !== '') lines.push(spansOfLine(line, `${path}:${number}`));
+  }
+  return Map.groupBy(lines.flat(), ({ traceId }) => traceId);
+}
+
+function spansOfLine(line: string, place: string): ReceivedSpan[] {
+  try {
+    if (line.length > MOST_LINE) throw new OtlpError(`a line of ${line.length} characters is too long`);
+    return spansOf(decodeJson(line));
+  } catch (error) {
+    throw new OtlpError(`${place}: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+/** Assembles the traces with these ids that the file contains. */
+export function assembleAll(traces: ReadonlyMap<string, readonly ReceivedSpan[]>, traceIds: readonly string[]): AssembledTrace[] {
+  return traceIds.filter((id) => traces.has(id)).map((id) => assemble(id, traces.get(id) ?? []));
+}

@@ -1,0 +1,247 @@
+// JUnit XML, for the test reports of CI servers. It fits the schemas of both Ant and Jenkins.
+// A `failure` says that the system did something wrong, an `error` that the run could not tell.
+
+import { EXIT } from '../../../runtime/exit-code.ts';
+import { noSuccessWords } from '../text/loads-table.ts';
+import { formatNanoseconds } from '../text/numbers.ts';
+import { outcomeOf } from '../text/outcome.ts';
+import { describeReason } from '../text/reason-sentences.ts';
+import { nameSubject } from '../text/subject-sentences.ts';
+import { observedText, shownThresholds, thresholdNote } from '../text/threshold-table.ts';
+import { nameOfCheck } from '../../result/evidence.ts';
+import type { Reason } from '../../result/reasons.ts';
+import type { CheckResult, FaultWindow, Microbenchmark, Run, ScenarioResult, ThresholdResult } from '../../result/schema.ts';
+import { isWarning, reasonsFor } from '../../verdict/decide.ts';
+import type { Reporter } from './reporter.ts';
+
+interface Case {
+  /** Holds no measured value, because servers follow a case from run to run by its name. */
+  readonly name: string;
+  readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
+  /** What was observed. The first line is the message. */
+  readonly lines: readonly (string | undefined)[];
+  readonly durationMs?: number;
+}
+
+interface Suite {
+  readonly name: string;
+  readonly startedAt: string;
+  readonly durationMs: number;
+  readonly properties?: Readonly<Record<string, string | number | undefined>>;
+  readonly cases: readonly Case[];
+}
+
+export const junit: Reporter = {
+  name: 'junit',
+  makes: 'the JUnit XML for CI',
+  defaultFile: 'junit.xml',
+  render(run) {
+    const suites = [runSuite(run), ...run.scenarios.map(scenarioSuite), ...microSuites(run)];
+    const lines = numbered(suites).flatMap((suite, id) => suiteLines(suite, id, run.environment.hostname));
+    return ['<?xml version="1.0" encoding="UTF-8"?>', '<testsuites>', ...lines, '</testsuites>', ''].join('\n');
+  },
+};
+
+/** Its one case follows the exit code, so no reason to fail can get lost. */
+function runSuite(run: Run): Suite {
+  const { passed, words, reasons } = outcomeOf(run);
+  const isFailure = [EXIT.violated, EXIT.thresholds, EXIT.regression].some((code) => code === run.exit.code);
+  const outcome = passed ? 'passed' : isFailure ? 'failure' : 'error';
+  return {
+    name: 'windtunnel',
+    startedAt: run.startedAt,
+    // Servers add up the times of suites.
+    durationMs: 0,
+    properties: { run: run.id, commit: run.environment.git?.commit, exitCode: run.exit.code },
+    cases: [{ name: 'the run passes', outcome, lines: [words, ...reasons] }],
+  };
+}
+
+function scenarioSuite(scenario: ScenarioResult): Suite {
+  const { name, status, statusReason, invalid, startedAt, durationMs, seed } = scenario;
+  const reasons = reasonsFor(scenario);
+  const judged = [
+    ...(scenario.loads ?? []).map((load, at): Case => {
+      const outcome = reasons.some((each) => each.kind === 'load-without-success' && each.load === at) ? 'failure' : 'passed';
+      const words = outcome === 'failure' ? noSuccessWords(load) : `${load.ok} of ${load.ended} operations succeeded`;
+      return { name: `load ${load.load} has successes`, outcome, lines: [words] };
+    }),
+    ...shownThresholds(scenario).map(thresholdCase),
+    ...scenario.checks.map(checkCase),
+    ...scenario.faults.map(faultCase),
+    ...reasons.flatMap((reason) => reasonCase(reason, scenario) ?? []),
+    ...(scenario.skippedFaults ?? []).map((fault): Case => ({
+      name: faultName(fault),
+      outcome: 'skipped',
+      lines: [fault.reason],
+    })),
+  ];
+  // What held in such a scenario might not have held in a whole and valid one.
+  const doubt = status !== 'complete' ? 'the scenario ended early' : invalid.length > 0 ? 'the scenario is invalid' : undefined;
+  const doubted = (each: Case): Case =>
+    doubt === undefined || each.outcome !== 'passed'
+      ? each
+      : { ...each, outcome: 'skipped', lines: [`not judged: ${doubt}`, ...each.lines] };
+  const ending = status === 'complete' ? 'passed' : status === 'aborted' ? 'failure' : 'error';
+  const cases: Case[] = [
+    { name: 'runs to its end', outcome: ending, lines: [statusReason ?? status], durationMs },
+    doubted({ name: 'the measurement is valid', outcome: invalid.length > 0 ? 'error' : 'passed', lines: invalid }),
+    ...judged.map(doubted),
+  ];
+  return { name, startedAt, durationMs, properties: { system: scenario.target, seed }, cases };
+}
+
+/** Returns a case for a reason or warning that no other case shows. A warning is a skipped case. */
+function reasonCase(reason: Reason, scenario: ScenarioResult): Case | undefined {
+  const name = reasonCaseName(reason, scenario);
+  if (name === undefined) return undefined;
+  const lastLines = reason.kind === 'casualty' ? (scenario.casualties?.[reason.casualty]?.lastLines ?? []) : [];
+  const outcome = isWarning(reason) ? 'skipped' : reason.exitCode === EXIT.invalid ? 'error' : 'failure';
+  return { name, outcome, lines: [describeReason(reason, scenario), ...lastLines] };
+}
+
+function reasonCaseName(reason: Reason, scenario: ScenarioResult): string | undefined {
+  switch (reason.kind) {
+    case 'casualty':
+      return `member ${scenario.casualties?.[reason.casualty]?.member} survives`;
+    case 'never-succeeded':
+    case 'too-many-failures':
+      return `successes of ${nameSubject(reason.subject, scenario)}`;
+    case 'not-recovered':
+    case 'still-waiting':
+      return `recovery of ${nameSubject(reason.subject, scenario)}`;
+    case 'recovery-unknown':
+      return 'recovery after the last fault';
+    case 'ambiguous-threshold':
+    case 'low-percentile':
+      return `threshold ${scenario.thresholds[reason.threshold]?.metric} is unambiguous`;
+    case 'cut-off':
+      return `load ${scenario.loads?.[reason.load]?.load} finishes its iterations`;
+    case 'out-of-rows':
+      return `load ${scenario.loads?.[reason.load]?.load} has enough rows`;
+    default:
+      return undefined;
+  }
+}
+
+function thresholdCase(result: ThresholdResult): Case {
+  const { metric, threshold, passed, undecided, observed } = result;
+  const value = observed === undefined ? 'nothing was measured' : `observed ${observedText(result)}`;
+  return {
+    name: `threshold ${metric} ${threshold}`,
+    outcome: passed ? 'passed' : undecided === true ? 'error' : 'failure',
+    lines: [undecided === true ? `could not be decided: ${value}` : value, thresholdNote(result)],
+  };
+}
+
+function checkCase(check: CheckResult): Case {
+  const { verdict, reason, explanation } = check;
+  return {
+    name: `check ${nameOfCheck(check)}`,
+    outcome: ({ valid: 'passed', violated: 'failure', unknown: 'error' } as const)[verdict],
+    lines: [reason === undefined ? verdict : `${verdict}: ${reason}`, explanation],
+  };
+}
+
+function faultCase(fault: FaultWindow): Case {
+  const { proven, observations } = fault.proof;
+  const lines = proven ? observations : ['no effect was observed', ...observations];
+  return { name: faultName(fault), outcome: proven ? 'passed' : 'error', lines };
+}
+
+function faultName({ kind, target }: Pick<FaultWindow, 'kind' | 'target'>): string {
+  return `fault ${kind} of ${target} has an effect`;
+}
+
+function microSuites({ microbenchmarks, startedAt }: Run): Suite[] {
+  const cases = microbenchmarks.map(microCase);
+  const durationMs = cases.reduce((sum, each) => sum + (each.durationMs ?? 0), 0);
+  return cases.length === 0 ? [] : [{ name: 'microbenchmarks', startedAt, durationMs, cases }];
+}
+
+function microCase({ id, status, error, nanoseconds, samples, operationsPerSample }: Microbenchmark): Case {
+  return {
+    name: id,
+    outcome: ({ ok: 'passed', failed: 'error', idle: 'skipped' } as const)[status],
+    lines: [error ?? (nanoseconds === undefined ? status : `median ${formatNanoseconds(nanoseconds.median)}`)],
+    durationMs: ((nanoseconds?.mean ?? 0) * samples * operationsPerSample) / 1e6,
+  };
+}
+
+/** Numbers repeated names. GitLab keeps only one of the cases that have the same name. */
+function numbered<T extends { readonly name: string }>(all: readonly T[]): T[] {
+  const taken = new Set<string>();
+  return all.map((each) => {
+    let { name } = each;
+    for (let count = 2; taken.has(name); count++) name = `${each.name} (${count})`;
+    taken.add(name);
+    return { ...each, name };
+  });
+}
+
+function suiteLines({ name, startedAt, durationMs, properties = {}, ...suite }: Suite, id: number, hostname: string): string[] {
+  const cases = numbered(suite.cases);
+  const having = (outcome: Case['outcome']): Case[] => cases.filter((each) => each.outcome === outcome);
+  const head = attributes({
+    name,
+    package: 'windtunnel',
+    id,
+    // UTC. Ant's schema allows neither a zone nor parts of a second.
+    timestamp: startedAt.slice(0, 'YYYY-MM-DDThh:mm:ss'.length),
+    hostname: hostname || 'localhost',
+    tests: cases.length,
+    failures: having('failure').length,
+    errors: having('error').length,
+    skipped: having('skipped').length,
+    time: seconds(durationMs),
+  });
+  // Ant's schema has no place in a case for what a passed one observed.
+  const observed = having('passed').map((each) => `${each.name}: ${textOf(each) || 'yes'}`);
+  return [
+    `  <testsuite${head}>`,
+    '    <properties>',
+    ...Object.entries(properties).flatMap(([key, value]) =>
+      value === undefined ? [] : [`      <property${attributes({ name: key, value })}/>`],
+    ),
+    '    </properties>',
+    ...cases.map((each) => caseLine(each, name)),
+    `    <system-out>${escaped(observed.join('\n'))}</system-out>`,
+    '    <system-err/>',
+    '  </testsuite>',
+  ];
+}
+
+/** GitLab shows `classname` and the text of a failure, but not the suite's name or the message. */
+function caseLine(each: Case, classname: string): string {
+  const { name, outcome, durationMs = 0 } = each;
+  const head = `    <testcase${attributes({ classname, name, time: seconds(durationMs) })}`;
+  if (outcome === 'passed') return `${head}/>`;
+  const text = textOf(each);
+  const details = attributes({ message: text.split('\n', 1).join(''), ...(outcome !== 'skipped' && { type: outcome }) });
+  return `${head}><${outcome}${details}>${escaped(text)}</${outcome}></testcase>`;
+}
+
+function textOf({ lines }: Case): string {
+  return lines.filter((line) => line !== undefined).join('\n');
+}
+
+function seconds(ms: number): string {
+  return (ms / 1_000).toFixed(3);
+}
+
+/** Parsers would turn a plain tab or line feed in an attribute into a space. */
+function attributes(values: Readonly<Record<string, string | number>>): string {
+  return Object.entries(values)
+    .map(([name, value]) => ` ${name}="${escaped(String(value)).replaceAll(/["\t\n]/g, reference)}"`)
+    .join('');
+}
+
+/** XML cannot hold most control characters, or half a surrogate pair. They are shown as in JSON. */
+function escaped(text: string): string {
+  const shown = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return text.replaceAll(/(?![\t\n\r])[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, shown).replaceAll(/[&<>\r]/g, reference);
+}
+
+function reference(character: string): string {
+  return { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }[character] ?? `&#${character.charCodeAt(0)};`;
+}

@@ -1,0 +1,42 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type LabelledRecord, openMetricsOf } from '../../observe/metrics/openmetrics.ts';
+import { readMetricsRecord } from '../../observe/metrics/record.ts';
+import { ResultError } from '../../result/error.ts';
+import type { Reporter } from './reporter.ts';
+
+/** Approximate number of characters per write. */
+const PIECE = 1 << 16;
+
+/** The recorded metrics of all scenarios, labelled with scenario, run and commit. */
+export const openMetrics: Reporter = {
+  name: 'openmetrics',
+  makes: 'the record of metrics',
+  defaultFile: 'openmetrics.txt',
+  async render(run, { resultPath }) {
+    const folder = dirname(resultPath);
+    const commit = run.environment.git?.commit;
+    const records: LabelledRecord[] = [];
+    for (const { name, metricsFile } of run.scenarios) {
+      if (metricsFile === undefined) continue;
+      const labels = { scenario: name, run: run.id, ...(commit !== undefined && { commit }) };
+      const file = join(folder, metricsFile);
+      if (!existsSync(file))
+        throw new ResultError('missing', `${file} is not there: the metrics of this run were not kept with it`);
+      records.push({ record: await readMetricsRecord(file), labels });
+    }
+    if (records.length === 0) throw new ResultError('missing', `no metrics were recorded in ${folder}: run its scenarios again`);
+    return inPieces(openMetricsOf(records));
+  },
+};
+
+function* inPieces(lines: Iterable<string>): Generator<string> {
+  let piece = '';
+  for (const line of lines) {
+    piece += line;
+    if (piece.length < PIECE) continue;
+    yield piece;
+    piece = '';
+  }
+  if (piece !== '') yield piece;
+}

@@ -1,0 +1,97 @@
+// Lays the results of one scenario over each other: their distributions, and their courses.
+
+import { Distribution, edgeMs } from '../../result/distribution.ts';
+import { roundNumber } from '../../result/layout.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import type { ChartPlaces } from './chart-places.ts';
+import type { ChartData, ChartSeries } from './client/chart-data.ts';
+import { successTimes } from './key-figures.ts';
+import { markup, type Part } from './markup.ts';
+import { momentsOf, percentileChart, type Point, pointsEvery, rate, worst } from './scenario-charts.ts';
+import { lookOf } from './shades.ts';
+
+export interface Side {
+  /** Such as 'base'. */
+  readonly label: string;
+  /** 0 for the base, then the heads in their order. */
+  readonly number: number;
+  readonly scenario: ScenarioResult;
+}
+
+const MOST_POINTS = 600;
+
+/** The base is grey, so that the heads stand out. */
+function sideLook({ label, number }: Side): Omit<ChartSeries, 'values'> {
+  return { label, ...(number === 0 ? { colour: 'e', style: 'dashed' } : lookOf(number - 1)) };
+}
+
+/** @param sides the base first */
+export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
+  const curves = sides.map((side) => ({ ...sideLook(side), times: successTimes(side.scenario) }));
+  const spread = [
+    ...distributionChart(sides).map((chart) => charts.add(chart, 'share of the successes after the warm-up')),
+    ...percentileChart('Response time by percentile', curves).map((chart) => charts.add(chart)),
+  ];
+  const courses = courseCharts(sides, charts);
+  const last = sides.at(-1) as Side;
+  const note = `from the start of each run${last.scenario.faults.length > 0 ? `; the faults are those of ${last.label}` : ''}`;
+  return [
+    spread.length > 0 && markup`<div class="card"><h3>Distribution</h3><div class="columns">${spread}</div></div>`,
+    courses.length > 0 &&
+      markup`<div class="card"><h3>Over time <span class="note">${note}</span></h3><div class="columns">${courses.map((chart) => charts.add(chart))}</div></div>`,
+  ];
+}
+
+/** Shares and not counts, because the runs may differ in length. Empty for old results. */
+function distributionChart(sides: readonly Side[]): ChartData[] {
+  const counts = sides.map(({ scenario: { timeline } }) => {
+    const later = timeline.filter(({ phase }) => phase !== 'warmup');
+    const all = new Distribution();
+    for (const { distribution } of later.length > 0 ? later : timeline)
+      if (distribution !== undefined) all.merge(Distribution.decode(distribution));
+    return [...all.counts];
+  });
+  const filled = counts.flatMap((each) => [each.findIndex(Boolean), each.findLastIndex(Boolean)]);
+  if (filled.includes(-1)) return [];
+  // An empty bucket at either end brings the curves down to zero.
+  const [from, to] = [Math.max(0, Math.min(...filled) - 1), Math.min((counts[0]?.length ?? 0) - 1, Math.max(...filled) + 1)];
+  const buckets = Array.from({ length: to - from + 1 }, (_, at) => from + at);
+  const series = sides.map((side, number): ChartSeries => {
+    const own = counts[number] as number[];
+    const total = own.reduce((sum, count) => sum + count, 0);
+    return { ...sideLook(side), style: 'area', values: buckets.map((bucket) => roundNumber((own[bucket] as number) / total)) };
+  });
+  const at = buckets.map((bucket) => roundNumber(Math.sqrt(edgeMs(bucket) * edgeMs(bucket + 1))));
+  return [{ title: 'Response times', x: 'duration', unit: 'share', scale: 'linear', height: 250, at, series }];
+}
+
+function courseCharts(sides: readonly Side[], charts: ChartPlaces): ChartData[] {
+  const longestMs = Math.max(...sides.map(({ scenario }) => scenario.durationMs));
+  const each = Math.max(1, Math.ceil(longestMs / 1_000 / MOST_POINTS));
+  const points = sides.map(({ scenario }) => pointsEvery(scenario, each));
+  const at = points.reduce((longest, own) => (own.length > longest.length ? own : longest)).map((point) => point.at);
+  if (at.length < 2) return [];
+  const moments = momentsOf((sides.at(-1) as Side).scenario);
+  const group = charts.addGroup({ ...moments, endS: longestMs / 1_000, leaders: [] });
+  const chart = (title: string, unit: 'ms' | 'per second', value: (point: Point) => number | null): ChartData[] => {
+    const series = sides.map((side, number) => ({
+      ...sideLook(side),
+      values: at.map((_, place) => {
+        const point = points[number]?.[place];
+        return point === undefined ? null : value(point);
+      }),
+    }));
+    const scale = unit === 'ms' ? 'log' : 'linear';
+    return series.some(({ values }) => values.some(Boolean))
+      ? [{ title, x: 'time', unit, scale, height: 200, group, named: true, at, series }]
+      : [];
+  };
+  // Both sides must have the same percentile, or the lines would not be comparable.
+  const tail = (['p99', 'p95'] as const).find((name) => points.every((own) => own.some((point) => worst(point, name) !== null)));
+  return [
+    ...chart('p50', 'ms', (point) => worst(point, 'p50')),
+    ...chart(tail ?? 'Slowest', 'ms', (point) => worst(point, tail ?? 'max')),
+    ...chart('Throughput', 'per second', (point) => rate(point, ({ ok }) => ok)),
+    ...chart('Failures', 'per second', (point) => rate(point, ({ fail, info }) => fail + info)),
+  ];
+}

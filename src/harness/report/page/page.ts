@@ -1,0 +1,99 @@
+// report.html: one run as a self-contained page.
+
+import { runAgain } from '../text/next-steps.ts';
+import { plainDeep } from '../text/text.ts';
+import type { Run } from '../../result/schema.ts';
+import { scenarioId, type Stop } from './anchors.ts';
+import { ChartPlaces } from './chart-places.ts';
+import { fileLink } from './file-link.ts';
+import { type PageContent, renderDocument } from './document.ts';
+import { markup } from './markup.ts';
+import { type LiveState, overNote } from './live-part.ts';
+import { microPart } from './micro-part.ts';
+import { navigation, pageHeader, verdictBoard } from './overview.ts';
+import { runPart } from './run-part.ts';
+import { scenarioPart } from './scenario-part.ts';
+import type { ScenarioSpans } from './trace-part.ts';
+
+/** Maximum number of points on the time axes of all scenarios, and the minimum per scenario. */
+const ALL_POINTS = 12_000;
+const LEAST_POINTS = 200;
+
+/** Fewer points during the run, because the page is built every second. */
+const LIVE_POINTS = 2_400;
+
+/** Limit in characters up to which waterfalls are added. Keeps the page below 2 MB. */
+const MOST_CHARACTERS = 1_900_000;
+
+export interface PageOptions {
+  /** Whether the page will be next to run.json, so that it can link to files there. */
+  readonly isBesideResult: boolean;
+  /** State of a run that is still in progress or has just ended. */
+  readonly live?: LiveState;
+  /** Spans of the kept traces, by scenario. Without them there are no waterfalls. */
+  readonly spans?: readonly (ScenarioSpans | undefined)[];
+}
+
+/** Text from the run cannot become markup or script, or hide or reorder other text. */
+export function renderPage(run: Run, options: PageOptions): string {
+  const { spans = [], ...without } = options;
+  const page = pageOf(renderContent(run, without), options);
+  const traced = spans.filter((each) => each !== undefined).length;
+  if (traced === 0) return page;
+  const traceBytes = Math.max(0, MOST_CHARACTERS - page.length) / traced;
+  return pageOf(renderContent(run, options, traceBytes), options);
+}
+
+function pageOf(content: PageContent, { live }: PageOptions): string {
+  const skipTo = { id: 'verdicts', name: 'the verdicts' };
+  return renderDocument(content, { skipTo, ...(live && { alsoAllowed: "connect-src 'self'" }) });
+}
+
+/** @param traceBytes space for the waterfalls of each scenario, if there are `spans` */
+export function renderContent(original: Run, { isBesideResult, live, spans = [] }: PageOptions, traceBytes = 0): PageContent {
+  const run = plainRun(original);
+  const running = live?.kind === 'running' ? live : undefined;
+  const charts = new ChartPlaces();
+  const link = fileLink(isBesideResult);
+  const mostPoints = Math.max(LEAST_POINTS, Math.floor((running ? LIVE_POINTS : ALL_POINTS) / Math.max(1, run.scenarios.length)));
+  const isAlone = run.scenarios.length === 1;
+  const scenarios = run.scenarios.map((scenario, number) =>
+    scenarioPart(
+      scenario,
+      {
+        number,
+        charts,
+        mostPoints,
+        link,
+        traces: { spans: spans[number], mostBytes: traceBytes },
+        again: runAgain(run, scenario),
+        isUnderWay: running?.isUnderWay === true && number === run.scenarios.length - 1,
+      },
+      isAlone,
+    ),
+  );
+  const stops = isAlone
+    ? scenarios.flatMap((each) => each.stops)
+    : run.scenarios.map(({ name }, at): Stop => [scenarioId(at), name]);
+  const title = run.scenarios.length === 0 ? run.id : `${run.scenarios.map(({ name }) => name).join(', ')} · ${run.id}`;
+  const body = markup`${pageHeader(run, running !== undefined)}
+${navigation(run, stops)}
+<main>
+<noscript><p class="alarm">The charts need scripts, which this browser does not run. Everything else is here.</p></noscript>
+${live?.kind === 'over' && overNote(live)}
+${verdictBoard(run, running)}
+${scenarios.map(({ html }) => html)}
+${microPart(run)}
+${runPart(run, link, running !== undefined)}
+</main>`.text;
+  return {
+    title: `${running ? '● ' : ''}${title} · Windtunnel`,
+    body,
+    data: { ...charts.data, ...(running && { isLive: true }) },
+  };
+}
+
+/** Skips the timeline. It is long, and contains no free text. */
+function plainRun({ scenarios, ...rest }: Run): Run {
+  return { ...plainDeep(rest), scenarios: scenarios.map(({ timeline, ...other }) => ({ ...plainDeep(other), timeline })) };
+}

@@ -1,0 +1,152 @@
+// Words that the text and markdown of a comparison share.
+
+import { type Comparison, type Measurement, VERDICT_WORDS } from '../../result/comparison.ts';
+import type { Trend } from '../../result/trends.ts';
+import { growthText } from './growth-words.ts';
+import { formatCount, formatShare } from './numbers.ts';
+import { trendValueText } from './trend-words.ts';
+
+export function quantityText(
+  { unit }: { readonly unit: Measurement['unit'] | 'bytes' | 'instructions' },
+  value: number | undefined,
+): string {
+  if (value === undefined) return '–';
+  return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value);
+}
+
+/** Has the digits that show a change of 0.5 %. */
+export function instructionsText(perOperation: number): string {
+  return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
+}
+
+/** Formats a ratio, such as 'x1.42'. */
+export function ratioText(ratio: number | undefined): string {
+  return ratio === undefined ? '–' : `x${digits(ratio)}`;
+}
+
+/** A change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
+export function stepText({ exact }: Trend, { ratio, p }: { readonly ratio: number; readonly p: number }, where: string): string {
+  return exact === true ? `x${ratio.toFixed(3)} from ${where} on` : `${ratioText(ratio)} from ${where} on, p = ${p}`;
+}
+
+/** Formats an interval, such as '1.21 to 1.66'. */
+export function ratioIntervalText(interval: Measurement['ratioInterval']): string {
+  return interval === undefined ? '–' : `${digits(interval[0])} to ${digits(interval[1])}`;
+}
+
+function digits(ratio: number): string {
+  if (ratio >= 99.5) return ratio.toFixed(0);
+  return ratio >= 9.95 ? ratio.toFixed(1) : ratio >= 0.0995 ? ratio.toFixed(2) : ratio.toPrecision(2);
+}
+
+/** Counts by verdict, such as ['1 slower', '12 inconclusive', '3 same']. */
+export function verdictCounts(measurements: Comparison['measurements']): string[] {
+  return VERDICT_WORDS.flatMap((word) => {
+    const count = measurements.filter(({ verdict }) => verdict === word).length;
+    return count === 0 ? [] : [`${count} ${word}`];
+  });
+}
+
+/** The first line of a comparison. Times are not gated, but a large slowdown never gets a tick, nor do failures. */
+export function openingOf({ correctness, exit, measurements, moreFailures = [] }: Comparison): {
+  readonly symbol: '✓' | '!' | '?' | '✗';
+  readonly mood: 'good' | 'doubtful' | 'bad';
+  readonly words: string;
+} {
+  const isWrong = correctness.some(({ head }) => head === 'violated');
+  if (exit.code !== 0) return { symbol: '✗', mood: 'bad', words: isWrong ? 'answers became wrong' : 'regression' };
+  const byWorsening = measurements.toSorted((a, b) => worseningOf(b) - worseningOf(a));
+  const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
+  const suspect = byWorsening.find(looksMuchSlower);
+  if (moreFailures.length > 0) {
+    const and = slower === undefined ? 'failures are not gated' : `${timesSlower(slower)}; neither is gated`;
+    return { symbol: '!', mood: 'bad', words: `many more operations fail; ${and}` };
+  }
+  if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are not gated` };
+  if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
+    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but no time can be compared' };
+  if (suspect === undefined && measurements.some(isUnjudged))
+    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but not every scenario can be compared' };
+  if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'nothing gated got worse' };
+  const why = suspect.verdict === 'incomparable' ? 'but the two cannot be compared' : 'which two recordings cannot prove';
+  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, ${why}` };
+}
+
+/** A scenario's time behind which any slowdown may hide. Few successes leave HEAD without a median. */
+function isUnjudged({ kind, metric, verdict, head }: Measurement): boolean {
+  return kind === 'scenario' && (verdict === 'incomparable' || (head === undefined && metric.endsWith(' p50')));
+}
+
+function timesSlower(measurement: Measurement): string {
+  const factor = worseningOf(measurement);
+  return Number.isFinite(factor) ? `up to ${factor.toFixed(factor < 9.95 ? 1 : 0)} times slower` : 'nothing succeeds any more';
+}
+
+/** Above 1 if HEAD is worse. */
+function worseningOf({ base, head, better }: Measurement): number {
+  if (base === undefined || head === undefined || base.value === 0) return 1;
+  return better === 'lower' ? head.value / base.value : base.value / head.value;
+}
+
+/** Twice as slow, and not by the machine, by the scatter of samples, or by one election's luck. */
+function looksMuchSlower(measurement: Measurement): boolean {
+  const { ratio = 1, corrected = ratio, ratioInterval, base, better } = measurement;
+  const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
+  if (worseningOf(measurement) / Math.max(1, machine) < 2) return false;
+  return better === 'higher' || (base?.interval95 !== undefined && (ratioInterval?.[0] ?? Infinity) >= 1.25);
+}
+
+const MOST_CAUSES = 6;
+
+/**
+ * What fails more, what cannot be compared, where the time went, and what was found in HEAD alone.
+ * @param quote escapes text from the results. Default: names stand in backticks
+ */
+export function causeTexts(comparison: Comparison, quote?: (text: string) => string): string[] {
+  const { measurements, moreFailures = [], growth = [], newFindings = [] } = comparison;
+  const named = (name: string): string => quote?.(name) ?? `\`${name}\``;
+  const obstacles = measurements
+    .filter(isUnjudged)
+    .map(({ name, reason = '' }) => `${named(name)} cannot be compared: ${quote?.(reason) ?? reason}`);
+  return [
+    ...moreFailures
+      .slice(0, MOST_CAUSES)
+      .map(
+        ({ scenario, base, head }) =>
+          `${named(scenario)}: ${formatShare(head)} of operations failed, ${formatShare(base)} before`,
+      ),
+    ...[...new Set(obstacles)].slice(0, MOST_CAUSES),
+    ...growth.slice(0, MOST_CAUSES).map((each) => growthText(each, quote)),
+    ...newFindings.slice(0, MOST_CAUSES).map(({ sentence }) => `new in HEAD: ${quote?.(sentence) ?? sentence}`),
+  ];
+}
+
+/** Such as 'orders: correctness was violated and is valid'. The exit code covers new violations. */
+export function correctnessTexts({ correctness }: Comparison): string[] {
+  return correctness
+    .filter(({ head }) => head !== 'violated')
+    .map(({ scenario, base, head }) => `${scenario}: correctness was ${base} and is ${head}`);
+}
+
+/** Summary of the counts, such as '12 deterministic counts, the same'. */
+export function countsText(counts: Comparison['counts']): string {
+  if (counts.length === 0) return 'no deterministic counts in both';
+  const of = (word: string) => counts.filter(({ verdict }) => verdict === word).length;
+  const noun = counts.length === 1 ? 'deterministic count' : 'deterministic counts';
+  if (of('same') === counts.length) return `${counts.length} ${noun}, the same`;
+  return `${counts.length} ${noun}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`, ...(of('undecided') > 0 ? [`${of('undecided')} undecided`] : [])].join(', ')}`;
+}
+
+/** Explains how the machine's speed was corrected for. Undefined if it is unknown or the same. */
+export function speedText({ machine, drift, measurements }: Comparison): string | undefined {
+  const limit = measurements.some(({ kind }) => kind === 'scenario') ? ' In a scenario, it may only weaken a change.' : '';
+  if (machine !== undefined)
+    return `The same work took the machine ${ratioText(machine)} as long while HEAD was recorded; "corrected" is without that.${limit}`;
+  if (drift === undefined || Math.abs(Math.log(drift.ratio)) < 0.03) return undefined;
+  return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: what moves all alike is rather the machine than the code. "corrected" is without that.`;
+}
+
+/** Label of a result, such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */
+export function sideText({ id, commit, dirty }: Comparison['base']): string {
+  return commit === undefined ? id : `${id} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
+}

@@ -1,0 +1,161 @@
+// Failures for the summary and the page: a row per load, code and outcome.
+
+import { STATUS_CODES } from 'node:http';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { type Failure, PHASES, type Phase, type ScenarioResult } from '../../result/schema.ts';
+import { formatCount } from './numbers.ts';
+
+export interface FailureRow {
+  /** Absent in results of older versions. */
+  readonly load?: string;
+  readonly code: string;
+  readonly outcome: Failure['outcome'];
+  readonly count: number;
+  /** Number of operations by the phase in which they were due. */
+  readonly phases: ReadonlyMap<Phase, number>;
+  /** Most frequent message, and the number of others. */
+  readonly sample?: string;
+  /** Where the first one was thrown, one frame per line. */
+  readonly stack?: string;
+}
+
+export function failureRows(
+  scenario: Pick<
+    ScenarioResult,
+    'configuration' | 'errors' | 'errorsByPhase' | 'failures' | 'stepFailures' | 'faults' | 'casualties'
+  >,
+): FailureRow[] {
+  const { errors, errorsByPhase = [], failures } = scenario;
+  if (failures !== undefined) return grouped(failures).map((row) => withAdvice(row, scenario));
+  return errors.map(({ code, outcome, count }) => ({
+    code,
+    outcome: outcome === 'info' ? 'info' : 'fail',
+    count,
+    phases: new Map(
+      errorsByPhase
+        .filter((each) => each.code === code && each.outcome === outcome)
+        .map((each) => [each.phase, each.count] as const),
+    ),
+  }));
+}
+
+type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'faults' | 'casualties'>;
+
+function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
+  const advice = adviceOn(row, scenario);
+  // Some engines report the timeout themselves.
+  const sample = advice?.startsWith(LATE) === true && row.sample?.startsWith(LATE) === true ? undefined : row.sample;
+  const parts = [sample, advice].filter((part) => part !== undefined);
+  return parts.length === 0 ? row : { ...row, sample: parts.join('; ') };
+}
+
+const LATE = 'no answer within';
+
+/** Advice by error code of the operating system or OpenSSL. */
+const ADVICE: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'nothing listens there: does the service run?',
+  ENOENT: 'there is no such socket: does the service run?',
+  ENOTFOUND: 'no host has this name',
+  ERR_SSL_WRONG_VERSION_NUMBER: 'the server does not speak TLS there: try http://',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'tls.serverName says whose certificate is expected',
+  'invalid-response': 'the server may speak another protocol there, such as HTTP/2 alone (http2) or TLS (https://)',
+};
+
+/** Codes of untrusted certificates. */
+const UNTRUSTED = /SELF_SIGNED_CERT|^UNABLE_TO_(VERIFY|GET_ISSUER)|^CERT_/;
+const TRUST = 'tls.ca (--cacert) names the trusted authorities, and tls.insecure (--insecure) accepts any certificate';
+
+/** Explains a code if its engine has no message, and names the option that changes it. */
+function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined {
+  const { code, load, sample } = row;
+  const { configuration, stepFailures = [] } = scenario;
+  // A default deadline can look like a broken service.
+  if (/^deadline.exceeded$/i.test(code)) {
+    // The clients of flows name the limit that applied to each request.
+    if (stepFailures.some((each) => each.load === load && each.code === code)) return undefined;
+    const ownMs = timeoutOf(load, configuration);
+    const limitMs = ownMs ?? configuration['operationTimeoutMs'];
+    if (typeof limitMs !== 'number') return undefined;
+    const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
+    return `${LATE} ${option} (${formatDuration(limitMs)}): raise it if answers may take longer`;
+  }
+  if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
+  if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
+  if (UNTRUSTED.test(code)) return TRUST;
+  const status = Number(/^HTTP_(\d{3})$/.exec(code)?.[1]);
+  const name = STATUS_CODES[status];
+  if (name === undefined) return undefined;
+  const isRedirect = status >= 300 && status < 400 && name !== 'Not Modified';
+  const isInFlow = stepFailures.some((each) => each.load === load && each.code === code);
+  const parts = [
+    // The service's own message says more than the name of its status.
+    ...(sample === undefined ? [name] : []),
+    ...(isRedirect ? ['a redirect to a login page means that the session is not accepted'] : []),
+    ...(isRedirect && !isInFlow ? ['followRedirects (-L) follows others, and expectStatus accepts them'] : []),
+    ...(isInFlow ? ['run --once shows each request and answer'] : []),
+  ];
+  return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+/** Returns undefined if nothing that the run did or saw explains it. */
+function whyNotListening({ phases }: FailureRow, { faults, casualties = [] }: Circumstances): string | undefined {
+  const [[fault, ...others], [casualty]] = [faults, casualties];
+  if (casualty !== undefined) return `nothing listened there, and ${casualty.member} had ended`;
+  if (fault === undefined || phases.has('warmup') || phases.has('baseline')) return undefined;
+  return `nothing listened there during or after ${others.length === 0 ? `the ${fault.kind} of ${fault.target}` : 'a fault'}`;
+}
+
+/** Returns a load's own timeout in milliseconds. Other versions may lack it. */
+function timeoutOf(load: string | undefined, { loads }: ScenarioResult['configuration']): number | undefined {
+  type Loads = Partial<Record<string, { readonly workload?: { readonly timeoutMs?: number } }>>;
+  return load === undefined ? undefined : (loads as Loads | undefined)?.[load]?.workload?.timeoutMs;
+}
+
+/** Such as 'ECONNREFUSED: connect ECONNREFUSED 127.0.0.1:3000'. */
+export function mostFrequentFailure(scenario: Parameters<typeof failureRows>[0], load: string): string | undefined {
+  const first = failureRows(scenario).find((row) => row.load === load);
+  return first?.sample === undefined ? first?.code : `${first.code}: ${first.sample}`;
+}
+
+export function phasesOfFailures(rows: readonly FailureRow[]): Phase[] {
+  return PHASES.filter((phase) => rows.some(({ phases }) => phases.has(phase)));
+}
+
+/** Groups rows by load. The load with the most failures comes first. */
+function grouped(failures: readonly Failure[]): FailureRow[] {
+  const rows = Map.groupBy(failures, ({ load, outcome, code }) => JSON.stringify([load, outcome, code]));
+  const perLoad = sums(failures, ({ load }) => load);
+  return [...rows.values()]
+    .flatMap((same) => (same[0] === undefined ? [] : [rowOf(same[0], same)]))
+    .sort((a, b) => {
+      const [first, second] = [perLoad.get(a.load) ?? 0, perLoad.get(b.load) ?? 0];
+      return second - first || (a.load < b.load ? -1 : a.load > b.load ? 1 : b.count - a.count);
+    });
+}
+
+function rowOf({ load, code, outcome }: Failure, same: readonly Failure[]) {
+  const messages = sums(same, ({ message }) => message);
+  // Results keep only a few messages of each code.
+  const isCut = messages.delete(undefined);
+  const [first, ...others] = [...messages].sort(([, a], [, b]) => b - a).map(([message]) => message);
+  const stack = same.find(({ message, stack: of }) => message === first && of !== undefined)?.stack;
+  const more =
+    others.length === 0
+      ? ''
+      : ` (and ${isCut ? 'at least ' : ''}${formatCount(others.length)} other ${others.length === 1 ? 'message' : 'messages'})`;
+  return {
+    load,
+    code,
+    outcome,
+    count: same.reduce((sum, { count }) => sum + count, 0),
+    phases: sums(same, ({ phase }) => phase),
+    ...(first !== undefined && { sample: `${first}${more}` }),
+    ...(stack !== undefined && { stack }),
+  };
+}
+
+function sums<K>(failures: readonly Failure[], keyOf: (failure: Failure) => K): Map<K, number> {
+  const counts = new Map<K, number>();
+  for (const failure of failures) counts.set(keyOf(failure), (counts.get(keyOf(failure)) ?? 0) + failure.count);
+  return counts;
+}

@@ -1,0 +1,44 @@
+// What a fault cost each operation, request and check.
+
+import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
+import { isDisturbed, type Subject, type Tally, tally } from '../../result/subjects.ts';
+import { formatCount } from './numbers.ts';
+import { listInShort, nameSubject } from './subject-sentences.ts';
+
+type Counted = Pick<ScenarioResult, 'subjects' | 'phases'>;
+
+interface Cost extends Tally {
+  readonly subject: Subject;
+}
+
+/** Returns facts such as '`GET /orders` 48 of 50 failed', the worst first. Empty if there is only one subject. */
+export function describeCosts(fault: FaultWindow, scenario: Counted): string[] {
+  const all = findCosts(fault, scenario);
+  return all.length < 2 ? [] : all.map((cost) => describeCost(cost, scenario));
+}
+
+/** Names the subjects that failed during the fault and its recovery. Undefined if none did. */
+export function describeFailedSubjects(fault: FaultWindow, scenario: Counted): string | undefined {
+  const failing = findCosts(fault, scenario).filter(({ failed }) => failed > 0);
+  return failing.length === 0 ? undefined : listInShort(failing.map((cost) => describeCost(cost, scenario)));
+}
+
+function describeCost({ subject, failed, tried }: Cost, scenario: Counted): string {
+  return `${nameSubject(subject, scenario)} failed ${formatCount(failed)} of ${formatCount(tried)} times`;
+}
+
+/** A flow's iterations stand for it only if they failed although none of its requests did. */
+function findCosts({ startMs, endMs, windowEndMs = endMs }: FaultWindow, { subjects = [], phases }: Counted): Cost[] {
+  const inWindow = phases.filter((each) => isDisturbed(each) && each.startMs < windowEndMs && each.endMs > startMs);
+  const starts = new Set(inWindow.map((each) => each.startMs));
+  const all = subjects
+    .map((subject) => ({ subject, ...tally(subject.periods.filter((period) => starts.has(period.startMs))) }))
+    .filter(({ tried }) => tried > 0);
+  const isExplained = ({ subject, failed }: Cost): boolean =>
+    all.some(
+      (other) => other.subject.kind === 'request' && other.subject.load === subject.load && (failed === 0 || other.failed > 0),
+    );
+  return all
+    .filter((cost) => !((cost.subject.kind === 'iteration' || cost.subject.kind === 'step') && isExplained(cost)))
+    .sort((a, b) => b.failed / b.tried - a.failed / a.tried);
+}

@@ -1,0 +1,88 @@
+// The table of a scenario's main figures, for the screen and for Markdown.
+
+import { LatencyHistogram } from '../../result/histogram.ts';
+import { percentilesMs } from '../../result/latency.ts';
+import { metricNameOf } from '../../result/metric-names.ts';
+import type { Headline, ScenarioResult, Statistic } from '../../result/schema.ts';
+import { headlineRows, headlineTitle, percentileText } from './headline.ts';
+import { countOf } from './latency-table.ts';
+import { formatCount, formatLatency, formatRate, formatShare } from './numbers.ts';
+
+export interface Figures {
+  /** The first stands above the names of the rows. */
+  readonly heads: readonly string[];
+  readonly rows: readonly { readonly name: string; readonly values: readonly string[]; readonly hasFailures: boolean }[];
+  /** How many of the first rows are about all loads together. The others are parts of them. */
+  readonly totals: number;
+}
+
+type Entry = readonly [name: string, figures: Headline];
+
+/** With faults, a row for each phase. Without, one for all, then for each load or operation. */
+export function figuresOf(scenario: ScenarioResult): Figures {
+  const { headline = [], faults, statistics, steps = [] } = scenario;
+  const phases = headline.filter(({ load }) => load === undefined);
+  // Above the requests of a flow, 'all' would be taken for their sum.
+  const whole = steps.some(({ isRequest }) => isRequest) ? 'iterations' : 'all';
+  const names = headlineRows(scenario).map(({ name }) => (faults.length === 0 ? whole : name));
+  // Results of older versions have no headline.
+  const totals =
+    phases.length === 0 ? entriesOf(statistics, () => 'all', scenario) : phases.map((each, at): Entry => [names[at] ?? '', each]);
+  const loads = headline.flatMap((each): Entry[] => (each.load === undefined ? [] : [[each.load, each]]));
+  const operations = entriesOf(statistics, ({ operation }) => operation, scenario);
+  const parts = faults.length > 0 ? [] : loads.length > 0 ? loads : operations.length > 1 ? operations : [];
+  const entries = [...totals, ...parts, ...entriesOf(steps, ({ operation }) => operation, scenario)];
+  const hasDrops = entries.some(([, { dropped }]) => dropped > 0);
+  return {
+    heads: [headlineTitle(scenario), 'count', 'ok/s', 'failed', ...(hasDrops ? ['dropped'] : []), 'p50', 'p95', 'p99', 'max'],
+    rows: entries.map(([name, entry]) => ({ name, values: valuesOf(entry, hasDrops), hasFailures: entry.failed > 0 })),
+    totals: totals.length,
+  };
+}
+
+/** Says why a threshold on service times can be below the table's times. Empty without one. */
+export function timesLegend({ thresholds }: ScenarioResult): string {
+  const onService = thresholds.filter(({ metric }) => /^(service|request)_time$/.test(metricNameOf(metric)));
+  const names = new Set(onService.map(({ metric }) => metric.replace(/\{.*/s, '').trim()));
+  if (names.size === 0) return '';
+  return `above: response time, with waits in the client · ${[...names].join(', ')}: service time, without them`;
+}
+
+function valuesOf(entry: Headline, hasDrops: boolean): string[] {
+  const { ended, failed, dropped, okPerSecond, max } = entry;
+  return [
+    formatCount(ended),
+    formatRate(okPerSecond),
+    ended === 0 ? '–' : formatShare(failed / ended),
+    ...(hasDrops ? [formatCount(dropped)] : []),
+    ...(['p50', 'p95', 'p99'] as const).map((name) => percentileText(entry, name)),
+    formatLatency(max),
+  ];
+}
+
+/** As in the headline, counts include the warm-up. Times and rates leave it out, if they can. */
+function entriesOf(all: readonly Statistic[], nameOf: (each: Statistic) => string, scenario: ScenarioResult): Entry[] {
+  return [...Map.groupBy(all, nameOf)].map(([name, own]) => {
+    const ok = own.filter(({ outcome }) => outcome === 'ok');
+    const later = ok.filter(({ phase }) => phase !== 'warmup');
+    const times = new LatencyHistogram();
+    for (const { responseTime } of later.length > 0 ? later : ok) times.merge(LatencyHistogram.decode(responseTime.histogram));
+    const figures: Headline = {
+      phase: 'baseline',
+      ended: countOf(own),
+      failed: countOf(own) - countOf(ok),
+      dropped: 0,
+      okPerSecond: ok.reduce((sum, each) => sum + rateOf(each, scenario), 0),
+      ...percentilesMs(times, 'p50', 'p95', 'p99'),
+      ...(times.count > 0 && { max: times.max / 1_000 }),
+    };
+    return [name, figures];
+  });
+}
+
+/** Per second of the time in which its load was measured. */
+function rateOf({ load, phase, count }: Statistic, { loads, statistics, durationMs }: ScenarioResult): number {
+  if (phase === 'warmup' && statistics.some((each) => each.load === load && each.phase !== 'warmup')) return 0;
+  const runningMs = loads?.find((each) => each.load === load)?.runningMs ?? durationMs;
+  return runningMs > 0 ? (count * 1_000) / runningMs : 0;
+}

@@ -1,0 +1,140 @@
+// Words that the text and markdown of a gate share.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { type Gate, GATE_WORDS, type GateSubject } from '../../result/gate.ts';
+
+/** Formats a ratio as '+5.2%', or as 'x2.1' if it is 2 or more. */
+export function changeText(ratio: number | undefined): string {
+  if (ratio === undefined) return '–';
+  if (ratio >= 2) return `x${ratio.toFixed(ratio >= 9.95 ? 0 : 1)}`;
+  const percent = 100 * (ratio - 1);
+  const digits = Math.abs(percent) < 0.05 ? '0.0' : Math.abs(percent).toFixed(1);
+  return `${percent <= -0.05 ? '-' : '+'}${digits}%`;
+}
+
+/** An interval of fewer than four rounds would look too certain. */
+const LEAST_CONFIDENCE = 0.85;
+
+/** Such as '+3.1% to +7.4%'. */
+export function intervalText({ interval, confidence = 0 }: GateSubject['first']): string {
+  return interval === undefined || confidence < LEAST_CONFIDENCE
+    ? '–'
+    : `${changeText(interval[0])} to ${changeText(interval[1])}`;
+}
+
+/** Returns the reason for a verdict, and a warning if the benchmark itself was edited. */
+export function remarkText({ reason, edited, verdict }: GateSubject): string | undefined {
+  const ofSource = edited === true && verdict !== 'same' ? 'the benchmark itself was edited' : undefined;
+  return [reason, ofSource].filter((each) => each !== undefined).join('; ') || undefined;
+}
+
+/** Such as 'main (eb14d2c)' or 'the working tree (eb14d2c with changes)'. */
+export function treeText({ ref, commit, dirty }: Gate['base']): string {
+  const short = `${commit.slice(0, 7)}${dirty ? ' with changes' : ''}`;
+  return ref !== undefined && commit.startsWith(ref) ? short : `${ref ?? 'the working tree'} (${short})`;
+}
+
+/** Returns the benchmark or scenario from a subject's id. The rest of the id names the metric. */
+export function contestOf({ id }: Pick<GateSubject, 'id'>): string {
+  return id.split(' ', 1)[0] ?? id;
+}
+
+/** Returns the verdict, worded as 'more memory' or 'less memory' for memory metrics. */
+export function wordText({ verdict, unit, measure }: Pick<GateSubject, 'verdict' | 'unit' | 'measure'>): string {
+  if (unit === 'instructions') return verdict === 'slower' ? 'more work' : verdict === 'faster' ? 'less work' : verdict;
+  if (unit !== 'bytes' && measure !== 'allocated') return verdict;
+  return verdict === 'slower' ? 'more memory' : verdict === 'faster' ? 'less memory' : verdict;
+}
+
+export function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
+  return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
+}
+
+/** Such as ['1 slower', '12 same']. */
+export function gateCounts({ subjects }: Gate): string[] {
+  return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) => `${all.length} ${word}`);
+}
+
+export function outcomeText(gate: Gate): string {
+  if (gate.status === 'interrupted') return 'interrupted';
+  if (gate.exit.code === 94) return worseText(gate);
+  if (gate.exit.code === 96) return 'undecided: something may have got slower';
+  if (gate.exit.code !== 0) return 'failed';
+  if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
+  if (gate.subjects.length === 0) return `nothing to compare: ${counted(gate.added.length, 'benchmark')} only in HEAD`;
+  const has = (word: string) => gate.subjects.some(({ verdict }) => verdict === word);
+  return `nothing got slower${has('undecided') ? ' by more than 20%' : ''}${has('accepted') ? ', except for accepted changes' : ''}`;
+}
+
+function worseText({ subjects }: Gate): string {
+  const worse = subjects.filter(({ verdict }) => verdict === 'slower');
+  if (worse.length === 0) return 'a count rose';
+  if (worse.every(({ unit }) => unit === 'instructions')) return 'more work';
+  return worse.every((each) => wordText(each) === 'more memory') ? 'more memory' : 'slower';
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+const MINUTE_SECONDS = 60;
+
+/** Advice on getting a verdict for undecided or new benchmarks, if there is any. */
+export function adviceText({ subjects, added, command, budgetSeconds, startedAt, finishedAt }: Gate): string | undefined {
+  const hasCommand = command.some((word) => word.startsWith('--command'));
+  if (subjects.length === 0 && added.length > 0 && !hasCommand) return '--suites head measures them on the code of BASE.';
+  // All figures of a command share its rounds, and so its seconds.
+  const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : contestOf(each));
+  const timed = subjects.filter(({ measure }) => measure !== 'instructions');
+  const open = new Map(timed.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
+  if (open.size === 0) return undefined;
+  const missing = [...open.values()].map(({ first, seconds }) => {
+    const rounds = first.rounds.length;
+    return rounds === 0 ? seconds + MOST_ROUNDS : (seconds / rounds) * Math.max(0, MOST_ROUNDS - rounds);
+  });
+  const seconds = missing.reduce((sum, each) => sum + each, 0);
+  if (seconds === 0)
+    return 'All rounds were played. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
+  const took = (Date.parse(finishedAt) - Date.parse(startedAt)) / 1_000;
+  // A fifth is added for reruns.
+  const needed = Math.ceil((1.2 * (Math.max(took, budgetSeconds) + seconds)) / MINUTE_SECONDS);
+  return `--budget ${needed}m gives every benchmark the rounds that it may need.`;
+}
+
+/** Maximum number of rounds of a benchmark. See the looks of the decision rule. */
+const MOST_ROUNDS = 30;
+
+export function methodText(gate: Gate): string {
+  const took = Date.parse(gate.finishedAt) - Date.parse(gate.startedAt);
+  const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
+  const timed = gate.subjects.filter(({ measure }) => measure !== 'instructions');
+  const has = (kind: GateSubject['kind']) => timed.some((each) => each.kind === kind);
+  return [
+    ...(gate.counting === undefined
+      ? []
+      : [
+          `Instructions: counted by valgrind ${gate.counting.valgrind}, blind to caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
+        ]),
+    ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
+    ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
+    ...(has('scenario') ? ['Scenarios: fresh systems of either side in turn, at the same load.'] : []),
+    ...(timed.length === 0
+      ? []
+      : [
+          'Judged after 10, 20 and 30 rounds, huge changes after 4, and close agreement from 7 on. A rerun must confirm a slowdown.',
+        ]),
+    ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
+    `Seed ${gate.seed}, ${formatDuration(took)} of ${formatDuration(gate.budgetSeconds * 1_000)}.`,
+  ].join(' ');
+}
+
+function shardText({ index, of }: NonNullable<Gate['shard']>): string {
+  return `Shard ${index} of ${of}: each shard has its own chance of a false alarm, so all together have up to ${of} times that of one gate.`;
+}
+
+/** Why a gate that counts instructions has timed something. */
+export const WHY_TIMED = 'Timed, because only synchronous functions can be counted:';
+
+export function injectionText({ injected }: Gate): string | undefined {
+  return injected && `HEAD was made slower on purpose: ${injected.kind}, ${Math.round(100 * injected.share)} %.`;
+}

@@ -1,0 +1,59 @@
+// Finds the tokens that a page hands to its browser: in fields, meta tags, attributes and scripts.
+
+import { isSecretName } from '../../../runtime/hidden-values.ts';
+import { HIDDEN, rememberSecrets } from '../../../runtime/secrets.ts';
+
+/** A tag and a quotation may lack their ends, because long bodies are cut. */
+const FIELD = /<(?:input|meta)\b(?:[^"'>]+|"[^"]*"?|'[^']*'?)*/gi;
+const ATTRIBUTE = /(?<=[\s"'/])([\w:-]+)\s*=\s*(?:"([^"]*)"?|'([^']*)'?|([^\s"'>]+))/g;
+/** Such as data-csrf="..." in a tag, or csrfToken: '...' in a script. */
+const ASSIGNMENT = /(?<![\w-])([\w-]{1,60})["']?\s{0,4}[:=]\s{0,4}["']([^\s"'<>]{8,})/g;
+/** One long word that is neither a path nor a URL. */
+const TOKEN = /^(?!\/[a-z/-]*(?:$|[\d?.])|https?:)\S{16,}$/;
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
+
+/** Lengths of the values that are looked for in later requests. */
+const SHORTEST_REMEMBERED = 8;
+const LONGEST_REMEMBERED = 4_096;
+
+/** Whether a field of this name holds a credential, or a token against forged requests. */
+export function isTokenName(name: string): boolean {
+  return isSecretName(name) || /[cx]srf|nonce|viewstate|eventvalidation|saml/i.test(name);
+}
+
+/** Hides the tokens, and remembers them, because the next request sends them back under any name. */
+export function withoutHtmlSecrets(text: string): string {
+  if (!/<[a-z]/i.test(text)) return text;
+  const found: string[] = [];
+  const hide = (whole: string, value: string): string => {
+    found.push(decoded(value));
+    const at = whole.lastIndexOf(value);
+    return whole.slice(0, at) + HIDDEN + whole.slice(at + value.length);
+  };
+  const shown = text
+    .replaceAll(FIELD, (tag) => {
+      const attributes = [...tag.matchAll(ATTRIBUTE)].map(([whole, name = '', ...values]) => ({
+        whole,
+        name: name.toLowerCase(),
+        value: values.join(''),
+      }));
+      const valueOf = (wanted: string): string => attributes.find(({ name }) => name === wanted)?.value ?? '';
+      const held = attributes.find(({ name }) => name === 'value' || name === 'content');
+      if (held === undefined || held.value === '') return tag;
+      const type = valueOf('type').toLowerCase();
+      const isNamed = ['name', 'id', 'property'].some((name) => isTokenName(valueOf(name)));
+      const isSecret = isNamed || type === 'password' || (type === 'hidden' && TOKEN.test(held.value));
+      return isSecret ? tag.replace(held.whole, () => hide(held.whole, held.value)) : tag;
+    })
+    .replaceAll(ASSIGNMENT, (whole, name: string, value: string) => (isTokenName(name) ? hide(whole, value) : whole));
+  // Rails and Spring name the field of their token in a meta tag too, so plain words are left out.
+  const isDistinct = (value: string): boolean => value.length >= SHORTEST_REMEMBERED && !/^[a-z_-]+$|^[A-Z_-]+$/.test(value);
+  rememberSecrets(found.filter((value) => value.length <= LONGEST_REMEMBERED && isDistinct(value)));
+  return shown;
+}
+
+function decoded(value: string): string {
+  return value.replaceAll(/&(?:#(x[\da-f]{1,4}|\d{1,4})|(\w+));/gi, (whole, number: string | undefined, name: string) =>
+    number === undefined ? (ENTITIES[name] ?? whole) : String.fromCodePoint(Number(`0${number}`)),
+  );
+}

@@ -1,0 +1,50 @@
+// Table of network times and bytes.
+
+import type { NetworkResult, ScenarioResult } from '../../result/schema.ts';
+import { formatBytes, formatCount, formatLatency } from './numbers.ts';
+import { type Cell, type Style, table, wrapFacts } from './text.ts';
+
+const PARTS = [
+  ['wait', 'wait in the client'],
+  ['connect', 'connect'],
+  ['tls', 'TLS'],
+  ['firstByte', 'first byte'],
+  ['body', 'body'],
+] as const satisfies readonly (readonly [keyof NetworkResult, string])[];
+
+/** Empty for a scenario without HTTP or gRPC requests. */
+export function networkTable({ network = [] }: ScenarioResult, style: Style, width: number): string[] {
+  if (network.length === 0) return [];
+  const rows = network.flatMap((load) =>
+    PARTS.flatMap(([part, name]): (Cell | string)[][] => {
+      const times = load[part];
+      if (times === undefined) return [];
+      return [[label(name, load, network), formatLatency(times.p50), formatLatency(times.p99), formatLatency(times.max)]];
+    }),
+  );
+  const heads = ['p50', 'p99', 'max'].map((text) => ({ text, paint: style.faint }));
+  return [
+    ...table([[{ text: 'network', paint: style.strong }, ...heads], ...rows], { align: 'lrrr', indent: 2, width }),
+    ...network.flatMap((load) => wrapFacts(factsOf(load, network), ' ·', width - 2).map((line) => `  ${line}`)),
+  ];
+}
+
+function factsOf(load: NetworkResult, all: readonly NetworkResult[]): string[] {
+  const { connections, resent, redirects, bytesSent, bytesReceived } = load;
+  return [
+    label(`${formatBytes(bytesSent)} sent`, load, all),
+    `${formatBytes(bytesReceived)} received`,
+    ...(connections === 0 ? [] : [`${formatCount(connections)} ${connections === 1 ? 'connection' : 'connections'} made`]),
+    ...(redirects === undefined
+      ? []
+      : [`${formatCount(redirects.followed)} ${redirects.followed === 1 ? 'redirect' : 'redirects'} followed`]),
+    ...(resent === 0
+      ? []
+      : [`${formatCount(resent)} sent again, because the server had closed the idle connection before they arrived`]),
+  ];
+}
+
+/** Adds the load's name if there are several. */
+function label(text: string, { load }: NetworkResult, all: readonly NetworkResult[]): string {
+  return all.length === 1 ? text : `${load}: ${text}`;
+}

@@ -1,0 +1,68 @@
+// Formats numbers for people.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { hasShare, isBytes, isOfFaults, isTime, metricNameOf } from '../../result/metric-names.ts';
+
+/** Such as '12,405'. */
+export function formatCount(count: number): string {
+  return Math.round(count).toLocaleString('en-US');
+}
+
+/** Such as '495.4' or '812,430'. Shows decimals only below 1,000. */
+export function formatRate(perSecond: number): string {
+  return perSecond < 1_000 ? perSecond.toFixed(1).replace(/\.0$/, '') : formatCount(perSecond);
+}
+
+/** Such as '86.4ns', '1.42us', '251us' or '2.31ms'. */
+export function formatNanoseconds(ns: number): string {
+  const [value, unit] =
+    ns < 999.5 ? [ns, 'ns'] : ns < 999_500 ? [ns / 1e3, 'us'] : ns < 999.5e6 ? [ns / 1e6, 'ms'] : [ns / 1e9, 's'];
+  return `${threeDigits(value)}${unit}`;
+}
+
+/** Such as '312 B', '1.2 KiB' or '24 GiB'. */
+export function formatBytes(bytes: number): string {
+  let value = bytes;
+  let unit = 0;
+  for (; value >= 1_023.5 && unit < UNITS.length - 1; unit++) value /= 1_024;
+  return `${unit === 0 || value >= 10 ? Math.round(value) : value.toFixed(1).replace(/\.0$/, '')} ${UNITS[unit]}`;
+}
+
+/** Such as '0.26%'. */
+export function formatShare(share: number): string {
+  const percent = share * 100;
+  return `${percent === 0 ? '0' : threeDigits(percent)}%`;
+}
+
+/** Undefined means that nothing was measured. */
+export function formatLatency(ms: number | undefined): string {
+  return ms === undefined ? '–' : formatDuration(ms);
+}
+
+/** Formats a threshold's value in the unit of its metric: times in ms, shares as percent. */
+export function formatObserved(metric: string, threshold: string, observed: number | undefined): string {
+  const name = metricNameOf(metric);
+  if (observed === undefined) return isOfFaults(name) ? 'not seen' : 'nothing measured';
+  if (isTime(name)) return formatDuration(observed);
+  if (name === 'cpu') return `${observed.toFixed(2)} cores`;
+  if (isBytes(name)) {
+    const isRate = /^\s*rate\b/.test(threshold) || name.startsWith('disk');
+    return `${observed < 0 ? '-' : ''}${formatBytes(Math.round(Math.abs(observed)))}${isRate ? '/s' : ''}`;
+  }
+  if (name === 'knee' || name === 'event_rate') return `${formatRate(observed)}/s`;
+  if (!/^\s*rate\b/.test(threshold)) return name === 'trend' ? formatValue(observed) : formatRate(observed);
+  return hasShare(name) ? formatShare(observed) : `${formatRate(observed)}/s`;
+}
+
+/** For a value in the user's unit, which may be small. */
+export function formatValue(value: number): string {
+  return Math.abs(value) >= 1_000 ? formatCount(value) : String(Number(value.toPrecision(4)));
+}
+
+const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
+
+/** Two significant digits below 1, otherwise three. Limits are where rounding would add a digit. */
+function threeDigits(value: number): string {
+  if (value < 0.995) return value.toPrecision(2);
+  return value.toFixed(value >= 99.95 ? 0 : value >= 9.995 ? 1 : 2);
+}

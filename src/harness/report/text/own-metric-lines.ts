@@ -1,0 +1,71 @@
+// Checks, metrics and streamed answers of flows, a sentence each.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { formatCount, formatRate, formatShare, formatValue } from './numbers.ts';
+import { hang, type Style } from './text.ts';
+
+export interface OwnFigure {
+  /** ✓ or ✗ for a check, · for all else. */
+  readonly symbol: '✓' | '✗' | '·';
+  readonly name: string;
+  readonly facts: readonly string[];
+}
+
+/** Checks that failed come first. */
+export function ownFigures({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): OwnFigure[] {
+  const named = (name: string, load: string): string => (loads.length > 1 ? `${name} (${load})` : name);
+  const all = [
+    ...streams.map((each): OwnFigure => ({ symbol: '·', name: named(each.operation, each.load), facts: streamFacts(each) })),
+    ...ownMetrics.map((each): OwnFigure => ({ symbol: symbolOf(each), name: named(each.name, each.load), facts: factsOf(each) })),
+  ];
+  return all.toSorted((a, b) => Number(b.symbol === '✗') - Number(a.symbol === '✗'));
+}
+
+export function ownFigureLines({ symbol, name, facts }: OwnFigure, style: Style, width: number): string[] {
+  const [first = '', ...others] = facts;
+  const lines = hang(`    ${symbol} `, [`${name}: ${first}`, ...others], width);
+  return symbol === '✗' ? lines.map(style.bad) : lines;
+}
+
+/** A section of the whole summary. Empty if there is nothing. */
+export function ownMetricSection(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const lines = ownFigures(scenario).flatMap((each) => ownFigureLines(each, style, width));
+  return lines.length === 0 ? [] : [`  ${style.strong('checks and metrics of flows')}`, ...lines];
+}
+
+function symbolOf(metric: OwnMetric): OwnFigure['symbol'] {
+  if (metric.kind !== 'check') return '·';
+  return metric.passed === metric.count ? '✓' : '✗';
+}
+
+function factsOf(metric: OwnMetric): string[] {
+  if (metric.kind === 'counter') return [formatValue(metric.sum), `${formatRate(metric.perSecond)}/s`];
+  if (metric.kind === 'trend') return [`${formatCount(metric.count)} values`, ...trendFacts(metric)];
+  const { kind, passed, count } = metric;
+  const share = count === 0 ? '' : ` (${formatShare(passed / count)})`;
+  return [`${formatCount(passed)} of ${formatCount(count)} ${kind === 'check' ? 'passed' : 'true'}${share}`];
+}
+
+function trendFacts({ min, mean, p50, p95, p99, max }: TrendFigures): string[] {
+  return Object.entries({ min, avg: mean, p50, p95, p99, max }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name} ${formatValue(value)}`],
+  );
+}
+
+function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamResult): string[] {
+  return [
+    `${formatCount(events)} events`,
+    `${formatRate(eventsPerSecond)}/s`,
+    ...(firstEvent === undefined ? [] : [`first event ${timeWords(firstEvent)}`]),
+    ...(gap === undefined ? [] : [`gap ${timeWords(gap)}`]),
+    ...(rate === undefined ? [] : [`${formatRate(rate.mean)}/s within a stream`]),
+  ];
+}
+
+/** With too few values for a percentile, the mean and the maximum stand in. */
+function timeWords({ p50, p95, mean, max }: TrendFigures): string {
+  const middle = p50 === undefined ? `avg ${formatDuration(mean)}` : `p50 ${formatDuration(p50)}`;
+  return `${middle} ${p95 === undefined ? `max ${formatDuration(max)}` : `p95 ${formatDuration(p95)}`}`;
+}

@@ -1,0 +1,168 @@
+// Table of where requests spent their time, by phase and percentile.
+
+import {
+  type CriticalPath,
+  type KeptTrace,
+  type PathBucket,
+  type PathPart,
+  type Phase,
+  type ScenarioResult,
+  type ScenarioTraces,
+} from '../../result/schema.ts';
+import { partsOf } from '../../result/path-parts.ts';
+import { formatCount, formatLatency } from './numbers.ts';
+import { pathNotes } from './path-notes.ts';
+import { type Cell, fit, hang, shownLength, type Style, table, wrapFacts } from './text.ts';
+
+/** The page also shows the other phases and p99.9. */
+const PHASES_SHOWN: readonly Phase[] = ['baseline', 'fault'];
+const BUCKETS_SHOWN: readonly PathBucket[] = ['p50', 'p90', 'p99', 'slowest'];
+
+/** Parts with a smaller share in all columns have no row. */
+const LEAST_SHARE = 0.005;
+const INDENT = 4;
+const GAP = '    ';
+/** Names are cut to make room for the columns, but not to less than this. */
+const LEAST_NAME_WIDTH = 32;
+const MOST_HEAD_WIDTH = 24;
+
+/** A breakdown under the head of its column. */
+type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
+
+/** Empty if nothing was traced. */
+export function pathTable({ traces }: ScenarioResult, style: Style, width: number): string[] {
+  if (traces === undefined) return [];
+  const { criticalPaths, failedPaths = [] } = traces;
+  const all = [...criticalPaths, ...failedPaths];
+  const where = destinationLines(traces, style, width);
+  // Without spans of its own, a service would have a single row with 100 %.
+  if (all.length > 0 && !all.some(isNamed)) return where;
+  const loads = [...new Set(all.map(({ load }) => load))];
+  const title = `  ${style.strong('where the time went')}`;
+  const facts = [...traceFacts(traces), ...(loads.length > 0 ? ['each column is the mean of its traces'] : [])];
+  const note = wrapFacts(facts, ',', width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
+  const tables = loads.flatMap((load) => {
+    const ok = shownPhases(criticalPaths.filter((path) => path.load === load && BUCKETS_SHOWN.includes(path.bucket))).map(
+      (path) => ({ ...path, head: path.bucket }),
+    );
+    const failed = shownPhases(failedPaths.filter((path) => path.load === load && isNamed(path))).map((path) => ({
+      ...path,
+      head: path.code,
+    }));
+    return [
+      ...(loads.length > 1 ? [`  ${style.faint(load)}`] : []),
+      ...loadTable(ok, '', style, width),
+      ...loadTable(failed, 'failed, ', style, width),
+    ];
+  });
+  return [title, ...tables, ...note, ...where];
+}
+
+/** Whether a breakdown says more than how long its requests took. */
+export function isNamed({ shares, exceptions }: Pick<CriticalPath, 'shares' | 'exceptions'>): boolean {
+  return exceptions !== undefined || shares.some(({ part, share }) => part !== 'other' && share >= LEAST_SHARE);
+}
+
+/** Without the usual phases, the first one. */
+function shownPhases<Path extends Pick<CriticalPath, 'phase'>>(paths: readonly Path[]): Path[] {
+  const shown = paths.filter(({ phase }) => PHASES_SHOWN.includes(phase));
+  return shown.length > 0 ? shown : paths.filter(({ phase }) => phase === paths[0]?.phase);
+}
+
+/** Shows phases side by side if they fit. */
+function loadTable(all: readonly Column[], title: string, style: Style, width: number): string[] {
+  if (all.length === 0) return [];
+  const phases = [...Map.groupBy(all, ({ phase }) => phase).values()];
+  const fits = (lines: readonly string[]): boolean => Math.max(...lines.map(shownLength)) <= width;
+  const tableOf = (columns: readonly Column[]): string[] => {
+    const lines = sideBySide([columns], title, style, width);
+    return fits(lines) || columns.length === 1 ? lines : [...tableOf(columns.slice(0, 1)), ...tableOf(columns.slice(1))];
+  };
+  const wide = sideBySide(phases, title, style, width);
+  const notes = pathNotes(all).flatMap((text) => hang(`${' '.repeat(INDENT)}- `, text, width));
+  return [...(fits(wide) ? wide : phases.flatMap(tableOf)), ...notes];
+}
+
+function sideBySide(phases: readonly (readonly Column[])[], title: string, style: Style, width: number): string[] {
+  const parts = partsOf(phases.flat(), LEAST_SHARE);
+  const blocks = phases
+    .map((columns) => [style.strong(`${title}${columns[0]?.phase}`), ...phaseBlock(columns, parts, style, width)])
+    .reduce((left, right) => joined(left, right));
+  const room = Math.max(LEAST_NAME_WIDTH + INDENT, width - GAP.length - Math.max(...blocks.map(shownLength)));
+  const words = [[''], [''], ...['response time', ...parts].map((text) => [text]), [{ text: 'traces', paint: style.faint }]];
+  return joined(table(words, { align: 'l', indent: INDENT, width: room }), blocks);
+}
+
+function phaseBlock(columns: readonly Column[], parts: readonly PathPart[], style: Style, width: number): string[] {
+  const rows: (readonly (Cell | string)[])[] = [
+    columns.map(({ head }) => ({ text: fit(head, MOST_HEAD_WIDTH), paint: style.faint })),
+    columns.map(({ responseMs }) => formatLatency(responseMs)),
+    ...parts.map((part) =>
+      columns.map((path): Cell => {
+        const share = shareOf(path, part);
+        const isMost = share === Math.max(...path.shares.map((each) => each.share));
+        return { text: formatPercent(share), ...(isMost ? { paint: style.strong } : {}) };
+      }),
+    ),
+    columns.map(({ traces }) => ({ text: formatCount(traces), paint: style.faint })),
+  ];
+  return table(rows, { align: 'r'.repeat(columns.length), indent: 0, width });
+}
+
+function destinationLines(traces: ScenarioTraces, style: Style, width: number): string[] {
+  const [places, link] = [tracePlaces(traces), slowestLink(traces)];
+  if (places.length === 0) return [];
+  const [first = '', ...rest] = hang('  traces ', places, width);
+  // A link that is wrapped cannot be clicked.
+  return [first.replace('traces', style.strong('traces')), ...rest, ...(link === undefined ? [] : [`    the slowest: ${link}`])];
+}
+
+/** Such as 'sent to otlp=URL' and 'read from URL'. Empty if the traces are only in the result. */
+export function tracePlaces({ sentTo, readFrom }: ScenarioTraces): string[] {
+  return [...(sentTo === undefined ? [] : [`sent to ${sentTo}`]), ...(readFrom === undefined ? [] : [`read from ${readFrom}`])];
+}
+
+/** The page of the slowest trace after the warm-up that has all its spans. Undefined without a page. */
+export function slowestLink({ page, list }: ScenarioTraces): string | undefined {
+  const rank = ({ phase, missing }: KeptTrace): number => Number(phase === 'warmup') + 2 * Number(missing !== undefined);
+  const [slowest] = list.toSorted((a, b) => rank(a) - rank(b) || b.responseMs - a.responseMs);
+  return slowest && page?.replace('{traceId}', slowest.traceId);
+}
+
+function joined(left: readonly string[], right: readonly string[]): string[] {
+  const leftWidth = Math.max(...left.map(shownLength));
+  return left.map((line, at) => `${line}${' '.repeat(leftWidth - shownLength(line))}${GAP}${right[at] ?? ''}`.trimEnd());
+}
+
+export function shareOf({ shares }: Pick<CriticalPath, 'shares'>, part: PathPart): number {
+  return shares.find((each) => each.part === part)?.share ?? 0;
+}
+
+/** Such as '62%', '0.3%', or '–' for nothing. */
+export function formatPercent(share: number): string {
+  const percent = share * 100;
+  if (percent < 0.05) return '–';
+  return `${percent < 0.95 ? percent.toFixed(1) : Math.round(percent)}%`;
+}
+
+/** Such as 'p99: 62% fsync, 20% network'. */
+export function pathSentence(head: string, shares: CriticalPath['shares']): string {
+  return `${head}: ${mostOf(shares)}`;
+}
+
+/** Such as '62% fsync, 40% network'. The second part needs at least half of the first's share. */
+export function mostOf(shares: CriticalPath['shares'], afterFirstShare = ''): string {
+  const [most, next] = shares.toSorted((a, b) => b.share - a.share);
+  if (most === undefined) return 'nothing';
+  const shown = next !== undefined && next.share >= most.share / 2 ? [most, next] : [most];
+  return shown.map(({ part, share }, at) => `${formatPercent(share)}${at === 0 ? afterFirstShare : ''} ${part}`).join(', ');
+}
+
+export function traceFacts({ kept, incomplete, spansDropped, spansLost }: ScenarioTraces): string[] {
+  return [
+    `${formatCount(kept)} ${kept === 1 ? 'trace' : 'traces'} kept`,
+    ...(kept === 0 ? [] : [incomplete === 0 ? 'all complete' : `${formatCount(incomplete)} incomplete`]),
+    ...(spansDropped > 0 ? [`${formatCount(spansDropped)} spans dropped by the receiver`] : []),
+    ...(spansLost > 0 ? [`${formatCount(spansLost)} spans lost by the processes`] : []),
+  ];
+}

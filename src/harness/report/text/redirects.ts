@@ -1,0 +1,23 @@
+// Says where requests ended that followed redirects. A login page answers with 200 too.
+
+import type { ScenarioResult } from '../../result/schema.ts';
+import { formatCount } from './numbers.ts';
+
+const MOST_NAMED = 3;
+
+/** Returns a sentence for each load with requests that did not end where they were sent. */
+export function redirectedLoads({ network = [], loads = [] }: Pick<ScenarioResult, 'network' | 'loads'>): string[] {
+  return network.flatMap(({ load, redirects }) => {
+    if (redirects === undefined || redirects.endings.length === 0) return [];
+    const { requests, endings } = redirects;
+    const moved = endings.reduce((sum, { count }) => sum + count, 0);
+    const share = `${moved === requests ? 'all' : `${formatCount(moved)} of`} ${formatCount(requests)} requests`;
+    const places = endings
+      .slice(0, MOST_NAMED)
+      .map(({ place, count }) => (endings.length === 1 ? place : `${place} (${formatCount(count)})`));
+    const where = `${places.join(', ')}${endings.length > MOST_NAMED ? ' and elsewhere' : ''}`;
+    return [
+      `${requests === 1 ? 'the request' : share}${loads.length > 1 ? ` of ${load}` : ''} ended at ${where}, whose answers were counted; a login page means that the session is not accepted`,
+    ];
+  });
+}

@@ -1,0 +1,258 @@
+import { resolve } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { readRun } from '../../result/files.ts';
+import type { Failure, Run, ScenarioResult } from '../../result/schema.ts';
+import { sampleRun } from '../../result/testing/sample-run.ts';
+import { exitOf } from './exit.ts';
+import { renderRunMarkdown } from './run-markdown.ts';
+import { renderScreen } from './screen.ts';
+
+const PLACES = { path: 'results/1/run.json', page: 'results/1/report.html' };
+const screenOf = (run: Run, width = 100, colour = false) =>
+  renderScreen({ ...run, exit: exitOf(run) }, { colour, width, ...PLACES });
+const linesOf = (text: string) => text.trimEnd().split('\n');
+const many = <T>(count: number, make: (at: number) => T) => Array.from({ length: count }, (_, at) => make(at));
+
+/** As `windtunnel http` makes it. */
+function httpRun(change: Partial<ScenarioResult> = {}): Run {
+  const run = sampleRun();
+  const [steady] = run.scenarios as [ScenarioResult];
+  const scenario: ScenarioResult = {
+    ...steady,
+    name: 'get-localhost-3000',
+    nodes: [],
+    checks: [],
+    statistics: steady.statistics.filter(({ operation }) => operation === 'read'),
+    verdicts: { ...steady.verdicts, correct: 'unchecked' },
+    thresholds: ['rate<0.01', 'rate<1'].map((threshold) => ({
+      metric: 'operations_failed',
+      threshold,
+      observed: 0,
+      passed: true,
+      aborted: false,
+    })),
+    ...change,
+  };
+  return { ...run, command: ['http', 'localhost:3000'], microbenchmarks: [], scenarios: [scenario] };
+}
+
+const failure = (at: number): Failure => ({
+  load: 'requests',
+  operation: 'GET',
+  code: `HTTP_${500 + at}`,
+  outcome: 'info',
+  phase: 'baseline',
+  message: 'the database is busy '.repeat(20),
+  count: 100 - at,
+});
+
+const TROUBLE: Partial<ScenarioResult> = {
+  invalid: many(5, (at) => `reason ${at} ${'is long '.repeat(60)}`),
+  notes: many(9, (at) => `note ${at}`),
+  failures: many(40, failure),
+  thresholds: many(60, (at) => ({
+    metric: 'response_time',
+    threshold: `p(50)<${at}`,
+    observed: 30,
+    passed: at > 30,
+    aborted: false,
+  })),
+  diagnosis: {
+    findings: many(6, (at) => ({
+      kind: 'x',
+      sentence: `finding ${at}`,
+      evidence: ['Seen.'],
+      link: { to: 'log', member: 'api' },
+    })),
+    notKnown: [],
+    summary: '',
+  },
+};
+
+describe('the screen', () => {
+  test('of a load test has no verdict that nobody asked for, and none of our own words', () => {
+    expect(screenOf(httpRun())).toMatchInlineSnapshot(`
+      "
+        get-localhost-3000  20.0s · seed 4711
+
+               count  ok/s  failed     p50     p95     p99     max
+          all  9,000   500      0%  3.52ms  6.61ms  10.0ms  29.8ms
+
+          ✓ operations_failed  rate<0.01  0%
+
+        ✓ passed (exit code 0)
+
+        page    results/1/report.html
+        more    npx --no-install windtunnel report results/1
+      "
+    `);
+    expect(screenOf(httpRun({ failures: [failure(0)] }))).not.toMatch(/\binfo\b|instrument|baseline|unchecked|\w\?/);
+  });
+
+  test.each([72, 100, 140])('of http keeps its size in %d columns, and the first of every kind of trouble', (width) => {
+    const screen = screenOf(httpRun(TROUBLE), width);
+    expect(linesOf(screen).length).toBeLessThanOrEqual(21);
+    expect(Math.max(...linesOf(screen).map(({ length }) => length))).toBeLessThanOrEqual(width);
+    for (const words of [
+      'INVALID',
+      'p(50)<0',
+      'more thresholds did not hold',
+      '29 thresholds held',
+      'finding',
+      'failed with',
+      'reason 0',
+      PLACES.page,
+    ])
+      expect(screen).toContain(words);
+  });
+
+  test.each([72, 100])('of the committed bench has every scenario and verdict in %d columns', async (width) => {
+    const run = await readRun(resolve(import.meta.dirname, '../../../../results/baseline'));
+    const screen = screenOf(run, width);
+    expect(linesOf(screen).length).toBeLessThanOrEqual(42);
+    expect(screen).toMatch(
+      /microbenchmarks[^]*steady[^]*✓ correct[^]*leader-crash[^]*during[^]*✓ correct[^]*new\s+leader[^]*✓ passed/,
+    );
+    const troubled = { ...run, scenarios: run.scenarios.map((each) => ({ ...each, ...TROUBLE })) };
+    expect(linesOf(screenOf(troubled, width)).length).toBeLessThanOrEqual(42);
+  });
+
+  test('shows a violation with its drawing and file, and the last lines of a program that did not start', () => {
+    const run = { ...sampleRun(), command: ['run', 'a', 'b'] };
+    const [first, second] = run.scenarios as [ScenarioResult, ScenarioResult];
+    Object.assign(first, { status: 'failed', statusReason: 'api ended with code 1\nError: no such table' });
+    second.verdicts.correct = 'violated';
+    Object.assign(second.checks[0] as object, {
+      verdict: 'violated',
+      reason: 'a stale read',
+      explanation: '|-- read 640 --|',
+      explanationFile: 'b/violation.txt',
+    });
+    for (const words of [
+      'Error: no such table',
+      'api ended with code 1',
+      '|-- read 640 --|',
+      'results/1/b/violation.txt',
+      'a stale read',
+      'exit code 95',
+      'pool/acquire-release failed',
+    ])
+      expect(screenOf(run)).toContain(words);
+  });
+
+  test('puts a heading above the output of a failed start, and none into the verdict', () => {
+    const run = sampleRun();
+    Object.assign(run.scenarios[0] as object, {
+      status: 'failed',
+      statusReason: 'the job m failed. The end of m.log:\n  no table',
+    });
+    expect(screenOf(run)).toMatch(/The end of m\.log:\n +no table\n[^]*failed: the job m failed\.\n/);
+  });
+
+  test("has a flow's requests, checks and caught errors", () => {
+    const { statistics } = sampleRun().scenarios[0] as ScenarioResult;
+    const screen = screenOf(
+      httpRun({
+        steps: statistics.filter(({ operation }) => operation === 'write').map((each) => ({ ...each, operation: 'log in' })),
+        stepFailures: [{ ...failure(3), outcome: 'fail', message: 'later' }],
+        ownMetrics: [
+          { kind: 'trend', load: 'a', name: 'basket', count: 3, min: 0.00125, mean: 2, max: 12_345 },
+          { kind: 'check', load: 'a', name: 'has a name', count: 200, passed: 150 },
+        ],
+      }),
+    );
+    expect(screen).toMatch(/^ +log in +4,000 /m);
+    expect(screen).toContain('✗ has a name: 150 of 200 passed (75.0%)\n    · basket: 3 values, min 0.00125, avg 2, max 12,345');
+    expect(screen).toContain('✗ 97 failed with HTTP_503: later');
+  });
+
+  const onRequests = { metric: 'http_req_duration{name:login}', threshold: 'p(95)<900', observed: 1_100, aborted: false };
+
+  test('says which time the table has, and which a threshold', () => {
+    const screen = screenOf(httpRun({ thresholds: [{ ...onRequests, passed: false }] }));
+    expect(screen).toContain('above: response time, with waits in the client · http_req_duration: service time, without them');
+    expect(screen).not.toContain('did not hold');
+  });
+
+  test('ends with the threshold that could not be decided', () => {
+    const thresholds = [{ ...onRequests, passed: false, undecided: true as const, note: 'p95 needs 200' }];
+    expect(screenOf(httpRun({ thresholds }), 140)).toMatch(
+      /cannot be judged \(exit code 96\)\n +- threshold http_req_duration\S+ p\(95\)<900 could not be decided: .*needs 200/,
+    );
+  });
+
+  test.each([
+    ['warmup', 'request_time', '', true],
+    ['baseline', 'request_time', '', false],
+    ['warmup', 'request_time{phase:warmup}', '', false],
+    ['warmup', 'request_time', '; measured in the warm-up, which had all of them', false],
+  ] as const)('with operations in the %s, says if %s leaves them out%s', (phase, metric, more, isSaid) => {
+    const statistics = (sampleRun().scenarios[0] as ScenarioResult).statistics.map((each) => ({ ...each, phase }));
+    const thresholds = [{ ...onRequests, metric, passed: true, note: `maximum of 22 operations; p95 needs 200${more}` }];
+    expect(screenOf(httpRun({ statistics, thresholds }))).toContain(`22 operations${isSaid ? ' after the warm-up' : ''}; p95`);
+  });
+
+  test('says the same with colour, and no name controls the terminal', () => {
+    const run = httpRun({ ...TROUBLE, name: 'a\u001b[2Jb' });
+    expect(stripVTControlCharacters(screenOf(run, 100, true))).toBe(screenOf(run));
+    expect(screenOf(run)).not.toContain('\u001b');
+  });
+});
+
+describe('Markdown', () => {
+  test('has the verdict, figures and thresholds of every scenario', async () => {
+    const run = sampleRun();
+    await expect(renderRunMarkdown({ ...run, exit: exitOf(run) })).toMatchFileSnapshot('./testing/run.md');
+  });
+
+  test.each([
+    ['<b>_a_ @team #1', '`<b>_a_ @team #1`'],
+    ['a`@b', '<code>a&#96;&#64;b</code>'],
+    ['a|b', '<code>a&#124;b</code>'],
+    ['a\\', '<code>a&#92;</code>'],
+  ])('%j is a code span only if it cannot end that or its cell', (message, cell) => {
+    expect(renderRunMarkdown(httpRun({ failures: [{ ...failure(0), message }] }))).toContain(`| 100 | ${cell} |`);
+  });
+
+  test("a server's message stays text, and long tables are cut", () => {
+    const message = '| <img src=x> @team #1 [a](http://b)\n## title';
+    const markdown = renderRunMarkdown(httpRun({ failures: many(80, (at) => ({ ...failure(at), message })) }));
+    expect(markdown).not.toMatch(/<img|@team|[^&]#1|\[a\]|## title/);
+    expect(markdown).toContain('The page has 30 more.');
+    expect(
+      linesOf(markdown)
+        .find((line) => line.includes('img'))
+        ?.split('|'),
+    ).toHaveLength(5);
+  });
+});
+
+test('a run whose requests ended on a login page says so, on the screen and in Markdown', () => {
+  const redirects = { followed: 200, requests: 200, endings: [{ place: '/login', count: 200 }] };
+  const run = httpRun({
+    network: [{ load: 'a', connections: 1, resent: 0, bytesSent: 1, bytesReceived: 1, redirects }],
+    loads: [],
+  });
+  expect(screenOf(run)).toContain('! redirected: all 200 requests ended at /login,');
+  expect(renderRunMarkdown(run)).toContain('all 200 requests ended at /login,');
+});
+
+test('a fault that began slowly says so, and nothing about pods', () => {
+  const [fault] = sampleRun().scenarios.flatMap(({ faults }) => faults);
+  const doubt = 'the fault took 4.0s to begin';
+  const run = httpRun({ faults: fault ? [{ ...fault, proof: { proven: true, observations: [doubt], doubt } }] : [] });
+  expect(screenOf(run, 200)).toContain(`! crash: ${doubt}`);
+  expect(screenOf(run, 200)).not.toContain('pods');
+});
+
+test('a fault that may have met no load says so on the screen and in Markdown, and the run still passes', () => {
+  const [fault] = sampleRun().scenarios.flatMap(({ faults }) => faults);
+  const doubt = 'no request failed, but api-1 may have had none';
+  const proof = { proven: true, observations: [doubt], doubt, doubtKind: 'unseen-load' as const };
+  const run = httpRun({ faults: fault ? [{ ...fault, unavailableMs: 0, proof }] : [] });
+  expect(screenOf(run, 200)).toContain(`! crash: ${doubt}`);
+  expect(screenOf(run, 200)).toContain(', perhaps all on other pods');
+  expect(renderRunMarkdown(run)).toContain(doubt);
+  expect(exitOf(run).code).toBe(0);
+});

@@ -1,0 +1,90 @@
+// Table of a scenario's thresholds with observed values and notes.
+
+import { isAboutFailures } from '../../result/evidence.ts';
+import { metricNameOf } from '../../result/metric-names.ts';
+import type { ScenarioResult, ThresholdResult } from '../../result/schema.ts';
+import { NO_SUCCESS } from '../../verdict/default-thresholds.ts';
+import { formatCount, formatObserved } from './numbers.ts';
+import { type Cell, hang, type Style, table } from './text.ts';
+
+export function thresholdTable(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const all = shownThresholds(scenario);
+  return all.length === 0 ? [] : [`  ${style.strong('thresholds')}`, ...thresholdRows(all, style, width).flat()];
+}
+
+/** Counts in tables include the warm-up. So a note that counts without it says so. */
+export function shownThresholds({ thresholds, statistics }: ScenarioResult): ThresholdResult[] {
+  if (!statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
+  return thresholds.map((each) =>
+    each.note === undefined || /[{,]\s*phase\s*:/.test(each.metric) || each.note.includes('warm-up')
+      ? each
+      : { ...each, note: each.note.replace(/^\S+ of \d+ operations?/, '$& after the warm-up') },
+  );
+}
+
+/** Leaves out the rule that something must succeed, while it holds beside another on failures. */
+export function askedThresholds(scenario: ScenarioResult): ThresholdResult[] {
+  const all = shownThresholds(scenario);
+  const hasOther = all.some((each) => isAboutFailures(each) && each.threshold !== NO_SUCCESS);
+  return all.filter((each) => !(hasOther && each.passed && isAboutFailures(each) && each.threshold === NO_SUCCESS));
+}
+
+/** Returns the lines of each threshold. */
+export function thresholdRows(all: readonly ThresholdResult[], style: Style, width: number): string[][] {
+  const rows = all.map((result): Cell[] => {
+    const { metric, threshold, passed, undecided, aborted } = result;
+    const paint = passed ? style.good : undecided === true ? style.doubtful : style.bad;
+    return [
+      {
+        text: `${passed ? '✓' : undecided === true ? '?' : '✗'} ${metric}`,
+        paint: passed ? (text) => style.good(text.slice(0, 1)) + text.slice(1) : paint,
+      },
+      { text: threshold },
+      { text: observedText(result), paint },
+      aborted ? { text: 'ended the run', paint: style.bad } : { text: remark(result), paint: style.faint },
+    ];
+  });
+  // Metrics often differ only at the end, so a long one gets its own line instead of being cut.
+  const longest = (column: number) => Math.max(...rows.map((row) => row[column]?.text.length ?? 0));
+  const isTight = 4 + longest(0) + 2 + longest(1) + 2 + longest(2) + 2 + longest(3) > width;
+  const lines = isTight
+    ? rows.map(([metric, ...values]) => [
+        ...table([[metric as Cell]], { align: 'l', width }),
+        ...table([values], { align: 'lll', indent: 8, width }),
+      ])
+    : table(rows, { align: 'llrl', width }).map((line) => [line]);
+  const notes = all.map((result) => hang('        ', thresholdNote(result) ?? '', width).map(style.faint));
+  return lines.map((line, at) => [...line, ...(notes[at] ?? [])]);
+}
+
+function remark({ metric, threshold, isDefault }: ThresholdResult): string {
+  if (isDefault === true) return 'default';
+  // Next to a stricter threshold, this one looks like a mistake.
+  return metric === 'operations_failed' && threshold === NO_SUCCESS ? 'one must succeed' : '';
+}
+
+/** Such as '≥250ms' if only a bound is known. */
+export function observedText({ metric, threshold, observed, bound }: ThresholdResult): string {
+  const sign = bound === undefined ? '' : bound === 'at least' ? '≥' : '≤';
+  return `${sign}${formatObserved(metric, threshold, observed)}`;
+}
+
+/** Explains a threshold's value, or how to change a default. Undefined if no note is needed. */
+export function thresholdNote(result: ThresholdResult): string | undefined {
+  const parts = [result.note, untimedNote(result), defaultNote(result)].filter((part) => part !== undefined);
+  return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
+  if (untimed === undefined) return undefined;
+  const [what, why] = metricNameOf(metric) === 'first_event' ? ['stream', 'had no event'] : ['operation', 'failed'];
+  return `${formatCount(untimed)} ${what}${untimed === 1 ? '' : 's'} ${why}, and ${untimed === 1 ? 'has' : 'have'} no time`;
+}
+
+function defaultNote({ metric, threshold, isDefault, passed }: ThresholdResult): string | undefined {
+  if (isDefault !== true || passed) return undefined;
+  if (threshold === NO_SUCCESS) return 'a load without any success after its warm-up fails the run, whatever else holds';
+  if (metric.includes('phase:warmup'))
+    return 'a default: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';
+  return `a default: set ${metricNameOf(metric)} in the thresholds of the scenario to allow more`;
+}

@@ -1,8 +1,0 @@
-import type { Reporter } from './reporter.ts';
-
-export const markdown = {
-  name: 'markdown',
-  makes: 'the summary in Markdown',
-  defaultFile: 'summary.md',
-  render: async (run) => (await import('../report/run-markdown.ts')).renderRunMarkdown(run),
-} satisfies Reporter;

@@ -1,0 +1,118 @@
+// The process of one simulated disk. Its main thread mounts, keeps time and talks to the run.
+// It unmounts and ends when the run disconnects.
+
+import { closeSync, openSync } from 'node:fs';
+import { Worker } from 'node:worker_threads';
+import { known } from '../../../runtime/assert.ts';
+import { machineTimeMs, systemClock } from '../../../runtime/clock.ts';
+import { entryPoint } from '../../../runtime/entry-point.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { Answer, Command, DiskSettings, FromThread, ThreadData, ToThread } from './messages.ts';
+import { detachMount, flushMappedPages, knockAt, mountDevice } from './mount-commands.ts';
+import { PostponedReplies } from './postponed-replies.ts';
+import { COUNTS, type DiskCounts, type DiskLoss } from './vocabulary.ts';
+
+const settings = JSON.parse(known(process.argv[2], 'the settings are the first argument')) as DiskSettings;
+const counts = new Float64Array(new SharedArrayBuffer(COUNTS.length * Float64Array.BYTES_PER_ELEMENT));
+let mounted: { readonly device: number; readonly replies: PostponedReplies } | undefined;
+let onDone: (loss: DiskLoss | undefined) => void = () => {};
+
+process.on('uncaughtException', (error) => void fail(error));
+// Relative paths then lead to the real files, below the mount.
+process.chdir(settings.folder);
+// The kernel has already applied the mask of the program that creates a file.
+process.umask(0);
+
+const thread = new Worker(entryPoint(new URL('./serving-thread.ts', import.meta.url), import.meta.url), {
+  workerData: { ...settings, counts } satisfies ThreadData,
+  execArgv: [],
+});
+thread.on('error', (error) => void fail(error));
+thread.on('message', (message: FromThread) => {
+  if (message.kind === 'done') onDone(message.loss);
+  else mounted?.replies.add(message.request);
+});
+
+let work: Promise<unknown> = threadIsDone();
+process.on('message', (command: Command) => {
+  work = work.then(async () => process.send?.({ value: await obey(command) } satisfies Answer, () => {})).catch(fail);
+});
+process.on('disconnect', () => {
+  work = work.then(close).catch(fail);
+});
+
+async function obey(command: Command): Promise<DiskCounts | DiskLoss | void> {
+  switch (command.kind) {
+    case 'mount':
+      return mount();
+    case 'settle':
+      await flushMappedPages(settings.folder);
+      return tell({ kind: 'settle' });
+    case 'faults':
+      return tell(command);
+    case 'freeze':
+      return freeze();
+    case 'counts':
+      return Object.fromEntries(COUNTS.map((name, at) => [name, counts[at]])) as DiskCounts;
+    case 'lose': {
+      freeze();
+      // The kernel's caches go with the mount.
+      await unmount();
+      tell(command);
+      const loss = await threadIsDone();
+      await mount();
+      return loss;
+    }
+  }
+}
+
+function freeze(): void {
+  mounted?.replies.freeze();
+  tell({ kind: 'freeze', atMs: machineTimeMs() });
+}
+
+async function mount(): Promise<void> {
+  const device = openSync('/dev/fuse', 'r+');
+  await mountDevice(device, settings.folder);
+  mounted = { device, replies: new PostponedReplies(device, systemClock, (unique) => tell({ kind: 'synced', unique })) };
+  tell({ kind: 'serve', device });
+}
+
+/** Works even if files are still open. Their programs get errors from then on. */
+async function unmount(): Promise<void> {
+  if (mounted === undefined) return;
+  const { device, replies } = mounted;
+  mounted = undefined;
+  replies.close();
+  tell({ kind: 'stop' });
+  // The thread sees the message at its next request, and leaves that one unanswered.
+  const knocked = knockAt(settings.folder).catch(() => {});
+  if ((await Promise.race([threadIsDone(), knocked.then(() => 'answered')])) === 'answered')
+    throw new Error('its folder was moved or covered');
+  closeSync(device);
+  await knocked;
+  await detachMount(settings.folder);
+}
+
+async function close(): Promise<void> {
+  await unmount();
+  tell({ kind: 'close' });
+  await threadIsDone();
+  process.exit(0);
+}
+
+function tell(message: ToThread): void {
+  thread.postMessage(message, []);
+}
+
+function threadIsDone(): Promise<DiskLoss | undefined> {
+  return new Promise((resolve) => (onDone = resolve));
+}
+
+/** Tells the run before any program can notice. A normal exit would wait for the blocked thread. */
+function fail(error: unknown): Promise<never> {
+  const end = (): void => void process.kill(process.pid, 'SIGKILL');
+  if (process.connected) process.send?.({ failure: errorMessage(error) } satisfies Answer, end);
+  else end();
+  return new Promise(() => {});
+}

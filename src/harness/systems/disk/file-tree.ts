@@ -1,0 +1,247 @@
+// The names in the real folder, and the files behind them. Names are latin1, so any bytes fit.
+
+import * as fs from 'node:fs';
+import { known } from '../../../runtime/assert.ts';
+import { Refusal } from './refusal.ts';
+
+const { S_IFMT, S_IFDIR, S_IFREG, S_IFLNK, S_IFSOCK, S_IFIFO, O_RDWR, O_RDONLY, O_NOFOLLOW } = fs.constants;
+export const LONGEST_NAME_BYTES = 255;
+const SET_GROUP_ID = 0o2000;
+const SET_IDS = 0o6000;
+
+export interface Place {
+  readonly folder: Inode;
+  readonly name: string;
+}
+
+export interface NewFile {
+  /** Type and permissions. */
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  /** Where a symbolic link points. */
+  readonly target?: Buffer | undefined;
+}
+
+/** A file, folder or link. It lives while it has a name or somebody holds it. */
+export class Inode {
+  readonly id: number;
+  /** The bits `S_IFMT` of its mode. */
+  readonly type: number;
+  /** Its inode number in the real folder. */
+  realNumber = 0n;
+  size = 0;
+  readonly places: Place[] = [];
+  /** Entries of a folder. */
+  children: Map<string, Inode> | undefined;
+  fd: number | undefined;
+  opens = 0;
+  /** References of the kernel, and of changes that may be undone. */
+  holds = 0;
+
+  constructor(id: number, type: number) {
+    this.id = id;
+    this.type = type;
+  }
+}
+
+export class FileTree {
+  readonly root: Inode;
+  readonly #rootPath: string;
+  readonly #onGone: (inode: Inode) => void;
+  readonly #byId = new Map<number, Inode>();
+  /** Node cannot make sockets and pipes, so empty files stand in for them. The kernel does the rest. */
+  readonly #standIns = new Set<Inode>();
+  #lastId = 0;
+
+  constructor(rootPath: string, onGone: (inode: Inode) => void) {
+    this.#rootPath = Buffer.from(rootPath).toString('latin1');
+    this.#onGone = onGone;
+    this.root = this.#newInode(S_IFDIR);
+    this.root.realNumber = fs.statSync(rootPath, { bigint: true }).ino;
+    this.#findAll(this.root);
+  }
+
+  byId(id: number): Inode {
+    return known(this.#byId.get(id), 'the kernel names an inode that it does not hold');
+  }
+
+  find({ folder, name }: Place): Inode | undefined {
+    if (name.length > LONGEST_NAME_BYTES) throw new Refusal('ENAMETOOLONG');
+    return folder.children?.get(name);
+  }
+
+  stat(inode: Inode): fs.BigIntStats {
+    return inode.fd === undefined
+      ? fs.lstatSync(this.realPath(inode), { bigint: true })
+      : fs.fstatSync(inode.fd, { bigint: true });
+  }
+
+  isNamed(inode: Inode): boolean {
+    return inode.places.length > 0 || inode === this.root;
+  }
+
+  /** The path for users, relative to the root. */
+  describe({ folder, name }: Place): string {
+    return Buffer.from(`${this.#relativePath(folder)}/${name}`.slice(1), 'latin1').toString();
+  }
+
+  realPath(inode: Inode): Buffer {
+    return this.#real(this.#relativePath(inode));
+  }
+
+  create(place: Place, file: NewFile): Inode {
+    const type = file.mode & S_IFMT;
+    if (![S_IFREG, S_IFDIR, S_IFLNK, S_IFSOCK, S_IFIFO].includes(type)) throw new Refusal('EPERM');
+    const inheritsGroup = (Number(this.stat(place.folder).mode) & SET_GROUP_ID) !== 0;
+    const stats = this.#make(place, { ...file, gid: inheritsGroup ? -1 : file.gid });
+    const inode = this.#identify(this.#newInode(type), stats);
+    if (type === S_IFSOCK || type === S_IFIFO) this.#standIns.add(inode);
+    this.#attach(inode, place);
+    return inode;
+  }
+
+  link(inode: Inode, place: Place): void {
+    fs.linkSync(this.realPath(inode), this.#realPathAt(place));
+    this.#attach(inode, place);
+  }
+
+  remove(inode: Inode, place: Place): void {
+    this.#takeName(inode, place, () => (inode.type === S_IFDIR ? fs.rmdirSync : fs.unlinkSync)(this.#realPathAt(place)));
+  }
+
+  /** Replaces whatever is at `to`. */
+  move(inode: Inode, from: Place, to: Place): void {
+    const replaced = this.find(to);
+    const rename = () => fs.renameSync(this.#realPathAt(from), this.#realPathAt(to));
+    if (replaced === undefined) rename();
+    else this.#takeName(replaced, to, rename);
+    this.#detach(inode, from);
+    this.#attach(inode, to);
+  }
+
+  /** What `restore` needs to make the inode again. */
+  recipeOf(inode: Inode): NewFile {
+    const { mode, uid, gid } = this.stat(inode);
+    const target = inode.type === S_IFLNK ? fs.readlinkSync(this.realPath(inode), 'buffer') : undefined;
+    return { mode: Number(mode), uid: Number(uid), gid: Number(gid), target };
+  }
+
+  /** Gives a removed name back to an inode that was held meanwhile. */
+  restore(inode: Inode, place: Place, recipe: NewFile): void {
+    if (this.isNamed(inode)) return this.link(inode, place);
+    this.#make(place, recipe);
+    const path = this.#realPathAt(place);
+    if (inode.type === S_IFREG) fs.copyFileSync(`/proc/self/fd/${this.descriptor(inode)}`, path);
+    this.#identify(inode, fs.lstatSync(path, { bigint: true }));
+    this.#attach(inode, place);
+    this.#close(inode);
+  }
+
+  /** Opens the real file if necessary. `tidy` closes it. */
+  descriptor(inode: Inode): number {
+    inode.fd ??= fs.openSync(this.realPath(inode), (inode.type === S_IFDIR ? O_RDONLY : O_RDWR) | O_NOFOLLOW);
+    return inode.fd;
+  }
+
+  /** Frees what nobody needs of the inode. Without a name, only its descriptor leads to it. */
+  tidy(inode: Inode): void {
+    if (inode.opens > 0) return;
+    if (this.isNamed(inode)) return this.#close(inode);
+    if (inode.holds > 0) return;
+    this.#close(inode);
+    this.#byId.delete(inode.id);
+    this.#standIns.delete(inode);
+    this.#onGone(inode);
+  }
+
+  /** After an unmount, nothing is open or held. */
+  releaseAll(): void {
+    for (const inode of this.#byId.values()) {
+      inode.opens = inode.holds = 0;
+      this.tidy(inode);
+    }
+  }
+
+  /** Without the simulated disk, a stand-in would look like an empty file. */
+  removeStandIns(): void {
+    for (const inode of this.#standIns) while (inode.places[0] !== undefined) this.remove(inode, inode.places[0]);
+  }
+
+  /** Reads the whole tree at once, because a file must know all its hard links. */
+  #findAll(folder: Inode, byRealNumber = new Map<bigint, Inode>()): void {
+    for (const name of fs.readdirSync(this.realPath(folder), 'latin1')) {
+      const stats = fs.lstatSync(this.#realPathAt({ folder, name }), { bigint: true });
+      const inode = byRealNumber.get(stats.ino) ?? this.#identify(this.#newInode(Number(stats.mode) & S_IFMT), stats);
+      if (inode.type !== S_IFDIR) byRealNumber.set(stats.ino, inode);
+      this.#attach(inode, { folder, name });
+      if (inode.type === S_IFDIR) this.#findAll(inode, byRealNumber);
+    }
+  }
+
+  #make(place: Place, { mode, uid, gid, target }: NewFile): fs.BigIntStats {
+    const path = this.#realPathAt(place);
+    const isFolder = (mode & S_IFMT) === S_IFDIR;
+    if (target !== undefined) fs.symlinkSync(target, path);
+    else if (isFolder) fs.mkdirSync(path, mode & ~S_IFMT);
+    else fs.closeSync(fs.openSync(path, 'wx', mode & ~S_IFMT));
+    fs.lchownSync(path, uid, gid);
+    // A new owner clears these bits of a file.
+    if (!isFolder && (mode & SET_IDS) !== 0) fs.chmodSync(path, mode & ~S_IFMT);
+    return fs.lstatSync(path, { bigint: true });
+  }
+
+  #takeName(inode: Inode, place: Place, change: () => void): void {
+    if (inode.type === S_IFREG || inode.type === S_IFDIR) this.descriptor(inode);
+    try {
+      change();
+      this.#detach(inode, place);
+    } finally {
+      this.tidy(inode);
+    }
+  }
+
+  #newInode(type: number): Inode {
+    const inode = new Inode(++this.#lastId, type);
+    this.#byId.set(inode.id, inode);
+    return inode;
+  }
+
+  #identify(inode: Inode, stats: fs.BigIntStats): Inode {
+    inode.realNumber = stats.ino;
+    inode.size = Number(stats.size);
+    return inode;
+  }
+
+  #attach(inode: Inode, place: Place): void {
+    inode.places.push(place);
+    (place.folder.children ??= new Map()).set(place.name, inode);
+  }
+
+  #detach(inode: Inode, { folder, name }: Place): void {
+    const at = inode.places.findIndex((place) => place.folder === folder && place.name === name);
+    inode.places.splice(at, 1);
+    folder.children?.delete(name);
+  }
+
+  #close(inode: Inode): void {
+    if (inode.fd !== undefined) fs.closeSync(inode.fd);
+    inode.fd = undefined;
+  }
+
+  #relativePath(inode: Inode): string {
+    if (inode === this.root) return '';
+    const [place] = inode.places;
+    if (place === undefined) throw new Refusal('ENOENT');
+    return `${this.#relativePath(place.folder)}/${place.name}`;
+  }
+
+  #realPathAt({ folder, name }: Place): Buffer {
+    return this.#real(`${this.#relativePath(folder)}/${name}`);
+  }
+
+  /** Without "./", the longest path that a program may use fits here too. */
+  #real(relativePath: string): Buffer {
+    return Buffer.from((this.#rootPath + relativePath).replace(/^\.\//, ''), 'latin1');
+  }
+}

@@ -1,0 +1,66 @@
+// Answers slow fsyncs when their time has come, and holds what a power failure has stopped.
+
+import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { attempt } from '../../../runtime/attempt.ts';
+import { type Cancel, type Clock, every } from '../../../runtime/clock.ts';
+import { Reply } from './fuse-wire.ts';
+import type { Postponed } from './messages.ts';
+
+const LOOK_FOR_KILLED_EVERY_MS = 10;
+
+export class PostponedReplies {
+  readonly #device: number;
+  readonly #clock: Clock;
+  readonly #onSynced: (unique: bigint) => void;
+  readonly #reply = new Reply(0);
+  readonly #waiting = new Map<Postponed, Cancel>();
+  #stopLooking: Cancel | undefined;
+  #frozen = false;
+
+  /** @param onSynced is called before an fsync gets its reply. */
+  constructor(device: number, clock: Clock, onSynced: (unique: bigint) => void) {
+    this.#device = device;
+    this.#clock = clock;
+    this.#onSynced = onSynced;
+  }
+
+  add(request: Postponed): void {
+    this.#waiting.set(request, this.#frozen ? () => {} : this.#clock.schedule(request.delayMs, () => this.#answer(request)));
+    this.#stopLooking ??= every(this.#clock, LOOK_FOR_KILLED_EVERY_MS, () => this.#answerKilled());
+  }
+
+  /** From now on, nothing succeeds. */
+  freeze(): void {
+    this.#frozen = true;
+    for (const cancel of this.#waiting.values()) cancel();
+  }
+
+  /** Call this before the device is closed. */
+  close(): void {
+    this.freeze();
+    this.#waiting.clear();
+    this.#stopLooking?.();
+  }
+
+  /** Even SIGKILL waits for a request that the server has read. */
+  #answerKilled(): void {
+    for (const request of this.#waiting.keys()) if (isKilled(request.thread) ?? this.#frozen) this.#answer(request);
+    if (this.#waiting.size > 0) return;
+    this.#stopLooking?.();
+    this.#stopLooking = undefined;
+  }
+
+  #answer(request: Postponed): void {
+    this.#waiting.get(request)?.();
+    this.#waiting.delete(request);
+    if (!this.#frozen) this.#onSynced(request.unique);
+    this.#reply.send(this.#device, request.unique, this.#frozen ? constants.errno.EIO : request.errno);
+  }
+}
+
+/** Whatever ends a process leaves SIGKILL pending in each thread. Undefined if /proc does not say. */
+function isKilled(thread: number): boolean | undefined {
+  const pending = attempt(() => /^SigPnd:\s*(\w+)/m.exec(readFileSync(`/proc/${thread}/status`, 'latin1'))?.[1]);
+  return pending === undefined ? undefined : ((BigInt(`0x${pending}`) >> BigInt(constants.signals.SIGKILL - 1)) & 1n) === 1n;
+}

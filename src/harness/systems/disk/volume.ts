@@ -1,0 +1,318 @@
+// The model of the disk: file operations on a real folder, and what a power failure leaves of them.
+// It knows nothing of FUSE. docs/internals.md gives the reasons for its rules.
+
+import { constants, ftruncateSync, readSync } from 'node:fs';
+import { Random } from '../../../runtime/random.ts';
+import { FileTree, type Inode, type NewFile, type Place } from './file-tree.ts';
+import { Refusal } from './refusal.ts';
+import { PAGE_BYTES, UnsyncedData, writeAll } from './unsynced-data.ts';
+import { UnsyncedNames } from './unsynced-names.ts';
+import { type DiskFaults, type DiskLoss, type DiskModel, NO_DISK_FAULTS } from './vocabulary.ts';
+
+/** Linux's default of `vm.dirty_expire_centisecs`. */
+export const WRITE_BACK_AFTER_MS = 30_000;
+/** Linux also writes back when too much is dirty. This bounds our memory at 256 MiB. */
+const MOST_DIRTY_PAGES = 65_536;
+const ZEROS = Buffer.alloc(16 * PAGE_BYTES);
+
+export interface OpenFile {
+  readonly inode: Inode;
+  readonly state: FileState;
+  /** How many of the file's failed fsyncs this descriptor has reported. */
+  seenFailures: number;
+}
+
+/** An fsync that has begun. */
+export interface Sync {
+  /** Undefined for a folder. */
+  readonly file: OpenFile | undefined;
+  readonly fails: boolean;
+  /** False if nothing was written since the last fsync, so that a real disk would answer at once. */
+  readonly hasWork: boolean;
+}
+
+interface FileState {
+  unsynced: UnsyncedData | undefined;
+  writtenSinceSync: boolean;
+  /** Cut to zero since it was last closed. */
+  emptied: boolean;
+  failures: number;
+  /** Fsyncs under way that will succeed. */
+  syncs: number;
+}
+
+export class Volume {
+  readonly tree: FileTree;
+  faults: DiskFaults = NO_DISK_FAULTS;
+  readonly #lenient: boolean;
+  readonly #mostDirtyPages: number;
+  readonly #names: UnsyncedNames;
+  readonly #states = new Map<Inode, FileState>();
+  /** When each file with dirty data got its first. The oldest comes first. */
+  readonly #dirtySinceMs = new Map<Inode, number>();
+  #dirtyPages = 0;
+  #nowMs = 0;
+  #nextWriteBackMs = 0;
+  #frozen = false;
+
+  constructor(folder: string, model: DiskModel, mostDirtyPages = MOST_DIRTY_PAGES) {
+    this.tree = new FileTree(folder, (inode) => {
+      this.#persist(inode);
+      this.#states.delete(inode);
+    });
+    this.#lenient = model === 'ext4';
+    this.#mostDirtyPages = mostDirtyPages;
+    this.#names = new UnsyncedNames(this.tree, this.#lenient);
+  }
+
+  /** True from the instant of a power failure. The caller must then finish no fsync and change no name. */
+  get frozen(): boolean {
+    return this.#frozen;
+  }
+
+  /** Pages whose old content is in memory. */
+  get dirtyPages(): number {
+    return this.#dirtyPages;
+  }
+
+  /** Sets the time of the next operations, and writes back what has become old. */
+  advance(nowMs: number): void {
+    this.#nowMs = Math.max(this.#nowMs, nowMs);
+    // Looking once a second is enough, if `freeze` looks too.
+    if (this.#nowMs >= this.#nextWriteBackMs) this.#writeBackOld();
+  }
+
+  create(place: Place, file: NewFile): Inode {
+    const type = file.mode & constants.S_IFMT;
+    if (this.faults.full && type === constants.S_IFDIR) throw new Refusal('ENOSPC');
+    return this.#names.create(place, file, this.#nowMs);
+  }
+
+  link(inode: Inode, place: Place): void {
+    this.#names.link(inode, place, this.#nowMs);
+  }
+
+  remove(place: Place): void {
+    this.#names.remove(this.#existing(place), place, this.#nowMs);
+  }
+
+  rename(from: Place, to: Place): void {
+    const inode = this.#existing(from);
+    const replaced = this.tree.find(to);
+    if (replaced === inode) return;
+    this.#names.move(inode, from, to, this.#nowMs);
+    // ext4's auto_da_alloc: a file that replaces another one is written first.
+    if (replaced !== undefined) this.writeBack(inode);
+  }
+
+  /** Swaps two names. Node has no call for that, but nobody sees the steps. */
+  exchange(first: Place, second: Place): void {
+    const [one, other] = [this.#existing(first), this.#existing(second)];
+    const aside = { folder: first.folder, name: '.windtunnel-exchange' };
+    while (this.tree.find(aside) !== undefined) aside.name += '-';
+    this.#names.move(one, first, aside, this.#nowMs);
+    this.#names.move(other, second, first, this.#nowMs);
+    this.#names.move(one, aside, second, this.#nowMs);
+    this.writeBack(one);
+    this.writeBack(other);
+  }
+
+  open(inode: Inode): OpenFile {
+    this.tree.descriptor(inode);
+    inode.opens++;
+    const state = this.#stateOf(inode);
+    return { inode, state, seenFailures: state.failures };
+  }
+
+  /** A program closes a descriptor. Copies of it may remain. */
+  flush({ inode, state }: OpenFile): void {
+    // ext4's auto_da_alloc again: a file that was emptied and filled is written when it is closed.
+    if (state.emptied) this.writeBack(inode);
+  }
+
+  /** The last copy of the descriptor is gone. */
+  release(file: OpenFile): void {
+    this.flush(file);
+    // Unlike in ext4, a reader that comes and goes does not end the protection.
+    if (--file.inode.opens === 0) file.state.emptied = false;
+    this.tree.tidy(file.inode);
+  }
+
+  read({ inode }: OpenFile, into: Uint8Array, position: number): number {
+    return readSync(this.tree.descriptor(inode), into, 0, into.length, position);
+  }
+
+  /** Returns how many bytes were written. On a full disk, that is what fits into the last block. */
+  write({ inode, state }: OpenFile, bytes: Uint8Array, position: number): number {
+    if (this.faults.full) {
+      const room = allocatedBytes(inode) - position;
+      if (room <= 0) throw new Refusal('ENOSPC');
+      bytes = bytes.subarray(0, room);
+    }
+    const fd = this.tree.descriptor(inode);
+    const unsynced = (state.unsynced ??= new UnsyncedData(inode.size));
+    if (!this.#dirtySinceMs.has(inode)) this.#dirtySinceMs.set(inode, this.#nowMs);
+    this.#dirtyPages -= unsynced.dirtyPages;
+    unsynced.beforeWrite(fd, position, bytes.length);
+    this.#dirtyPages += unsynced.dirtyPages;
+    writeAll(fd, bytes, position);
+    const leavesGap = position > inode.size && endsInsidePage(inode.size);
+    inode.size = Math.max(inode.size, position + bytes.length);
+    if (leavesGap) this.writeBack(inode);
+    state.writtenSinceSync = true;
+    if (this.#dirtyPages > this.#mostDirtyPages) this.#writeBackOldest();
+    return bytes.length;
+  }
+
+  /** The kernel or ext4 would write this file now, though nobody promised that. */
+  writeBack(inode: Inode): void {
+    if (this.#lenient && !this.#frozen) this.#persist(inode);
+  }
+
+  truncate(inode: Inode, size: number): void {
+    const fd = this.tree.descriptor(inode);
+    const state = this.#stateOf(inode);
+    try {
+      // A size that the real disk refuses must not reach the model.
+      if (size > inode.size) ftruncateSync(fd, size);
+      this.#changeUnsynced(state, (unsynced) => unsynced.beforeResize(fd, inode.size, size));
+      ftruncateSync(fd, size);
+      const cutsPage = endsInsidePage(Math.min(size, inode.size));
+      inode.size = size;
+      if (cutsPage) this.writeBack(inode);
+      if (size === 0) state.emptied = true;
+    } finally {
+      this.tree.tidy(inode);
+    }
+  }
+
+  /** fallocate(2). The real file gets a hole, which reads the same. */
+  allocate(file: OpenFile, position: number, length: number, { keepSize = false, zero = false } = {}): void {
+    const { inode } = file;
+    const end = position + length;
+    if (this.faults.full && end > allocatedBytes(inode) && !(zero && keepSize)) throw new Refusal('ENOSPC');
+    if (zero) {
+      const current = Buffer.alloc(ZEROS.length);
+      for (let at = position; at < Math.min(end, inode.size); at += ZEROS.length) {
+        const zeros = ZEROS.subarray(0, this.read(file, current.subarray(0, end - at), at));
+        if (!zeros.equals(current.subarray(0, zeros.length))) this.write(file, zeros, at);
+      }
+      // In ext4 this is a change of metadata, so it is as durable as later names.
+      this.writeBack(inode);
+    }
+    if (!keepSize && end > inode.size) this.truncate(inode, end);
+  }
+
+  /** Begins an fsync of a file, or of any folder. Nothing is durable before `finishSync`. */
+  beginSync(file: OpenFile | undefined): Sync {
+    if (file === undefined) return { file, fails: false, hasWork: false };
+    const { inode, state } = file;
+    const hasWork = state.writtenSinceSync;
+    state.writtenSinceSync = false;
+    if (this.faults.failFsync && hasWork) {
+      // An earlier fsync will report success, so its pages must not be given up.
+      if (state.syncs > 0) this.#persist(inode);
+      this.#changeUnsynced(state, (unsynced) => unsynced.abandon(this.tree.descriptor(inode), inode.size));
+      state.failures++;
+    }
+    const fails = file.seenFailures < state.failures;
+    file.seenFailures = state.failures;
+    if (!fails) state.syncs++;
+    return { file, fails, hasWork };
+  }
+
+  finishSync({ file, fails }: Sync): void {
+    if (file === undefined) return this.#names.persist();
+    if (fails) return;
+    file.state.syncs--;
+    this.#persist(file.inode);
+  }
+
+  /** Makes everything durable. */
+  settle(): void {
+    this.#names.persist();
+    for (const state of this.#states.values()) state.unsynced = undefined;
+    this.#dirtySinceMs.clear();
+    this.#dirtyPages = 0;
+  }
+
+  freeze(): void {
+    this.#writeBackOld();
+    this.#frozen = true;
+  }
+
+  /** Leaves only what is durable in the real folder, and thaws. Every `OpenFile` ends. */
+  lose(tornSeed: number | undefined): DiskLoss {
+    const { names, files } = this.#names.lose();
+    for (const [inode, { unsynced }] of this.#states) {
+      const [place] = inode.places;
+      if (unsynced === undefined || place === undefined) continue;
+      const path = this.tree.describe(place);
+      const tearing = tornSeed === undefined ? undefined : { random: new Random(tornSeed).fork(path), ordered: this.#lenient };
+      files.push({ path, ...unsynced.lose(this.tree.descriptor(inode), inode.size, tearing) });
+      inode.size = Number(this.tree.stat(inode).size);
+      this.tree.tidy(inode);
+    }
+    this.settle();
+    this.#states.clear();
+    this.tree.releaseAll();
+    this.#frozen = false;
+    const lost = files.filter(({ bytes }) => bytes > 0).sort((a, b) => b.bytes - a.bytes || (a.path < b.path ? -1 : 1));
+    return { bytes: lost.reduce((sum, { bytes }) => sum + bytes, 0), files: lost, names };
+  }
+
+  #writeBackOld(): void {
+    if (this.#frozen) return;
+    this.#nextWriteBackMs = this.#nowMs + 1_000;
+    const untilMs = this.#nowMs - WRITE_BACK_AFTER_MS;
+    this.#names.persist(untilMs);
+    for (const [inode, sinceMs] of this.#dirtySinceMs) {
+      if (sinceMs > untilMs) break;
+      this.#persist(inode);
+    }
+  }
+
+  #writeBackOldest(): void {
+    for (const inode of this.#dirtySinceMs.keys()) if (this.#dirtyPages > this.#mostDirtyPages) this.#persist(inode);
+  }
+
+  #persist(inode: Inode): void {
+    const state = this.#states.get(inode);
+    if (state?.unsynced === undefined) return;
+    this.#changeUnsynced(state, (unsynced) => unsynced.persist(inode.size));
+    if (!state.unsynced.hasAbandonedPages) state.unsynced = undefined;
+    this.#dirtySinceMs.delete(inode);
+  }
+
+  #changeUnsynced({ unsynced }: FileState, change: (unsynced: UnsyncedData) => void): void {
+    if (unsynced === undefined) return;
+    this.#dirtyPages -= unsynced.dirtyPages;
+    change(unsynced);
+    this.#dirtyPages += unsynced.dirtyPages;
+  }
+
+  #stateOf(inode: Inode): FileState {
+    let state = this.#states.get(inode);
+    if (state === undefined) {
+      state = { unsynced: undefined, writtenSinceSync: false, emptied: false, failures: 0, syncs: 0 };
+      this.#states.set(inode, state);
+    }
+    return state;
+  }
+
+  #existing(place: Place): Inode {
+    const inode = this.tree.find(place);
+    if (inode === undefined) throw new Refusal('ENOENT');
+    return inode;
+  }
+}
+
+/** ext4 fills the rest of such a page with zeros when the end moves, and its journal then writes the page. */
+function endsInsidePage(size: number): boolean {
+  return size % PAGE_BYTES !== 0;
+}
+
+/** Counts holes too, because Node cannot find them. So a full disk accepts a little too much. */
+function allocatedBytes(inode: Inode): number {
+  return Math.ceil(inode.size / PAGE_BYTES) * PAGE_BYTES;
+}

@@ -1,0 +1,162 @@
+import { connect, type Socket } from 'node:net';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { DirectionState, MutableCounters, Resettable } from './direction-state.ts';
+import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
+
+/** One direction of a connection. */
+export interface Way {
+  readonly state: DirectionState;
+  /** Usually the counters of `state`. */
+  readonly counters: MutableCounters;
+}
+
+/** Where a connection goes, and the directions that it carries. */
+export interface Route {
+  readonly upstream: Address;
+  /** From the end that dialled. */
+  readonly forward: Way;
+  readonly backward: Way;
+}
+
+export interface ConnectionOptions extends Route {
+  /** An accepted socket that allows half-open ends and has not been read. */
+  readonly dialler: Socket;
+  readonly clock: Clock;
+  /** Whether resets spare this connection and do not count it. */
+  readonly forProbe: boolean;
+  readonly onClosed: (connection: Connection) => void;
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** One TCP connection through a link, with a socket to each end and a pipe in each direction. */
+export class Connection implements Resettable {
+  readonly #options: ConnectionOptions;
+  readonly #dialler: Socket;
+  readonly #forward: Pipe;
+  readonly #backward: Pipe;
+  #upstream: Socket | undefined;
+  #open = 1;
+
+  constructor(options: ConnectionOptions) {
+    this.#options = options;
+    const { dialler, forward, backward, clock } = options;
+    this.#dialler = dialler;
+    const near = endOf(() => dialler);
+    const far = endOf(() => this.#upstream);
+    this.#forward = new Pipe({
+      direction: forward.state,
+      counters: forward.counters,
+      source: near,
+      sink: far,
+      clock,
+      sinkReady: false,
+    });
+    this.#backward = new Pipe({
+      direction: backward.state,
+      counters: backward.counters,
+      source: far,
+      sink: near,
+      clock,
+      sinkReady: true,
+    });
+    for (const { state, counters } of this.#ways) {
+      if (options.forProbe) state.addFollower(this);
+      else state.addConnection(this);
+      counters.connectionsTotal++;
+      counters.connectionsOpen++;
+    }
+    // If the dialler gives up before there is another end, only its own socket must be closed.
+    this.#join(dialler, this.#forward, this.#backward, () => this.#upstream === undefined && resetSocket(dialler));
+    this.reconsider();
+    dialler.resume();
+  }
+
+  /**
+   * Connects to the member as soon as neither direction is blocked, because TCP's handshake needs
+   * both. The dialler is already connected to the link, and waits for an answer.
+   */
+  reconsider(): void {
+    const { upstream, forward, backward } = this.#options;
+    const blocked = forward.state.rule.block !== undefined || backward.state.rule.block !== undefined;
+    if (this.#upstream !== undefined || this.#dialler.destroyed || blocked) return;
+    const socket = connect({ ...upstream, allowHalfOpen: true, noDelay: true });
+    this.#upstream = socket;
+    this.#open++;
+    socket.once('connect', () => this.#forward.sinkReady());
+    this.#join(socket, this.#backward, this.#forward, () => {});
+  }
+
+  /** Resets both ends. With `closeDelayMs`, only the dialling end; the other learns of it later. */
+  reset(): void {
+    resetSocket(this.#dialler);
+    if (this.#upstream && this.#options.forward.state.rule.closeDelayMs === undefined) resetSocket(this.#upstream);
+  }
+
+  /** Resets both ends now. */
+  cut(): void {
+    resetSocket(this.#dialler);
+    if (this.#upstream) resetSocket(this.#upstream);
+  }
+
+  get #ways(): readonly Way[] {
+    return [this.#options.forward, this.#options.backward];
+  }
+
+  /** @param outgoing takes what the socket reads @param incoming is written to the socket */
+  #join(socket: Socket, outgoing: Pipe, incoming: Pipe, onEnd: () => void): void {
+    socket.on('data', (bytes: Buffer) => outgoing.push(bytes));
+    socket.on('drain', () => incoming.sinkReady());
+    socket.on('end', () => {
+      outgoing.end();
+      onEnd();
+    });
+    // 'close' follows.
+    socket.on('error', () => {});
+    socket.on('close', () => {
+      incoming.destroy();
+      const complete = socket.readableEnded && socket.writableFinished && !socket.errored;
+      if (!complete) outgoing.abort();
+      this.#closed();
+    });
+  }
+
+  #closed(): void {
+    if (--this.#open > 0) return;
+    // Nobody is left to receive what the pipes hold.
+    this.#forward.destroy();
+    this.#backward.destroy();
+    for (const { state, counters } of this.#ways) {
+      state.removeFollower(this);
+      state.removeConnection(this);
+      counters.connectionsOpen--;
+    }
+    this.#options.onClosed(this);
+  }
+}
+
+/**
+ * Resets a connection. libuv refuses this for a half-closed one, which Node would then leave open
+ * for ever. So that one is closed.
+ */
+export function resetSocket(socket: Socket): void {
+  if (socket.writableEnded) socket.destroy();
+  else socket.resetAndDestroy();
+}
+
+/** An end of a pipe. Does nothing while there is no socket. */
+function endOf(socket: () => Socket | undefined): PipeSource & PipeSink {
+  return {
+    pause: () => void socket()?.pause(),
+    resume: () => void socket()?.resume(),
+    write: (bytes) => socket()?.write(bytes) ?? true,
+    end: () => void socket()?.end(),
+    abort() {
+      const there = socket();
+      if (there) resetSocket(there);
+    },
+  };
+}

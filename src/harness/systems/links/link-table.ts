@@ -1,0 +1,149 @@
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { Random } from '../../../runtime/random.ts';
+import type { Address, Route, Way } from './connection.ts';
+import { DirectionState } from './direction-state.ts';
+import { Link, type LinkOptions } from './link.ts';
+import { probe } from './probe.ts';
+import { type Direction, type DirectedRule, type DirectionCounters, directionKey } from './rule.ts';
+import { acceptSocks } from './socks.ts';
+
+export interface LinkPlan {
+  /** The end that dials. */
+  readonly from: string;
+  /** The member that is dialled. */
+  readonly to: string;
+  /** host:port to listen on. Port 0 chooses a free one. */
+  readonly listen: string;
+  /** host:port of the member. */
+  readonly upstream: string;
+}
+
+/** All links from one end, as one SOCKS 5 proxy. For programs with one address for each member. */
+export interface SocksPlan {
+  /** The end that dials. */
+  readonly from: string;
+  /** host:port to listen on. Port 0 chooses a free one. */
+  readonly listen: string;
+  readonly routes: readonly {
+    /** The member that is dialled. */
+    readonly to: string;
+    /** The member's host:port as the dialler knows it. It need not exist. */
+    readonly address: string;
+    /** host:port of the member. */
+    readonly upstream: string;
+  }[];
+}
+
+/** A command failed. The message says why. */
+export class LinkError extends ExpectedError {
+  override readonly name = 'LinkError';
+}
+
+/** All links of a system. Several may carry one direction, such as those for gRPC and for HTTP. */
+export class LinkTable {
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #links: Link[] = [];
+  readonly #directions = new Map<string, DirectionState>();
+
+  constructor(clock: Clock, random: Random) {
+    this.#clock = clock;
+    this.#random = random;
+  }
+
+  /** Opens links. Resolves with host:port of each, in order. Throws LinkError. */
+  open(plans: readonly (LinkPlan | SocksPlan)[]): Promise<string[]> {
+    return Promise.all(plans.map((plan) => this.#openOne(plan)));
+  }
+
+  /** Applies rules together, under one name. If it throws LinkError, nothing has changed. */
+  apply(name: string, rules: readonly DirectedRule[]): void {
+    const found = rules.map(({ rule, ...direction }) => ({ rule, state: this.#direction(direction) }));
+    for (const { state, rule } of found) state.setRule(name, rule);
+  }
+
+  /** Lifts all rules with this name. */
+  lift(name: string): void {
+    for (const state of this.#directions.values()) state.liftRule(name);
+  }
+
+  /** Resets all connections that carry one of the directions. Returns their number. */
+  reset(directions: readonly Direction[]): number {
+    const found = directions.map((direction) => this.#direction(direction));
+    return found.reduce((sum, state) => sum + state.resetAll(), 0);
+  }
+
+  counters(): DirectionCounters[] {
+    const atMs = this.#clock.now();
+    return [...this.#directions.values()].map(({ direction, counters }) => ({ ...direction, atMs, ...counters }));
+  }
+
+  /** See `probe`. Throws LinkError. */
+  probe(direction: Direction, messages: number, timeoutMs: number): Promise<number[]> {
+    return probe({ state: this.#direction(direction), messages, timeoutMs, clock: this.#clock });
+  }
+
+  async close(): Promise<void> {
+    for (const state of this.#directions.values()) state.close();
+    await Promise.all(this.#links.map((link) => link.close()));
+  }
+
+  async #openOne(plan: LinkPlan | SocksPlan): Promise<string> {
+    const listen = addressOf(plan.listen);
+    const accept = 'routes' in plan ? this.#socks(plan) : this.#always(plan);
+    const link = new Link({ listen, accept, clock: this.#clock, forProbe: false });
+    try {
+      const port = await link.listen();
+      this.#links.push(link);
+      return `${listen.host}:${port}`;
+    } catch (error) {
+      const reason = errorMessage(error);
+      const name = 'routes' in plan ? `links of ${plan.from}` : `link ${directionKey(plan)}`;
+      throw new LinkError(`the ${name} cannot listen on ${plan.listen}: ${reason}`, { cause: error });
+    }
+  }
+
+  #always({ from, to, upstream }: LinkPlan): LinkOptions['accept'] {
+    const route = this.#route({ from, to }, upstream);
+    return (_, carry) => carry(route);
+  }
+
+  #socks({ from, routes }: SocksPlan): LinkOptions['accept'] {
+    const byAddress = new Map(routes.map(({ to, address, upstream }) => [address, this.#route({ from, to }, upstream)]));
+    return (dialler, carry) => acceptSocks(dialler, (address) => byAddress.get(address), carry);
+  }
+
+  #route({ from, to }: Direction, upstream: string): Route {
+    return {
+      upstream: addressOf(upstream),
+      forward: this.#way({ from, to }),
+      backward: this.#way({ from: to, to: from }),
+    };
+  }
+
+  #way({ from, to }: Direction): Way {
+    const key = directionKey({ from, to });
+    let state = this.#directions.get(key);
+    if (state === undefined) {
+      state = new DirectionState({ from, to }, this.#clock, this.#random.fork(key));
+      this.#directions.set(key, state);
+    }
+    return { state, counters: state.counters };
+  }
+
+  #direction(direction: Direction): DirectionState {
+    const key = directionKey(direction);
+    const state = this.#directions.get(key);
+    if (state === undefined)
+      throw new LinkError(`no link carries ${key}; there are ${[...this.#directions.keys()].join(', ') || 'none'}`);
+    return state;
+  }
+}
+
+function addressOf(text: string): Address {
+  const [, host, port] = /^(.+):(\d+)$/.exec(text) ?? [];
+  if (host === undefined || port === undefined) throw new LinkError(`'${text}' is not host:port`);
+  return { host, port: Number(port) };
+}

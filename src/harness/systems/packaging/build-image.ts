@@ -1,0 +1,110 @@
+// Builds the image that agents and the nodes of the reference cluster run in.
+
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { known } from '../../../runtime/assert.ts';
+import { sleep, systemClock } from '../../../runtime/clock.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import type { ImageBuilder } from './image-builder.ts';
+import { APP, type ImageContent, imageContent, ourFolder, type WantedPackage } from './image-content.ts';
+import { PackagingError } from './installed-packages.ts';
+
+export interface ImageOptions {
+  /** Packages beside Windtunnel's own. Default none. */
+  readonly packages?: readonly WantedPackage[];
+  /** Default: a name that changes with the content. */
+  readonly tag?: string | undefined;
+  /** Image with Node. Default: WINDTUNNEL_BASE_IMAGE, or that of the Dockerfile. */
+  readonly base?: string | undefined;
+  /** Such as 'linux/amd64'. Default: the engine's. */
+  readonly platform?: string | undefined;
+  /** Called when a build begins, which takes a minute. */
+  readonly onBuild?: (image: string) => void;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The Dockerfile gives it to all our images. */
+const LABEL = 'windtunnel.image';
+
+/** Time for the engine to remove the container of a build that was interrupted. */
+const CANCEL_LIMIT_MS = 5_000;
+const RETRY_MS = 250;
+
+/** Lines at the end of a failed build's output that its error shows. */
+const SHOWN_LINES = 12;
+
+/**
+ * Returns the name of the image, after building it if necessary.
+ * @throws PackagingError, or the reason of the signal; then no part of the image stays
+ */
+export async function buildImage(builder: ImageBuilder, options: ImageOptions = {}): Promise<string> {
+  const { packages = [], platform, signal = new AbortController().signal } = options;
+  const content = imageContent(packages);
+  const name = options.tag ?? nameOf(content, options);
+  const former = await builder.inspect(name);
+  if (former !== undefined && options.tag === undefined) return name;
+  options.onBuild?.(name);
+  const base = baseOf(options);
+  const folder = makeTemporaryFolder('image');
+  try {
+    await content.write(folder, signal);
+    const { isBuilt, log } = await builder.build({ folder, name, base, platform, variables: { BASE_IMAGE: base, APP }, signal });
+    // The engine keeps the image that had this name, and the last step of a failed build.
+    const left = isBuilt ? former?.Id : [...log.matchAll(/^ ---> ([0-9a-f]{12})$/gm)].at(-1)?.[1];
+    await removeIfNameless(builder, left, signal.aborted ? CANCEL_LIMIT_MS : 0);
+    if (isBuilt) return name;
+    signal.throwIfAborted();
+    throw new PackagingError(`the image ${name} could not be built${await whyNot(builder, base, log)}`);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Name of the image of Windtunnel alone, built or not. @throws PackagingError */
+export function plainImageName(): string {
+  return nameOf(imageContent([]), {});
+}
+
+/** `doctor --clean` removes old images named 'windtunnel'. It cannot know which agents need. */
+function nameOf({ hash }: ImageContent, options: ImageOptions): string {
+  const all = createHash('sha256').update([hash, baseOf(options), options.platform].join('\n'));
+  return `${options.packages?.length ? 'windtunnel-agent' : 'windtunnel'}:${all.digest('hex').slice(0, 12)}`;
+}
+
+function baseOf({ base }: ImageOptions): string {
+  const [, usual] = /^ARG BASE_IMAGE=(.+)$/m.exec(readFileSync(join(ourFolder(), 'Dockerfile'), 'utf8')) ?? [];
+  return base ?? (process.env['WINDTUNNEL_BASE_IMAGE'] || known(usual, 'the Dockerfile names its base'));
+}
+
+/** The engine refuses while a container or another image needs it. Then it stays. */
+async function removeIfNameless(builder: ImageBuilder, id: string | undefined, patienceMs: number): Promise<void> {
+  const image = id === undefined ? undefined : await builder.inspect(id);
+  if (image?.Config?.Labels?.[LABEL] === undefined || image.RepoTags?.length) return;
+  const deadlineMs = systemClock.now() + patienceMs;
+  while (!(await builder.remove(image.Id)) && systemClock.now() < deadlineMs) await sleep(systemClock, RETRY_MS);
+}
+
+async function whyNot(builder: ImageBuilder, base: string, log: string): Promise<string> {
+  const lines = log
+    .trim()
+    .split(/[\r\n]+/)
+    .map((line) => hideSecrets(line));
+  // BuildKit puts the step and the time first. It also repeats commands, in which this would be quoted.
+  const [, ours] = /^(?:#\d+ [\d.]+ )?windtunnel: (.+)$/m.exec(lines.join('\n')) ?? [];
+  if (ours !== undefined) return `: ${ours}`;
+  const shown = lines
+    .slice(
+      Math.max(
+        lines.length - SHOWN_LINES,
+        lines.findLastIndex((line) => line.startsWith('Step ')),
+        0,
+      ),
+    )
+    .join('\n');
+  const hasBegun = /^Step 3\/|^#\d+ \[2\/\d+\]/m.test(log);
+  if (hasBegun || (await builder.inspect(base)) !== undefined) return `:\n${shown}`;
+  return `. Its base ${base} must be in the engine or in a registry that answers; --base-image or WINDTUNNEL_BASE_IMAGE names another:\n${shown}`;
+}

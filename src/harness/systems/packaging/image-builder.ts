@@ -1,0 +1,118 @@
+// The two ways to ask a Docker engine for a build. The command `docker` needs no package, and knows
+// the user's contexts and logins. A run builds in the engine that Testcontainers has found for it.
+
+import { spawn } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { stripVTControlCharacters } from 'node:util';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { jsonObjectIn } from '../../../runtime/attempt.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { PackagingError } from './installed-packages.ts';
+
+export interface Build {
+  /** The context, with a Dockerfile. */
+  readonly folder: string;
+  readonly name: string;
+  readonly base: string;
+  readonly platform: string | undefined;
+  /** Values of the Dockerfile's ARGs. */
+  readonly variables: Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+}
+
+/** The parts of the engine's description that we read. */
+export interface ImageFacts {
+  readonly Id: string;
+  readonly RepoTags?: readonly string[] | null;
+  readonly Config?: { readonly Labels?: Readonly<Record<string, string>> | null };
+}
+
+export interface ImageBuilder {
+  /** Undefined if there is no image of this name or id. */
+  inspect(image: string): Promise<ImageFacts | undefined>;
+  /** Its steps have no network, and leave no container. */
+  build(build: Build): Promise<{ readonly isBuilt: boolean; readonly log: string }>;
+  /** Resolves with whether the engine has removed it. */
+  remove(id: string): Promise<boolean>;
+}
+
+/** Undefined if the command is not installed. @throws PackagingError if no engine answers it */
+export async function commandBuilder(): Promise<ImageBuilder | undefined> {
+  const { code, log } = await docker(['version', '--format', '{{.Server.Os}}']);
+  if (code === 'ENOENT') return undefined;
+  if (code !== 0) throw new PackagingError(`no Docker engine answers: start one, or name it in DOCKER_HOST (${log.trim()})`);
+  return {
+    async inspect(image) {
+      const { out } = await docker(['image', 'inspect', '--format', '{{json .}}', '--', image]);
+      return jsonObjectIn(out) as ImageFacts | undefined;
+    },
+    async build({ folder, name, platform, variables, signal }) {
+      const values = Object.entries(variables).map(([variable, value]) => `--build-arg=${variable}=${value}`);
+      const flags = [`--tag=${name}`, '--force-rm', '--network=none', ...values, ...(platform ? [`--platform=${platform}`] : [])];
+      const ended = await docker(['build', ...flags, folder], signal);
+      return { isBuilt: ended.code === 0, log: ended.log };
+    },
+    remove: async (id) => (await docker(['image', 'rm', id])).code === 0,
+  };
+}
+
+interface Ended {
+  /** The exit code, or why the command did not start. */
+  readonly code: number | string | null;
+  readonly out: string;
+  /** Standard output and error together. */
+  readonly log: string;
+}
+
+function docker(words: readonly string[], signal?: AbortSignal): Promise<Ended> {
+  const env = { ...process.env, BUILDKIT_PROGRESS: 'plain' };
+  const child = spawn('docker', words, { env, signal, stdio: ['ignore', 'pipe', 'pipe'] });
+  let [out, log] = ['', ''];
+  let problem: string | undefined;
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
+  for (const stream of [child.stdout, child.stderr.setEncoding('utf8')]) stream.on('data', (text: string) => (log += text));
+  child.on('error', (error: NodeJS.ErrnoException) => (problem = error.code));
+  return new Promise((resolve) => {
+    child.on('close', (code) => resolve({ code: problem ?? code, out, log: stripVTControlCharacters(log) }));
+  });
+}
+
+export function engineBuilder(engine: ContainerRuntimeClient): ImageBuilder {
+  const { dockerode } = engine.container;
+  return {
+    inspect: (image) =>
+      dockerode
+        .getImage(image)
+        .inspect()
+        .catch(() => undefined),
+    async build({ folder, name, base, platform, variables, signal }) {
+      let log = '';
+      try {
+        // Unlike a build, a pull through Testcontainers has the user's logins.
+        const { ImageName } = await import('testcontainers');
+        await engine.image.pull(ImageName.fromString(base), { force: false, platform });
+        const options = { t: name, buildargs: variables, forcerm: true, networkmode: 'none', abortSignal: signal };
+        const context = { context: folder, src: readdirSync(folder) };
+        const answer = await dockerode.buildImage(context, { ...options, ...(platform && { platform }) });
+        for await (const line of createInterface({ input: answer })) {
+          const { stream = '', error } = (jsonObjectIn(line) ?? {}) as { readonly stream?: string; readonly error?: string };
+          if (error !== undefined) throw new Error(error);
+          log += stripVTControlCharacters(stream);
+        }
+        signal.throwIfAborted();
+        return { isBuilt: true, log };
+      } catch (error) {
+        return { isBuilt: false, log: log + errorMessage(error) };
+      }
+    },
+    remove: (id) =>
+      dockerode
+        .getImage(id)
+        .remove()
+        .then(
+          () => true,
+          () => false,
+        ),
+  };
+}

@@ -1,0 +1,67 @@
+// What an image holds: Windtunnel as it is installed or checked out, and the packages of scenarios.
+// Everything comes from this machine's disk, so a build asks no registry for packages.
+
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { findPackageJSON } from 'node:module';
+import { dirname, join } from 'node:path';
+import { known } from '../../../runtime/assert.ts';
+import { placed, writeFiles } from './image-files.ts';
+import { dependenciesOf, filesBelow, filesOf, type InstalledPackage, OUR_NAME, packageAt } from './installed-packages.ts';
+import { addonCheck } from './native-addons.ts';
+import { PackageStore, type StoredPackage } from './package-store.ts';
+
+/** A package that scenarios need, with the ways in which they import it. */
+export type WantedPackage = InstalledPackage & { readonly specifiers: readonly string[] };
+
+export interface ImageContent {
+  /** Changes with the content. */
+  readonly hash: string;
+  /** Writes the context of the build, with its Dockerfile, into an empty folder. */
+  write(folder: string, signal: AbortSignal): Promise<void>;
+}
+
+/** Folder of Windtunnel, in the context and in the image. */
+export const APP = 'app';
+
+/** It is as large as all other packages together, and neither agents nor nodes use it. */
+const LEFT_OUT = '@kubernetes/client-node';
+
+const NEVER_LOADED = /\.(map|d\.[cm]?ts)$|(^|\/)(readme|changelog)\.md$/i;
+const OF_TESTS = /\.test(-d)?\.ts$|(^|\/)(testing|testdata)\//;
+
+/** @throws PackagingError */
+export function imageContent(wanted: readonly WantedPackage[]): ImageContent {
+  const us = { ...packageAt(ourFolder(), OUR_NAME), place: APP };
+  const store = new PackageStore(us);
+  const needed = dependenciesOf(us).filter(({ name }) => name !== LEFT_OUT);
+  const ours = store.add(needed, join(APP, 'node_modules'));
+  const theirs = store.add(wanted, 'node_modules');
+  const files = [...placed(us, ourFiles(us.folder)), ...theirs.flatMap((each) => placed(each, filesOf(each)))];
+  // They come last, so that a build with other packages finds all other steps in its cache.
+  const steps = wanted.length === 0 ? [] : ['COPY node_modules /node_modules', ...addonCheck(wanted, theirs)];
+  const dockerfile = [readFileSync(join(us.folder, 'Dockerfile'), 'utf8'), ...steps, ''].join('\n');
+  // The links name every version. Reading our dependencies' files too would delay each run.
+  const hash = createHash('sha256').update(JSON.stringify([dockerfile, [...store.links]]));
+  for (const [path, source] of files) hash.update(`\n${path}\n`).update(readFileSync(source));
+  return {
+    hash: hash.digest('hex'),
+    async write(folder, signal) {
+      const loaded = (each: StoredPackage) => filesOf(each).filter((path) => !NEVER_LOADED.test(path));
+      await writeFile(join(folder, 'Dockerfile'), dockerfile);
+      await writeFiles(folder, [...files, ...ours.flatMap((each) => placed(each, loaded(each)))], store.links, signal);
+    },
+  };
+}
+
+export function ourFolder(): string {
+  return dirname(known(findPackageJSON(import.meta.url), 'Windtunnel has a package.json'));
+}
+
+/** A checkout runs its sources, as in bin/windtunnel.js, and a package what was built of them. */
+function ourFiles(root: string): string[] {
+  const folders = existsSync(join(root, 'src/cli/main.ts')) ? ['bin', 'src', 'bench', 'scenarios'] : ['bin', 'dist'];
+  const files = folders.flatMap((folder) => filesBelow(join(root, folder)).map((path) => join(folder, path)));
+  return ['package.json', ...files.filter((path) => !OF_TESTS.test(path) && !NEVER_LOADED.test(path))];
+}

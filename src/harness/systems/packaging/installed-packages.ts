@@ -1,0 +1,139 @@
+// Finds packages as Node does, whichever tool has installed them, and lists their files.
+
+import { existsSync, globSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { ExpectedError } from '../../../runtime/exit-code.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+
+/** An import cannot be followed, or an image cannot be built. */
+export class PackagingError extends ExpectedError {
+  override readonly name = 'PackagingError';
+}
+
+type Ranges = Readonly<Record<string, string>>;
+
+/** The parts of a package.json that say what the package needs and has. */
+export interface Manifest {
+  readonly version?: string;
+  readonly files?: readonly string[];
+  readonly os?: readonly string[];
+  readonly cpu?: readonly string[];
+  readonly dependencies?: Ranges;
+  readonly optionalDependencies?: Ranges;
+  readonly peerDependencies?: Ranges;
+}
+
+export interface InstalledPackage {
+  /** Name under which it is imported. With an alias, its package.json has another one. */
+  readonly name: string;
+  readonly version: string;
+  /** Where its importer finds it: FOLDER/node_modules/NAME, which may be a link. */
+  readonly foundAt: string;
+  /** Its folder, without links. */
+  readonly folder: string;
+  /** Whether it is a folder of the user's, such as a workspace, to which node_modules only links. */
+  readonly isLinked: boolean;
+  readonly manifest: Manifest;
+}
+
+export const OUR_NAME = '@windtunnel/harness';
+
+/** Files that hold credentials. A package has them only by accident. */
+const PRIVATE = /^(\.env(\..*|rc)?|\.npmrc|\.yarnrc(\.yml)?|\.netrc|\.git)$/;
+
+/** The folder and all above it, from the nearest. */
+export function foldersUp(folder: string): string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...foldersUp(dirname(folder))];
+}
+
+/** The package that modules in the folder `from` get by this name. @throws PackagingError */
+export function findPackage(name: string, from: string): InstalledPackage | undefined {
+  const foundAt = foldersUp(from)
+    .map((folder) => join(folder, 'node_modules', name))
+    .find((path) => existsSync(join(path, 'package.json')));
+  return foundAt === undefined ? undefined : packageAt(foundAt, name);
+}
+
+/** @throws PackagingError */
+export function packageAt(foundAt: string, name: string): InstalledPackage {
+  const folder = realpathSync(foundAt);
+  const manifest = manifestIn(folder);
+  const isLinked = !folder.split(sep).includes('node_modules');
+  return { name, version: manifest.version ?? '0.0.0', foundAt, folder, isLinked, manifest };
+}
+
+function manifestIn(folder: string): Manifest {
+  const path = join(folder, 'package.json');
+  try {
+    return JSON.parse(readSavedTextSync(path)) as Manifest;
+  } catch (error) {
+    throw new PackagingError(`${path} cannot be read: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+/** 'a' of 'a/b', and '@scope/a' of '@scope/a/b'. Undefined for paths, URLs and '#name'. */
+export function packageNameOf(specifier: string): string | undefined {
+  return /^(@[^/:*]+\/)?[^./#@:*][^/:*]*(?=\/|$)/.exec(specifier)?.[0];
+}
+
+/**
+ * Its dependencies, and those of its peers and optional dependencies that are installed.
+ * @throws PackagingError if a dependency is missing
+ */
+export function dependenciesOf({ name: owner, folder, manifest }: InstalledPackage): InstalledPackage[] {
+  const mayLack = { ...manifest.optionalDependencies, ...manifest.peerDependencies };
+  return Object.keys({ ...manifest.dependencies, ...mayLack }).flatMap((name) => {
+    const found = findPackage(name, folder);
+    if (found === undefined && !Object.hasOwn(mayLack, name))
+      throw new PackagingError(
+        `the package ${owner} needs ${name}, which is not installed: install the project's packages again`,
+      );
+    return found ?? [];
+  });
+}
+
+/**
+ * Paths of its files, relative to its folder. A linked folder may hold anything, so only its code
+ * and what it would publish count.
+ */
+export function filesOf(found: InstalledPackage): string[] {
+  if (!found.isLinked) return filesBelow(found.folder);
+  const code = filesBelow(found.folder).filter((path) => /^package\.json$|\.([cm]?js|node|wasm)$/.test(path));
+  return [...new Set([...code, ...publishedFiles(found)])];
+}
+
+/** What `files` in its package.json names, relative to its folder. */
+export function publishedFiles({ folder, manifest: { files = [] } }: InstalledPackage): string[] {
+  const matching = (patterns: readonly string[]) => {
+    const inside = patterns.map((pattern) => pattern.replace(/^!?\/?/, ''));
+    return new Set(
+      globSync(
+        inside.flatMap((pattern) => [pattern, join(pattern, '**')]),
+        { cwd: folder },
+      ),
+    );
+  };
+  if (files.length === 0) return [];
+  const named = matching(files.filter((pattern) => !pattern.startsWith('!')));
+  const excluded = matching(files.filter((pattern) => pattern.startsWith('!')));
+  return filesBelow(folder).filter((path) => named.has(path) && !excluded.has(path));
+}
+
+/** Relative paths, sorted. Without the folder's own node_modules, and links that lead out of it. */
+export function filesBelow(root: string): string[] {
+  const walk = (folder: string): string[] =>
+    readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (path === 'node_modules' || PRIVATE.test(entry.name)) return [];
+      if (entry.isDirectory()) return walk(path);
+      return entry.isFile() || (entry.isSymbolicLink() && isFileIn(root, join(root, path))) ? [path] : [];
+    });
+  return walk('').sort();
+}
+
+function isFileIn(root: string, link: string): boolean {
+  if (!existsSync(link) || !statSync(link).isFile()) return false;
+  const target = realpathSync(link);
+  return !relative(root, target).startsWith('..') && !PRIVATE.test(basename(target));
+}

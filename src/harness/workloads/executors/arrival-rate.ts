@@ -1,0 +1,119 @@
+import type { Random } from '../../../runtime/random.ts';
+import { duration, integer, oneOf } from '../../result/options/options.ts';
+import type { Executor, ExecutorContext, User } from './executor.ts';
+import type { LoadData } from './executor-kind.ts';
+import { DUE_TOLERANCE_MS, Pacer } from './pacer.ts';
+import { type Arrivals, evenArrivals, poissonArrivals, type RateProfile } from './schedule.ts';
+import { arrivalsOfShare, partOf, type Share } from './share.ts';
+
+export const MAX_VIRTUAL_USERS = 100_000;
+
+export const ARRIVAL_OPTIONS = {
+  /** The period that rates refer to. Default '1s'. */
+  timeUnit: duration({ zero: 'refused' }).default(1_000),
+  /** Virtual users that are ready at the start. Each does one operation at a time. */
+  preAllocatedVUs: integer(1, MAX_VIRTUAL_USERS),
+  /** Most virtual users. An arrival that finds none free is dropped. Default `preAllocatedVUs`. */
+  maxVUs: integer(1, MAX_VIRTUAL_USERS).optional(),
+  /** Whether gaps between arrivals are equal, or random with that mean. Default 'even'. */
+  arrivals: oneOf('even', 'poisson').default('even'),
+};
+
+export interface ArrivalData {
+  readonly durationMs: number;
+  readonly timeUnitMs: number;
+  readonly preAllocatedVUs: number;
+  readonly maxVUs: number;
+  readonly arrivals: 'even' | 'poisson';
+}
+
+export function userProblems(path: string, { preAllocatedVUs, maxVUs }: ArrivalData): string[] {
+  return maxVUs < preAllocatedVUs ? [`${path}.maxVUs must be at least preAllocatedVUs (${preAllocatedVUs}), not ${maxVUs}`] : [];
+}
+
+/** Splits the users. Arrivals are dealt out one by one instead, to keep their timing. */
+export function partOfUsers<T extends ArrivalData>(load: T, share: Share): T {
+  return { ...load, preAllocatedVUs: partOf(load.preAllocatedVUs, share), maxVUs: partOf(load.maxVUs, share) };
+}
+
+export function arrivalsOf({ arrivals }: ArrivalData, profile: RateProfile, random: Random): Arrivals {
+  return arrivals === 'poisson' ? poissonArrivals(profile, random) : evenArrivals(profile);
+}
+
+export function perSecond(rate: number, { timeUnitMs }: ArrivalData): number {
+  return (rate * 1_000) / timeUnitMs;
+}
+
+/**
+ * Maximum overdue arrivals to start in one turn of the event loop, about 15 ms of work. With fewer,
+ * a generator that was once held up would never catch up, because its turns are long.
+ */
+const MOST_DUE_PER_TURN = 1_024;
+
+/** Starts operations on schedule. Each arrival takes a free user, or a new one up to `maxVUs`. */
+export class ArrivalRate implements Executor {
+  readonly #load: ArrivalData & LoadData;
+  readonly #arrivals: Arrivals;
+  readonly #context: ExecutorContext;
+  readonly #pacer: Pacer;
+  readonly #free: User[] = [];
+  /** The next arrival, or after the last one the end of the load. */
+  #next: { readonly kind: 'arrival' | 'end'; readonly atMs: number };
+  #running = true;
+
+  constructor(load: ArrivalData & LoadData, profile: RateProfile, context: ExecutorContext) {
+    this.#load = load;
+    this.#arrivals = arrivalsOfShare(arrivalsOf(load, profile, context.random), context.share);
+    this.#context = context;
+    this.#pacer = new Pacer(context.clock, context.setAlarm, () => this.#issueDue());
+    this.#next = this.#takeNext();
+  }
+
+  start(): void {
+    for (let at = 0; at < this.#load.preAllocatedVUs; at++) this.#free.push(this.#context.users.allocate());
+    this.#wait();
+  }
+
+  stop(): void {
+    if (!this.#running) return;
+    this.#running = false;
+    this.#pacer.cancel();
+    this.#context.finished();
+  }
+
+  freed(user: User): void {
+    this.#free.push(user);
+  }
+
+  #issueDue(): void {
+    const dueMs = this.#context.elapsedMs() + DUE_TOLERANCE_MS;
+    for (let begun = 0; begun < MOST_DUE_PER_TURN && this.#running && this.#next.atMs <= dueMs; begun++) {
+      if (this.#next.kind === 'end') {
+        this.stop();
+        return;
+      }
+      this.#issue(this.#next.atMs);
+      this.#next = this.#takeNext();
+    }
+    if (this.#running) this.#wait();
+  }
+
+  #issue(atMs: number): void {
+    const { users } = this.#context;
+    this.#context.scheduled(atMs);
+    const user = this.#free.pop() ?? (users.count < this.#load.maxVUs ? users.allocate() : undefined);
+    if (user === undefined) this.#context.dropped(atMs);
+    else users.begin(user, atMs);
+  }
+
+  #takeNext() {
+    const { startTimeMs, durationMs } = this.#load;
+    const arrivalMs = this.#arrivals();
+    if (arrivalMs === undefined) return { kind: 'end', atMs: startTimeMs + durationMs } as const;
+    return { kind: 'arrival', atMs: startTimeMs + arrivalMs } as const;
+  }
+
+  #wait(): void {
+    this.#pacer.arm(this.#context.originMs + this.#next.atMs);
+  }
+}

@@ -1,0 +1,27 @@
+import { duration, integer } from '../../result/options/options.ts';
+import { MAX_VIRTUAL_USERS } from './arrival-rate.ts';
+import { beginAll, ClosedLoop } from './closed-loop.ts';
+import { defineExecutor } from './executor-kind.ts';
+import { partOf } from './share.ts';
+
+export const constantVus = defineExecutor({
+  kind: 'constant-vus',
+  summary: 'closed loop: each of a number of users starts its next operation when its last one has ended',
+  options: {
+    /** Number of virtual users. Each does one operation at a time. */
+    vus: integer(1, MAX_VIRTUAL_USERS),
+    /** How long the load lasts. */
+    duration: duration({ zero: 'refused' }),
+  },
+  data: ({ vus, duration: durationMs }) => ({ vus, durationMs }),
+  demand: ({ vus }) => ({ users: vus }),
+  part: (load, share) => ({ ...load, vus: partOf(load.vus, share) }),
+  start({ vus, startTimeMs, durationMs }, context) {
+    const loop = new ClosedLoop(startTimeMs + durationMs, context, () => true);
+    return {
+      start: () => loop.start(startTimeMs, () => beginAll(vus, loop, context)),
+      stop: () => loop.stop(),
+      freed: (user) => loop.freed(user),
+    };
+  },
+});

@@ -1,0 +1,121 @@
+// Each kind of executor has a descriptor, in a file beside this one, and a line in the registry.
+
+import type { z } from 'zod';
+import type { OptionsInput } from '../../result/options/options.ts';
+import type { Executor, ExecutorContext } from './executor.ts';
+import type { Share } from './share.ts';
+
+/** Options that every load has, as plain data. */
+export interface LoadData {
+  readonly workload: { readonly kind: string };
+  /** Milliseconds from the start of the scenario. */
+  readonly startTimeMs: number;
+  readonly gracefulStopMs: number;
+}
+
+/** The highest demand of a load. */
+interface Demand {
+  /** Concurrent operations, >= 1. */
+  readonly users: number;
+  /** Only for an open loop, which starts operations on schedule. */
+  readonly ratePerSecond?: number;
+}
+
+/** `Data` has the executor's options with defaults, and with durations in milliseconds. */
+export interface ExecutorDefinition<
+  Name extends string,
+  Shape extends z.ZodRawShape,
+  Data extends { readonly durationMs: number },
+  Work extends string,
+> {
+  /** Such as 'constant-vus'. */
+  readonly kind: Name;
+  /** One line that says when operations start. */
+  readonly summary: string;
+  /** A zod schema for each option, without those that all loads have. */
+  readonly options: Shape;
+  /** Kinds of workloads that it can run. Default: all. */
+  readonly workloads?: readonly Work[];
+  /** Whether the load changes by itself, so that its response times may change. Default false. */
+  readonly isRamp?: boolean;
+  data(options: z.output<z.ZodObject<Shape>>): Data;
+  /** Returns messages about conflicting options. `path` is for example 'loads.orders'. */
+  problems?(path: string, load: Data & LoadData): string[];
+  demand(load: Data): Demand;
+  /** Returns one part of the users and iterations. The executor itself splits arrivals. */
+  part(load: Data, share: Share): Data;
+  /** Returns the load with another duration. Default: only `durationMs` changes. */
+  lasting?(load: Data, durationMs: number): Data;
+  /** Number of operations after which the load ends early, if any. */
+  iterations?(load: Data): number | undefined;
+  /** Number in the whole load of a part's `at`-th operation, from 0. Default: parts take turns. */
+  iterationOf?(load: Data, share: Share, at: number): number;
+  /** Whether the load has failed if it did not complete its iterations. Default false. */
+  readonly mustComplete?: boolean;
+  start(load: Data & LoadData, context: ExecutorContext): Executor;
+}
+
+export type ExecutorKind<
+  Name extends string = string,
+  Shape extends z.ZodRawShape = z.ZodRawShape,
+  // Only the descriptor knows which options go with which kind.
+  // oxlint-disable-next-line typescript/no-explicit-any
+  Data extends { readonly durationMs: number } = any,
+  Work extends string = string,
+> = ExecutorDefinition<Name, Shape, Data, Work> & { readonly describes: 'executor' };
+
+/**
+ * Defines a kind of executor. Scenario files may export their own.
+ * @example
+ * ```ts
+ * import { defineExecutor } from '@windtunnel/harness/scenario';
+ * export const once = defineExecutor({
+ *   kind: 'just-once',
+ *   summary: 'one operation in each generator, at the start of the scenario',
+ *   options: {},
+ *   data: () => ({ durationMs: 1_000 }),
+ *   demand: () => ({ users: 1 }),
+ *   part: (load) => load,
+ *   start: (_load, context) => ({
+ *     start() {
+ *       context.scheduled(0);
+ *       context.users.begin(context.users.allocate(), 0);
+ *       context.finished();
+ *     },
+ *     stop() {},
+ *     freed() {},
+ *   }),
+ * });
+ * ```
+ */
+export function defineExecutor<
+  const Name extends string,
+  Shape extends z.ZodRawShape,
+  Data extends { readonly durationMs: number },
+  const Work extends string = string,
+>(definition: ExecutorDefinition<Name, Shape, Data, Work>): ExecutorKind<Name, Shape, Data, Work> {
+  return { ...definition, describes: 'executor' };
+}
+
+/** Options that users write for an executor. */
+export type ExecutorInput<Descriptor> =
+  Descriptor extends ExecutorDefinition<infer Name, infer Shape, infer _Data, infer _Work>
+    ? { readonly executor: Name } & OptionsInput<Shape>
+    : never;
+
+/** Kinds of workloads that an executor can run. */
+export type WorkOf<Descriptor> =
+  Descriptor extends ExecutorDefinition<infer _Name, infer _Shape, infer _Data, infer Work> ? Work : never;
+
+export type DataOf<Descriptor> =
+  Descriptor extends ExecutorDefinition<infer Name, infer _Shape, infer Data, infer _Work>
+    ? { readonly executor: Name } & Data & LoadData
+    : never;
+
+/** Whether a load has this executor, and therefore its options. */
+export function hasExecutor<T extends { readonly executor: string }, D extends { readonly kind: string }>(
+  load: T,
+  { kind }: D,
+): load is T & DataOf<D> {
+  return load.executor === kind;
+}

@@ -1,0 +1,67 @@
+import type { SetAlarm } from '../../../runtime/alarms.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { Random } from '../../../runtime/random.ts';
+import type { Share } from './share.ts';
+
+/** Maximum operations to start per turn of the event loop, so that responses still get read. */
+export const MOST_PER_TURN = 64;
+
+/** A virtual user. It has one operation at a time. */
+export interface User {
+  /** Its position among the users of the load, from 0. */
+  readonly index: number;
+  /** Undefined while the user is free. */
+  readonly operation: unknown;
+  /** Start, end and failure of the last operation. */
+  readonly sentMs: number;
+  readonly endedMs: number;
+  readonly failed: boolean;
+}
+
+export interface Users {
+  readonly count: number;
+  /** Adds a free user. */
+  allocate(): User;
+  /** Starts the next operation of the load, which was due at `scheduledMs`. */
+  begin(user: User, scheduledMs: number): void;
+  /** Like `begin`, for an operation that the load's engine sends. */
+  beginForEngine(user: User, scheduledMs: number): void;
+  /** Records the user's operation as `info`, and returns a free user that takes its place. */
+  replace(user: User): User;
+}
+
+/** Sends a load's requests. Calls `begin` before each one, and stops when it returns undefined. */
+export type Engine = (begin: () => User | undefined) => Promise<void>;
+
+/** The run, as its executors see it. Instants are milliseconds from the start of the scenario. */
+export interface ExecutorContext {
+  readonly clock: Clock;
+  /** `clock.now()` at the start of the scenario. */
+  readonly originMs: number;
+  elapsedMs(): number;
+  /** Calls back at a time of `clock`, more exactly than its timers. */
+  readonly setAlarm: SetAlarm;
+  /** Yields the same sequence in all parts of the load. Each part uses only its share. */
+  readonly random: Random;
+  /** The part of the load that this generator runs. */
+  readonly share: Share;
+  readonly users: Users;
+  /** Throws AssertionError if the system under test has no engine. */
+  readonly engine: Engine;
+  /** Reports that an operation was due. */
+  scheduled(atMs: number): void;
+  /** Reports that an operation could not start. */
+  dropped(atMs: number): void;
+  /** Reports once that no more operations will begin. Some may still run. */
+  finished(): void;
+}
+
+/** Decides when a load's virtual users begin their operations. */
+export interface Executor {
+  /** Called at the start of the scenario, which may be before the load's. */
+  start(): void;
+  /** Begins no more operations, and reports `finished` unless it already has. */
+  stop(): void;
+  /** Called when a user's operation has ended. */
+  freed(user: User): void;
+}

@@ -1,0 +1,40 @@
+import { notNegative } from '../../result/options/options.ts';
+import { ARRIVAL_OPTIONS, type ArrivalData, ArrivalRate, partOfUsers, perSecond, userProblems } from './arrival-rate.ts';
+import { type DataOf, defineExecutor } from './executor-kind.ts';
+import { rampingRate, type RateProfile } from './schedule.ts';
+import { highestOf, type Ramp, rampOf, rampProblems, stages, withRampOf } from './stages.ts';
+
+export interface RampingRate extends ArrivalData, Ramp {
+  readonly startRate: number;
+}
+
+/** Arrival k comes exactly when the area under the rate reaches k. */
+export const rampingArrivalRate = defineExecutor({
+  kind: 'ramping-arrival-rate',
+  summary: 'open loop, at a rate that follows its stages',
+  options: {
+    /** Operations per `timeUnit` at the beginning, >= 0. Default 0. */
+    startRate: notNegative().default(0),
+    /** One or more stages, whose targets are operations per `timeUnit`, >= 0. */
+    stages: stages(notNegative(), 500),
+    ...ARRIVAL_OPTIONS,
+  },
+  isRamp: true,
+  data: ({ stages: all, timeUnit: timeUnitMs, maxVUs, ...same }): RampingRate => ({
+    ...same,
+    ...rampOf(all),
+    timeUnitMs,
+    maxVUs: maxVUs ?? same.preAllocatedVUs,
+  }),
+  problems: (path, load) => [...userProblems(path, load), ...rampProblems(path, 'startRate', load.startRate, load)],
+  demand: (load) => ({ users: load.maxVUs, ratePerSecond: perSecond(highestOf(load.startRate, load), load) }),
+  part: partOfUsers,
+  lasting: withRampOf,
+  start: (load, context) => new ArrivalRate(load, profileOf(load), context),
+});
+
+export type ValidRampingArrivalRate = DataOf<typeof rampingArrivalRate>;
+
+export function profileOf({ startRate, stages: all, timeUnitMs }: RampingRate): RateProfile {
+  return rampingRate(startRate, all, timeUnitMs);
+}

@@ -1,0 +1,47 @@
+import { duration, integer } from '../../result/options/options.ts';
+import { MAX_VIRTUAL_USERS } from './arrival-rate.ts';
+import { beginAll, ClosedLoop } from './closed-loop.ts';
+import { defineExecutor } from './executor-kind.ts';
+import { partOf } from './share.ts';
+
+export const MAX_ITERATIONS = 1_000_000_000;
+
+/** Faults and the warm-up are timed by `maxDuration`. Failed iterations count as done. */
+export const sharedIterations = defineExecutor({
+  kind: 'shared-iterations',
+  summary: 'closed loop: users share a number of operations, and the load ends with the last one',
+  options: {
+    /** Number of virtual users. Each does one operation at a time. */
+    vus: integer(1, MAX_VIRTUAL_USERS),
+    /** Number of operations, at least `vus`. */
+    iterations: integer(1, MAX_ITERATIONS),
+    /** Time at which the load ends anyway. Default '10m'. */
+    maxDuration: duration({ zero: 'refused' }).default(600_000),
+  },
+  data: ({ maxDuration: durationMs, ...same }) => ({ ...same, durationMs }),
+  problems: (path, { vus, iterations }) =>
+    iterations < vus ? [`${path}.iterations must be at least vus (${vus}), not ${iterations}`] : [],
+  demand: ({ vus }) => ({ users: vus }),
+  part: (load, share) => ({ ...load, vus: partOf(load.vus, share), iterations: partOf(load.iterations, share) }),
+  iterations: (load) => load.iterations,
+  mustComplete: true,
+  start({ vus, iterations, startTimeMs, durationMs }, context) {
+    let begun = 0;
+    let ended = 0;
+    const claim = () => {
+      if (begun === iterations) return false;
+      begun++;
+      return true;
+    };
+    const loop = new ClosedLoop(startTimeMs + durationMs, context, claim);
+    return {
+      start: () => loop.start(startTimeMs, () => beginAll(vus, loop, context)),
+      stop: () => loop.stop(),
+      freed(user) {
+        ended++;
+        if (ended === iterations) loop.stop();
+        else loop.freed(user);
+      },
+    };
+  },
+});
