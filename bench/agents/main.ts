@@ -9,7 +9,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
-import { formatBytes, formatCount, formatShare } from '../../src/harness/report/text/numbers.ts';
+import { formatBytes, formatCount, formatShare } from '../../src/runtime/numbers.ts';
 import { table } from '../../src/harness/report/text/text.ts';
 import { captureEnvironment } from '../../src/harness/result/environment.ts';
 import { runScenario } from '../../src/harness/run/run.ts';

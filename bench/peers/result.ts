@@ -1,7 +1,7 @@
 // The result of a comparison with others: every measurement, and tables for people.
 
 import { z } from 'zod';
-import { formatRate } from '../../src/harness/report/text/numbers.ts';
+import { formatRate } from '../../src/runtime/numbers.ts';
 import { table } from '../../src/harness/report/text/text.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 

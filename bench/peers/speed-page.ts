@@ -1,6 +1,6 @@
 // Makes the parts of docs/performance.md that come from a result.
 
-import { formatRate } from '../../src/harness/report/text/numbers.ts';
+import { formatRate } from '../../src/runtime/numbers.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 import {
   besideEtcd,

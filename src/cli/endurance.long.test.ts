@@ -6,7 +6,7 @@ import { mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { formatBytes } from '../harness/report/text/numbers.ts';
+import { formatBytes } from '../runtime/numbers.ts';
 import type { NodeCluster } from '../harness/systems/reference/node-cluster.ts';
 import { LaunchError } from '../harness/systems/running-system.ts';
 import { launchProcesses } from '../harness/systems/reference/as-processes.ts';

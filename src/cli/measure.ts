@@ -10,7 +10,7 @@ import { hideSecrets } from '../runtime/secrets.ts';
 import { measureProject } from '../harness/benchmarks/micro/project.ts';
 import type { MicroOptions } from '../harness/benchmarks/micro/runner.ts';
 import { type ListenAddress, type MetricsServer, serveMetrics } from '../harness/observe/metrics/metrics-server.ts';
-import { formatCount } from '../harness/report/text/numbers.ts';
+import { formatCount } from '../runtime/numbers.ts';
 import { createProgress } from '../harness/report/text/progress.ts';
 import { EXIT } from '../runtime/exit-code.ts';
 import { screen } from '../harness/report/formats/screen.ts';

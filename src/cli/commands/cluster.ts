@@ -2,7 +2,7 @@
 
 import { writeWhole } from '../../harness/result/whole-file.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { formatBytes } from '../../harness/report/text/numbers.ts';
+import { formatBytes } from '../../runtime/numbers.ts';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { aborted } from 'node:util';

@@ -15,7 +15,7 @@ import { exitOf } from './check.ts';
 import { type CommandDefinition, type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../folders.ts';
 import { catchInterrupts } from '../interrupt.ts';
-import { formatCount } from '../../harness/report/text/numbers.ts';
+import { formatCount } from '../../runtime/numbers.ts';
 
 export const maelstrom: CommandDefinition = {
   options: {

@@ -41,7 +41,7 @@ import { SystemWatch } from '../systems/watch.ts';
 import { launch } from '../systems/launch.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { Launched } from '../systems/system-kind.ts';
-import { otlpSource } from '../observe/traces/span-sources.ts';
+import { generatorSource, otlpSource } from '../observe/traces/span-sources.ts';
 
 export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
@@ -123,7 +123,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const warmUp = isWarmedUp ? await generators.warmUp(signal) : undefined;
   await options.beforeLoad?.();
   onStep('load');
-  const spanSources = [...generators.spanSources, ...memberSpans.map(otlpSource)];
+  const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
   const parts = { system, metrics, folder, watch, generators, random, traces, members, spanSources, warmUp };
   const measured = await measure(scenario, options, parts);
 

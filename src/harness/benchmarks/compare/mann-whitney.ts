@@ -2,6 +2,7 @@
 // than the other", 1947. benchstat uses it. Here it only shows how it behaves on dependent data.
 
 import { assert } from '../../../runtime/assert.ts';
+import { upperTail } from '../../load/statistics/normal-distribution.ts';
 
 /** Two-sided p, by the normal approximation with corrections for ties and continuity. */
 export function mannWhitney(one: readonly number[], other: readonly number[]): number {
@@ -19,11 +20,4 @@ export function mannWhitney(one: readonly number[], other: readonly number[]): n
   const distance = Math.max(0, Math.abs(rankSum - (m * (total + 1)) / 2) - 0.5);
   const variance = ((m * n) / 12) * (total + 1 - ties / (total * (total - 1)));
   return variance <= 0 ? 1 : Math.min(1, 2 * upperTail(distance / Math.sqrt(variance)));
-}
-
-/** Standard normal P(Z > z) for z >= 0, to 7.5e-8 (M. Abramowitz, I. Stegun, 26.2.17). */
-export function upperTail(z: number): number {
-  const t = 1 / (1 + 0.2316419 * z);
-  const series = t * (0.31938153 + t * (-0.356563782 + t * (1.781477937 + t * (-1.821255978 + t * 1.330274429))));
-  return (Math.exp((-z * z) / 2) / Math.sqrt(2 * Math.PI)) * series;
 }

@@ -3,7 +3,8 @@
 import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { count } from '../../faults/evidence.ts';
-import { fit, hang, joinSections, layoutOf, plain, plainDeep, type Style, table, type TextOptions } from '../../report/text/text.ts';
+import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from '../../report/text/text.ts';
+import { fit, plain } from '../../../runtime/plain-text.ts';
 import type { Hunt, HuntFailure, HuntTry } from '../../result/hunt.ts';
 import type { Announced } from './hunt.ts';
 import { CUT_SHORT } from './outcome.ts';

@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { type Clock, sharedTimeOffsetMs } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import type { ResourceAttributes } from '../../../telemetry/readable-span.ts';
 import { generatorResource } from '../../../telemetry/resource.ts';
+import type { Span } from '../../../telemetry/span.ts';
 import { cryptoIds } from '../../../telemetry/trace-ids.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import { mergeHistories } from '../../history/merge.ts';
@@ -20,8 +22,6 @@ import type { Recorder } from '../statistics/recorder.ts';
 import type { GeneratorInstrument, Second, WarmUp } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
-import { receivedSpans } from '../../observe/traces/received-span.ts';
-import type { SpanSource } from '../../observe/traces/span-sources.ts';
 import { EventBatchReader } from './event-batch.ts';
 import type { Agent } from './agents/agent.ts';
 import { withPackageAdvice } from './agents/agent-packages.ts';
@@ -51,6 +51,13 @@ export interface GeneratorsOptions {
   readonly startLimitMs?: number;
   /** Silence after which a generator counts as stuck. Default 30 s, to spare slow ones. */
   readonly silenceLimitMs?: number;
+}
+
+/** The spans that one generator keeps for a short time. */
+export interface GeneratorSpans {
+  readonly resource: ResourceAttributes;
+  /** Returns and forgets the spans of these traces. */
+  take(traceIds: readonly string[]): Promise<readonly Span[]>;
 }
 
 export interface OperationTrace {
@@ -189,13 +196,13 @@ export class Generators {
     return this.#threads.flatMap(({ ids }) => ids ?? []);
   }
 
-  get spanSources(): readonly SpanSource[] {
+  get spans(): readonly GeneratorSpans[] {
     const { tracing } = this.#options;
     if (tracing === undefined) return [];
-    return this.#threads.map((thread, index) => {
-      const resource = generatorResource(tracing.resource, index);
-      return { take: async (traceIds) => receivedSpans(await thread.takeSpans(traceIds), resource) };
-    });
+    return this.#threads.map((thread, index) => ({
+      resource: generatorResource(tracing.resource, index),
+      take: (traceIds) => thread.takeSpans(traceIds),
+    }));
   }
 
   /** Appends reads to the end of the history. Resolves with the problem, if any. */

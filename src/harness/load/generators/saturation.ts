@@ -4,7 +4,7 @@ import { highMedianOf } from '../../../runtime/median.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { InstrumentLimits } from '../users/instrument.ts';
 import type { MeasuredStep } from '../statistics/step-recorder.ts';
-import { formatShare } from '../../report/text/numbers.ts';
+import { formatShare } from '../../../runtime/numbers.ts';
 import type { GeneratorInstrument, Saturation, ThresholdResult } from '../../result/schema.ts';
 import type { ValidSaturation } from '../../scenario/valid-scenario.ts';
 

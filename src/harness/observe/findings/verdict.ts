@@ -1,6 +1,6 @@
 // The verdict `explained`: complete only if findings or named parts account for most of each tail.
 
-import { gapOf } from '../../report/text/trace-gap.ts';
+import { gapOf } from '../traces/trace-gap.ts';
 import type { Diagnosis } from '../../result/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import type { ScenarioResult } from '../../result/schema.ts';

@@ -1,9 +1,8 @@
 // Words that findings share.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { formatPercent } from '../../report/text/path-table.ts';
-import { formatCount } from '../../report/text/numbers.ts';
-import { fit, plain } from '../../report/text/text.ts';
+import { formatCount, formatPercent } from '../../../runtime/numbers.ts';
+import { fit, plain } from '../../../runtime/plain-text.ts';
 import type { MemberProfile } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';

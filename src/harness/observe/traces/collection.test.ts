@@ -8,7 +8,7 @@ import { traceIdOf } from '../../../telemetry/testing/spans.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import { latencyOf } from '../../result/latency.ts';
 import type { KeptTrace, Statistic } from '../../result/schema.ts';
-import { gapOf } from '../../report/text/trace-gap.ts';
+import { gapOf } from './trace-gap.ts';
 import { type FinishOptions, type GatherOptions, TraceCollection } from './collection.ts';
 import { encodeJson } from './otlp-json.ts';
 import type { ReceivedSpan } from './received-span.ts';

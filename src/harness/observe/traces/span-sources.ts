@@ -1,8 +1,9 @@
 // Asks processes for spans of the traces worth keeping. They keep spans for a short time.
 
+import type { GeneratorSpans } from '../../load/generators/generators.ts';
 import { decodeProtobuf } from './otlp-protobuf.ts';
 import { spansOf } from './otlp-spans.ts';
-import { kindOf, type ReceivedSpan } from './received-span.ts';
+import { kindOf, type ReceivedSpan, receivedSpans } from './received-span.ts';
 
 export interface SpanSource {
   /** Returns and forgets the spans of these traces. Called again only after it has settled. */
@@ -18,6 +19,10 @@ export function otlpSource(kept: { take(traceIds: readonly string[]): AsyncItera
       return spans;
     },
   };
+}
+
+export function generatorSource(spans: GeneratorSpans): SpanSource {
+  return { take: async (traceIds) => receivedSpans(await spans.take(traceIds), spans.resource) };
 }
 
 /** Sends a source one request at a time. Further trace ids wait for the next request. */

@@ -3,7 +3,7 @@
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { noSuccessWords } from '../text/loads-table.ts';
-import { formatNanoseconds } from '../text/numbers.ts';
+import { formatNanoseconds } from '../../../runtime/numbers.ts';
 import { outcomeOf } from '../text/outcome.ts';
 import { describeReason } from '../text/reason-sentences.ts';
 import { nameSubject } from '../text/subject-sentences.ts';

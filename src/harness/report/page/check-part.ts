@@ -1,7 +1,7 @@
 // Shows what the checkers found.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { formatCount } from '../text/numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { countedWords } from '../text/scenario-sections.ts';
 import { nameOfCheck, promiseWords } from '../../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../../result/schema.ts';

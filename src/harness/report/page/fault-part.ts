@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { describeCosts } from '../text/fault-cost.ts';
-import { formatCount } from '../text/numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { targetWords } from '../text/reasons.ts';
 import { operationFacts, recoveryTimes, recoveryWords, SHARED_FIGURES } from '../text/scenario-sections.ts';
 import type { FaultWindow, ScenarioResult, SkippedFault } from '../../result/schema.ts';

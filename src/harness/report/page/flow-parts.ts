@@ -1,6 +1,6 @@
 // What user flows measure: their requests, checks, own metrics and streamed answers.
 
-import { formatCount, formatLatency, formatRate, formatShare } from '../text/numbers.ts';
+import { formatCount, formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { successTimes } from './key-figures.ts';

@@ -1,7 +1,7 @@
 // The four large figures of a scenario: rate, errors, median and p99.
 
 import { percentileText } from '../text/headline.ts';
-import { formatCount, formatRate, formatShare } from '../text/numbers.ts';
+import { formatCount, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { percentileOf } from '../text/seconds.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import { percentilesMs } from '../../result/latency.ts';

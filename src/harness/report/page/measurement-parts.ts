@@ -4,7 +4,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { failureRows, phasesOfFailures } from '../text/failures.ts';
 import { countOf, groupsOf, noteOf, numbers } from '../text/latency-table.ts';
 import { SHOWN_PERCENTILES } from '../../result/latency.ts';
-import { formatCount, formatLatency, formatRate } from '../text/numbers.ts';
+import { formatCount, formatLatency, formatRate } from '../../../runtime/numbers.ts';
 import { kneeWords } from '../text/saturation-table.ts';
 import { CERTAINTY } from '../text/scenario-sections.ts';
 import { observedText, shownThresholds, thresholdNote } from '../text/threshold-table.ts';

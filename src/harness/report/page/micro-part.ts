@@ -1,6 +1,6 @@
 // Shows the median of each microbenchmark and the spread of its samples.
 
-import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../text/numbers.ts';
+import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { countedText, spreadOf } from '../text/summary.ts';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { type Markup, markup, type Part } from './markup.ts';

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { formatBytes } from '../text/numbers.ts';
+import { formatBytes } from '../../../runtime/numbers.ts';
 import { outcomeOf } from '../text/outcome.ts';
 import { commitText } from '../text/summary.ts';
 import { type ShownVerdict, verdictsOf } from '../text/verdict-lines.ts';

@@ -2,7 +2,8 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { callWords, pathNotes } from '../text/path-notes.ts';
-import { formatPercent, isNamed, pathSentence, shareOf } from '../text/path-table.ts';
+import { isNamed, pathSentence, shareOf } from '../text/path-table.ts';
+import { formatPercent } from '../../../runtime/numbers.ts';
 import { isKnownPart, partsOf } from '../../result/path-parts.ts';
 import { type CriticalPath, type PathPart, type PathShare, PHASES, type ScenarioTraces } from '../../result/schema.ts';
 import { type Markup, markup, type Part } from './markup.ts';

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { placeOf } from '../text/member-words.ts';
-import { formatShare } from '../text/numbers.ts';
+import { formatShare } from '../../../runtime/numbers.ts';
 import type { MemberProfile } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { anchorOf } from './anchors.ts';

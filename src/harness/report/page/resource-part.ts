@@ -1,7 +1,7 @@
 // What the members used, as a table and as charts on the run's clock.
 
 import { resourceRows } from '../text/member-words.ts';
-import { formatBytes, formatCount } from '../text/numbers.ts';
+import { formatBytes, formatCount } from '../../../runtime/numbers.ts';
 import type { MemberFigure, MemberResources } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { anchorOf } from './anchors.ts';

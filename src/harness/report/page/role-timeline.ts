@@ -2,7 +2,7 @@
 
 import type { RoleChange, ScenarioResult } from '../../result/schema.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import { formatCount } from '../text/numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import type { Moments } from './client/chart-data.ts';
 import { type Markup, markup } from './markup.ts';
 

@@ -1,7 +1,7 @@
 // Shows where and how the run was made, and how to repeat it.
 
 import { commandLine, nextSteps } from '../text/next-steps.ts';
-import { formatBytes } from '../text/numbers.ts';
+import { formatBytes } from '../../../runtime/numbers.ts';
 import { commitText } from '../text/summary.ts';
 import type { Run } from '../../result/schema.ts';
 import type { FileLink } from './file-link.ts';

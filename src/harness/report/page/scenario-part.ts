@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { mostFrequentFailure } from '../text/failures.ts';
 import { noSuccessWords } from '../text/loads-table.ts';
-import { formatCount, formatRate } from '../text/numbers.ts';
+import { formatCount, formatRate } from '../../../runtime/numbers.ts';
 import { describeWarnings } from '../text/reason-sentences.ts';
 import { reasonsOf } from '../text/reasons.ts';
 import { boundOfLosses, loadsWithoutSuccess } from '../../result/evidence.ts';

@@ -1,7 +1,7 @@
 // Explains slow requests: where the time went, and the kept traces with waterfalls.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { formatCount } from '../text/numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { mostOf, traceFacts } from '../text/path-table.ts';
 import { plainDeep } from '../text/text.ts';
 import type { FaultWindow, KeptTrace, ScenarioResult } from '../../result/schema.ts';

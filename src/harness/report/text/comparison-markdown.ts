@@ -16,7 +16,7 @@ import {
 import { byEffect, isChange } from './comparison-text.ts';
 import { movedCountsGrid } from './counts-markdown.ts';
 import { code, folded, grid } from './markdown.ts';
-import { formatBytes } from './numbers.ts';
+import { formatBytes } from '../../../runtime/numbers.ts';
 import { plainDeep } from './text.ts';
 
 /** Ends in a newline. Text from results cannot become markup, links, mentions or columns. */

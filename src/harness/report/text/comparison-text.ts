@@ -13,7 +13,7 @@ import {
   speedText,
   verdictCounts,
 } from './comparison-words.ts';
-import { formatBytes } from './numbers.ts';
+import { formatBytes } from '../../../runtime/numbers.ts';
 import { rule } from './scenario-sections.ts';
 import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions, wrap } from './text.ts';
 

@@ -3,7 +3,7 @@
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../result/comparison.ts';
 import type { Trend } from '../../result/trends.ts';
 import { growthText } from './growth-words.ts';
-import { formatCount, formatShare } from './numbers.ts';
+import { formatCount, formatShare } from '../../../runtime/numbers.ts';
 import { trendValueText } from './trend-words.ts';
 
 export function quantityText(

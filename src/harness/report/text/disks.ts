@@ -1,7 +1,7 @@
 // What members did with their simulated disks, and which of them did not survive a fault.
 
 import type { Casualty, ScenarioResult, SimulatedDisksResult } from '../../result/schema.ts';
-import { formatBytes, formatCount, formatRate } from './numbers.ts';
+import { formatBytes, formatCount, formatRate } from '../../../runtime/numbers.ts';
 import { fold, hang, type Style, table } from './text.ts';
 
 export const DISK_COLUMNS = ['fsyncs', 'fsyncs/s', 'written'] as const;

@@ -3,7 +3,7 @@
 import { STATUS_CODES } from 'node:http';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { type Failure, PHASES, type Phase, type ScenarioResult } from '../../result/schema.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 
 export interface FailureRow {
   /** Absent in results of older versions. */

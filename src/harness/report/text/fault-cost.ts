@@ -2,7 +2,7 @@
 
 import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
 import { isDisturbed, type Subject, type Tally, tally } from '../../result/subjects.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { listInShort, nameSubject } from './subject-sentences.ts';
 
 type Counted = Pick<ScenarioResult, 'subjects' | 'phases'>;

@@ -6,7 +6,7 @@ import { metricNameOf } from '../../result/metric-names.ts';
 import type { Headline, ScenarioResult, Statistic } from '../../result/schema.ts';
 import { headlineRows, headlineTitle, percentileText } from './headline.ts';
 import { countOf } from './latency-table.ts';
-import { formatCount, formatLatency, formatRate, formatShare } from './numbers.ts';
+import { formatCount, formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
 
 export interface Figures {
   /** The first stands above the names of the rows. */

@@ -19,7 +19,7 @@ import {
 import { movedCountsGrid } from './counts-markdown.ts';
 import { growthText } from './growth-words.ts';
 import { code, folded, grid } from './markdown.ts';
-import { formatNanoseconds } from './numbers.ts';
+import { formatNanoseconds } from '../../../runtime/numbers.ts';
 import { plainDeep } from './text.ts';
 
 /** Subjects that a reviewer can ignore. */

@@ -18,7 +18,7 @@ import {
   wordText,
 } from './gate-words.ts';
 import { growthText } from './growth-words.ts';
-import { formatNanoseconds } from './numbers.ts';
+import { formatNanoseconds } from '../../../runtime/numbers.ts';
 import { rule } from './scenario-sections.ts';
 import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from './text.ts';
 import { countsTable } from './comparison-text.ts';

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { Growth } from '../../result/growth.ts';
-import { formatRate } from './numbers.ts';
+import { formatRate } from '../../../runtime/numbers.ts';
 
 /**
  * Such as '`shop` p99 +95ms: 92ms in `pricing: own time in GET /prices`'.

@@ -1,7 +1,7 @@
 // The most important numbers of a scenario: speed and failures before, during and after faults.
 
 import type { Headline, Phase, ScenarioResult } from '../../result/schema.ts';
-import { formatLatency, formatRate, formatShare } from './numbers.ts';
+import { formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { type Cell, type Style, table } from './text.ts';
 
 export const HEADLINE_COLUMNS = ['ok/s', 'failed', 'p50', 'p95', 'p99'] as const;

@@ -1,6 +1,6 @@
 // Formats judged tries of counting instructions.
 
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { table } from './text.ts';
 
 export interface JudgedTry {

@@ -3,7 +3,7 @@
 import { LatencyHistogram } from '../../result/histogram.ts';
 import { SHOWN_PERCENTILES } from '../../result/latency.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../../result/schema.ts';
-import { formatCount, formatLatency } from './numbers.ts';
+import { formatCount, formatLatency } from '../../../runtime/numbers.ts';
 import { type Cell, shownLength, type Style, table, wrap } from './text.ts';
 
 /** Columns that the table needs besides its labels, with both times side by side and with one. */

@@ -1,7 +1,7 @@
 // Compares the loads of a scenario.
 
 import type { LoadResult, ScenarioResult } from '../../result/schema.ts';
-import { formatCount, formatRate } from './numbers.ts';
+import { formatCount, formatRate } from '../../../runtime/numbers.ts';
 import { type Cell, type Style, table } from './text.ts';
 
 /** Empty for a single load. */

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { RANK, type ScreenPart } from './fit-screen.ts';
 import { logTimesWords, placeOf, resourceRows } from './member-words.ts';
-import { formatShare } from './numbers.ts';
-import { fit, hang, type Style, table } from './text.ts';
+import { formatShare } from '../../../runtime/numbers.ts';
+import { hang, type Style, table } from './text.ts';
+import { fit } from '../../../runtime/plain-text.ts';
 
 const MOST_FUNCTIONS = 3;
 const MOST_PATTERNS = 5;

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { LogPattern, MemberFigure, MemberResources, ProfiledFunction } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { formatBytes, formatCount, formatShare } from './numbers.ts';
+import { formatBytes, formatCount, formatShare } from '../../../runtime/numbers.ts';
 
 type Known = readonly [number, ...number[]];
 

@@ -1,7 +1,7 @@
 // Table of network times and bytes.
 
 import type { NetworkResult, ScenarioResult } from '../../result/schema.ts';
-import { formatBytes, formatCount, formatLatency } from './numbers.ts';
+import { formatBytes, formatCount, formatLatency } from '../../../runtime/numbers.ts';
 import { type Cell, type Style, table, wrapFacts } from './text.ts';
 
 const PARTS = [

@@ -1,13 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  formatBytes,
-  formatCount,
-  formatLatency,
-  formatNanoseconds,
-  formatObserved,
-  formatRate,
-  formatShare,
-} from './numbers.ts';
+import { formatBytes, formatCount, formatLatency, formatNanoseconds, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { formatObserved } from './observed-value.ts';
 
 test.each([
   [0.42, '0.42ns'],

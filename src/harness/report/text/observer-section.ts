@@ -2,7 +2,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../../result/schema.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { rule } from './scenario-sections.ts';
 import { type Style, table, wrap } from './text.ts';
 

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { formatCount, formatRate, formatShare, formatValue } from './numbers.ts';
+import { formatCount, formatRate, formatShare, formatValue } from '../../../runtime/numbers.ts';
 import { hang, type Style } from './text.ts';
 
 export interface OwnFigure {

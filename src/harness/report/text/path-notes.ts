@@ -2,7 +2,7 @@
 
 import type { RecordedException } from '../../result/path-details.ts';
 import type { CriticalPath, PathShare } from '../../result/schema.ts';
-import { formatCount, formatLatency } from './numbers.ts';
+import { formatCount, formatLatency } from '../../../runtime/numbers.ts';
 
 const LEAST_SHARE = 0.1;
 const MANY_CALLS = 2;

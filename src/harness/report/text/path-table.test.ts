@@ -2,7 +2,8 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import type { CriticalPath, ScenarioResult } from '../../result/schema.ts';
 import { tracedRun } from '../../observe/traces/testing/traced-run.ts';
-import { formatPercent, pathSentence, pathTable } from './path-table.ts';
+import { pathSentence, pathTable } from './path-table.ts';
+import { formatPercent } from '../../../runtime/numbers.ts';
 import { styleOf } from './text.ts';
 import { verdictLines } from './verdict-lines.ts';
 

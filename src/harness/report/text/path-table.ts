@@ -10,9 +10,10 @@ import {
   type ScenarioTraces,
 } from '../../result/schema.ts';
 import { partsOf } from '../../result/path-parts.ts';
-import { formatCount, formatLatency } from './numbers.ts';
+import { formatCount, formatLatency, formatPercent } from '../../../runtime/numbers.ts';
 import { pathNotes } from './path-notes.ts';
-import { type Cell, fit, hang, shownLength, type Style, table, wrapFacts } from './text.ts';
+import { type Cell, hang, shownLength, type Style, table, wrapFacts } from './text.ts';
+import { fit } from '../../../runtime/plain-text.ts';
 
 /** The page also shows the other phases and p99.9. */
 const PHASES_SHOWN: readonly Phase[] = ['baseline', 'fault'];
@@ -136,13 +137,6 @@ function joined(left: readonly string[], right: readonly string[]): string[] {
 
 export function shareOf({ shares }: Pick<CriticalPath, 'shares'>, part: PathPart): number {
   return shares.find((each) => each.part === part)?.share ?? 0;
-}
-
-/** Such as '62%', '0.3%', or '–' for nothing. */
-export function formatPercent(share: number): string {
-  const percent = share * 100;
-  if (percent < 0.05) return '–';
-  return `${percent < 0.95 ? percent.toFixed(1) : Math.round(percent)}%`;
 }
 
 /** Such as 'p99: 62% fsync, 20% network'. */

@@ -3,9 +3,10 @@
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { Second } from '../../result/schema.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { tailOf } from './seconds.ts';
-import { type Cell, fit, plain, type Style, styleOf } from './text.ts';
+import { type Cell, type Style, styleOf } from './text.ts';
+import { fit, plain } from '../../../runtime/plain-text.ts';
 
 const REDRAW_MS = 200;
 const LINE_MS = 10_000;

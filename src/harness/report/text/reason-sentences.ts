@@ -9,7 +9,7 @@ import { parseExpression, parseMetric, percentileWarning } from '../../scenario/
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { mostFrequentFailure } from './failures.ts';
 import { noSuccessWords } from './loads-table.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { describeSubjectReason } from './subject-sentences.ts';
 import { observedText, shownThresholds } from './threshold-table.ts';
 import { checkedWords } from './verdict-lines.ts';

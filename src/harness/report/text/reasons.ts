@@ -7,7 +7,7 @@ import { neverSyncedWords } from './disks.ts';
 import { type FailureRow, failureRows } from './failures.ts';
 import { describeFailedSubjects } from './fault-cost.ts';
 import { percentileText, phaseWords } from './headline.ts';
-import { formatCount, formatShare } from './numbers.ts';
+import { formatCount, formatShare } from '../../../runtime/numbers.ts';
 import { mostOf } from './path-table.ts';
 import { kneeWords } from './saturation-table.ts';
 

@@ -1,7 +1,7 @@
 // Says where requests ended that followed redirects. A login page answers with 200 too.
 
 import type { ScenarioResult } from '../../result/schema.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 
 const MOST_NAMED = 3;
 

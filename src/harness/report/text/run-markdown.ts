@@ -3,7 +3,7 @@
 import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
 import { figuresOf, timesLegend } from './figures.ts';
 import { codeSpan, folded, grid } from './markdown.ts';
-import { formatCount, formatNanoseconds, formatRate } from './numbers.ts';
+import { formatCount, formatNanoseconds, formatRate } from '../../../runtime/numbers.ts';
 import { outcomeOf } from './outcome.ts';
 import { ownFigures } from './own-metric-lines.ts';
 import { describeWarnings } from './reason-sentences.ts';
@@ -12,7 +12,8 @@ import { failureName, scenarioFacts, shownFailures } from './screen-parts.ts';
 import { redirectedLoads } from './redirects.ts';
 import { unsteadyLoads } from './steadiness.ts';
 import { commitText } from './summary.ts';
-import { fit, plainDeep } from './text.ts';
+import { plainDeep } from './text.ts';
+import { fit } from '../../../runtime/plain-text.ts';
 import { askedThresholds, observedText, thresholdNote } from './threshold-table.ts';
 import { askedVerdicts } from './verdict-lines.ts';
 

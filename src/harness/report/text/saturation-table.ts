@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { Saturation, ScenarioResult } from '../../result/schema.ts';
-import { formatCount, formatLatency, formatRate } from './numbers.ts';
+import { formatCount, formatLatency, formatRate } from '../../../runtime/numbers.ts';
 import { type Cell, hang, type Style, table } from './text.ts';
 
 /** Empty if the scenario does not look for a knee. */

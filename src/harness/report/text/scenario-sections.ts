@@ -11,7 +11,7 @@ import { describeCosts } from './fault-cost.ts';
 import { findingLines } from './finding-lines.ts';
 import { loadsTable, noSuccessWords } from './loads-table.ts';
 import { latencyTable } from './latency-table.ts';
-import { formatCount, formatRate, formatShare } from './numbers.ts';
+import { formatCount, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { hottestLines, logLines, resourceTable } from './member-sections.ts';
 import { networkTable } from './network-table.ts';
 import { ownMetricSection } from './own-metric-lines.ts';
@@ -21,7 +21,8 @@ import { targetWords, unavailableWords } from './reasons.ts';
 import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads, warmUpWords } from './steadiness.ts';
-import { type Cell, fit, fold, hang, type Style, table, wrap, wrapFacts } from './text.ts';
+import { type Cell, fold, hang, type Style, table, wrap, wrapFacts } from './text.ts';
+import { fit } from '../../../runtime/plain-text.ts';
 import { thresholdTable } from './threshold-table.ts';
 import { timelineChart } from './timeline-chart.ts';
 

@@ -9,14 +9,15 @@ import { figuresOf, timesLegend } from './figures.ts';
 import { findingLines } from './finding-lines.ts';
 import { clip, RANK, type ScreenPart } from './fit-screen.ts';
 import { memberScreenParts } from './member-sections.ts';
-import { formatBytes, formatCount } from './numbers.ts';
+import { formatBytes, formatCount } from '../../../runtime/numbers.ts';
 import { ownFigureLines, ownFigures } from './own-metric-lines.ts';
 import { describeWarnings } from './reason-sentences.ts';
 import { briefReasonsOf, faultDoubts } from './reasons.ts';
 import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads } from './steadiness.ts';
-import { type Cell, fit, fold, hang, type Style, table } from './text.ts';
+import { type Cell, fold, hang, type Style, table } from './text.ts';
+import { fit } from '../../../runtime/plain-text.ts';
 import { askedThresholds, thresholdRows } from './threshold-table.ts';
 import { askedVerdicts } from './verdict-lines.ts';
 

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { clip, fitScreen, RANK, type ScreenPart } from './fit-screen.ts';
 import { commandLine } from './next-steps.ts';
-import { formatCount, formatNanoseconds } from './numbers.ts';
+import { formatCount, formatNanoseconds } from '../../../runtime/numbers.ts';
 import { outcomeOf } from './outcome.ts';
 import { slowestLink, tracePlaces } from './path-table.ts';
 import { scenarioParts, SPACE } from './screen-parts.ts';

@@ -6,7 +6,7 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import type { ReasonOf } from '../../result/reasons.ts';
 import type { Phase, ScenarioResult } from '../../result/schema.ts';
 import { isOperation, type Subject, type SubjectId } from '../../result/subjects.ts';
-import { formatCount, formatShare } from './numbers.ts';
+import { formatCount, formatShare } from '../../../runtime/numbers.ts';
 
 type SubjectReason = ReasonOf<'never-succeeded' | 'too-many-failures' | 'not-recovered' | 'recovery-unknown'>;
 

@@ -6,23 +6,13 @@ import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './headline.ts';
 import { type NextStep, nextSteps } from './next-steps.ts';
-import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from './numbers.ts';
+import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { observerSection } from './observer-section.ts';
 import { outcomeOf } from './outcome.ts';
 import { reasonsOf } from './reasons.ts';
 import { rule, scenarioSections } from './scenario-sections.ts';
-import {
-  type Cell,
-  fit,
-  hang,
-  joinSections,
-  layoutOf,
-  plainDeep,
-  type Style,
-  table,
-  type TextOptions,
-  wrapFacts,
-} from './text.ts';
+import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions, wrapFacts } from './text.ts';
+import { fit } from '../../../runtime/plain-text.ts';
 import { verdictLines } from './verdict-lines.ts';
 
 export interface SummaryOptions extends TextOptions {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { fit, fold, hang, plain, plainDeep, styleOf, table, wrap, wrapFacts } from './text.ts';
+import { fold, hang, plainDeep, styleOf, table, wrap, wrapFacts } from './text.ts';
+import { fit, plain } from '../../../runtime/plain-text.ts';
 
 describe('what is safe to print', () => {
   test.each([

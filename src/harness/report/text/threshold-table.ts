@@ -4,7 +4,8 @@ import { isAboutFailures } from '../../result/evidence.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { ScenarioResult, ThresholdResult } from '../../result/schema.ts';
 import { NO_SUCCESS } from '../../verdict/default-thresholds.ts';
-import { formatCount, formatObserved } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
+import { formatObserved } from './observed-value.ts';
 import { type Cell, hang, type Style, table } from './text.ts';
 
 export function thresholdTable(scenario: ScenarioResult, style: Style, width: number): string[] {

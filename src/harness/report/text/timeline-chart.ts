@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { ScenarioResult, Second } from '../../result/schema.ts';
 import { bar } from './bars.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 import { percentileOf, tailNameOf, windowWords } from './seconds.ts';
 import type { Style } from './text.ts';
 

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { Trend, TrendUnit } from '../../result/trends.ts';
-import { formatBytes, formatNanoseconds, formatRate } from './numbers.ts';
+import { formatBytes, formatNanoseconds, formatRate } from '../../../runtime/numbers.ts';
 
 export function trendValueText(unit: TrendUnit, value: number): string {
   switch (unit) {

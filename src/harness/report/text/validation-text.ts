@@ -1,7 +1,7 @@
 // Formats the validation of the gate as a markdown table, which the README contains.
 
 import { CONTROLS, type Rate, type SwappedSides, type ValidationRow, type ValidationSummary } from '../../result/gate-validation.ts';
-import { formatShare } from './numbers.ts';
+import { formatShare } from '../../../runtime/numbers.ts';
 
 export function renderValidation({ rows, alarms, alarmedGates, swapped }: ValidationSummary): string {
   const heads = ['', 'benchmarks', 'slower', 'faster', 'same', 'undecided', 'seconds each', ...CONTROLS];

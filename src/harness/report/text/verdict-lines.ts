@@ -2,8 +2,7 @@
 
 import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../../result/evidence.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../result/schema.ts';
-import { formatCount } from './numbers.ts';
-import { formatPercent } from './path-table.ts';
+import { formatCount, formatPercent } from '../../../runtime/numbers.ts';
 import { hang, type Paint, type Style } from './text.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;

@@ -5,7 +5,7 @@ import { type Detection, type Detector, type Evidence, LEAST_MS, matters, noiseM
 import { largestOf, lengthOf } from '../intervals.ts';
 import type { Step } from '../samples.ts';
 import { isStrained, meanOf, readingsOf } from '../usage.ts';
-import { formatBytes } from '../../../report/text/numbers.ts';
+import { formatBytes } from '../../../../runtime/numbers.ts';
 import { stepsHeldUpBy } from './saturated-cpu.ts';
 import { named, percent, profileOf, time } from '../words.ts';
 

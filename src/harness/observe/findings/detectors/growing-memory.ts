@@ -1,6 +1,6 @@
 // A service's memory grows throughout a steady load.
 
-import { formatBytes } from '../../../report/text/numbers.ts';
+import { formatBytes } from '../../../../runtime/numbers.ts';
 import type { MemberResources } from '../../../result/members.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
 import { type Interval, largestOf, lengthOf, quantileOf, sumOf } from '../intervals.ts';

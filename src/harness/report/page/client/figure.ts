@@ -2,7 +2,7 @@
 
 import type Plot from 'uplot';
 import { edgeMs } from '../../../result/distribution.ts';
-import { formatCount } from '../../text/numbers.ts';
+import { formatCount } from '../../../../runtime/numbers.ts';
 import { chartNumbers, createChart } from './chart.ts';
 import type { ChartData, HeatMap, Moments, Shown } from './chart-data.ts';
 import { createHeatLegend } from './heat-legend.ts';

@@ -1,6 +1,6 @@
 // Legend of a heat map: the count for each colour, and the cell at the cursor.
 
-import { formatCount } from '../../text/numbers.ts';
+import { formatCount } from '../../../../runtime/numbers.ts';
 import type { HeatMap, Shown } from './chart-data.ts';
 
 export interface HeatLegend {

@@ -2,7 +2,7 @@
 
 import type Plot from 'uplot';
 import { Distribution, edgeMs } from '../../../result/distribution.ts';
-import { formatCount } from '../../text/numbers.ts';
+import { formatCount } from '../../../../runtime/numbers.ts';
 import type { HeatMap, Shown } from './chart-data.ts';
 import { frameOf, timeScale, xAxis, yAxis } from './chart.ts';
 import { markMoments, shadeMoments } from './moments.ts';

@@ -1,6 +1,6 @@
 // Creates the table of a chart's numbers on demand, because it may be long.
 
-import { formatCount } from '../../text/numbers.ts';
+import { formatCount } from '../../../../runtime/numbers.ts';
 import type { ChartData, HeatMap } from './chart-data.ts';
 import { columnOf } from './heat-map.ts';
 import { positionText, rangeText, valueText } from './values.ts';

@@ -1,7 +1,7 @@
 // Formats numbers for axes, legends and tables.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { formatRate, formatShare } from '../../text/numbers.ts';
+import { formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { trendValueText } from '../../text/trend-words.ts';
 import { edgeMs } from '../../../result/distribution.ts';
 import type { ChartData } from './chart-data.ts';

@@ -1,7 +1,7 @@
 // Says why a run's traces cannot explain it.
 
 import type { KeptTrace, ScenarioTraces } from '../../result/schema.ts';
-import { formatCount } from './numbers.ts';
+import { formatCount } from '../../../runtime/numbers.ts';
 
 /** Undefined if they lack nothing. Each load and phase needs a complete trace of a slowest request. */
 export function gapOf(

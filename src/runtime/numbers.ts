@@ -1,7 +1,6 @@
 // Formats numbers for people.
 
-import { formatDuration } from '../../../runtime/duration.ts';
-import { hasShare, isBytes, isOfFaults, isTime, metricNameOf } from '../../result/metric-names.ts';
+import { formatDuration } from './duration.ts';
 
 /** Such as '12,405'. */
 export function formatCount(count: number): string {
@@ -34,24 +33,16 @@ export function formatShare(share: number): string {
   return `${percent === 0 ? '0' : threeDigits(percent)}%`;
 }
 
+/** Such as '62%', '0.3%', or '–' for nothing. */
+export function formatPercent(share: number): string {
+  const percent = share * 100;
+  if (percent < 0.05) return '–';
+  return `${percent < 0.95 ? percent.toFixed(1) : Math.round(percent)}%`;
+}
+
 /** Undefined means that nothing was measured. */
 export function formatLatency(ms: number | undefined): string {
   return ms === undefined ? '–' : formatDuration(ms);
-}
-
-/** Formats a threshold's value in the unit of its metric: times in ms, shares as percent. */
-export function formatObserved(metric: string, threshold: string, observed: number | undefined): string {
-  const name = metricNameOf(metric);
-  if (observed === undefined) return isOfFaults(name) ? 'not seen' : 'nothing measured';
-  if (isTime(name)) return formatDuration(observed);
-  if (name === 'cpu') return `${observed.toFixed(2)} cores`;
-  if (isBytes(name)) {
-    const isRate = /^\s*rate\b/.test(threshold) || name.startsWith('disk');
-    return `${observed < 0 ? '-' : ''}${formatBytes(Math.round(Math.abs(observed)))}${isRate ? '/s' : ''}`;
-  }
-  if (name === 'knee' || name === 'event_rate') return `${formatRate(observed)}/s`;
-  if (!/^\s*rate\b/.test(threshold)) return name === 'trend' ? formatValue(observed) : formatRate(observed);
-  return hasShare(name) ? formatShare(observed) : `${formatRate(observed)}/s`;
 }
 
 /** For a value in the user's unit, which may be small. */

@@ -3,7 +3,7 @@
 
 import { assert } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
-import { upperTail } from './mann-whitney.ts';
+import { upperTail } from './normal-distribution.ts';
 
 export interface Trend {
   /** Two-sided probability of so much order without a trend, by the normal approximation. */
