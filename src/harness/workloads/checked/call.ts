@@ -4,21 +4,25 @@ import type { Answer } from '../operation.ts';
 import { isPlainJson } from '../plain-json.ts';
 import type { Call } from '../action.ts';
 import { known } from '../../../runtime/assert.ts';
-import { workloadKind } from '../registry.ts';
+import type { ClientOperation, ClientOperations } from './client-operation.ts';
 import { inspect } from 'node:util';
 
 /** Rejects with what the client throws. @param nameOf returns an object's name in the system */
-export async function call(client: unknown, operation: Call, nameOf: (key: number) => string): Promise<Answer> {
+export async function call(
+  operations: ClientOperations,
+  client: unknown,
+  operation: Call,
+  nameOf: (key: number) => string,
+): Promise<Answer> {
   const { key = 0, value } = operation;
-  const { call: callClient, found, refusal } = definitionOf(operation);
+  const { call: callClient, found, refusal } = findOperation(operations, operation);
   const answer = await callClient(client, { key: nameOf(key), value, nameOf });
   if (answer === false && refusal !== undefined) return { outcome: 'fail', code: refusal };
   return found === undefined ? { outcome: 'ok' } : { outcome: 'ok', value: recordable(found(answer, nameOf)) };
 }
 
-export function definitionOf({ workload, operation }: Call) {
-  const { checked } = workloadKind(workload);
-  return known(checked?.operations[operation], `${workload} has an operation ${operation}`);
+export function findOperation(operations: ClientOperations, { workload, operation }: Call): ClientOperation<unknown> {
+  return known(operations[operation], `${workload} has an operation ${operation}`);
 }
 
 /** Turns non-JSON values into a string that no checker mistakes for a written value. */

@@ -132,11 +132,11 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
       if (context.store?.protocol === 'etcd') {
         const store = await context.shared((await import('./etcd-driver.ts')).connectEtcd);
         await store.prepare(checked, workload);
-        return { invoke: store.invoke, members: store.members };
+        return { invoke: store.invoker(checked), members: (members) => store.memberReaders(checked, members) };
       }
       const store = await context.shared((await import('../sql/driver.ts')).connectSql);
       await store.setUp(sql?.tables(store.table, workload) ?? []);
-      return { invoke: store.invoke };
+      return { invoke: store.invoker(checked) };
     },
     checked,
   };

@@ -29,6 +29,9 @@ export interface ClientOperation<Client> {
   readonly refusal?: Refusal;
 }
 
+/** The operations of a workload, by name. */
+export type ClientOperations<Client = unknown> = Readonly<Record<string, ClientOperation<Client>>>;
+
 /** Function names for an operation. A client needs one of them. */
 export function functionsOf({ usage }: Pick<ClientOperation<never>, 'usage'>): string[] {
   return [...usage.matchAll(/(\w+)\(/g)].map(([, name = '']) => name);
@@ -46,7 +49,7 @@ export type Preparation<Client, Options> = (
 ) => Promise<unknown>;
 
 export interface CheckedParts<Valid, Client = unknown> {
-  readonly operations: Readonly<Record<string, ClientOperation<Client>>>;
+  readonly operations: ClientOperations<Client>;
   /** Keys are the names of the client's functions. */
   readonly preparations: Readonly<Record<string, Preparation<Client, Valid>>>;
   /** Options that describe the objects. All loads of the kind must agree on them. */

@@ -7,7 +7,7 @@ import { Random } from '../../../runtime/random.ts';
 import { type Failure, type FakeEtcd, startFakeEtcd } from '../../systems/etcd/testing/fake-etcd.ts';
 import { arrivals, scenarioOf } from '../../load/users/testing/fake-server.ts';
 import { connectDrivers, type Drivers } from '../../load/generators/connect.ts';
-import type { Action } from '../action.ts';
+import type { Call } from '../action.ts';
 import { external } from '../../systems/external/options.ts';
 
 const TIMEOUT_MS = 20_000;
@@ -25,21 +25,29 @@ afterEach(async () => {
 
 function connectTo(endpoints: readonly string[], namespace?: string): Promise<Drivers> {
   const bank = { kind: 'bank', accounts: 3, initialBalance: 10 } as const;
+  const workloads = [
+    bank,
+    { kind: 'registers' },
+    { kind: 'set' },
+    { kind: 'append' },
+    { kind: 'queue' },
+    { kind: 'counter' },
+  ] as const;
   return connectDrivers({
     endpoints,
     httpEndpoints: [],
     ...(namespace !== undefined && { namespace }),
-    scenario: scenarioOf(
-      { a: arrivals(1, '1s', { workload: bank }) },
-      { operationTimeout: TIMEOUT_MS, system: external({ endpoints, protocol: 'etcd' }) },
-    ),
+    scenario: scenarioOf(Object.fromEntries(workloads.map((workload) => [workload.kind, arrivals(1, '1s', { workload })])), {
+      operationTimeout: TIMEOUT_MS,
+      system: external({ endpoints, protocol: 'etcd' }),
+    }),
     clock: systemClock,
     random: new Random(1),
   });
 }
 
 const { signal } = new AbortController();
-const invoke = (action: Action, timeoutMs?: number) => drivers.invoke({ load: 'a', ...action }, signal, timeoutMs);
+const invoke = (action: Call, timeoutMs?: number) => drivers.invoke({ load: action.workload, ...action }, signal, timeoutMs);
 const read = () => invoke({ kind: 'call', workload: 'registers', operation: 'read', key: 3 });
 const write = (value: number, timeoutMs?: number) =>
   invoke({ kind: 'call', workload: 'registers', operation: 'write', key: 3, value }, timeoutMs);
@@ -133,7 +141,7 @@ test('accounts that are there keep what they hold when another generator connect
   const other = await connectTo([etcd.address]);
   const apart = await connectTo([etcd.address], '_b');
   expect(await balances()).toEqual({ outcome: 'ok', value: [5, 15, 10] });
-  expect(await apart.invoke({ load: 'a', kind: 'call', workload: 'bank', operation: 'read-all' }, signal)).toEqual({
+  expect(await apart.invoke({ load: 'bank', kind: 'call', workload: 'bank', operation: 'read-all' }, signal)).toEqual({
     outcome: 'ok',
     value: [10, 10, 10],
   });
@@ -212,7 +220,7 @@ test('an endpoint that nobody listens at is passed over', async () => {
   await gone.close();
   const both = await connectTo([gone.address, etcd.address]);
   const writes = Array.from({ length: 6 }, (_, value) =>
-    both.invoke({ load: 'a', kind: 'call', workload: 'registers', operation: 'write', key: 3, value }, signal),
+    both.invoke({ load: 'registers', kind: 'call', workload: 'registers', operation: 'write', key: 3, value }, signal),
   );
   expect(await Promise.all(writes)).toEqual(writes.map(() => OK));
   await both.close();

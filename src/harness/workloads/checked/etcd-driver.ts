@@ -7,14 +7,18 @@ import { known } from '../../../runtime/assert.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { backoffDelays } from '../../../reference/retry/backoff.ts';
-import { type Compare, EtcdEndpoint, type EtcdCallOptions, type KeyValue, type TxnResponse } from '../../systems/etcd/api/etcd-api.ts';
+import {
+  type Compare,
+  EtcdEndpoint,
+  type EtcdCallOptions,
+  type KeyValue,
+  type TxnResponse,
+} from '../../systems/etcd/api/etcd-api.ts';
 import { EtcdError } from '../../systems/etcd/api/etcd-errors.ts';
 import type { Call } from '../action.ts';
-import type { KnownMember, MemberReader, SharedContext } from '../driver.ts';
-import type { Answer } from '../operation.ts';
+import type { Invoke, KnownMember, MemberReader, SharedContext } from '../driver.ts';
 import type { CheckedParts } from './client-operation.ts';
 import type { KeyValueStore } from './databases.ts';
-import { workloadKind } from '../registry.ts';
 import { call } from './call.ts';
 import { placesOf } from './members.ts';
 
@@ -76,23 +80,28 @@ class EtcdStore {
     return { deadlineMs: this.#clock.now() + SETUP_TIMEOUT_MS };
   }
 
-  readonly invoke = async (operation: Call, signal: AbortSignal, timeoutMs = this.#usualTimeoutMs): Promise<Answer> => {
-    try {
-      const makeClient = known(workloadKind(operation.workload).checked?.etcd, `${operation.workload} has a client for etcd`);
-      return await call(makeClient(this.#store({ deadlineMs: this.#clock.now() + timeoutMs, signal })), operation, String);
-    } catch (error) {
-      if (!(error instanceof EtcdError)) throw error;
-      return { outcome: error.maybeApplied ? 'info' : 'fail', code: error.code };
-    }
-  };
+  /** Returns the function that carries out the operations of one workload. */
+  invoker<Valid>({ etcd, operations }: CheckedParts<Valid>): Invoke<Call> {
+    const makeClient = known(etcd, 'a valid workload has a client for etcd');
+    return async (operation, signal, timeoutMs = this.#usualTimeoutMs) => {
+      try {
+        const client = makeClient(this.#store({ deadlineMs: this.#clock.now() + timeoutMs, signal }));
+        return await call(operations, client, operation, String);
+      } catch (error) {
+        if (!(error instanceof EtcdError)) throw error;
+        return { outcome: error.maybeApplied ? 'info' : 'fail', code: error.code };
+      }
+    };
+  }
 
   /** A member answers a read from its own copy, once that has caught up with the leader. */
-  readonly members = (members: readonly KnownMember[]): MemberReader[] =>
-    placesOf({ etcd: this.#context.endpoints }, members).map(({ name, address }) => {
+  memberReaders<Valid>(parts: CheckedParts<Valid>, members: readonly KnownMember[]): MemberReader[] {
+    return placesOf({ etcd: this.#context.endpoints }, members).map(({ name, address }) => {
       const store = new EtcdStore({ ...this.#context, endpoints: [address] });
       this.#ofMembers.push(store);
-      return { name, invoke: store.invoke, wasReached: () => true };
+      return { name, invoke: store.invoker(parts), wasReached: () => true };
     });
+  }
 
   close(): void {
     for (const store of this.#ofMembers) store.close();

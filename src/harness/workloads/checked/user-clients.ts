@@ -9,9 +9,9 @@ import { ScenarioError } from '../../result/options/options.ts';
 import type { Call } from '../action.ts';
 import { addressBook, servicesOf } from '../addresses.ts';
 import type { Driver, DriverContext, FailureListener, KnownMember, MemberReader } from '../driver.ts';
-import type { CheckedParts } from './client-operation.ts';
+import type { CheckedParts, ClientOperations } from './client-operation.ts';
 import type { ClientContext, ClientFactory, ClientLife } from './client.ts';
-import { call, definitionOf } from './call.ts';
+import { call, findOperation } from './call.ts';
 import { ClientCrashes, Guard } from './client-crashes.ts';
 import { missingIn } from './client-functions.ts';
 import { RequestError } from '../clients/request-error.ts';
@@ -43,7 +43,13 @@ export async function connectUserClients<Valid>(
   parts: CheckedParts<Valid>,
   make: ClientFactory<object>,
 ): Promise<Driver<Call>> {
-  const clients = new UserClients(make, await context.shared(sharedHttp), context, new ClientCrashes(context.load));
+  const clients = new UserClients(
+    parts.operations,
+    make,
+    await context.shared(sharedHttp),
+    context,
+    new ClientCrashes(context.load),
+  );
   try {
     await clients.prepare(parts, workload);
   } catch (error) {
@@ -63,6 +69,7 @@ interface Live {
 
 class UserClients implements Driver<Call> {
   readonly #load: string;
+  readonly #operations: ClientOperations;
   readonly #make: ClientFactory<object>;
   readonly #http: SharedHttp;
   readonly #context: DriverContext;
@@ -82,12 +89,20 @@ class UserClients implements Driver<Call> {
   readonly runsUserCode: boolean = true;
   without: readonly string[] = [];
 
-  constructor(make: ClientFactory<object>, http: SharedHttp, context: DriverContext, crashes: ClientCrashes, pin?: Pin) {
+  constructor(
+    operations: ClientOperations,
+    make: ClientFactory<object>,
+    http: SharedHttp,
+    context: DriverContext,
+    crashes: ClientCrashes,
+    pin?: Pin,
+  ) {
     this.#crashes = crashes;
     this.#late = new LateFailures(context.load, context.measures);
     this.#stopCatching = catchStrayErrors(crashes.add);
     this.#pin = pin;
     this.#load = context.load;
+    this.#operations = operations;
     this.#make = make;
     this.#http = http;
     this.#context = context;
@@ -125,7 +140,7 @@ class UserClients implements Driver<Call> {
   async invoke(operation: Call, signal: AbortSignal, timeoutMs = this.#usualTimeoutMs, calling?: () => void): Promise<Answer> {
     const { pauseMs = 0 } = operation;
     if (pauseMs === 0) return this.#call(operation, signal, timeoutMs, calling);
-    if (definitionOf(operation).includesPause === true) calling?.();
+    if (findOperation(this.#operations, operation).includesPause === true) calling?.();
     const { clock } = this.#context;
     const startMs = clock.now();
     await sleep(clock, pauseMs, signal);
@@ -135,7 +150,7 @@ class UserClients implements Driver<Call> {
 
   async #call(operation: Call, signal: AbortSignal, timeoutMs: number, calling?: () => void): Promise<Answer> {
     const { user = NOBODY } = operation;
-    const { isRead = false } = definitionOf(operation);
+    const { isRead = false } = findOperation(this.#operations, operation);
     this.#late.began(operation);
     let live = this.#idle.get(user);
     this.#idle.delete(user);
@@ -154,7 +169,7 @@ class UserClients implements Driver<Call> {
       live.use.mayHaveWritten = false;
       if (!isCalled) return GIVEN_UP;
       calling?.();
-      return call(live.client, operation, this.#nameOf);
+      return call(this.#operations, live.client, operation, this.#nameOf);
     };
     try {
       const limits = { clock: this.#context.clock, timeoutMs, signal, giveUp };
@@ -184,7 +199,7 @@ class UserClients implements Driver<Call> {
       const { name } = place;
       const pin = { ...place, isUsed: false };
       const http = new PinnedHttp(pin, this.#context);
-      const clients = new UserClients(this.#make, http, this.#context, this.#crashes, pin);
+      const clients = new UserClients(this.#operations, this.#make, http, this.#context, this.#crashes, pin);
       this.#pinned.push(clients);
       return { name, invoke: (read, signal, timeoutMs) => clients.invoke(read, signal, timeoutMs), wasReached: () => pin.isUsed };
     });

@@ -5,6 +5,8 @@ import { type ErrorCode, RpcError } from '../../../reference/rpc/errors.ts';
 import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
 import type { Query } from '../../../reference/rpc/wire.ts';
 import type { ResultSet } from '../../../reference/store/outcome.ts';
+import { registers } from '../checked/registers.ts';
+import { set } from '../checked/set.ts';
 import { contextOf } from '../testing/driver-of.ts';
 import { connectSql } from './driver.ts';
 
@@ -22,11 +24,13 @@ async function storeOf(answer: (query: Query) => ResultSet) {
   const { signal } = new AbortController();
   return {
     store,
-    read: () => store.invoke({ kind: 'call', workload: 'registers', operation: 'read', key: 3 }, signal),
-    write: () => store.invoke({ kind: 'call', workload: 'registers', operation: 'write', key: 3, value: 7 }, signal),
-    cas: () => store.invoke({ kind: 'call', workload: 'registers', operation: 'cas', key: 3, value: [7, 8] }, signal),
+    read: () => store.invoker(registers.checked)({ kind: 'call', workload: 'registers', operation: 'read', key: 3 }, signal),
+    write: () =>
+      store.invoker(registers.checked)({ kind: 'call', workload: 'registers', operation: 'write', key: 3, value: 7 }, signal),
+    cas: () =>
+      store.invoker(registers.checked)({ kind: 'call', workload: 'registers', operation: 'cas', key: 3, value: [7, 8] }, signal),
     insert: () => store.invoke({ operation: 'sql1', sql: 'insert into t values (1)', params: [] }, signal),
-    add: () => store.invoke({ kind: 'call', workload: 'set', operation: 'add', value: 9 }, signal),
+    add: () => store.invoker(set.checked)({ kind: 'call', workload: 'set', operation: 'add', value: 9 }, signal),
   };
 }
 
@@ -72,7 +76,7 @@ test('the set is read in pages, to its end', async () => {
     rows(...all.filter((value) => value > Number(after)).slice(0, 10_000)),
   );
   const { signal } = new AbortController();
-  expect(await store.invoke({ kind: 'call', workload: 'set', operation: 'read-all' }, signal)).toEqual({
+  expect(await store.invoker(set.checked)({ kind: 'call', workload: 'set', operation: 'read-all' }, signal)).toEqual({
     outcome: 'ok',
     value: all,
   });

@@ -3,20 +3,22 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { readAccess } from '../../../reference/rpc/access-files.ts';
-import { type ConnectedClient, createClient, type ExecuteOptions, type QueryAnswer } from '../../../reference/rpc/client.ts';
+import { createClient, type ExecuteOptions, type QueryAnswer } from '../../../reference/rpc/client.ts';
 import { RpcError } from '../../../reference/rpc/errors.ts';
 import type { Call } from '../action.ts';
-import { call } from '../checked/call.ts';
+import { call, findOperation } from '../checked/call.ts';
+import type { CheckedParts } from '../checked/client-operation.ts';
 import type { SqlDatabase } from '../checked/databases.ts';
 import type { Closable, Invoke, SharedContext } from '../driver.ts';
-import type { Answer } from '../operation.ts';
-import { isRead, workloadKind } from '../registry.ts';
 import type { SqlAction } from './sql.ts';
 
 export interface SqlStore extends SqlDatabase, Closable {
   /** Runs the statements that no other load has run. @throws RpcError */
   setUp(statements: readonly string[]): Promise<void>;
-  readonly invoke: Invoke<Call | SqlAction>;
+  /** Runs a statement of the `sql` workload. */
+  readonly invoke: Invoke<SqlAction>;
+  /** Returns the function that carries out the operations of one checked workload. */
+  invoker<Valid>(parts: CheckedParts<Valid>): Invoke<Call>;
 }
 
 /** Time for the cluster to become ready before the load. */
@@ -30,20 +32,42 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
   const client = await createClient({ ...access, endpoints, reads, timeoutMs, clock, random, tracer, metrics }).connect();
   const table = (name: string) => `${name}${namespace}`;
   const done = new Set<string>();
-  let caller: Caller | undefined;
-  return {
+  const database = (options: ExecuteOptions): SqlDatabase => ({
     table,
-    execute: (text, params = []) => client.execute(text, params).then(firstResult),
+    execute: (text, params = []) => client.execute(text, params, options).then(firstResult),
+  });
+  return {
+    ...database({}),
     async setUp(statements) {
       for (const statement of statements) {
         if (!done.has(statement)) await client.execute(statement, [], { timeoutMs: SETUP_TIMEOUT_MS });
         done.add(statement);
       }
     },
-    invoke: (operation, signal, limitMs = timeoutMs) => {
-      if (caller?.options.signal !== signal || caller.options.timeoutMs !== limitMs)
-        caller = new Caller(client, table, { signal, timeoutMs: limitMs });
-      return invoke(caller, operation);
+    async invoke({ sql, params, isRead = false }, signal, limitMs = timeoutMs) {
+      try {
+        await client.execute(sql, params, { signal, timeoutMs: limitMs });
+        return { outcome: 'ok' };
+      } catch (error) {
+        if (!(error instanceof RpcError)) throw error;
+        // The code of a user's statement says too little: 'constraint', but not which one.
+        return { ...toAnswer(error, isRead), message: error.message };
+      }
+    },
+    invoker({ sql, operations }) {
+      const support = known(sql, 'a valid workload has a client for SQL');
+      // The operations of a load have the same signal and timeout, so they can share a client.
+      let last: { readonly signal: AbortSignal; readonly limitMs: number; readonly client: unknown } | undefined;
+      return async (operation, signal, limitMs = timeoutMs) => {
+        if (last?.signal !== signal || last.limitMs !== limitMs)
+          last = { signal, limitMs, client: support.client(database({ signal, timeoutMs: limitMs })) };
+        try {
+          return await call(operations, last.client, operation, String);
+        } catch (error) {
+          if (!(error instanceof RpcError)) throw error;
+          return toAnswer(error, findOperation(operations, operation).isRead === true);
+        }
+      };
     },
     async close() {
       await client.disconnect('the scenario is over');
@@ -51,39 +75,9 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
   };
 }
 
-/** The database for operations with the same signal and timeout, as those of a load have. */
-class Caller implements SqlDatabase {
-  readonly table: SqlDatabase['table'];
-  readonly execute: SqlDatabase['execute'];
-  readonly options: Required<ExecuteOptions>;
-  readonly #clients = new Map<Call['workload'], unknown>();
-
-  constructor(client: ConnectedClient, table: SqlDatabase['table'], options: Required<ExecuteOptions>) {
-    this.table = table;
-    this.options = options;
-    this.execute = (text, params = []) => client.execute(text, params, options).then(firstResult);
-  }
-
-  clientOf(workload: Call['workload']): unknown {
-    if (!this.#clients.has(workload))
-      this.#clients.set(workload, known(workloadKind(workload).checked?.sql, `${workload} has a client for SQL`).client(this));
-    return this.#clients.get(workload);
-  }
-}
-
 const firstResult = ({ results }: QueryAnswer) => results[0] ?? { rows: [], rowsAffected: 0 };
 
-async function invoke(database: Caller, operation: Call | SqlAction): Promise<Answer> {
-  try {
-    if (operation.kind === 'call') return await call(database.clientOf(operation.workload), operation, String);
-    await database.execute(operation.sql, operation.params);
-    return { outcome: 'ok' };
-  } catch (error) {
-    if (!(error instanceof RpcError)) throw error;
-    // A failed read changed nothing, whatever the reason.
-    const definite = isRead(operation) || !error.maybeApplied;
-    // The code of a user's statement says too little: 'constraint', but not which one.
-    const message = operation.kind !== 'call' && { message: error.message };
-    return { outcome: definite ? 'fail' : 'info', code: error.code, ...message };
-  }
+/** A failed read changed nothing, whatever the reason. */
+function toAnswer({ code, maybeApplied }: RpcError, isRead: boolean): { outcome: 'fail' | 'info'; code: string } {
+  return { outcome: maybeApplied && !isRead ? 'info' : 'fail', code };
 }
