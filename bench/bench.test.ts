@@ -21,7 +21,9 @@ test('there is one suite for each file, and it has the name of the file', () => 
 });
 
 test('a suite is named after a folder of src, of src/reference, or of a layer of src/harness', () => {
-  const folders = globSync(['*', 'reference/*', 'harness/*/*'], { cwd: join(dirname(FOLDER), 'src') }).map((path) => basename(path));
+  const folders = globSync(['*', 'reference/*', 'harness/*/*'], { cwd: join(dirname(FOLDER), 'src') }).map((path) =>
+    basename(path),
+  );
   expect(suites.map(({ name }) => name).filter((name) => !folders.includes(name))).toEqual([]);
 });
 

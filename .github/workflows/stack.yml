@@ -8,7 +8,14 @@ on:
     branches: [main]
   pull_request:
     paths:
-      [docker-compose.yml, Dockerfile, 'dashboards/**', 'src/telemetry/**', 'src/harness/observe/metrics/**', .github/workflows/stack.yml]
+      [
+        docker-compose.yml,
+        Dockerfile,
+        'dashboards/**',
+        'src/telemetry/**',
+        'src/harness/observe/metrics/**',
+        .github/workflows/stack.yml,
+      ]
   workflow_dispatch:
 
 permissions:

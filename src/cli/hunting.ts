@@ -12,7 +12,15 @@ import { onThisMachine } from '../harness/explore/hunt/machine.ts';
 import type { Ground, Plan } from '../harness/explore/hunt/plan.ts';
 import { play } from '../harness/explore/hunt/player.ts';
 import { sourceOf } from '../harness/explore/hunt/source.ts';
-import { beginningLine, endingLine, huntText, type Left, reasonOf, repeatWords, tryNumbered } from '../harness/explore/hunt/text.ts';
+import {
+  beginningLine,
+  endingLine,
+  huntText,
+  type Left,
+  reasonOf,
+  repeatWords,
+  tryNumbered,
+} from '../harness/explore/hunt/text.ts';
 import { commandLine } from '../harness/report/text/next-steps.ts';
 import { wrap } from '../harness/report/text/text.ts';
 import { plain } from '../runtime/plain-text.ts';

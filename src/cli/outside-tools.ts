@@ -7,7 +7,14 @@ import type { ValidScenario } from '../harness/scenario/valid-scenario.ts';
 import { type Link, liveLink, runLinks } from '../harness/observe/stack/links.ts';
 import { MetricsPush } from '../harness/observe/stack/metrics-push.ts';
 import type { MetricsReceiver } from '../harness/observe/stack/metrics-receiver.ts';
-import { addressOf, type Answering, answering, readStackNote, type Stack, stackNotePath } from '../harness/observe/stack/stack.ts';
+import {
+  addressOf,
+  type Answering,
+  answering,
+  readStackNote,
+  type Stack,
+  stackNotePath,
+} from '../harness/observe/stack/stack.ts';
 import { factsOf } from '../harness/systems/registry.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { warnOnStandardError } from '../telemetry/otel-variables.ts';

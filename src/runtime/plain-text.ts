@@ -20,4 +20,3 @@ export function fit(text: string, width: number): string {
   // Do not split a surrogate pair.
   return `${/[\ud800-\udbff]$/.test(kept) ? kept.slice(0, -1) : kept}…`;
 }
-

@@ -26,7 +26,9 @@ test('the list of commands loads no command, no package, and nothing of the harn
 });
 
 test("one command's help loads no other command, and not what measures", () => {
-  const loaded = loadedBy('run', '--help').filter((file) => /^src\/(cli\/commands\/|cli\/measure|harness\/report\/page\/)/.test(file));
+  const loaded = loadedBy('run', '--help').filter((file) =>
+    /^src\/(cli\/commands\/|cli\/measure|harness\/report\/page\/)/.test(file),
+  );
   expect(loaded.toSorted()).toEqual(['src/cli/commands/registry.ts', 'src/cli/commands/run.ts']);
 });
 

@@ -95,7 +95,11 @@ export async function manifestsOf(invocation: Invocation, loadMs: number): Promi
 }
 
 function agentPods() {
-  return withPackage('@kubernetes/client-node', 'Kubernetes needs', () => import('../../harness/systems/kubernetes/api/agent-pods.ts'));
+  return withPackage(
+    '@kubernetes/client-node',
+    'Kubernetes needs',
+    () => import('../../harness/systems/kubernetes/api/agent-pods.ts'),
+  );
 }
 
 function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespace'> {

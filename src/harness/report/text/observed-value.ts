@@ -18,4 +18,3 @@ export function formatObserved(metric: string, threshold: string, observed: numb
   if (!/^\s*rate\b/.test(threshold)) return name === 'trend' ? formatValue(observed) : formatRate(observed);
   return hasShare(name) ? formatShare(observed) : `${formatRate(observed)}/s`;
 }
-

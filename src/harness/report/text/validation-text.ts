@@ -1,6 +1,12 @@
 // Formats the validation of the gate as a markdown table, which the README contains.
 
-import { CONTROLS, type Rate, type SwappedSides, type ValidationRow, type ValidationSummary } from '../../result/gate-validation.ts';
+import {
+  CONTROLS,
+  type Rate,
+  type SwappedSides,
+  type ValidationRow,
+  type ValidationSummary,
+} from '../../result/gate-validation.ts';
 import { formatShare } from '../../../runtime/numbers.ts';
 
 export function renderValidation({ rows, alarms, alarmedGates, swapped }: ValidationSummary): string {

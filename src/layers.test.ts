@@ -1,4 +1,4 @@
-// Checks the code against the floors in ARCHITECTURE.md. Imports go only downwards, every file is
+// Checks the code against the layers in ARCHITECTURE.md. Imports go only downwards, every file is
 // used, and only runtime/ accesses time, timers and chance. The linter looks for import cycles.
 
 import { globSync, readFileSync } from 'node:fs';
@@ -7,61 +7,23 @@ import { describe, expect, test } from 'vitest';
 
 const ROOT = resolve(import.meta.dirname, '..');
 
-/** Floor of each folder. Imports never go upwards. */
-const FLOORS: Record<string, number> = {
-  'src/runtime': 0,
-  'src/telemetry': 1,
-  'src/harness/history': 1,
-  'src/harness/result': 1,
-  'src/harness/links': 1,
-  'src/harness/options': 1,
-  'src/reference/actor': 2,
-  'src/reference/breaker': 2,
-  'src/reference/pool': 2,
-  'src/reference/retry': 2,
-  'src/reference/partial': 2,
-  'src/reference/raft': 2,
-  'src/reference/store': 2,
-  'src/harness/disk': 2,
-  'src/harness/etcd': 2,
-  'src/harness/executors': 2,
-  'src/harness/foreign': 2,
-  'src/reference/rpc': 3,
-  'src/harness/kubernetes': 3,
-  'src/harness/packaging': 3,
-  'src/reference/node': 4,
-  'src/harness/systems': 4,
-  'src/harness/faults': 5,
-  'src/harness/workloads': 5,
-  'src/harness/scenario': 6,
-  'src/harness/verdict': 7,
-  'src/harness/statistics': 8,
-  'src/harness/micro': 8,
-  'src/harness/check': 8,
-  'src/harness/compare': 8,
-  'src/harness/report': 8,
-  'src/harness/traces': 8,
-  'src/harness/findings': 9,
-  'src/harness/load': 9,
-  'src/harness/metrics': 9,
-  'src/harness/resources': 10,
-  'src/harness/logs': 9,
-  'src/harness/signals': 10,
-  'src/harness/profiles': 10,
-  'src/harness/page': 9,
-  'src/simulate': 9,
-  'src/harness/generators': 10,
-  'src/harness/reporters': 10,
-  'src/harness/stack': 10,
-  'src/maelstrom': 10,
-  'src/harness/run': 11,
-  'src/harness/observer-cost': 12,
-  'src/harness/gate': 12,
-  'src/harness/hunt': 12,
-  'src/cli': 13,
-  bench: 14,
-  scenarios: 14,
-};
+/** The folders of `src/harness`, from the top down. */
+const HARNESS =
+  'gate explore run report benchmarks verdict observe load check scenario faults workloads systems history result'.split(' ');
+
+/** All layers from the top down. Folders in the same row do not import each other. */
+const LAYERS: readonly (readonly string[])[] = [
+  ['bench', 'scenarios'],
+  ['src/cli'],
+  ['src/maelstrom'],
+  ['src/simulate'],
+  ...HARNESS.map((layer) => [`src/harness/${layer}`]),
+  ['src/reference/node'],
+  ['src/reference/rpc'],
+  ['actor', 'breaker', 'pool', 'retry', 'partial', 'raft', 'store'].map((block) => `src/reference/${block}`),
+  ['src/telemetry'],
+  ['src/runtime'],
+];
 
 /** Calls that only runtime/ may make, with their replacements. */
 const FORBIDDEN: readonly { pattern: RegExp; instead: string }[] = [
@@ -90,30 +52,45 @@ function importsOf(file: string): string[] {
   return specifiers.map((specifier) => relative(ROOT, resolve(ROOT, dirname(file), specifier)));
 }
 
-function folderOf(file: string): string | undefined {
-  return Object.keys(FLOORS)
-    .filter((folder) => file === folder || file.startsWith(`${folder}/`))
-    .sort((a, b) => b.length - a.length)[0];
-}
+const folderOf = (file: string) => LAYERS.flat().find((folder) => file.startsWith(`${folder}/`));
+const depthOf = (file: string) => LAYERS.findIndex((row) => row.includes(folderOf(file) ?? ''));
+const sourceFiles = files.filter((file) => !isTest(file) && !file.startsWith('dashboards/'));
 
-describe('floors', () => {
-  test('every source file stands on a floor', () => {
-    expect(files.filter((file) => !isTest(file) && folderOf(file) === undefined && !file.startsWith('dashboards/'))).toEqual([]);
+describe('layers', () => {
+  test('every source file is in a layer', () => {
+    expect(sourceFiles.filter((file) => folderOf(file) === undefined)).toEqual([]);
+  });
+
+  test('ARCHITECTURE.md lists the layers of the harness in their order', () => {
+    const rows = readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8').matchAll(/^\| `(\w+)\/` \|/gm);
+    expect([...rows].map(([, layer]) => layer)).toEqual(HARNESS);
   });
 
   test('imports go only downwards', () => {
-    const wrong: string[] = [];
-    for (const file of files.filter((file) => !isTest(file))) {
-      for (const target of importsOf(file)) {
-        const from = folderOf(file);
-        const to = folderOf(target);
-        if (from === undefined || to === undefined || from === to) continue;
-        if ((FLOORS[to] as number) >= (FLOORS[from] as number)) wrong.push(`${file} imports ${target}`);
-        if (from.startsWith('src/reference') && to.startsWith('src/harness'))
-          wrong.push(`${file}: the system never imports the harness`);
-      }
-    }
+    const wrong = sourceFiles.flatMap((file) =>
+      importsOf(file)
+        .filter((target) => folderOf(target) !== folderOf(file) && depthOf(target) <= depthOf(file))
+        .map((target) => `${file} imports ${target}`),
+    );
     expect(wrong).toEqual([]);
+  });
+
+  test.each([
+    ['report', 'formats page text'],
+    ['benchmarks', 'micro compare formats'],
+    ['observe', 'findings otlp profiles resources stack logs metrics traces'],
+    ['load', 'generators users statistics'],
+  ])('the folders of %s import each other in the order %s', (layer, order) => {
+    const inside = (file: string) => file.startsWith(`src/harness/${layer}/`);
+    const rank = (file: string) => order.split(' ').indexOf(file.split('/')[3] as string);
+    const isWrong = (file: string) =>
+      rank(file) < 0 || importsOf(file).some((target) => inside(target) && rank(target) < rank(file));
+    expect(sourceFiles.filter((file) => inside(file) && isWrong(file))).toEqual([]);
+  });
+
+  test('checked workloads and their drivers do not import the registry that lists them', () => {
+    const workloads = sourceFiles.filter((file) => /^src\/harness\/workloads\/(checked|sql)\//.test(file));
+    expect(workloads.filter((file) => importsOf(file).includes('src/harness/workloads/registry.ts'))).toEqual([]);
   });
 
   test('scenarios import src/harness/scenario and nothing else', () => {
@@ -154,7 +131,7 @@ describe('floors', () => {
   test('what only runtime/ may call is called nowhere else', () => {
     const wrong: string[] = [];
     for (const [file, text] of sources) {
-      if (file.startsWith('src/runtime/') || file === 'src/floors.test.ts') continue;
+      if (file.startsWith('src/runtime/') || file === 'src/layers.test.ts') continue;
       text.split('\n').forEach((line, at) => {
         for (const { pattern, instead } of FORBIDDEN) {
           if (pattern.test(line) && !/^\s*(\/\/|\*)/.test(line)) wrong.push(`${file}:${at + 1}: ${line.trim()}: use ${instead}`);
@@ -196,11 +173,23 @@ describe('a workload owns its driver', () => {
 
 describe('systems', () => {
   const SYSTEMS = 'src/harness/systems/';
-  /** Folders that kinds of systems share. Every other folder is a kind. */
-  const SHARED = ['members', 'sockets', 'services', 'docker', 'found', 'namespaces', 'network', 'disk', 'testing'];
+  /** Folders that kinds of systems share. Every other folder is a kind, whose client in `api/` anybody may use. */
+  const SHARED = [
+    'members',
+    'sockets',
+    'services',
+    'docker',
+    'found',
+    'namespaces',
+    'network',
+    'disk',
+    'links',
+    'packaging',
+    'testing',
+  ];
   const kindOf = (file: string) => {
     const [folder = '', inside] = file.slice(SYSTEMS.length).split('/');
-    return file.startsWith(SYSTEMS) && inside !== undefined && !SHARED.includes(folder) ? folder : undefined;
+    return file.startsWith(SYSTEMS) && inside !== undefined && inside !== 'api' && !SHARED.includes(folder) ? folder : undefined;
   };
   const importsWhere = (isWrong: (file: string, imported: string) => boolean) =>
     files
