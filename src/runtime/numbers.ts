@@ -7,6 +7,11 @@ export function formatCount(count: number): string {
   return Math.round(count).toLocaleString('en-US');
 }
 
+/** Such as '1 worker' or '1,200 workers'. */
+export function plural(count: number, one: string, many = `${one}s`): string {
+  return `${formatCount(count)} ${Math.round(count) === 1 ? one : many}`;
+}
+
 /** Such as '495.4' or '812,430'. Shows decimals only below 1,000. */
 export function formatRate(perSecond: number): string {
   return perSecond < 1_000 ? perSecond.toFixed(1).replace(/\.0$/, '') : formatCount(perSecond);

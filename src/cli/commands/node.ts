@@ -7,6 +7,7 @@ import { freshSeed, Random } from '../../runtime/random.ts';
 import { canariesOf } from '../../reference/node/canary.ts';
 import { Injections, obey } from '../../reference/node/injections.ts';
 import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
+import { isLoopback } from '../../runtime/loopback.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../reference/node/node.ts';
 import { DamagedStoreError } from '../../reference/node/replica.ts';
 import type { NodeEvent } from '../../reference/rpc/node-event.ts';
@@ -184,10 +185,6 @@ function clockRatioOf(invocation: Invocation): number | undefined {
   if (given === undefined) return undefined;
   if (!(Number(given) >= 1)) throw new UsageError(`--lease-clock-ratio takes a number of at least 1, not '${given}'`);
   return Number(given);
-}
-
-function isLoopback(address: string): boolean {
-  return /^(localhost|127(\.\d+){3}|\[::1\]):\d+$/.test(address);
 }
 
 /** Docker kills a container after 10 s. */

@@ -8,6 +8,7 @@ import { BlockList, createServer, isIP, isIPv6 } from 'node:net';
 import { hostname, networkInterfaces, release } from 'node:os';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { isLoopback } from '../../../runtime/loopback.ts';
 import { LaunchError } from '../running-system.ts';
 import type { TraceReceiverAddresses } from '../members/tracing-environment.ts';
 
@@ -205,10 +206,6 @@ function isOurs(address: string): Promise<boolean> {
 
 function ownInterfaces() {
   return Object.values(networkInterfaces()).flatMap((some) => some ?? []);
-}
-
-function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1';
 }
 
 function familyOf(address: string): 'ipv4' | 'ipv6' {

@@ -2,6 +2,7 @@
 
 import { CLIENT, type Direction } from '../links/rule.ts';
 import { type End, formatEnd, type IpSocket } from './socket-tables.ts';
+import { isLoopback } from '../../../runtime/loopback.ts';
 
 export interface OwnedSocket extends IpSocket {
   /** A member, or `CLIENT` for the process that makes the load. */
@@ -90,10 +91,6 @@ function receives(other: IpSocket, sender: IpSocket, remote: End): boolean {
   if (other.remote) return host === remote.host && formatEnd(other.remote) === formatEnd(sender.local);
   const isHere = isLoopback(remote.host) || remote.host === sender.local.host;
   return host === remote.host || (isHere && (host === '::' || (host === '0.0.0.0' && !remote.host.includes(':'))));
-}
-
-function isLoopback(host: string): boolean {
-  return host === '::1' || host.startsWith('127.');
 }
 
 function bypass(from: string, inode: number, way: string): Bypass {

@@ -1,7 +1,7 @@
-import { isIPv6 } from 'node:net';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { isLoopback } from '../../../../runtime/loopback.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { SystemAddresses } from '../../../systems/system-kind.ts';
 import { Agent, type AgentAddress } from './agent.ts';
@@ -81,9 +81,4 @@ export function agentProblems(agents: readonly Agent[]): string[] {
       ? [`the clock of the agent ${name} moved by ${formatDuration(clockDriftMs)} against ours: its times cannot be compared`]
       : [],
   );
-}
-
-function isLoopback(address: string): boolean {
-  const host = address.replace(/:\d+$/, '').replaceAll(/[[\]]/g, '');
-  return host === 'localhost' || host.startsWith('127.') || (isIPv6(host) && host === '::1');
 }

@@ -1,6 +1,5 @@
-import { describe, expect, test } from 'vitest';
-import { formatBytes, formatCount, formatLatency, formatNanoseconds, formatRate, formatShare } from '../../../runtime/numbers.ts';
-import { formatObserved } from './observed-value.ts';
+import { expect, test } from 'vitest';
+import { formatBytes, formatCount, formatLatency, formatNanoseconds, formatRate, formatShare, plural } from './numbers.ts';
 
 test.each([
   [0.42, '0.42ns'],
@@ -44,16 +43,7 @@ test('a latency that was not measured is a dash', () => {
   expect([formatLatency(undefined), formatLatency(12.34)]).toEqual(['–', '12.3ms']);
 });
 
-describe('what a threshold observed has the unit of its metric', () => {
-  test.each<[string, string, number | undefined, string]>([
-    ['response_time{phase:recovery}', 'p(99)<500', 312.4, '312ms'],
-    ['service_time', 'avg<5', 1.234, '1.23ms'],
-    ['operations_failed', 'rate<0.01', 0.0264, '2.64%'],
-    ['operations_failed', 'count<10', 32, '32'],
-    ['operations', 'rate>400', 495.4, '495.4/s'],
-    ['dropped_iterations', 'count<100', 1_240, '1,240'],
-    ['response_time', 'p(99)<500', undefined, 'nothing measured'],
-  ])('%s %s', (metric, threshold, observed, text) => {
-    expect(formatObserved(metric, threshold, observed)).toBe(text);
-  });
+test('a count has the singular or the plural of its noun', () => {
+  expect([0, 1, 1_200].map((count) => plural(count, 'worker'))).toEqual(['0 workers', '1 worker', '1,200 workers']);
+  expect(plural(2, 'retry', 'retries')).toBe('2 retries');
 });

@@ -1,0 +1,164 @@
+// Starts other programs, with one set of rules for signals, limits and error output. No shell is
+// involved, so arguments stay text.
+
+import { type ChildProcess, spawn, type SpawnOptions, spawnSync } from 'node:child_process';
+import { basename } from 'node:path';
+import { onAbort } from './abort.ts';
+import { systemClock } from './clock.ts';
+import { formatDuration } from './duration.ts';
+
+/** A program and its arguments. */
+export type CommandLine = readonly string[];
+
+export interface ProgramEnd {
+  readonly code: number | null;
+  readonly signal: string | null;
+  /** Set if the program could not be started. Its `code` is 'ENOENT' if the program is missing. */
+  readonly startError?: NodeJS.ErrnoException;
+}
+
+export interface StartOptions extends Pick<SpawnOptions, 'cwd' | 'uid' | 'gid' | 'serialization'> {
+  /** The whole environment. Default: that of this process. */
+  readonly env?: NodeJS.ProcessEnv | undefined;
+  /** Default: no input and no output, and stderr goes to `stderrTail`. */
+  readonly stdio?: SpawnOptions['stdio'];
+  /** Whether the caller reads a piped stderr itself. `stderrTail` is then empty. */
+  readonly readsStderr?: boolean;
+  /** Gives the program its own process group, which Ctrl-C in a terminal does not reach. */
+  readonly detached?: boolean;
+  /** When it is aborted, also before the start, the program gets `killSignal`. */
+  readonly signal?: AbortSignal | undefined;
+  /** Default 'SIGTERM'. */
+  readonly killSignal?: NodeJS.Signals;
+}
+
+export interface Program {
+  readonly child: ChildProcess;
+  /** Resolves when the program has exited and its output has arrived. Never rejects. */
+  readonly ended: Promise<ProgramEnd>;
+  /** Returns the last 2,000 characters of stderr so far, trimmed. */
+  stderrTail(): string;
+}
+
+export interface RunOptions extends Pick<StartOptions, 'cwd' | 'env' | 'detached' | 'signal'> {
+  /** Text for stdin. Default: none. */
+  readonly input?: string;
+  /** After this time the program is killed. Default: no limit. */
+  readonly timeoutMs?: number;
+}
+
+const TAIL_LENGTH = 2_000;
+const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
+/** How long to wait for output after the exit, because a descendant may keep the pipes open forever. */
+const OUTPUT_GRACE_MS = 2_000;
+
+/** A program did not start, or did not exit with 0. The message ends with the last of its output. */
+export class ProgramError extends Error {
+  override readonly name = 'ProgramError';
+  readonly end: ProgramEnd;
+  readonly stdout: string;
+  readonly stderr: string;
+  /** The message without the program's name. */
+  readonly reason: string;
+
+  /** @param limit says which limit the program exceeded, if it was killed for that */
+  constructor([program = '']: CommandLine, end: ProgramEnd, stdout: string, stderr: string, limit?: string) {
+    const reason = limit ?? ((stderr.trim() || stdout.trim()).slice(-TAIL_LENGTH) || describeEnd(end));
+    super(`${basename(program)} failed: ${reason}`, { cause: end.startError });
+    this.end = end;
+    this.stdout = stdout;
+    this.stderr = stderr;
+    this.reason = reason;
+  }
+}
+
+/** Such as 'exit code 1', 'SIGKILL' or 'could not be started: spawn git ENOENT'. */
+export function describeEnd({ code, signal, startError }: ProgramEnd): string {
+  return startError === undefined ? (signal ?? `exit code ${code}`) : `could not be started: ${startError.message}`;
+}
+
+/** Starts a program with which the caller communicates, or which keeps running. */
+export function startProgram([program = '', ...args]: CommandLine, options: StartOptions = {}): Program {
+  const { stdio = ['ignore', 'ignore', 'pipe'], readsStderr = false, signal, killSignal, ...rest } = options;
+  const child = spawn(program, args, { ...rest, stdio });
+  // Writing to a program that has exited fails with EPIPE. `ended` reports the cause.
+  child.stdin?.on('error', () => {});
+  let tail = '';
+  if (!readsStderr) child.stderr?.setEncoding('utf8').on('data', (text: string) => (tail = (tail + text).slice(-TAIL_LENGTH)));
+  const kill = (): void => void child.kill(killSignal);
+  if (signal?.aborted) kill();
+  const stopListening = signal && onAbort(signal, kill);
+  const ended = waitForEnd(child).finally(stopListening);
+  return { child, ended, stderrTail: () => tail.trim() };
+}
+
+function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
+  return new Promise((resolve) => {
+    // Errors after the start come from signals and messages to a program that has exited.
+    child.on('error', (startError) => child.pid === undefined && resolve({ code: null, signal: null, startError }));
+    child.once('close', (code, signal) => resolve({ code, signal }));
+    child.once('exit', (code, signal) => {
+      // The extra turn reads what has arrived while this process was stalled.
+      const giveUp = (): void => {
+        for (const pipe of child.stdio) pipe?.destroy();
+        resolve({ code, signal });
+      };
+      child.once(
+        'close',
+        systemClock.scheduleBackground(OUTPUT_GRACE_MS, () => systemClock.scheduleImmediate(giveUp)),
+      );
+    });
+  });
+}
+
+/**
+ * Runs a program to its end, and resolves with its stdout.
+ * @throws ProgramError, or the reason of an aborted `signal` after the program has exited
+ */
+export async function runProgram(command: CommandLine, { input, timeoutMs, ...options }: RunOptions = {}): Promise<string> {
+  options.signal?.throwIfAborted();
+  const stdio = [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'] as const;
+  const { child, ended } = startProgram(command, { ...options, stdio: [...stdio], readsStderr: true });
+  child.stdin?.end(input);
+  let limit: string | undefined;
+  const exceed = (reason: string): void => {
+    limit ??= reason;
+    child.kill('SIGKILL');
+  };
+  let bytes = 0;
+  const outputs = [child.stdout, child.stderr].map((stream) => {
+    const chunks: Buffer[] = [];
+    stream?.on('data', (chunk: Buffer) => ((bytes += chunk.length) > MAX_OUTPUT_BYTES ? exceed(TOO_MUCH) : chunks.push(chunk)));
+    return chunks;
+  });
+  const cancel = timeoutMs === undefined ? undefined : systemClock.schedule(timeoutMs, () => exceed(tooSlow(timeoutMs)));
+  const end = await ended.finally(cancel);
+  const [stdout = '', stderr = ''] = outputs.map((chunks) => Buffer.concat(chunks).toString());
+  if (end.code === 0 && bytes <= MAX_OUTPUT_BYTES) return stdout;
+  options.signal?.throwIfAborted();
+  throw new ProgramError(command, end, stdout, stderr, limit);
+}
+
+/** Like `runProgram`, but blocks the thread. @throws ProgramError */
+export function runProgramSync(command: CommandLine, options: Omit<RunOptions, 'signal' | 'detached'> = {}): string {
+  const [program = '', ...args] = command;
+  const { timeoutMs: timeout, ...rest } = options;
+  const result = spawnSync(program, args, {
+    ...rest,
+    timeout,
+    killSignal: 'SIGKILL',
+    maxBuffer: MAX_OUTPUT_BYTES,
+    encoding: 'utf8',
+  });
+  const error: NodeJS.ErrnoException | undefined = result.error;
+  if (result.status === 0 && error?.code !== 'ENOBUFS') return result.stdout;
+  const limit = error?.code === 'ETIMEDOUT' ? tooSlow(timeout ?? 0) : error?.code === 'ENOBUFS' ? TOO_MUCH : undefined;
+  const end = { code: result.status, signal: result.signal, ...(error !== undefined && !result.pid && { startError: error }) };
+  throw new ProgramError(command, end, result.stdout ?? '', result.stderr ?? '', limit);
+}
+
+const TOO_MUCH = `it printed more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`;
+
+function tooSlow(timeoutMs: number): string {
+  return `it took longer than ${formatDuration(timeoutMs)}`;
+}
