@@ -6,7 +6,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { LinkProcess } from '../src/harness/systems/members/link-process.ts';
-import { windtunnelBody } from '../src/harness/systems/members/server-body.ts';
+import { spawnWindtunnel } from '../src/harness/systems/members/process-handle.ts';
 import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { known } from '../src/runtime/assert.ts';
 import { systemClock } from '../src/runtime/clock.ts';
@@ -34,7 +34,7 @@ async function prepare(): Promise<PreparedSuite> {
   const folder = makeTemporaryFolder('bench-links');
   cleanup.defer(() => rmSync(folder, { recursive: true }));
   const links = new LinkProcess({
-    body: windtunnelBody(['links', '--cluster=bench', '--seed=1'], systemClock),
+    body: spawnWindtunnel(['links', '--cluster=bench', '--seed=1'], systemClock),
     logFile: join(folder, 'links.log'),
     clock: systemClock,
     onDeath: () => {},

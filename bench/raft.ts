@@ -8,7 +8,7 @@ import type { Effect, Input, Message, NodeId, Proposal } from '../src/reference/
 
 const PEERS: readonly NodeId[] = ['a', 'b', 'c'];
 /** The log is in memory, so begin a new cluster before it gets too long. */
-const MOST_ENTRIES = 200_000;
+const MAX_ENTRIES = 200_000;
 /** Enough calls to include work that happens only occasionally. */
 const COUNTED_TIMES = 100;
 
@@ -90,7 +90,7 @@ function prepare(): PreparedSuite {
   const proposeToApplied = (size: number) => ({
     operationsPerCall: size,
     operation: () => {
-      if (cluster.appliedIndex > MOST_ENTRIES) cluster = new Cluster();
+      if (cluster.appliedIndex > MAX_ENTRIES) cluster = new Cluster();
       return propose(cluster, size);
     },
     count: () => count(COUNTED_TIMES, size, (own) => propose(own, size)),

@@ -97,7 +97,7 @@ interface Step {
 }
 
 /** Beyond this, a run falls further and further behind its agents. */
-const MOST_BEHIND_MS = 500;
+const MAX_BEHIND_MS = 500;
 const BUSY = 0.95;
 
 function scenarioOf(rate: number, seconds: number) {
@@ -167,7 +167,7 @@ async function measure(rate: number, seconds: number, processes: readonly Agents
 
 /** The bottleneck, or undefined if the run kept up. */
 function limitOf({ behindMs, busy, agentsBusy }: Step): string | undefined {
-  if (behindMs <= MOST_BEHIND_MS) return undefined;
+  if (behindMs <= MAX_BEHIND_MS) return undefined;
   if (busy >= BUSY) return 'the event loop of the run';
   return agentsBusy >= BUSY ? 'the made-up agents: more --processes' : 'the cores of this machine';
 }

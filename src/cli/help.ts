@@ -4,12 +4,12 @@ import { fold, hang, wrap } from '../harness/report/text/text.ts';
 import type { Command, OptionSpec } from './command.ts';
 
 /** Widest column for flags. After a longer flag, its description starts on the next line. */
-const MOST_LEFT = 30;
+const MAX_LEFT = 30;
 
 export function helpOf(command: Command, width: number): string {
   const options = Object.entries(command.options);
   const groups = Map.groupBy(options, ([, { group = 'Options' }]) => group);
-  const left = Math.min(MOST_LEFT, Math.max(0, ...options.map((option) => flagOf(option).length)) + 2);
+  const left = Math.min(MAX_LEFT, Math.max(0, ...options.map((option) => flagOf(option).length)) + 2);
   return [
     ...wrap(command.summary, width),
     '',

@@ -5,11 +5,11 @@ import { basename, dirname, join } from 'node:path';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { formatDuration } from '../runtime/duration.ts';
-import { choicesFor, harshKinds, type Quarry, USUAL, type Wishes } from '../harness/explore/hunt/choices.ts';
-import { groundOf } from '../harness/explore/hunt/ground.ts';
+import { choicesFor, harshKinds, type HuntTarget, USUAL, type Wishes } from '../harness/explore/hunt/choices.ts';
+import { createSearchSpace } from '../harness/explore/hunt/search-space.ts';
 import { exitCodeOf, hunt, type Hunted } from '../harness/explore/hunt/hunt.ts';
 import { onThisMachine } from '../harness/explore/hunt/machine.ts';
-import type { Ground, Plan } from '../harness/explore/hunt/plan.ts';
+import type { SearchSpace, Plan } from '../harness/explore/hunt/plan.ts';
 import { play } from '../harness/explore/hunt/player.ts';
 import { sourceOf } from '../harness/explore/hunt/source.ts';
 import {
@@ -61,7 +61,7 @@ const COMMENT_WIDTH = 97;
 /** Resolves with the exit code. @throws ScenarioError, ConfigurationError before any try */
 export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const clock = systemClock;
-  const quarry = await loadQuarry(order.scenario);
+  const quarry = await loadHuntTarget(order.scenario);
   const { ground, notDrawn } = await survey(quarry, order);
   const id = `hunt-${resultId(clock.wallTime(), undefined).replace(/-.*/, '')}`;
   // Modules are named without symbolic links, and the tries name theirs by relative paths.
@@ -108,16 +108,16 @@ function say(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-async function loadQuarry(name: string): Promise<Quarry> {
+async function loadHuntTarget(name: string): Promise<HuntTarget> {
   const valid = known((await loadScenarios([name], packageFolder('scenarios')))[0], 'one scenario was loaded');
   rememberSecretsOf(valid, variablesOf(valid), secretOptions(valid));
   return { valid, written: await scenarioIn(known(valid.module, 'it was loaded from a module')) };
 }
 
 async function survey(
-  quarry: Quarry,
+  quarry: HuntTarget,
   order: HuntOrder,
-): Promise<{ readonly ground: Ground; readonly notDrawn: Hunt['notDrawn'] }> {
+): Promise<{ readonly ground: SearchSpace; readonly notDrawn: Hunt['notDrawn'] }> {
   const { valid } = quarry;
   const wanted = choicesFor(quarry, order);
   const { choices, notDrawn } = await onThisMachine(valid, wanted);
@@ -127,13 +127,13 @@ async function survey(
   // Whoever names the kinds wants no others, and so none of the scenario's.
   const asWrittenUpToMs = order.kinds === undefined ? Math.max(AS_WRITTEN_ALWAYS_MS, order.budgetMs * AS_WRITTEN_SHARE) : 0;
   return {
-    ground: groundOf(quarry, { choices, majorities: order.majorities, durationMs: order.durationMs, asWrittenUpToMs }),
+    ground: createSearchSpace(quarry, { choices, majorities: order.majorities, durationMs: order.durationMs, asWrittenUpToMs }),
     notDrawn: [...notDrawn, ...harsh.map((kind) => ({ kind, reason }))],
   };
 }
 
 /** Called after every try, so that even a hunt that is killed leaves what it had. */
-async function keep(quarry: Quarry, hunted: Hunted, folder: string): Promise<void> {
+async function keep(quarry: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
     attempt(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));
   await write(HUNT_FILE, `${JSON.stringify(huntSchema.parse(hunted.hunt), null, 2)}\n`);
@@ -141,7 +141,7 @@ async function keep(quarry: Quarry, hunted: Hunted, folder: string): Promise<voi
   if (source !== undefined) await write(SMALLEST_FILE, source);
 }
 
-function smallestSource(quarry: Quarry, { hunt: whole, smallest }: Hunted, file: string): string | undefined {
+function smallestSource(quarry: HuntTarget, { hunt: whole, smallest }: Hunted, file: string): string | undefined {
   const { failure } = whole;
   if (failure === undefined || smallest === undefined) return undefined;
   const variables = variablesOf(quarry.valid);
@@ -154,7 +154,7 @@ function smallestSource(quarry: Quarry, { hunt: whole, smallest }: Hunted, file:
   ]);
 }
 
-async function leave(quarry: Quarry, hunted: Hunted, folder: string, save: string | undefined): Promise<Left | undefined> {
+async function leave(quarry: HuntTarget, hunted: Hunted, folder: string, save: string | undefined): Promise<Left | undefined> {
   const { hunt: whole, smallest } = hunted;
   if (whole.failure === undefined || smallest === undefined) return undefined;
   let file = join(folder, SMALLEST_FILE);

@@ -8,7 +8,7 @@ import { createExporter } from '../telemetry/trace-destination.ts';
 import type { Tracing } from '../telemetry/tracing.ts';
 
 /** Spans of this many of the latest wanted traces are also sent if they end later. */
-const MOST_WANTED = 16_384;
+const MAX_WANTED = 16_384;
 
 export interface TraceReceiver {
   /** Resolves when the spans that exist of all wanted traces are sent or dropped. */
@@ -30,7 +30,7 @@ export async function openTraceReceiver(
     send(traceIds) {
       wanted = [...wanted, ...traceIds];
       collect();
-      wanted = wanted.slice(-MOST_WANTED);
+      wanted = wanted.slice(-MAX_WANTED);
       return spans.flush();
     },
     async close(timeoutMs) {

@@ -70,7 +70,7 @@ export class RunError extends Error {
   }
 }
 
-const MOST_OUTPUT_BYTES = 2 ** 20;
+const MAX_OUTPUT_BYTES = 2 ** 20;
 
 const OPTIONS = Object.keys({
   signal: true,
@@ -183,7 +183,7 @@ async function carryOut(
   try {
     const [code] = (await once(child, 'exit')) as [number | null];
     const { size } = await file.stat();
-    const length = Math.min(size, MOST_OUTPUT_BYTES);
+    const length = Math.min(size, MAX_OUTPUT_BYTES);
     const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
     return { exitCode: code ?? EXIT.error, output: buffer.toString() };
   } finally {

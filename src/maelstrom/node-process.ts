@@ -6,7 +6,7 @@ import type { Guard } from '../harness/systems/members/guard.ts';
 import { LogFile } from '../harness/systems/members/log-file.ts';
 import { LastLines, readLines } from '../harness/systems/members/output-lines.ts';
 import { MARK } from '../harness/systems/members/process-family.ts';
-import { ChildBody, endingOf } from '../harness/systems/members/server-body.ts';
+import { ChildHandle, endingOf } from '../harness/systems/members/process-handle.ts';
 import { type Packet, packetOf } from './protocol.ts';
 import { type Hear, MaelstromError, type TestedNode } from './test-run.ts';
 
@@ -25,16 +25,19 @@ export interface NodeProcessOptions {
 /** Characters. */
 const LONGEST_MESSAGE = 16 << 20;
 /** Size of the messages that may wait for a node that does not read them. */
-const MOST_UNREAD = 64 << 20;
+const MAX_UNREAD = 64 << 20;
 
 export class NodeProcess implements TestedNode {
-  readonly #body: ChildBody;
+  readonly #body: ChildHandle;
   readonly #logged: Promise<void>;
   readonly #fail: (problem: string) => void;
   #isStopped = false;
 
   private constructor({ id, command, logFile, clock, hear, onFailure }: NodeProcessOptions, program: string, mark: string) {
-    this.#body = new ChildBody({ program, words: command.slice(1), environment: { ...process.env, [MARK]: mark }, mark }, clock);
+    this.#body = new ChildHandle(
+      { program, words: command.slice(1), environment: { ...process.env, [MARK]: mark }, mark },
+      clock,
+    );
     const { stdout, stderr, ended } = this.#body;
     const log = new LogFile(logFile, { replaces: true });
     const lastLines = new LastLines();
@@ -71,7 +74,7 @@ export class NodeProcess implements TestedNode {
 
   receive(packet: Packet): void {
     const { stdin } = this.#body;
-    if (stdin.writableLength > MOST_UNREAD) this.#fail(`does not read its input: more than ${MOST_UNREAD >> 20} MiB wait for it`);
+    if (stdin.writableLength > MAX_UNREAD) this.#fail(`does not read its input: more than ${MAX_UNREAD >> 20} MiB wait for it`);
     else stdin.write(`${JSON.stringify(packet)}\n`);
   }
 

@@ -10,7 +10,7 @@ export const HIDDEN = '***';
 const INHERITED = 'windtunnel.secrets';
 const INHERITED_TABLE = 'windtunnel.fingerprints';
 /** Bounds the time that a text takes. A large body can have any number of values. */
-const MOST_SECRETS = 1_000;
+const MAX_SECRETS = 1_000;
 /** Shorter secrets are hidden only as whole words. */
 const LONG = 8;
 
@@ -39,7 +39,7 @@ let unreported: number[] | undefined;
 /** From now on, `hideSecrets` hides these values, also in threads that start later. */
 export function rememberSecrets(values: Iterable<string>): void {
   const before = secrets.size;
-  for (const value of values) if (secrets.size < MOST_SECRETS) secrets.add(value);
+  for (const value of values) if (secrets.size < MAX_SECRETS) secrets.add(value);
   if (secrets.size === before) return;
   spellings = spellingsOf(secrets);
   setEnvironmentData(INHERITED, [...secrets]);

@@ -20,7 +20,7 @@ export interface FaultOptions {
   readonly electorates: () => readonly (readonly string[])[];
 }
 
-const MOST_WANTED = 3;
+const MAX_WANTED = 3;
 
 export class Faults {
   readonly #options: FaultOptions;
@@ -182,7 +182,7 @@ export class Faults {
     const recovering = machines.filter(({ id, recovers }) => recovers && next.includes(id));
     // A node that does not know of a lost disk could count on nodes that must not vote.
     if (2 * recovering.length >= next.length) return { voters, learners };
-    this.#wanted = [...this.#wanted, next].slice(-MOST_WANTED);
+    this.#wanted = [...this.#wanted, next].slice(-MAX_WANTED);
     const others = [...learners, ...voters, ...outside].filter((id) => !promoted.includes(id) && !kept.includes(id));
     return { voters: next, learners: chosen(others, 0.6) };
   }

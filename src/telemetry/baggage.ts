@@ -13,8 +13,8 @@ export type Baggage = ReadonlyMap<string, BaggageEntry>;
 export const NO_BAGGAGE: Baggage = new Map();
 
 /** Limits of the specification (section 3.3.2): members, and bytes of the header. */
-export const MOST_BAGGAGE_MEMBERS = 180;
-export const MOST_BAGGAGE_BYTES = 8_192;
+export const MAX_BAGGAGE_MEMBERS = 180;
+export const MAX_BAGGAGE_BYTES = 8_192;
 
 /** No header can carry this baggage key or property. */
 export class BaggageError extends Error {
@@ -65,9 +65,9 @@ export class BaggageReader {
 
   #add(bytes: number, key: string, entry: BaggageEntry): boolean {
     const separator = this.#bytes === 0 ? 0 : 1;
-    const full = this.#entries.size >= MOST_BAGGAGE_MEMBERS && !this.#entries.has(key);
-    if (full || this.#bytes + separator + bytes > MOST_BAGGAGE_BYTES) {
-      this.#report(`baggage beyond ${MOST_BAGGAGE_MEMBERS} members or ${MOST_BAGGAGE_BYTES} bytes was dropped`);
+    const full = this.#entries.size >= MAX_BAGGAGE_MEMBERS && !this.#entries.has(key);
+    if (full || this.#bytes + separator + bytes > MAX_BAGGAGE_BYTES) {
+      this.#report(`baggage beyond ${MAX_BAGGAGE_MEMBERS} members or ${MAX_BAGGAGE_BYTES} bytes was dropped`);
       return false;
     }
     this.#bytes += separator + bytes;
@@ -87,7 +87,7 @@ export function formatBaggage(baggage: Baggage): { readonly text: string; readon
   for (const [key, { value, properties }] of baggage) {
     const member = `${key}=${encode(value)}${properties === '' ? '' : `;${properties}`}`;
     const longer = text === '' ? member : `${text},${member}`;
-    if (members === MOST_BAGGAGE_MEMBERS || longer.length > MOST_BAGGAGE_BYTES) continue;
+    if (members === MAX_BAGGAGE_MEMBERS || longer.length > MAX_BAGGAGE_BYTES) continue;
     text = longer;
     members++;
   }

@@ -3,7 +3,7 @@
 import { Metadata } from '@grpc/grpc-js';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../runtime/random.ts';
-import { BaggageError, MOST_BAGGAGE_BYTES } from './baggage.ts';
+import { BaggageError, MAX_BAGGAGE_BYTES } from './baggage.ts';
 import { DistributedContext } from './context.ts';
 import { currentContext, withContext } from './current-context.ts';
 import { extractFromHeaders, extractFromMetadata, injectIntoHeaders, injectIntoMetadata } from './propagation.ts';
@@ -310,7 +310,7 @@ describe('baggage', () => {
   });
 
   test('at most 8192 bytes are taken, from all headers together', () => {
-    const half = 'x'.repeat(MOST_BAGGAGE_BYTES / 2 - 2);
+    const half = 'x'.repeat(MAX_BAGGAGE_BYTES / 2 - 2);
     // 'a=' + half, a comma, 'b=' + half: one byte too many.
     expect(values(read(`a=${half},b=${half}`).context)).toEqual({ a: half });
     expect(read(`a=${half},b=${half.slice(1)}`)).not.toHaveProperty('problem');

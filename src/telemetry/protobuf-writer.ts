@@ -7,14 +7,14 @@ const FIELD_BYTES = 16;
 
 /** Most texts are names of attributes and spans, or one of a few values. */
 const encodedTexts = new Map<string, Uint8Array>();
-const MOST_TEXTS = 1_024;
+const MAX_TEXTS = 1_024;
 const LONGEST_TEXT = 256;
 
 function utf8Of(text: string): Uint8Array {
   let bytes = encodedTexts.get(text);
   if (bytes !== undefined) return bytes;
   bytes = new TextEncoder().encode(text);
-  if (encodedTexts.size >= MOST_TEXTS) encodedTexts.clear();
+  if (encodedTexts.size >= MAX_TEXTS) encodedTexts.clear();
   if (text.length <= LONGEST_TEXT) encodedTexts.set(text, bytes);
   return bytes;
 }

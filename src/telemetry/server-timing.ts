@@ -5,8 +5,8 @@ export interface Timing {
   readonly ms: number;
 }
 
-const MOST_TIMINGS = 16;
-const MOST_NAME = 64;
+const MAX_TIMINGS = 16;
+const MAX_NAME = 64;
 
 /** The metrics that have a duration, summed by name. Ignores malformed ones, as browsers do. */
 export function parseServerTiming(header: string): Timing[] {
@@ -16,8 +16,8 @@ export function parseServerTiming(header: string): Timing[] {
   for (const metric of bare.split(',')) {
     const [name = '', ...parameters] = metric.split(';').map((each) => each.trim());
     const ms = Number(parameters.find((each) => /^dur\s*=/i.test(each))?.split('=')[1]);
-    const isValid = /^[\w!#$%&'*+.^`|~-]+$/.test(name) && name.length <= MOST_NAME && ms > 0 && Number.isFinite(ms);
-    if (isValid && (sums.has(name) || sums.size < MOST_TIMINGS)) sums.set(name, (sums.get(name) ?? 0) + ms);
+    const isValid = /^[\w!#$%&'*+.^`|~-]+$/.test(name) && name.length <= MAX_NAME && ms > 0 && Number.isFinite(ms);
+    if (isValid && (sums.has(name) || sums.size < MAX_TIMINGS)) sums.set(name, (sums.get(name) ?? 0) + ms);
   }
   return [...sums].map(([name, ms]) => ({ name, ms }));
 }

@@ -65,7 +65,7 @@ const KEY = `(?:[a-z]${KEY_CHARACTERS}{0,255}|[a-z0-9]${KEY_CHARACTERS}{0,240}@[
 const VALUE = '[\\x20-\\x2b\\x2d-\\x3c\\x3e-\\x7e]{0,255}[\\x21-\\x2b\\x2d-\\x3c\\x3e-\\x7e]';
 const MEMBER = new RegExp(`^(${KEY})=${VALUE}$`);
 
-const MOST_MEMBERS = 32;
+const MAX_MEMBERS = 32;
 /** The length that vendors should propagate (section 3.3.1.5). Longer states are shortened. */
 const LONGEST_TRACESTATE = 512;
 const LARGE_MEMBER = 128;
@@ -83,7 +83,7 @@ export function parseTracestate(headers: readonly string[]): Parsed<string> {
     .map(trimOptionalSpace)
     .filter((member) => member !== '');
   const refuse = (why: string): Parsed<string> => ({ ok: false, problem: `tracestate ${quote(headers.join(','))}: ${why}` });
-  if (members.length > MOST_MEMBERS) return refuse(`${members.length} members, the limit is ${MOST_MEMBERS}`);
+  if (members.length > MAX_MEMBERS) return refuse(`${members.length} members, the limit is ${MAX_MEMBERS}`);
   const keys = new Set<string>();
   for (const member of members) {
     const key = MEMBER.exec(member)?.[1];

@@ -11,7 +11,7 @@ import { scenarioNameOf } from '../scenario-file.ts';
 
 const DEFAULT_BUDGET_MS = 10 * 60_000;
 const DEFAULT_REPEATS = 5;
-const MOST_REPEATS = 1_000;
+const MAX_REPEATS = 1_000;
 /** A warm-up, a fault with an election, and a recovery. */
 const SHORTEST_TRY_MS = 10_000;
 
@@ -70,7 +70,7 @@ Examples:
         ?.split(',')
         .map((kind) => kind.trim()),
       majorities: flag(invocation, 'majorities'),
-      repeats: wholeNumber(invocation, 'repeats', 0, MOST_REPEATS) ?? DEFAULT_REPEATS,
+      repeats: wholeNumber(invocation, 'repeats', 0, MAX_REPEATS) ?? DEFAULT_REPEATS,
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       save: newFileOf(invocation),
       results: resolve(text(invocation, 'results') ?? resultsFolder()),

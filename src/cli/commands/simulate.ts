@@ -10,7 +10,7 @@ import { type CommandDefinition, flag, type Invocation, text, UsageError, wholeN
 import { catchInterrupts } from '../interrupt.ts';
 
 const DEFAULT_SEEDS = 300;
-const MOST_NODES = 9;
+const MAX_NODES = 9;
 
 export const simulate: CommandDefinition = {
   options: {
@@ -58,7 +58,7 @@ function rangeOf(invocation: Invocation): Range {
   return {
     from,
     seeds: wholeNumber(invocation, 'seeds', 1, 1e9) ?? DEFAULT_SEEDS,
-    nodes: wholeNumber(invocation, 'nodes', 1, MOST_NODES),
+    nodes: wholeNumber(invocation, 'nodes', 1, MAX_NODES),
   };
 }
 

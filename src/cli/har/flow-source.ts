@@ -8,7 +8,7 @@ import { Values } from './values.ts';
 /** Shorter gaps are the browser's own work. After longer ones, the user had walked away. */
 const SHORTEST_PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 10_000;
-const MOST_HOSTS = 5;
+const MAX_HOSTS = 5;
 
 export interface FlowSource {
   readonly source: string;
@@ -23,7 +23,7 @@ export function flowSource(recording: Recording, name: string, module: string): 
   const values = new Values(statementsOf(recording, new Values()).values.variables.keys());
   const { statements } = statementsOf(recording, values);
   const variables = [...values.variables.values()];
-  const hosts = `${otherHosts.slice(0, MOST_HOSTS).join(', ')}${otherHosts.length > MOST_HOSTS ? ' and more' : ''}`;
+  const hosts = `${otherHosts.slice(0, MAX_HOSTS).join(', ')}${otherHosts.length > MAX_HOSTS ? ' and more' : ''}`;
   const source = [
     `// Made from a browser's recording: ${visits.length} of its ${recorded} requests. Static files are left out, and`,
     '// `http` keeps cookies and follows redirects by itself. Read it before you commit it.',

@@ -10,7 +10,7 @@ import { asArgument, asScenarioName, createFile, moduleFor, scenarioNameOf } fro
 import { flowSource } from './flow-source.ts';
 import { readRecording } from './recording.ts';
 
-const MOST_BYTES = 256 * 2 ** 20;
+const MAX_BYTES = 256 * 2 ** 20;
 
 /** Resolves with the exit code. @throws UsageError */
 export async function initFromHar(har: string, { options, positionals }: Invocation): Promise<number> {
@@ -36,7 +36,7 @@ export async function initFromHar(har: string, { options, positionals }: Invocat
 async function contentOf(har: string): Promise<string> {
   let bytes: Buffer;
   try {
-    if ((await stat(har)).size > MOST_BYTES) throw new Error(`it has more than ${MOST_BYTES >> 20} MiB; record a shorter visit`);
+    if ((await stat(har)).size > MAX_BYTES) throw new Error(`it has more than ${MAX_BYTES >> 20} MiB; record a shorter visit`);
     bytes = await readFile(har);
   } catch (error) {
     throw new UsageError(`cannot read ${har}: ${errorMessage(error)}`);

@@ -61,7 +61,7 @@ export const KUBERNETES_OPTIONS = {
   'dry-run': { description: 'with --on: print the manifests as YAML, and run nothing' },
 } satisfies Record<string, OptionSpec>;
 
-const MOST_AGENTS = 1_000;
+const MAX_AGENTS = 1_000;
 /** Time for a run's warm-ups and checks. */
 const SPARE_SECONDS = 3_300;
 const LONGEST_START_MS = 24 * 3_600_000;
@@ -106,7 +106,7 @@ function jobOf(invocation: Invocation, loadMs: number): Omit<AgentJob, 'namespac
   const on = text(invocation, 'on');
   if (on === undefined || !/^kubernetes(=.+)?$/.test(on))
     throw new UsageError(`--on takes 'kubernetes' or 'kubernetes=CONTEXT', not '${on}'`);
-  const agents = wholeNumber(invocation, 'agents', 1, MOST_AGENTS);
+  const agents = wholeNumber(invocation, 'agents', 1, MAX_AGENTS);
   if (agents === undefined) throw new UsageError('--on needs --agents, which says how many: --agents 4');
   const image = text(invocation, 'agent-image');
   if (image === undefined)

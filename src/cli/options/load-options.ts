@@ -10,7 +10,7 @@ export const DEFAULT_RATE = 100;
 export const DEFAULT_DURATION = '20s';
 export const DEFAULT_VUS = 10;
 /** Limits concurrent requests for --rate without --vus, because each may need a connection. */
-const MOST_VUS = 10_000;
+const MAX_VUS = 10_000;
 
 export interface DescribedLoad {
   readonly load: Load;
@@ -99,7 +99,7 @@ function stageOf(word: string): { readonly duration: string; readonly target: Ra
 
 /** A request takes the timeout at most, or a little longer with late timers. */
 function usersFor(perSecond: number, timeout: string): number {
-  return Math.max(1, Math.min(MOST_VUS, Math.ceil((perSecond * (parseDuration(timeout) + 1_000)) / 1_000)));
+  return Math.max(1, Math.min(MAX_VUS, Math.ceil((perSecond * (parseDuration(timeout) + 1_000)) / 1_000)));
 }
 
 function people(count: number): string {

@@ -107,11 +107,11 @@ function moneyOf(operations: readonly Operation[], start: BankStart | undefined)
   // Some systems show an account only while it holds money.
   if (start === undefined) for (const each of moved) for (const name of accountsOf(each, names)) names.add(name);
   const positions = new Map([...names].map((name, position) => [name, position]));
-  return { names: [...names], positions, coins: 10 ** Math.min(decimals, MOST_DECIMALS) };
+  return { names: [...names], positions, coins: 10 ** Math.min(decimals, MAX_DECIMALS) };
 }
 
 /** More decimals than any currency has, but few enough for exact whole numbers. */
-const MOST_DECIMALS = 6;
+const MAX_DECIMALS = 6;
 
 function decimalsOf(amount: unknown): number {
   return typeof amount === 'number' ? (/\.(\d+)$/.exec(String(amount))?.[1]?.length ?? 0) : 0;

@@ -81,7 +81,7 @@ export interface CheckedFile {
 }
 
 /** With fewer successes, a history shows how a system fails, not whether it is right. */
-export const LEAST_SUCCESSES = 0.1;
+export const MIN_SUCCESSES = 0.1;
 
 /**
  * Reads and checks the history at `path` ('-' is standard input). The verdict is `unknown` if time
@@ -131,7 +131,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   }
   const { operations, succeeded } = progress.evidence;
   const worst = worstOf(results) ?? 'valid';
-  const isThin = worst === 'valid' && succeeded < operations * LEAST_SUCCESSES;
+  const isThin = worst === 'valid' && succeeded < operations * MIN_SUCCESSES;
   const reason = `only ${succeeded.toLocaleString('en-US')} of ${operations.toLocaleString('en-US')} operations succeeded`;
   const summary = results.map((result) => summaryOf(result)).join('\n');
   return {

@@ -11,7 +11,7 @@ import { checksOf } from '../scenario/discover.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { workloadKind } from '../workloads/registry.ts';
 import type { CheckerResult } from './checkers/checker.ts';
-import { checkFile, countsOf, LEAST_SUCCESSES, summaryOf, worstOf } from './check-file.ts';
+import { checkFile, countsOf, MIN_SUCCESSES, summaryOf, worstOf } from './check-file.ts';
 import { HistoryStructureError } from './operation.ts';
 import { type Limits, readOperations, runOwnCheck } from './own-checks.ts';
 import { storedPictures } from './stored-pictures.ts';
@@ -19,7 +19,7 @@ import { promiseOf } from './strongest.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 
 /** Maximum operations in one explanation, to keep it readable. */
-const MOST_EXPLAINED = 500;
+const MAX_EXPLAINED = 500;
 
 /**
  * Returns the results for each history, in order, then those of checks that workloads and the
@@ -99,7 +99,7 @@ function entryOf(result: CheckerResult, operations: number, durationMs: number):
     operations,
     durationMs,
     counts: countsOf(result),
-    ...(result.verdict === 'violated' && { explanation: summaryOf(result, MOST_EXPLAINED) }),
+    ...(result.verdict === 'violated' && { explanation: summaryOf(result, MAX_EXPLAINED) }),
     ...storedPictures(result),
   };
 }
@@ -139,7 +139,7 @@ export function answersVerdict(
   checked: CheckedOperations,
 ): ScenarioResult['verdicts']['correct'] {
   const verdict = worstOf(checks.filter((check) => !isAboutNodes(check)));
-  const isHardlyAny = checked.succeeded < Math.max(1, checked.operations * LEAST_SUCCESSES);
+  const isHardlyAny = checked.succeeded < Math.max(1, checked.operations * MIN_SUCCESSES);
   return verdict === 'valid' && isHardlyAny ? 'unknown' : (verdict ?? 'unchecked');
 }
 

@@ -11,7 +11,7 @@ import { checkQueue, describeQueueOperation } from './queue.ts';
 import { type CheckerVerdict, contradicted } from './verdict.ts';
 
 /** Maximum operations to search. The search copies the queue for every step. */
-const MOST_SEARCHED = 2_000;
+const MAX_SEARCHED = 2_000;
 const MAX_STEPS = 200_000;
 
 /**
@@ -32,7 +32,7 @@ export async function checkFifoQueue(
   });
   const overtaken = findOvertaken(operations);
   if (overtaken !== undefined) return violated('what went in later came out first', overtaken);
-  if (operations.length <= MOST_SEARCHED) {
+  if (operations.length <= MAX_SEARCHED) {
     const result = await checkLinearizability(operations, { ...limits, model: FIFO_QUEUE, maxSteps: MAX_STEPS });
     if (result.verdict === 'violated') {
       const witness = result.explanation.witness.map(({ operation }) => operation);

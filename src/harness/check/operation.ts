@@ -74,7 +74,7 @@ export interface Evidence {
 }
 
 /** Idle processes that keep their entry. A history may have a new process for each operation. */
-const MOST_IDLE = 10_000;
+const MAX_IDLE = 10_000;
 
 /** Pairs events one by one. Keeps only the operations under way in memory. */
 export class Pairing {
@@ -148,7 +148,7 @@ export class Pairing {
       const reason = `process ${process} completes on key ${event.key} what it invoked on key ${operation.key}`;
       throw new HistoryStructureError(event.index, reason);
     }
-    if (event.type === 'info' || this.#underWay.size > MOST_IDLE) this.#underWay.delete(process);
+    if (event.type === 'info' || this.#underWay.size > MAX_IDLE) this.#underWay.delete(process);
     else this.#underWay.set(process, undefined);
     if (event.type === 'ok') this.#succeeded++;
     else if (event.type === 'fail') this.#failed++;

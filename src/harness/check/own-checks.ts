@@ -19,7 +19,7 @@ export interface Limits {
   readonly clock: Clock;
 }
 
-const MOST_SHOWN = 100;
+const MAX_SHOWN = 100;
 
 /** Reads a history in Windtunnel's format. Throws like `openHistory` and `pairOperations`. */
 export async function readOperations(path: string, workload: string): Promise<CheckedOperation[]> {
@@ -88,7 +88,7 @@ function isList(value: unknown): value is readonly Operation[] {
 }
 
 function violated(reason: string, operations: readonly Operation[]): Verdict {
-  const shown = operations.slice(0, MOST_SHOWN).map((operation) => lineOf(operation, describe(operation)));
+  const shown = operations.slice(0, MAX_SHOWN).map((operation) => lineOf(operation, describe(operation)));
   const more = operations.length - shown.length;
   return {
     verdict: 'violated',

@@ -17,7 +17,7 @@ interface Difference {
   readonly extra: readonly unknown[];
 }
 
-const MOST_EXPLAINED = 10;
+const MAX_EXPLAINED = 10;
 
 export class Replicas {
   readonly #model: HistoryModel;
@@ -81,7 +81,7 @@ export class Replicas {
   }
 
   #violation(differences: readonly Difference[], operations: readonly Operation[], unread: readonly string[]) {
-    const shown = differences.slice(0, MOST_EXPLAINED).map((difference) => {
+    const shown = differences.slice(0, MAX_EXPLAINED).map((difference) => {
       const writes = acknowledgedIn(difference, operations);
       return { writes, text: this.#describe(difference, writes.length) };
     });

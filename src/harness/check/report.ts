@@ -72,7 +72,7 @@ export function refusalOf(path: string, error: string): CheckedHistory {
 }
 
 /** Maximum operations to draw for one violation: those nearest to the stuck one. */
-const MOST_DRAWN = 60;
+const MAX_DRAWN = 60;
 
 export function picturesOf(result: CheckerResult): ViolationPicture[] {
   if (result.verdict !== 'violated') return [];
@@ -91,7 +91,7 @@ export function picturesOf(result: CheckerResult): ViolationPicture[] {
   const where = key === undefined ? '' : ` on key ${key}`;
   const what = `Process ${stuck.operation.process}, ${stuck.text}`;
   const title = `${what}: no order of these operations${where} allows it${note === undefined ? '' : `; ${note}`}`;
-  const operations = around(witness, stuck, MOST_DRAWN).map(({ operation, text }) =>
+  const operations = around(witness, stuck, MAX_DRAWN).map(({ operation, text }) =>
     involved(operation, text, operation === stuck.operation),
   );
   return [{ title, operations, dependencies: [] }];

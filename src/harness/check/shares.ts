@@ -13,7 +13,7 @@ import type { ShareRequest, ShareResult } from './share-worker.ts';
 /** Smallest file size for which a thread saves more time than it takes to start. */
 const LONG_BYTES = 32 * 1024 * 1024;
 /** Each thread reads everything, so a third would save little and need as much memory. */
-const MOST_THREADS = 2;
+const MAX_THREADS = 2;
 /** Memory that a thread may fill before it collects garbage, in MiB. */
 const YOUNG_MB = 8;
 
@@ -22,7 +22,7 @@ export function helpWith(path: string, threads: number): (options: AskedOfFile) 
   return (options) => {
     const file = path === STANDARD_INPUT ? undefined : statSync(path, { throwIfNoEntry: false });
     const isLong = file?.isFile() === true && file.size >= LONG_BYTES;
-    return isLong && threads > 1 ? new Helpers(path, options, Math.min(threads, MOST_THREADS)) : undefined;
+    return isLong && threads > 1 ? new Helpers(path, options, Math.min(threads, MAX_THREADS)) : undefined;
   };
 }
 

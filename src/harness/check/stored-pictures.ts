@@ -6,15 +6,15 @@ import { cut } from '../result/text-limits.ts';
 import type { CheckerResult } from './checkers/checker.ts';
 import { picturesOf } from './report.ts';
 
-const MOST_PICTURES = 3;
+const MAX_PICTURES = 3;
 /** A longer cycle is explained in words alone. */
-const MOST_OPERATIONS = 100;
+const MAX_OPERATIONS = 100;
 
 export function storedPictures(result: CheckerResult): Pick<CheckResult, 'violations'> {
   const shown = (text: string): string => cut(hideSecrets(text), 'message');
   const violations = picturesOf(result)
-    .filter(({ operations }) => operations.length <= MOST_OPERATIONS)
-    .slice(0, MOST_PICTURES)
+    .filter(({ operations }) => operations.length <= MAX_OPERATIONS)
+    .slice(0, MAX_PICTURES)
     .map(({ title, operations, dependencies }) => ({
       title: shown(title),
       operations: operations.map((operation) => ({ ...operation, text: shown(operation.text) })),

@@ -10,7 +10,7 @@ const exit = (atMs: number, more: object = {}): SystemEvent => ({
   wallMs: 100_000 + atMs,
   expected: false,
   how: 'exit code 1',
-  lastWords: 'reading the log\nbad checksum',
+  outputTail: 'reading the log\nbad checksum',
   ...more,
 });
 const judge = (events: SystemEvent[], faults: Parameters<typeof casualtiesOf>[1] = [power]) =>
@@ -37,7 +37,7 @@ test.for([
 test.for<[string, SystemEvent[]]>([
   ['the fault killed it', [exit(3_001, { expected: true })]],
   ['our own links ended', [exit(4_900, { member: 'links', isOurs: true }), exit(5_000)]],
-  ['its port was taken', [exit(3_900, { failedStart: 'ended', lastWords: 'bind: Address already in use' })]],
+  ['its port was taken', [exit(3_900, { failedStart: 'ended', outputTail: 'bind: Address already in use' })]],
   ['our own disk failed', [exit(5_000), { type: 'disk-failed', member: 'db', wallMs: 105_001, reason: 'a bug' }]],
 ])('nobody is accused if %s', ([, events]) => {
   expect(judge(events)).toEqual({ casualties: [], others: events });

@@ -47,12 +47,12 @@ function isOurFailure(event: SystemEvent): boolean {
 function isDownfall(event: SystemEvent, isAfterFault: boolean): event is Exit {
   if (event.type !== 'exited') return false;
   if (event.mayBeDone) return isAfterFault;
-  return event.failedStart === undefined ? !event.expected : !PORT_TAKEN.test(event.lastWords ?? '');
+  return event.failedStart === undefined ? !event.expected : !PORT_TAKEN.test(event.outputTail ?? '');
 }
 
 /** @param earlier the faults that had begun, in order @param wipedMs when its data was last deleted */
 function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs = -1): Casualty | undefined {
-  const { member, failedStart, lastWords } = exit;
+  const { member, failedStart, outputTail } = exit;
   const what = failedStart === undefined ? 'ended' : 'not-started';
   const own = earlier.filter(({ nodes }) => nodes.includes(member));
   // Damage to the data outlasts other faults.
@@ -62,7 +62,7 @@ function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs
   const suspect = failedStart === undefined ? nearestFault(earlier, member, atMs) : (starter ?? own.at(-1) ?? earlier.at(-1));
   const cause = excused ? excuse : suspect;
   if (failedStart === 'late' && mayHaveWaited(starter ?? cause, earlier)) return undefined;
-  return { member, what, atMs, reason: reasonOf(exit, atMs, cause), lastLines: lastWords?.split('\n') ?? [], excused };
+  return { member, what, atMs, reason: reasonOf(exit, atMs, cause), lastLines: outputTail?.split('\n') ?? [], excused };
 }
 
 /** Returns a fault that was in force, preferably one on the member itself, or else the one that ended last. */

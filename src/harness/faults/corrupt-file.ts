@@ -8,7 +8,7 @@ import { count, type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
 /** A proof names this many files that the pattern did not match. */
-const MOST_FILES = 8;
+const MAX_FILES = 8;
 
 export const corruptFile = defineFault({
   kind: 'corrupt-file',
@@ -53,6 +53,6 @@ export const corruptFile = defineFault({
 
 function nothingDamaged(member: string, pattern: string, all: readonly string[]): string {
   if (all.length === 0) return keepsDataElsewhere(member);
-  const more = all.length > MOST_FILES ? `, and ${count(all.length - MOST_FILES, 'more file')}` : '';
-  return `no file of ${member} matches '${pattern}' and has data: there are ${all.slice(0, MOST_FILES).join(', ')}${more}`;
+  const more = all.length > MAX_FILES ? `, and ${count(all.length - MAX_FILES, 'more file')}` : '';
+  return `no file of ${member} matches '${pattern}' and has data: there are ${all.slice(0, MAX_FILES).join(', ')}${more}`;
 }

@@ -18,7 +18,7 @@ const BLOCK_BYTES = 4_096;
 const READ_BYTES = 256 * BLOCK_BYTES;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
 /** A sentence names this many offsets. */
-const MOST_OFFSETS = 5;
+const MAX_OFFSETS = 5;
 
 /**
  * Follows no link, so nothing outside `folder` changes. `done` has a sentence for each damaged
@@ -90,8 +90,8 @@ async function flip(file: FileHandle, blocks: readonly number[], bytes: number, 
     await file.write(block, 0, block.length, position);
     offsets.push(...places.map((at) => position + at));
   }
-  const shown = offsets.toSorted((a, b) => a - b).slice(0, MOST_OFFSETS);
-  return `has ${count(offsets.length, 'flipped bit')}, at byte ${shown.join(', ')}${offsets.length > MOST_OFFSETS ? ', ...' : ''}`;
+  const shown = offsets.toSorted((a, b) => a - b).slice(0, MAX_OFFSETS);
+  return `has ${count(offsets.length, 'flipped bit')}, at byte ${shown.join(', ')}${offsets.length > MAX_OFFSETS ? ', ...' : ''}`;
 }
 
 async function cut(file: FileHandle, blocks: readonly number[], bytes: number): Promise<string> {

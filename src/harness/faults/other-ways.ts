@@ -3,7 +3,7 @@
 import type { SocketFindings } from '../systems/parts.ts';
 import { count, type Evidence } from './evidence.ts';
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** @param findings undefined if the system's sockets cannot be seen */
 export function noOtherWay(findings: SocketFindings | undefined): Evidence[] {
@@ -20,9 +20,9 @@ export function noOtherWay(findings: SocketFindings | undefined): Evidence[] {
     return looks === 0
       ? gaps
       : [{ holds: true, text: `no socket went around it, in ${count(looks, 'look')} at their processes` }, ...gaps];
-  const more = bypasses.length > MOST_NAMED ? [`and ${bypasses.length - MOST_NAMED} more`] : [];
+  const more = bypasses.length > MAX_NAMED ? [`and ${bypasses.length - MAX_NAMED} more`] : [];
   const remedy = bypasses.every((text) => text.includes('Unix socket'))
     ? "No fault cuts a Unix socket: use TCP, with address() or on processes({ ... }, { network: 'private' })"
     : "To cut members that use their own addresses, give them a private network: processes({ ... }, { network: 'private' })";
-  return [{ holds: false, text: `they had another way: ${[...bypasses.slice(0, MOST_NAMED), ...more].join('; ')}. ${remedy}` }];
+  return [{ holds: false, text: `they had another way: ${[...bypasses.slice(0, MAX_NAMED), ...more].join('; ')}. ${remedy}` }];
 }

@@ -5,9 +5,9 @@ import { type Reading, rise, totalBefore } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
 
 /** A proof names this many directions, and counts the rest if those are several. */
-const MOST_NAMED = 4;
+const MAX_NAMED = 4;
 /** A delay that loses a larger share of its packets is another fault than the one asked for. */
-const MOST_OVERFLOW = 0.01;
+const MAX_OVERFLOW = 0.01;
 
 export function isOnPackets(readings: readonly Reading[]): boolean {
   return readings.some(({ last }) => last.packets !== undefined);
@@ -56,7 +56,7 @@ export function delayedPackets(readings: readonly Reading[]): Evidence[] {
       `the kernel sent ${count(delayed, 'packet')} of the system through the delay`,
       'nothing of the system was delayed',
     ),
-    ...(overflowed > 0 ? [evidence(overflowed <= delayed * MOST_OVERFLOW, lost, `${lost}: lower the load`)] : []),
+    ...(overflowed > 0 ? [evidence(overflowed <= delayed * MAX_OVERFLOW, lost, `${lost}: lower the load`)] : []),
   ];
 }
 
@@ -71,7 +71,7 @@ function where(met: readonly Reading[], packets: (some: readonly Reading[]) => n
   const name = (end: string) => (end === CLIENT ? 'the load' : end);
   const way = ({ direction: { from, to } }: Reading) => `from ${name(from)} to ${name(to)}`;
   if (met.length === 1) return met.map(way).join('');
-  const named = met.length <= MOST_NAMED + 1 ? met.length : MOST_NAMED;
+  const named = met.length <= MAX_NAMED + 1 ? met.length : MAX_NAMED;
   const busiest = met.toSorted((one, other) => packets([other]) - packets([one])).slice(0, named);
   const rest = met.length > named ? [`the rest in ${met.length - named} more directions`] : [];
   return `(${[...busiest.map((reading) => `${packets([reading]).toLocaleString('en')} ${way(reading)}`), ...rest].join(', ')})`;

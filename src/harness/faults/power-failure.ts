@@ -10,7 +10,7 @@ import { defineFault } from './fault-kind.ts';
 import { bothWays } from './traffic.ts';
 
 /** A proof names this many files of each member, those with the largest loss. */
-const MOST_FILES = 5;
+const MAX_FILES = 5;
 
 export const powerFailure = defineFault({
   kind: 'power-failure',
@@ -95,6 +95,6 @@ function lossOf({ member, how, writtenBytes, bytes, files, names }: PowerLoss, t
 }
 
 function firstOf(all: readonly string[]): string {
-  const more = all.length > MOST_FILES ? `, and ${count(all.length - MOST_FILES, 'more file')}` : '';
-  return `${all.slice(0, MOST_FILES).join(', ')}${more}`;
+  const more = all.length > MAX_FILES ? `, and ${count(all.length - MAX_FILES, 'more file')}` : '';
+  return `${all.slice(0, MAX_FILES).join(', ')}${more}`;
 }

@@ -4,8 +4,8 @@
 import { z } from 'zod';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { LEAST_CHANGE } from '../benchmarks/compare/gate-rule.ts';
-import { LEAST_COUNTED_CHANGE } from '../benchmarks/compare/instructions.ts';
+import { MIN_CHANGE } from '../benchmarks/compare/gate-rule.ts';
+import { MIN_COUNTED_CHANGE } from '../benchmarks/compare/instructions.ts';
 import { readChecked } from '../result/checked-json.ts';
 import { git } from '../result/environment.ts';
 import { ResultError } from '../result/error.ts';
@@ -70,7 +70,7 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   const { verdict, better, first, id } = subject;
   if (verdict !== 'slower' || first.ratio === undefined) return subject;
   const slowdown = slowdownOf(first.ratio, better);
-  const margin = subject.measure === 'instructions' ? LEAST_COUNTED_CHANGE : LEAST_CHANGE;
+  const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   const acceptance = acceptances.find(
     ({ benchmark, ratio }) => benchmark === id && slowdown <= slowdownOf(ratio, better) + margin,
   );

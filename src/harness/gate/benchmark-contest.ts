@@ -14,7 +14,7 @@ import { profileBenchmark, type ProfiledBenchmark } from './profile.ts';
 export interface BenchmarkContestOptions {
   readonly projects: Projects;
   readonly injection: Injection | undefined;
-  /** ln of the smallest time ratio that counts as a change. Default: `LEAST_CHANGE`. */
+  /** ln of the smallest time ratio that counts as a change. Default: `MIN_CHANGE`. */
   readonly leastChange?: number | undefined;
   /** Receives the samples of every round, so that they can be judged in other ways. */
   readonly onRound?: (which: RoundKind, samples: DuetSamples) => void;

@@ -15,7 +15,7 @@ import { TreeError } from './run-program.ts';
 /** Limit for one run of a command, if the gate has no budget of the user's. */
 const LIMIT_MS = 3_600_000;
 
-const LEAST_MEMORY_CHANGE = Math.log(1.1);
+const MIN_MEMORY_CHANGE = Math.log(1.1);
 
 /** Go divides what the set-up allocated by the iterations, so a few bytes come and go. */
 const STRAY_BYTES = 8;
@@ -100,7 +100,7 @@ function missing(one: ReadonlyMap<string, Figure>, other: ReadonlyMap<string, Fi
 }
 
 function metricOf({ id, benchmark, unit, better, isMemory }: Figure, thresholds: readonly Threshold[]): Metric {
-  const ofBenchmark = isMemory ? LEAST_MEMORY_CHANGE : leastChangeFor(benchmark, thresholds);
+  const ofBenchmark = isMemory ? MIN_MEMORY_CHANGE : leastChangeFor(benchmark, thresholds);
   const leastChange = Math.max(leastChangeFor(id, thresholds) ?? 0, ofBenchmark ?? 0);
   return { id, unit, better, measure: isMemory ? 'allocated' : 'time', ...(leastChange > 0 && { leastChange }) };
 }

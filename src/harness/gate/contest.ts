@@ -23,7 +23,7 @@ export interface Contest {
 export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure'> {
   /** Name that the gate prints: 'suite/name', or scenario and metric. */
   readonly id: string;
-  /** ln of the smallest ratio that counts as a change. Default: `LEAST_CHANGE`. */
+  /** ln of the smallest ratio that counts as a change. Default: `MIN_CHANGE`. */
   readonly leastChange?: number;
 }
 

@@ -34,7 +34,7 @@ export class DuetProcess {
   readonly #options: DuetProcessOptions;
   readonly #child: ChildProcess;
   readonly #exited: Promise<void>;
-  #lastWords = '';
+  #outputTail = '';
   #pending: PromiseWithResolvers<DuetAnswer> | undefined;
   #end: DuetError | undefined;
 
@@ -55,11 +55,11 @@ export class DuetProcess {
     });
     this.#child.on('message', (answer) => this.#settle((pending) => pending.resolve(answer as DuetAnswer)));
     this.#child.stderr?.on('data', (bytes: Buffer) => {
-      this.#lastWords = `${this.#lastWords}${bytes.toString()}`.slice(-2_000);
+      this.#outputTail = `${this.#outputTail}${bytes.toString()}`.slice(-2_000);
     });
     this.#exited = new Promise((settle) => {
       const end = (how: string) => {
-        this.#end = new DuetError(`the process of ${options.side} ${how}${this.#lastWords && `: ${this.#lastWords.trim()}`}`);
+        this.#end = new DuetError(`the process of ${options.side} ${how}${this.#outputTail && `: ${this.#outputTail.trim()}`}`);
         this.#settle((pending) => pending.reject(this.#end));
         settle();
       };

@@ -11,7 +11,7 @@ import { highMedianOf } from '../../runtime/median.ts';
 import { assert, known, unreachable } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
-import { batchOf, calibrate, emptySink, MOST_CALLS, primeLoops } from '../benchmarks/micro/batch.ts';
+import { batchOf, calibrate, emptySink, MAX_CALLS, primeLoops } from '../benchmarks/micro/batch.ts';
 import { countTwice, doubtOf, failed } from '../benchmarks/micro/doubts.ts';
 import { listFile, loadBenchmark, type LoadedBenchmark } from '../benchmarks/micro/load.ts';
 import { OwnTime } from '../benchmarks/micro/own-time.ts';
@@ -81,7 +81,7 @@ async function sizeOfSample(): Promise<{ readonly calls: number; readonly sample
   for (let attempt = 0; attempt < SIZE_ATTEMPTS; attempt++) {
     sampleMs = ((await sample(calls, undefined)).nanoseconds * calls * each.operationsPerCall) / 1e6;
     if (sampleMs >= SAMPLE_MS / 2 && (sampleMs <= 2 * SAMPLE_MS || calls === 1)) break;
-    calls = Math.max(1, Math.min(MOST_CALLS, Math.round((calls * SAMPLE_MS) / sampleMs)));
+    calls = Math.max(1, Math.min(MAX_CALLS, Math.round((calls * SAMPLE_MS) / sampleMs)));
   }
   return { calls, sampleMs };
 }

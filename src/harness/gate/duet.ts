@@ -12,14 +12,14 @@ export type Side = (typeof SIDES)[number];
 const SAMPLES = 24;
 
 /** Sampling time limit per side. Slow calls get fewer samples, but at least three. */
-const MOST_SAMPLING_MS = 250;
-const LEAST_SAMPLES = 3;
+const MAX_SAMPLING_MS = 250;
+const MIN_SAMPLES = 3;
 
 /** If samples are disturbed, at most this many times as many are taken. */
-const MOST_TIMES_AS_MANY = 3;
+const MAX_TIMES_AS_MANY = 3;
 
 /** If less than this share of the wanted samples is undisturbed, all samples count. */
-const LEAST_UNDISTURBED = 1 / 3;
+const MIN_UNDISTURBED = 1 / 3;
 
 /** Allocation is measured over the calls of this many samples. */
 const ALLOCATION_SAMPLES = 8;
@@ -103,7 +103,7 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
   const wanted = Math.min(samplesFor(duet.base), samplesFor(duet.head));
   const isEnough = (side: Side) => undisturbed(samples[side]).length >= wanted;
   // Always sample in pairs: after a sample of the same side, caches and core are still warm.
-  while (!SIDES.every(isEnough) && samples.base.length < MOST_TIMES_AS_MANY * wanted)
+  while (!SIDES.every(isEnough) && samples.base.length < MAX_TIMES_AS_MANY * wanted)
     for (const side of random.shuffle(SIDES)) samples[side].push(await sample(side));
   // The same number for both sides, because the noise floor depends on it.
   const calls = ALLOCATION_SAMPLES * Math.min(duet.base.calls, duet.head.calls);
@@ -118,7 +118,7 @@ export async function playDuet(duet: Duet, surroundings: Surroundings): Promise<
 }
 
 function samplesFor({ sampleMs }: DuetSide): number {
-  return Math.min(SAMPLES, Math.max(LEAST_SAMPLES, Math.floor(MOST_SAMPLING_MS / sampleMs)));
+  return Math.min(SAMPLES, Math.max(MIN_SAMPLES, Math.floor(MAX_SAMPLING_MS / sampleMs)));
 }
 
 function undisturbed(samples: readonly Sample[]): Sample[] {
@@ -130,7 +130,7 @@ function undisturbed(samples: readonly Sample[]): Sample[] {
  * of one benchmark compete for a single core.
  */
 function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: number): DuetSamples {
-  const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < LEAST_UNDISTURBED * wanted);
+  const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < MIN_UNDISTURBED * wanted);
   const of = (side: Side) => (keepsAll ? samples[side] : undisturbed(samples[side])).map(({ nanoseconds }) => nanoseconds);
   return { base: of('base'), head: of('head') };
 }

@@ -54,13 +54,13 @@ const ROUND_MS = 1_400;
 /** Time that a scenario's window takes besides its load: start, warm-up, stop and checks. */
 const AROUND_WINDOW_MS = 16_000;
 
-const LEAST_BUDGET_MS = 600_000;
+const MIN_BUDGET_MS = 600_000;
 
 /** Milliseconds that suffice for every look. 65 benchmarks needed 21 of their 54 minutes. */
 export function budgetFor(benchmarks: number, scenarios: readonly Pick<ValidScenario, 'totalDurationMs'>[]): number {
   const windowsMs = scenarios.reduce((sum, { totalDurationMs }) => sum + 2 * (totalDurationMs + AROUND_WINDOW_MS), 0);
   const { rounds } = known(LOOKS.at(-1), 'there is a last look');
-  return Math.max(LEAST_BUDGET_MS, (rounds * (benchmarks * ROUND_MS + windowsMs)) / (1 - RERUN_SHARE));
+  return Math.max(MIN_BUDGET_MS, (rounds * (benchmarks * ROUND_MS + windowsMs)) / (1 - RERUN_SHARE));
 }
 
 export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onProgress'> {

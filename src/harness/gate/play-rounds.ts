@@ -13,7 +13,7 @@ import { highMedianOf } from '../../runtime/median.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
-import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, LEAST_CHANGE, LOOKS } from '../benchmarks/compare/gate-rule.ts';
+import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, MIN_CHANGE, LOOKS } from '../benchmarks/compare/gate-rule.ts';
 import { signedRankTest } from '../benchmarks/compare/signed-rank.ts';
 import {
   type Contest,
@@ -84,13 +84,13 @@ const STAGES: readonly number[] = [HUGE.rounds, ...LOOKS.map(({ rounds }) => rou
 const FIRST_LOOK = known(LOOKS[0], 'there is a first look').rounds;
 
 /** More rounds at once would compete for memory and caches. */
-const MOST_LANES = 4;
+const MAX_LANES = 4;
 
 /** Share of the budget that is kept for reruns. */
 export const RERUN_SHARE = 0.15;
 
 /** A contest is abandoned after this many disturbed rounds in a row: the machine is too busy. */
-const MOST_DISTURBANCES = 5;
+const MAX_DISTURBANCES = 5;
 
 /** A series per metric, in the order of the contests. A budget or an abort leaves fewer rounds. */
 export async function playRounds(contests: readonly Contest[], options: PlayOptions): Promise<Series[]> {
@@ -179,7 +179,7 @@ class RoundKeeper {
       if (isOver || due.length === 0) return;
       const narrow = which === 'first' ? due.filter(({ contest }) => contest.needsOneCore === true) : [];
       // With fewer than two contests for each, a lane would often wait for the others.
-      const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MOST_LANES, narrow.length >>> 1));
+      const lanes = Math.max(1, Math.min(cores.length, availableParallelism(), MAX_LANES, narrow.length >>> 1));
       const play = async (entry: Entry, lane: number | undefined) => {
         const isLate = this.#elapsedMs() > (1 - RERUN_SHARE) * budgetMs;
         isOver ||= signal.aborted || this.#elapsedMs() > budgetMs || (isLate && which === 'first' && this.#mayNeedRerun());
@@ -276,13 +276,13 @@ function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
   return metrics.some((metric, at) => {
     if (verdictOf(metric) !== 'undecided') return false;
     const rounds = worsenings(entry, at, 'first');
-    if (isEarly && highMedianOf(rounds) > (metric.leastChange ?? LEAST_CHANGE) / 2) return true;
+    if (isEarly && highMedianOf(rounds) > (metric.leastChange ?? MIN_CHANGE) / 2) return true;
     return metric.measure === 'time' || looksWorse(metric, rounds.slice(0, looked));
   });
 }
 
 function isGivenUp({ disturbances }: Entry): boolean {
-  return disturbances >= MOST_DISTURBANCES;
+  return disturbances >= MAX_DISTURBANCES;
 }
 
 function pairsOf({ rounds }: Entry, metric: number, which: RoundKind): Pair[] {
@@ -310,7 +310,7 @@ export function worseningsOf(better: Metric['better'], rounds: readonly number[]
 const SUSPICION_LEVEL = 0.07;
 
 /** Whether rounds suggest that HEAD is worse. Two or three never do. */
-export function looksWorse({ leastChange = LEAST_CHANGE }: Metric, rounds: readonly number[]): boolean {
+export function looksWorse({ leastChange = MIN_CHANGE }: Metric, rounds: readonly number[]): boolean {
   return highMedianOf(rounds) > leastChange && signedRankTest(rounds).above < SUSPICION_LEVEL;
 }
 
@@ -321,7 +321,7 @@ export interface MeasuredMetric {
 
 /** Judges each measure by itself, so that memory does not make times harder to judge. */
 export function judgeMetrics(all: readonly MeasuredMetric[]): Map<string, Judgement> {
-  const least = new Map(all.map(({ metric }) => [metric.id, metric.leastChange ?? LEAST_CHANGE]));
+  const least = new Map(all.map(({ metric }) => [metric.id, metric.leastChange ?? MIN_CHANGE]));
   const groups = Map.groupBy(all, ({ metric }) => metric.measure);
   return new Map(
     [...groups.values()].flatMap((group) => [

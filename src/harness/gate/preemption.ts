@@ -1,5 +1,5 @@
 /** Share of a sample's time that another process may take before the sample counts as disturbed. */
-const MOST_TAKEN = 0.01;
+const MAX_TAKEN = 0.01;
 
 type Usage = Pick<NodeJS.ResourceUsage, 'userCPUTime' | 'systemCPUTime' | 'involuntaryContextSwitches'>;
 
@@ -14,5 +14,5 @@ type Usage = Pick<NodeJS.ResourceUsage, 'userCPUTime' | 'systemCPUTime' | 'invol
 export function wasPreempted(elapsedMs: number, before: Usage, after: Usage): boolean {
   const ownMs = (after.userCPUTime - before.userCPUTime + after.systemCPUTime - before.systemCPUTime) / 1_000;
   const switches = after.involuntaryContextSwitches - before.involuntaryContextSwitches;
-  return switches > 0 && elapsedMs - ownMs > MOST_TAKEN * elapsedMs;
+  return switches > 0 && elapsedMs - ownMs > MAX_TAKEN * elapsedMs;
 }

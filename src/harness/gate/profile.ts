@@ -9,8 +9,8 @@ import type { Duet, Side } from './duet.ts';
 import { DuetProcess } from './duet-process.ts';
 
 /** Functions that grew by less than this share of an operation's time are left out. */
-const LEAST_GROWTH = 0.01;
-const MOST_FUNCTIONS = 5;
+const MIN_GROWTH = 0.01;
+const MAX_FUNCTIONS = 5;
 
 export interface ProfiledBenchmark {
   /** Functions whose time per operation grew, the largest growth first. */
@@ -47,9 +47,9 @@ export async function profileBenchmark(
   const after = timesOf(head.profile, medians.head, duet.projects.head);
   const grown = [...after]
     .map(([name, nanoseconds]) => ({ name, base: before.get(name) ?? 0, head: nanoseconds }))
-    .filter((each) => each.head - each.base >= LEAST_GROWTH * medians.head)
+    .filter((each) => each.head - each.base >= MIN_GROWTH * medians.head)
     .sort((a, b) => b.head - b.base - (a.head - a.base))
-    .slice(0, MOST_FUNCTIONS);
+    .slice(0, MAX_FUNCTIONS);
   return { grown, profiles: { base: base.profile, head: head.profile } };
 }
 

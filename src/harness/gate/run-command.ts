@@ -8,14 +8,14 @@ import { attempt } from '../../runtime/attempt.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
-import { type Figures, formatAdvice, MOST_OUTPUT_BYTES, readFigures } from '../benchmarks/formats/figures.ts';
+import { type Figures, formatAdvice, MAX_OUTPUT_BYTES, readFigures } from '../benchmarks/formats/figures.ts';
 import { ResultError } from '../result/error.ts';
 import { ContestError } from './contest.ts';
 import type { Tree } from './trees.ts';
 
 /** Stands for the file that a command writes its figures to. */
 const OUTPUT = '{output}';
-const LAST_WORDS_LENGTH = 2_000;
+const OUTPUT_TAIL_LENGTH = 2_000;
 const NOT_FOUND = 127;
 
 /**
@@ -67,7 +67,7 @@ export async function runCommand(command: string, options: CommandOptions): Prom
 async function written(path: string): Promise<string> {
   const file = await stat(path).catch(() => undefined);
   if (file === undefined) return '';
-  if (file.size > MOST_OUTPUT_BYTES) throw new ContestError(`it wrote more than ${MOST_OUTPUT_BYTES / 2 ** 20} MiB`);
+  if (file.size > MAX_OUTPUT_BYTES) throw new ContestError(`it wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
   return readSavedText(path);
 }
 
@@ -102,10 +102,10 @@ async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, cl
   };
   child.stdout?.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
-    if (bytes > MOST_OUTPUT_BYTES) stop(`printed more than ${MOST_OUTPUT_BYTES / 2 ** 20} MiB`);
+    if (bytes > MAX_OUTPUT_BYTES) stop(`printed more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
     else chunks.push(chunk);
   });
-  child.stderr?.on('data', (chunk: Buffer) => (errors = `${errors}${chunk.toString()}`.slice(-LAST_WORDS_LENGTH)));
+  child.stderr?.on('data', (chunk: Buffer) => (errors = `${errors}${chunk.toString()}`.slice(-OUTPUT_TAIL_LENGTH)));
   child.once('exit', kill);
   child.once('error', (error) => stop(`could not be started (${error.message})`));
   const onAbort = () => stop('was interrupted');
@@ -117,8 +117,8 @@ async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, cl
   signal.throwIfAborted();
   const printed = Buffer.concat(chunks).toString();
   if (problem === undefined && end === 0) return printed;
-  const lastWords = `${printed.slice(-LAST_WORDS_LENGTH).trim()}\n${errors}`.trim().slice(-LAST_WORDS_LENGTH);
+  const outputTail = `${printed.slice(-OUTPUT_TAIL_LENGTH).trim()}\n${errors}`.trim().slice(-OUTPUT_TAIL_LENGTH);
   const advice = end === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
   const how = problem ?? `ended with ${typeof end === 'number' ? 'exit code ' : ''}${end}${advice}`;
-  throw new ContestError(`it ${how}${lastWords && `: ${lastWords}`}`);
+  throw new ContestError(`it ${how}${outputTail && `: ${outputTail}`}`);
 }

@@ -39,7 +39,7 @@ export interface ScenarioContestOptions {
 }
 
 /** A single round cannot place a smaller slowdown. */
-const LEAST_GROWTH = 1.1;
+const MIN_GROWTH = 1.1;
 
 interface Figure extends Metric {
   readonly of: (result: ScenarioResult) => number | undefined;
@@ -77,7 +77,7 @@ export class ScenarioContest implements Contest {
   async growth(surroundings: Surroundings): Promise<Growth[]> {
     const traces = { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
     const base = await this.#window('base', surroundings, traces);
-    return growthOf(base, await this.#window('head', surroundings, traces), LEAST_GROWTH);
+    return growthOf(base, await this.#window('head', surroundings, traces), MIN_GROWTH);
   }
 
   /** Plays the scenario once. */

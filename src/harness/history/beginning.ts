@@ -20,8 +20,8 @@ export interface Beginning {
 
 /** Enough to see the first field of the first operation in an array. */
 const FIRST_LINES = 4;
-const MOST_LINES = 100_000;
-const MOST_CHARACTERS = 16 * 1024 * 1024;
+const MAX_LINES = 100_000;
+const MAX_CHARACTERS = 16 * 1024 * 1024;
 
 const ETCD_LOGGER = /^(INFO|WARN|ERROR|DEBUG)\s+jepsen\.\w+\s+-\s/;
 
@@ -38,7 +38,7 @@ export async function beginningOf(source: HistorySource): Promise<Beginning> {
       isEtcdLog ||= ETCD_LOGGER.test(line.text);
       if (mentionsHeader(line.text) || mentionsOperation(line.text)) return { firstLines, start: line, before, isEtcdLog };
       // A single long line is left to the reader of its format, which can say what it lacks.
-      if (line.number > MOST_LINES || characters > MOST_CHARACTERS) {
+      if (line.number > MAX_LINES || characters > MAX_CHARACTERS) {
         const reason = 'not a history: there is no header and no operation in its first 100,000 lines or 16 MiB';
         throw new HistoryFormatError(source.name, line.number, line.text, reason);
       }

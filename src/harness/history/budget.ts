@@ -18,9 +18,9 @@ const YOUNG_BYTES = 192 * MIB;
 const { heap_size_limit: heapLimit } = getHeapStatistics();
 
 /** Heap that the operations may fill. The other half is for the checker. */
-export const MOST_HEAP_BYTES = Math.max(heapLimit - YOUNG_BYTES, heapLimit / 3) / 2;
+export const MAX_HEAP_BYTES = Math.max(heapLimit - YOUNG_BYTES, heapLimit / 3) / 2;
 /** The same for the whole process, in the machine or its container. */
-const MOST_RESIDENT_BYTES = Math.min(process.constrainedMemory() || Infinity, totalmem()) / 2;
+const MAX_RESIDENT_BYTES = Math.min(process.constrainedMemory() || Infinity, totalmem()) / 2;
 /** Garbage allowed above the limit, so that a nearly full heap is not collected at every chunk. */
 const SLACK = 1.2;
 /** Asking for the resident size reads a file, so only one look in so many does. */
@@ -32,7 +32,7 @@ const MORE_HEAP = 'NODE_OPTIONS=--max-old-space-size=MIB allows more';
 
 /** Call it before a checker takes up operations. @throws BudgetError if the heap would overflow */
 export function requireHeapFor(operations: number): void {
-  const fits = () => getHeapStatistics().used_heap_size + operations * BYTES_PER_OPERATION < 2 * MOST_HEAP_BYTES;
+  const fits = () => getHeapStatistics().used_heap_size + operations * BYTES_PER_OPERATION < 2 * MAX_HEAP_BYTES;
   if (fits()) return;
   garbageCollector(true)();
   if (fits()) return;
@@ -62,7 +62,7 @@ export class Budget {
   /** Ends the timer. */
   readonly close: Cancel;
 
-  constructor({ timeLimitMs = Infinity, mostHeapBytes = MOST_HEAP_BYTES, signal, clock = systemClock }: BudgetOptions = {}) {
+  constructor({ timeLimitMs = Infinity, mostHeapBytes = MAX_HEAP_BYTES, signal, clock = systemClock }: BudgetOptions = {}) {
     this.signal = signal === undefined ? this.#timeout.signal : AbortSignal.any([signal, this.#timeout.signal]);
     this.#clock = clock;
     this.#timeLimitMs = timeLimitMs;
@@ -90,8 +90,8 @@ export class Budget {
     const size = (bytes: number) => `${Math.round(bytes / MIB).toLocaleString('en-US')} MiB`;
     if (getHeapStatistics().used_heap_size > this.#mostHeapBytes * slack)
       return `it fills more than ${size(this.#mostHeapBytes)} of the heap; ${MORE_HEAP}`;
-    if ((slack === 1 || this.#looks++ % RESIDENT_EVERY === 0) && process.memoryUsage.rss() > MOST_RESIDENT_BYTES * slack)
-      return `it fills more than ${size(MOST_RESIDENT_BYTES)}, which is half of the memory`;
+    if ((slack === 1 || this.#looks++ % RESIDENT_EVERY === 0) && process.memoryUsage.rss() > MAX_RESIDENT_BYTES * slack)
+      return `it fills more than ${size(MAX_RESIDENT_BYTES)}, which is half of the memory`;
     return undefined;
   }
 

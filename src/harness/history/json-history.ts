@@ -19,7 +19,7 @@ export async function* readJsonLines(source: HistorySource, last: boolean): Asyn
 const TOKEN = /"[^"\\]*(?:\\[^][^"\\]*)*"|[{}]/g;
 
 /** Objects that are not one per line are read as one text. V8 allows 512 million characters. */
-const MOST_TEXT_BYTES = Math.min(500_000_000, 4 * MAX_LINE_CHARACTERS);
+const MAX_TEXT_BYTES = Math.min(500_000_000, 4 * MAX_LINE_CHARACTERS);
 const BATCH_EVENTS = 1_000;
 
 /** Reads an array, or objects that are not one per line. @throws HistoryFormatError */
@@ -29,8 +29,8 @@ export async function* readJsonObjects(source: HistorySource, last: boolean): As
   for await (const chunk of source.chunks(last)) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes <= MOST_TEXT_BYTES) continue;
-    const reason = `${tooLong('the JSON', MOST_TEXT_BYTES)}; write one operation a line`;
+    if (bytes <= MAX_TEXT_BYTES) continue;
+    const reason = `${tooLong('the JSON', MAX_TEXT_BYTES)}; write one operation a line`;
     throw new HistoryFormatError(source.name, 1, String(chunks[0]), reason);
   }
   const text = Buffer.concat(chunks.splice(0)).toString('utf8');

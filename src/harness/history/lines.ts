@@ -1,7 +1,7 @@
 // Reads a text file line by line, without holding it in memory.
 
 import { StringDecoder } from 'node:string_decoder';
-import { MOST_HEAP_BYTES } from './budget.ts';
+import { MAX_HEAP_BYTES } from './budget.ts';
 import { HistoryFormatError } from './event.ts';
 import type { HistorySource } from './source.ts';
 import { sourceOf } from './source.ts';
@@ -18,7 +18,7 @@ export interface Line {
  * The final read of a large set is one line. Parsed, a text can take 30 times its size, so a small
  * heap allows less.
  */
-export const MAX_LINE_CHARACTERS = Math.floor(Math.min(128 * 1024 * 1024, MOST_HEAP_BYTES / 14));
+export const MAX_LINE_CHARACTERS = Math.floor(Math.min(128 * 1024 * 1024, MAX_HEAP_BYTES / 14));
 
 /** @param what such as 'the line' */
 export function tooLong(what: string, most = MAX_LINE_CHARACTERS): string {

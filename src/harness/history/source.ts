@@ -12,9 +12,9 @@ export const STANDARD_INPUT = '-';
 /** The text of 128 KiB would be a large object for V8, which mostly needs a full collection. */
 const CHUNK_BYTES = 64 * 1024;
 
-/** Beyond this size, compressed bytes may grow by MOST_GROWTH. Histories grow by 10 to 50. */
+/** Beyond this size, compressed bytes may grow by MAX_GROWTH. Histories grow by 10 to 50. */
 const FREE_BYTES = 32 * 1024 * 1024;
-const MOST_GROWTH = 200;
+const MAX_GROWTH = 200;
 
 /** Compressed bytes that are not read. */
 class CompressionError extends Error {
@@ -131,9 +131,9 @@ async function* decompressed(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffe
   // An error of either stream ends the iteration.
   for await (const chunk of pipeline(compressed, gunzip, () => undefined) as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > FREE_BYTES && size > gunzip.bytesWritten * MOST_GROWTH)
+    if (size > FREE_BYTES && size > gunzip.bytesWritten * MAX_GROWTH)
       throw new CompressionError(
-        `it grows to more than ${MOST_GROWTH} times its size when decompressed; if it is a history, decompress it first`,
+        `it grows to more than ${MAX_GROWTH} times its size when decompressed; if it is a history, decompress it first`,
       );
     yield chunk;
   }

@@ -80,7 +80,7 @@ export interface FinishedLoad {
 const FINISH_TIMEOUT_MS = 10_000;
 const ABORTED_TIMEOUT_MS = 2_000;
 /** Large, because the kept traces of a run are exported all at once. */
-const MOST_WAITING = 200_000;
+const MAX_WAITING = 200_000;
 
 /** An operation that has ended, with the data for its own spans. */
 class OfferedOperation implements EndedOperation {
@@ -157,7 +157,7 @@ export class RunTraces {
     const jaeger = readFrom === undefined ? undefined : new JaegerReader(readFrom);
     await jaeger?.check();
     const exporter = destination && (await createExporter(destination));
-    const spanExport = exporter && new SpanExport({ exporter, resource, mostWaiting: MOST_WAITING });
+    const spanExport = exporter && new SpanExport({ exporter, resource, mostWaiting: MAX_WAITING });
     const dropsBefore = await dropsAt(destination);
     const collection = await TraceCollection.start({ random, clock, onSignal, onSpans: (spans) => traces.#received(spans) });
     const traces: RunTraces = new RunTraces(options, { collection, spanExport, jaeger, dropsBefore });

@@ -16,7 +16,7 @@ import type { SetupContext } from './hook-inputs.ts';
 import type { ValidScenario } from './valid-scenario.ts';
 
 /** Every generator gets a copy, in one message. */
-const MOST_RESULT_BYTES = 16 * 2 ** 20;
+const MAX_RESULT_BYTES = 16 * 2 ** 20;
 
 export type HookName = 'setup' | 'teardown';
 
@@ -94,8 +94,8 @@ function copyOf(value: unknown): HookOutcome {
       : errorMessage(error);
     return { problem: `setup must return plain data, because every generator gets a copy: ${reason}` };
   }
-  if (bytes.length <= MOST_RESULT_BYTES) return { value: deserialize(bytes) };
+  if (bytes.length <= MAX_RESULT_BYTES) return { value: deserialize(bytes) };
   return {
-    problem: `setup returned more than ${MOST_RESULT_BYTES >> 20} MiB: put the rows into a file, and name it in the load's data`,
+    problem: `setup returned more than ${MAX_RESULT_BYTES >> 20} MiB: put the rows into a file, and name it in the load's data`,
   };
 }

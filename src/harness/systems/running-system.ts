@@ -38,7 +38,7 @@ export type Role = 'leader' | 'follower' | 'candidate' | 'pre-candidate';
 /** What is known of a member that ended by itself, or did not start. */
 interface Downfall {
   /** The end of its output. */
-  readonly lastWords?: string;
+  readonly outputTail?: string;
   /** Set if it never became ready: it `ended` first, or was killed because it was `late`. */
   readonly failedStart?: 'ended' | 'late';
   /** Set if it may have done its work, as a job does. Its end is a finding only after a fault. */

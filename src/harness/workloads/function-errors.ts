@@ -37,8 +37,8 @@ export function isDefinite(thrown: unknown): boolean {
 }
 
 /** Maximum stack traces kept. Further errors are similar, or have a unique message each time. */
-const MOST_STACKS = 100;
-const MOST_FRAMES = 8;
+const MAX_STACKS = 100;
+const MAX_FRAMES = 8;
 
 /** Returns the stack trace of each kind of error once. */
 export class StackTraces {
@@ -47,7 +47,7 @@ export class StackTraces {
   /** Undefined if the error is not the first of its kind, or has no stack. */
   first(load: string, { code, message }: Failure, thrown: unknown): string | undefined {
     const kind = `${load} ${code} ${message}`;
-    if (!(thrown instanceof Error) || this.#seen.has(kind) || this.#seen.size >= MOST_STACKS) return undefined;
+    if (!(thrown instanceof Error) || this.#seen.has(kind) || this.#seen.size >= MAX_STACKS) return undefined;
     this.#seen.add(kind);
     return stackOf(thrown);
   }
@@ -68,7 +68,7 @@ export function stackOf({ stack = '' }: Error): string | undefined {
   const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
   const own = frames.filter((frame) => !isInternal(frame));
   const shown = own
-    .slice(0, MOST_FRAMES)
+    .slice(0, MAX_FRAMES)
     .map((frame) => cut(frame.trim(), 'message').replace(/(file:\/\/)?\/[^\s)]+?(?=:\d+:\d+)/, shortPlace));
   return shown.length === 0 ? undefined : shown.join('\n');
 }

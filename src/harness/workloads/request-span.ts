@@ -39,7 +39,7 @@ export function drawRequest(drawing: Drawing, parentSpanId: string, describe: Re
       ...attributes,
     },
   });
-  if (waitMs >= LEAST_WAIT_MS)
+  if (waitMs >= MIN_WAIT_MS)
     drawing.add('pool.acquire', spanId, {
       startMs,
       endMs: startMs + waitMs,
@@ -48,7 +48,7 @@ export function drawRequest(drawing: Drawing, parentSpanId: string, describe: Re
 }
 
 /** Shortest time that counts as a wait. Anything shorter is only overhead. */
-const LEAST_WAIT_MS = 0.1;
+const MIN_WAIT_MS = 0.1;
 const PORTS: Readonly<Record<string, number>> = { 'http:': 80, 'https:': 443 };
 
 function serverOf(url: string): { 'server.address': string; 'server.port': number | undefined } {

@@ -6,7 +6,7 @@ import { RpcError } from '../rpc/errors.ts';
 export const LARGEST_BODY_BYTES = 1 << 20;
 
 /** Limit on the total body size of all unanswered requests. */
-export const MOST_BODY_BYTES = 64 << 20;
+export const MAX_BODY_BYTES = 64 << 20;
 
 export class BodyReader {
   #heldBytes = 0;
@@ -29,8 +29,8 @@ export class BodyReader {
     check(announced);
     for await (const chunk of request as AsyncIterable<Buffer>) {
       check(bytes + chunk.length);
-      if (this.#heldBytes + chunk.length > MOST_BODY_BYTES)
-        throw new RpcError('overloaded', `requests under way hold ${MOST_BODY_BYTES} bytes already`);
+      if (this.#heldBytes + chunk.length > MAX_BODY_BYTES)
+        throw new RpcError('overloaded', `requests under way hold ${MAX_BODY_BYTES} bytes already`);
       bytes += chunk.length;
       this.#heldBytes += chunk.length;
       chunks.push(chunk);

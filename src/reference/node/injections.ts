@@ -16,10 +16,10 @@ export class InjectionError extends Error {
 }
 
 const KINDS: readonly InjectionKind[] = ['clock-skew', 'slow-disk', 'full-disk'];
-const MOST_OFFSET_MS = 24 * 3_600_000;
-const MOST_DELAY_MS = 30_000;
-const LEAST_DRIFT = 0.01;
-const MOST_DRIFT = 2;
+const MAX_OFFSET_MS = 24 * 3_600_000;
+const MAX_DELAY_MS = 30_000;
+const MIN_DRIFT = 0.01;
+const MAX_DRIFT = 2;
 
 export class Injections {
   readonly #clock: SkewedClock;
@@ -61,13 +61,13 @@ export class Injections {
     switch (injection.inject) {
       case 'clock-skew': {
         const { offsetMs, drift } = injection;
-        within('offsetMs', offsetMs, -MOST_OFFSET_MS, MOST_OFFSET_MS);
-        within('drift', drift, LEAST_DRIFT, MOST_DRIFT);
+        within('offsetMs', offsetMs, -MAX_OFFSET_MS, MAX_OFFSET_MS);
+        within('drift', drift, MIN_DRIFT, MAX_DRIFT);
         this.#clock.skew(offsetMs, drift);
         break;
       }
       case 'slow-disk':
-        within('delayMs', injection.delayMs, 0, MOST_DELAY_MS);
+        within('delayMs', injection.delayMs, 0, MAX_DELAY_MS);
         this.#disk.slow(injection.delayMs);
         break;
       case 'full-disk':

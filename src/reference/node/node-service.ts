@@ -30,10 +30,10 @@ import { RequestTrace } from './request-trace.ts';
 import { WriteAdmission, type WriteAdmissionOptions } from './write-admission.ts';
 
 /** Further requests are refused, so that memory stays bounded. */
-export const MOST_REQUESTS = 10_000;
+export const MAX_REQUESTS = 10_000;
 
 /** Size limit for writes awaiting admission. The Raft core limits those in the log. */
-const MOST_HELD_BYTES = 16 << 20;
+const MAX_HELD_BYTES = 16 << 20;
 
 /** A node without progress for UNREADY_MS is not ready. After DEFECT_MS, it should be restarted. */
 const UNREADY_MS = 2_000;
@@ -108,7 +108,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
     try {
       method = kindOf(query.sql);
       if (this.#stopped) throw new RpcError('shutting-down', `node ${id} is shutting down`);
-      if (others >= MOST_REQUESTS) throw new RpcError('overloaded', `node ${id} has ${MOST_REQUESTS} requests under way`);
+      if (others >= MAX_REQUESTS) throw new RpcError('overloaded', `node ${id} has ${MAX_REQUESTS} requests under way`);
       if (canaries.has('slow-requests')) await sleep(clock, SLOW_REQUEST_MS);
       const deadlineMs = startMs + query.timeoutMs;
       const outcome = await (method === 'write'
@@ -222,7 +222,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
         }),
       );
     if (this.#admission.mayEnter(query.sql)) return propose();
-    if (this.#heldBytes >= MOST_HELD_BYTES)
+    if (this.#heldBytes >= MAX_HELD_BYTES)
       throw new RpcError('overloaded', `node ${this.#options.id} holds back writes of ${this.#heldBytes} bytes`);
     const inTime = (event: Promise<void>) =>
       this.#inTime<void>(deadlineMs, signal, (resolve) => void event.then(resolve)).catch((error: unknown) => {

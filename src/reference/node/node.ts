@@ -20,7 +20,7 @@ import type { AroundLog } from './log-files.ts';
 import { type NodeData, openNodeData } from './node-data.ts';
 import { NodeMetrics } from './node-metrics.ts';
 import type { NodeEvent } from '../rpc/node-event.ts';
-import { MOST_REQUESTS, NodeService } from './node-service.ts';
+import { MAX_REQUESTS, NodeService } from './node-service.ts';
 import { PeerLink } from './peer-link.ts';
 import { ProgressWatch } from './progress-watch.ts';
 import { RaftTracing } from './raft-tracing.ts';
@@ -216,7 +216,7 @@ function connectReplica(shared: Shared, data: NodeData): Replica {
       if (!(error instanceof DamagedStoreError)) say({ event: 'fatal', message: error.message });
       shared.onFatal(error);
     },
-    mostWaiting: 2 * MOST_REQUESTS,
+    mostWaiting: 2 * MAX_REQUESTS,
     settings: { keptLogBytes, leaseClockRatio },
   });
   cleanup.defer(() => replica.close());

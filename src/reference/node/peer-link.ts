@@ -10,7 +10,7 @@ import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { HEADERS, type PeerFrame, peerService } from '../rpc/contract.ts';
 import {
   type Introduction,
-  MOST_SPAN_REQUESTS,
+  MAX_SPAN_REQUESTS,
   type ReplicaDigest,
   type SpanRequest,
   writeIntroduction,
@@ -26,8 +26,8 @@ const LONGEST_BACKOFF_MS = 500;
 const CONNECT_TIMEOUT_MS = 1_000;
 
 /** Limits on frames and entry bytes queued for the socket, in case a peer stops reading. */
-const MOST_UNSENT_FRAMES = 256;
-const MOST_UNSENT_BYTES = 16 << 20;
+const MAX_UNSENT_FRAMES = 256;
+const MAX_UNSENT_BYTES = 16 << 20;
 /**
  * A frame takes further messages until it has this many bytes of entries. Must stay below what a
  * peer accepts.
@@ -83,7 +83,7 @@ export class PeerLink {
   }
 
   #sendFrame(messages: readonly Message[], bytes: number): void {
-    if (!this.#canWrite || (bytes > 0 && this.#unsent.bytes >= MOST_UNSENT_BYTES)) {
+    if (!this.#canWrite || (bytes > 0 && this.#unsent.bytes >= MAX_UNSENT_BYTES)) {
       this.#dropped += messages.length;
       return;
     }
@@ -100,7 +100,7 @@ export class PeerLink {
 
   sendSnapshot(message: SnapshotMessage): void {
     const bytes = message.type === 'chunk' ? message.data.byteLength : 0;
-    if (this.#canWrite && this.#unsent.bytes + bytes < MOST_UNSENT_BYTES)
+    if (this.#canWrite && this.#unsent.bytes + bytes < MAX_UNSENT_BYTES)
       this.#write({ snapshot: writeSnapshotMessage(message) }, bytes);
   }
 
@@ -109,14 +109,14 @@ export class PeerLink {
    * the stream has broken and this side does not know it yet.
    */
   requestSpans(requests: readonly SpanRequest[]): void {
-    this.#spanRequests = [...this.#spanRequests, ...requests].slice(-MOST_SPAN_REQUESTS);
+    this.#spanRequests = [...this.#spanRequests, ...requests].slice(-MAX_SPAN_REQUESTS);
     if (!this.#canWrite || this.#spanRequests.length === 0) return;
     this.#write({ spanRequests: this.#spanRequests.map(writeSpanRequest) }, 0);
     this.#spanRequests = [];
   }
 
   get #canWrite(): boolean {
-    return this.#stream !== undefined && this.#unsent.frames < MOST_UNSENT_FRAMES;
+    return this.#stream !== undefined && this.#unsent.frames < MAX_UNSENT_FRAMES;
   }
 
   #write(frame: PeerFrame, bytes: number): void {

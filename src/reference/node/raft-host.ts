@@ -110,8 +110,8 @@ type Persist = Extract<Effect, { type: 'persist' }>;
 type Install = Extract<Effect, { type: 'install-snapshot' }>;
 
 /** Limits of one transaction, so that reads of fresh data don't wait for a huge one. */
-const MOST_ENTRIES_PER_APPLY = 1_024;
-const MOST_BYTES_PER_APPLY = 4 << 20;
+const MAX_ENTRIES_PER_APPLY = 1_024;
+const MAX_BYTES_PER_APPLY = 4 << 20;
 
 /** How long a follower gathers entries for one transaction, unless a read waits for them. */
 const TICKS_PER_APPLY = 5;
@@ -382,7 +382,7 @@ export class RaftHost {
 
   /** A transaction costs far more than an entry. If nobody waits, entries gather for a while. */
   get #isApplyDue(): boolean {
-    if (this.#ticksUntilApply <= 0 || this.#toApply.length >= MOST_ENTRIES_PER_APPLY) return true;
+    if (this.#ticksUntilApply <= 0 || this.#toApply.length >= MAX_ENTRIES_PER_APPLY) return true;
     return this.#reads.size > 0 || this.#core.ownStatus.role === 'leader';
   }
 
@@ -467,9 +467,9 @@ export class RaftHost {
     const entries: Entry[] = [];
     let bytes = 0;
     for (const next of this.#toApply) {
-      if ('type' in next || entries.length === MOST_ENTRIES_PER_APPLY) break;
+      if ('type' in next || entries.length === MAX_ENTRIES_PER_APPLY) break;
       bytes += next.data.byteLength;
-      if (bytes > MOST_BYTES_PER_APPLY && entries.length > 0) break;
+      if (bytes > MAX_BYTES_PER_APPLY && entries.length > 0) break;
       entries.push(next);
     }
     return entries;

@@ -59,7 +59,7 @@ interface PeerHistory {
 /** History length: more than ten seconds on a busy node. Traces are requested sooner. */
 const REMEMBERED = 32_768;
 /** Limit for one peer, until the next turn of the Raft actor. */
-const MOST_REQUESTS = 4_096;
+const MAX_REQUESTS = 4_096;
 
 export class RaftTracing {
   readonly tracer: Tracer;
@@ -198,7 +198,7 @@ export class RaftTracing {
   #request(peer: NodeId, request: SpanRequest): void {
     const waiting = this.#requests.get(peer);
     if (waiting === undefined) this.#requests.set(peer, [request]);
-    else if (waiting.length < MOST_REQUESTS) waiting.push(request);
+    else if (waiting.length < MAX_REQUESTS) waiting.push(request);
   }
 
   /**

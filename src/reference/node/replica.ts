@@ -100,7 +100,7 @@ const STOP_GRACE_MS = 1_000;
 const KEPT_LOG_BYTES = 8 << 20;
 const SNAPSHOT_CHUNK_BYTES = 128 << 10;
 /** Half a minute or more at full speed, in which a follower can fetch some gigabytes. */
-const MOST_LOG_BYTES = 256 << 20;
+const MAX_LOG_BYTES = 256 << 20;
 
 /** Every node reports what it has applied at multiples of this index, for comparison. */
 const SAID_EVERY = 1_000;
@@ -340,7 +340,7 @@ export class Replica {
       compact: (index) => this.mailbox.tell({ type: 'input', input: { type: 'compact', index } }),
       onFailure: (error) => this.#fail(error),
       keptLogBytes: settings?.keptLogBytes ?? KEPT_LOG_BYTES,
-      mostLogBytes: this.#options.mostLogBytes ?? MOST_LOG_BYTES,
+      mostLogBytes: this.#options.mostLogBytes ?? MAX_LOG_BYTES,
       clock,
     });
     this.#timers.push(

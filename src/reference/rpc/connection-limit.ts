@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { attempt } from '../../runtime/attempt.ts';
 
-const MOST_CONNECTIONS = 4_096;
+const MAX_CONNECTIONS = 4_096;
 
 /** Descriptors for everything but incoming connections. A node of three needs about 50. */
 const RESERVED_FILES = 128;
@@ -14,14 +14,14 @@ const RESERVED_FILES = 128;
 const SERVERS = 2;
 
 /** Enough for the peers of the largest cluster, and some clients. */
-const LEAST_CONNECTIONS = 16;
+const MIN_CONNECTIONS = 16;
 
 /** Makes `server` close further connections at once. Follows the limit of the running process. */
-export function limitConnections(server: Server, most = MOST_CONNECTIONS, openFiles = openFilesLimit): void {
+export function limitConnections(server: Server, most = MAX_CONNECTIONS, openFiles = openFilesLimit): void {
   const adjust = () => {
     const files = openFiles();
     if (files === undefined) return;
-    const share = Math.max(LEAST_CONNECTIONS, Math.floor((files - RESERVED_FILES) / SERVERS));
+    const share = Math.max(MIN_CONNECTIONS, Math.floor((files - RESERVED_FILES) / SERVERS));
     server.maxConnections = Math.min(most, share);
   };
   server.maxConnections = most;

@@ -2,7 +2,7 @@
 // object, so fields are counted before decoding, without copying.
 
 /** Takes about 50 ms to decode. Each of the MAX_PARAMS parameters has one or two fields. */
-export const MOST_FIELDS = 100_000;
+export const MAX_FIELDS = 100_000;
 
 /** The message exceeds what our clients send. */
 export class FrameLimitError extends Error {
@@ -14,20 +14,20 @@ const FRAME = [1, 2];
 /** QueryRequest.traceparent */
 const TRACEPARENT = 8;
 
-/** @throws FrameLimitError for a RequestFrame with more than MOST_FIELDS fields */
+/** @throws FrameLimitError for a RequestFrame with more than MAX_FIELDS fields */
 export function checkFrame(bytes: Buffer): void {
   check(bytes, FRAME);
 }
 
-/** @throws FrameLimitError for a QueryRequest with more than MOST_FIELDS fields */
+/** @throws FrameLimitError for a QueryRequest with more than MAX_FIELDS fields */
 export function checkRequest(bytes: Buffer): void {
   check(bytes, []);
 }
 
 function check(bytes: Buffer, path: readonly number[]): void {
   // Each field takes at least a byte.
-  if (bytes.length > MOST_FIELDS && countFields(bytes, 0, bytes.length, path) > MOST_FIELDS)
-    throw new FrameLimitError(`a message of more than ${MOST_FIELDS} fields: send fewer requests or parameters in one message`);
+  if (bytes.length > MAX_FIELDS && countFields(bytes, 0, bytes.length, path) > MAX_FIELDS)
+    throw new FrameLimitError(`a message of more than ${MAX_FIELDS} fields: send fewer requests or parameters in one message`);
 }
 
 /**
@@ -37,7 +37,7 @@ function check(bytes: Buffer, path: readonly number[]): void {
 function countFields(bytes: Buffer, start: number, end: number, path: readonly number[]): number {
   let fields = 0;
   let at = start;
-  while (at < end && fields <= MOST_FIELDS) {
+  while (at < end && fields <= MAX_FIELDS) {
     const tag = varintAt(bytes, at);
     at = afterVarint(bytes, at);
     fields++;

@@ -53,7 +53,7 @@ export interface SpanRequest {
 }
 
 /** Maximum span requests that a correct node sends in a frame. */
-export const MOST_SPAN_REQUESTS = 4_096;
+export const MAX_SPAN_REQUESTS = 4_096;
 
 export function writeSpanRequest({ context, index }: SpanRequest): WireSpanRequest {
   return { traceparent: formatTraceparent(context), index };
@@ -61,7 +61,7 @@ export function writeSpanRequest({ context, index }: SpanRequest): WireSpanReque
 
 /** Skips malformed requests, because mistakes in tracing must not stop a peer's frame. */
 export function readSpanRequests(requests: readonly WireSpanRequest[] = []): SpanRequest[] {
-  return requests.slice(0, MOST_SPAN_REQUESTS).flatMap(({ traceparent = '', index = 0 }) => {
+  return requests.slice(0, MAX_SPAN_REQUESTS).flatMap(({ traceparent = '', index = 0 }) => {
     const parent = parseTraceparent(traceparent);
     return parent.ok ? [{ context: parent.value, index }] : [];
   });

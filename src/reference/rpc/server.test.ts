@@ -23,7 +23,7 @@ import {
   type WireQueryResponse,
 } from './contract.ts';
 import { RpcError } from './errors.ts';
-import { MOST_FIELDS } from './frame-limits.ts';
+import { MAX_FIELDS } from './frame-limits.ts';
 import { provePeer } from './peer-proof.ts';
 import { ListenError } from './server.ts';
 import { openSession } from './session.ts';
@@ -217,9 +217,9 @@ test('a frame of very many requests ends its session before it is decoded, and n
   const bystander = await session(node);
   for (const frame of [
     { requests: Array.from({ length: 60_000 }, (_, id) => ({ id: id + 1 })) },
-    { requests: [{ id: 1, request: { query: 'select 1', params: Array.from({ length: MOST_FIELDS }, () => ({})) } }] },
-    { cancelled: Array.from({ length: MOST_FIELDS }, () => 1) },
-    { requests: [{ id: 1, request: { query: 'select 1', traceparent: Array.from({ length: MOST_FIELDS }, () => 1) } }] },
+    { requests: [{ id: 1, request: { query: 'select 1', params: Array.from({ length: MAX_FIELDS }, () => ({})) } }] },
+    { cancelled: Array.from({ length: MAX_FIELDS }, () => 1) },
+    { requests: [{ id: 1, request: { query: 'select 1', traceparent: Array.from({ length: MAX_FIELDS }, () => 1) } }] },
   ]) {
     const { path, requestSerialize, responseDeserialize } = queryService.Session;
     const stream = clientOf(node).makeBidiStreamRequest(path, requestSerialize, responseDeserialize, new Metadata());

@@ -9,13 +9,13 @@ import type { QueryBackend } from './backend.ts';
 import { readQuery, writeAnswer, writeError } from './wire.ts';
 
 /** Refuses more requests on a session, to bound memory. */
-const MOST_IN_FLIGHT = 8_192;
-const MOST_SPARE = 256;
+const MAX_IN_FLIGHT = 8_192;
+const MAX_SPARE = 256;
 
 /** A client's reads wait while this many bytes of answers have not reached it. */
 const UNREAD_BYTES = 4 << 20;
 /** Writes cannot wait once they are in the log. Instead, a client this far behind is cut off. */
-const MOST_UNREAD_BYTES = 64 << 20;
+const MAX_UNREAD_BYTES = 64 << 20;
 
 /** Larger frames are divided, because clients limit the size of a message. */
 const LARGE_FRAME_BYTES = 8 << 20;
@@ -70,8 +70,8 @@ class Session {
   }
 
   #refusalOf(id: WireInteger): RpcError | undefined {
-    if (this.#inFlight.size >= MOST_IN_FLIGHT)
-      return new RpcError('overloaded', `${MOST_IN_FLIGHT} requests are under way on this session`);
+    if (this.#inFlight.size >= MAX_IN_FLIGHT)
+      return new RpcError('overloaded', `${MAX_IN_FLIGHT} requests are under way on this session`);
     if (this.#inFlight.has(id))
       return new RpcError('invalid-request', `request id ${id} is already under way`, { maybeApplied: true });
     return undefined;
@@ -94,7 +94,7 @@ class Session {
       this.#respond({ id, error: writeError(toRpcError(error)) });
     }
     this.#inFlight.delete(id);
-    if (!signal.aborted && this.#spare.length < MOST_SPARE) this.#spare.push(controller);
+    if (!signal.aborted && this.#spare.length < MAX_SPARE) this.#spare.push(controller);
   }
 
   #respond(response: Response): void {
@@ -114,8 +114,8 @@ class Session {
     }
     this.#unreadBytes += frame.length;
     const accepted = this.#call.write(frame, () => this.#taken(frame.length));
-    if (this.#unreadBytes > MOST_UNREAD_BYTES) {
-      const details = `${MOST_UNREAD_BYTES} bytes of answers were not taken`;
+    if (this.#unreadBytes > MAX_UNREAD_BYTES) {
+      const details = `${MAX_UNREAD_BYTES} bytes of answers were not taken`;
       this.#call.emit('error', Object.assign(new Error(details), { code: status.RESOURCE_EXHAUSTED, details }));
     } else if (!accepted) this.#pause();
   }

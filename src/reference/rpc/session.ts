@@ -10,7 +10,7 @@ import { InFlight } from '../../runtime/in-flight.ts';
 import { type ClientAccess, metadataOf, secureChannel } from '../../runtime/grpc-access.ts';
 import { queryService, type RequestFrame, type ResponseFrame, type WireQueryRequest } from './contract.ts';
 import { RpcError } from './errors.ts';
-import { MOST_FIELDS } from './frame-limits.ts';
+import { MAX_FIELDS } from './frame-limits.ts';
 import type { AttemptTrace } from './call-trace.ts';
 import { type QueryAnswer, readAnswer, readError } from './wire.ts';
 
@@ -176,7 +176,7 @@ function frames<T extends { readonly request: WireQueryRequest }>(requests: read
   let bytes = 0;
   for (const one of requests) {
     const { query = '', params = [] } = one.request;
-    if (fields + FIELDS_OF_A_REQUEST + params.length > MOST_FIELDS || bytes > LARGE_FRAME_BYTES) {
+    if (fields + FIELDS_OF_A_REQUEST + params.length > MAX_FIELDS || bytes > LARGE_FRAME_BYTES) {
       divided.push([]);
       fields = 0;
       bytes = 0;

@@ -22,7 +22,7 @@ const LONGEST_SQL = 512;
 const LARGEST_VALUE_BYTES = 64 << 10;
 /** SQLite reads each definition as a value. */
 const LARGEST_SCHEMA_BYTES = LARGEST_VALUE_BYTES;
-const MOST_COLUMNS = 32;
+const MAX_COLUMNS = 32;
 const REMEMBERED = 256;
 
 const EQUALITY = String.raw`\w+\s*=\s*(?:\?\d*|-?\d+|'[^']*')`;
@@ -117,7 +117,7 @@ export class Lookups {
     if (!program.every(({ opcode }) => STRAIGHT.has(opcode))) return undefined;
     try {
       const { statement, columns } = connection.prepare(parsed, 'read');
-      if (columns > MOST_COLUMNS) return undefined;
+      if (columns > MAX_COLUMNS) return undefined;
       return { statement, parameters: parsed.parameters, columns: statement.columns().map(({ name }) => name) };
     } finally {
       connection.policy.leave();

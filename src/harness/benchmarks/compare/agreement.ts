@@ -16,7 +16,7 @@ export const AGREEMENT = {
 } as const;
 
 /** One disturbed round loses no more than this share of a stake. */
-const MOST_BET = 0.95;
+const MAX_BET = 0.95;
 
 /** Until rounds show their scatter, it is taken as this share of `closely`, as if seen twice. */
 const ASSUMED_SCATTER = 0.5;
@@ -34,8 +34,8 @@ export function roundsUntilAgreement(rounds: readonly number[], closely: number)
     const change = round / closely;
     // Only earlier rounds may size a bet. The more they scatter, the less a round says.
     const boldness = (ASSUMED_ROUNDS + at) / squares;
-    notSlower *= 1 + MOST_BET * Math.tanh(boldness * (1 - change));
-    notFaster *= 1 + MOST_BET * Math.tanh(boldness * (1 + change));
+    notSlower *= 1 + MAX_BET * Math.tanh(boldness * (1 - change));
+    notFaster *= 1 + MAX_BET * Math.tanh(boldness * (1 + change));
     squares += Math.min(change ** 2, 4);
     if (Math.min(notSlower, notFaster) < AGREEMENT.gain) continue;
     if (Math.abs(medianOf(rounds.slice(0, at + 1))) <= AGREEMENT.centre * closely) return at + 1;

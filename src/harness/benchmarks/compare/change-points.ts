@@ -7,10 +7,10 @@ import { assert } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
 
 /** Fewer points are outliers rather than a level. */
-const LEAST_SEGMENT = 3;
+const MIN_SEGMENT = 3;
 
 /** Fewer points have too few permutations to reach significance. */
-export const LEAST_POINTS = 10;
+export const MIN_POINTS = 10;
 
 const PERMUTATIONS = 999;
 
@@ -23,10 +23,10 @@ export interface ChangePoint {
   readonly p: number;
 }
 
-/** Change points in ascending order. Fewer than `LEAST_POINTS` values have none. */
+/** Change points in ascending order. Fewer than `MIN_POINTS` values have none. */
 export function changePoints(values: readonly number[], random: Random): ChangePoint[] {
   assert(values.every(Number.isFinite), 'every value is a finite number');
-  if (values.length < LEAST_POINTS) return [];
+  if (values.length < MIN_POINTS) return [];
   const { at, statistic } = bestSplit(values);
   const p = chanceOf(statistic, values, random);
   if (p > FALSE_RATE) return [];
@@ -54,8 +54,8 @@ function bestSplit(values: readonly number[]): { at: number; statistic: number }
   // Sums of distances between the parts, and within each. Updated as each point changes sides.
   let [between, left, right] = [0, 0, 0];
   for (let i = 0; i < n; i++) for (let j = i + 1; j < n; j++) right += distance(values, i, j);
-  let best = { at: LEAST_SEGMENT, statistic: -Infinity };
-  for (let at = 1; at <= n - LEAST_SEGMENT; at++) {
+  let best = { at: MIN_SEGMENT, statistic: -Infinity };
+  for (let at = 1; at <= n - MIN_SEGMENT; at++) {
     const moved = at - 1;
     let [toLeft, toRight] = [0, 0];
     for (let i = 0; i < moved; i++) toLeft += distance(values, i, moved);
@@ -63,7 +63,7 @@ function bestSplit(values: readonly number[]): { at: number; statistic: number }
     between += toRight - toLeft;
     left += toLeft;
     right -= toRight;
-    if (at < LEAST_SEGMENT) continue;
+    if (at < MIN_SEGMENT) continue;
     const [a, b] = [at, n - at];
     const energy = (2 * between) / (a * b) - (2 * left) / (a * (a - 1)) - (2 * right) / (b * (b - 1));
     const statistic = ((a * b) / n) * energy;

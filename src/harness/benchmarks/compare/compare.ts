@@ -27,7 +27,7 @@ export const ON_TIMES =
   'Times are reported, never gated: the same code, recorded minutes apart, differs. Slower and faster is only what lies beyond a factor of 2.5, or of 3 without a yardstick.';
 
 /** Two recordings of the same code often differ by less, in one part or another. */
-const LEAST_GROWTH = 1.5;
+const MIN_GROWTH = 1.5;
 
 /** Both runs must come from `readRun`, which refuses other schemas. */
 export function compareRuns(base: Run, head: Run): Comparison {
@@ -56,7 +56,7 @@ export function compareRuns(base: Run, head: Run): Comparison {
   const correctness = scenarios.both.flatMap(compareCorrectness);
   const lost = correctness.filter(({ head: verdict }) => verdict === 'violated').map(lossOf);
   const reasons = [...lost, ...counts.filter(({ verdict }) => verdict === 'more').map(riseOf)];
-  const growth = scenarios.both.flatMap(([one, other]) => growthOf(one, other, LEAST_GROWTH));
+  const growth = scenarios.both.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
   const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
   const newFindings = scenarios.both.flatMap(newFindingsOf);
   return {

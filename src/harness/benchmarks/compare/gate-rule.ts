@@ -72,7 +72,7 @@ export const CHANGE_LEVEL = 0.005;
 export const SAME_LEVEL = 0.05;
 
 /** Slowdowns below this do not count. */
-export const LEAST_CHANGE = Math.log(1.03);
+export const MIN_CHANGE = Math.log(1.03);
 
 /** Differences below this count as the same. */
 export const CLOSELY = Math.log(1.05);
@@ -109,7 +109,7 @@ interface State {
  */
 export function judgeRounds(
   benchmarks: ReadonlyMap<string, readonly number[]>,
-  leastChange: LeastChanges = () => LEAST_CHANGE,
+  leastChange: LeastChanges = () => MIN_CHANGE,
   leaps: readonly Leap[] = [HUGE],
 ): Map<string, Judgement> {
   return judgeLooks(benchmarks, leastChange, leaps, (id, rounds) =>
@@ -118,14 +118,14 @@ export function judgeRounds(
 }
 
 /** Judges the rounds that confirm a slowdown. They are under suspicion, so only a look clears them. */
-export function judgeRerun(rounds: readonly number[], leastChange = LEAST_CHANGE): Judgement {
+export function judgeRerun(rounds: readonly number[], leastChange = MIN_CHANGE): Judgement {
   return known(judgeLooks(new Map([['', rounds]]), () => leastChange).get(''), 'it is judged');
 }
 
 /** @param agreement after how many rounds a benchmark is the same without a look, if ever */
 export function judgeLooks(
   benchmarks: ReadonlyMap<string, readonly number[]>,
-  leastChange: LeastChanges = () => LEAST_CHANGE,
+  leastChange: LeastChanges = () => MIN_CHANGE,
   leaps: readonly Leap[] = [HUGE],
   agreement: (id: string, rounds: readonly number[]) => number | undefined = () => undefined,
 ): Map<string, Judgement> {
@@ -164,7 +164,7 @@ const HARMLESS_CONFIDENCE = 0.93;
  * Whether undecided rounds exclude a slowdown above 20 % (or `leastChange`, if larger), and do not
  * suggest a smaller one either. That takes at least four rounds.
  */
-export function isHarmless(rounds: readonly number[], leastChange = LEAST_CHANGE): boolean {
+export function isHarmless(rounds: readonly number[], leastChange = MIN_CHANGE): boolean {
   if (rounds.length === 0) return false;
   const bothSides = 2 * HARMLESS_CONFIDENCE - 1;
   const { low, high, confidence } = estimateDifference(rounds, bothSides);

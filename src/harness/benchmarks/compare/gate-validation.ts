@@ -22,7 +22,7 @@ import {
   type GateWord,
   judgeRerun,
   judgeRounds,
-  LEAST_CHANGE,
+  MIN_CHANGE,
   LOOKS,
   SAME_LEVEL,
 } from './gate-rule.ts';
@@ -33,7 +33,7 @@ export const RULE: Validation['rule'] = {
   looks: LOOKS.map((look) => ({ ...look })),
   changeLevel: CHANGE_LEVEL,
   sameLevel: SAME_LEVEL,
-  leastChange: LEAST_CHANGE,
+  leastChange: MIN_CHANGE,
   closely: CLOSELY,
   agreement: AGREEMENT,
 };

@@ -3,8 +3,8 @@
 import type { Growth } from '../../result/growth.ts';
 import type { CriticalPath, ScenarioResult } from '../../result/schema.ts';
 
-const MOST_PARTS = 3;
-const LEAST_OF_GROWTH = 0.1;
+const MAX_PARTS = 3;
+const MIN_OF_GROWTH = 0.1;
 
 /**
  * For each load and phase after the warm-up: p50, and the highest percentile that both have.
@@ -53,8 +53,8 @@ function between(bucket: Growth['bucket'], base: CriticalPath, head: CriticalPat
     baseMs: base.responseMs,
     headMs: head.responseMs,
     parts: parts
-      .filter((each) => grewMs(each) >= LEAST_OF_GROWTH * (head.responseMs - base.responseMs))
+      .filter((each) => grewMs(each) >= MIN_OF_GROWTH * (head.responseMs - base.responseMs))
       .toSorted((a, b) => grewMs(b) - grewMs(a))
-      .slice(0, MOST_PARTS),
+      .slice(0, MAX_PARTS),
   };
 }

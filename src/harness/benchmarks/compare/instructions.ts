@@ -13,7 +13,7 @@ import { medianOf } from '../../../runtime/median.ts';
 export const COUNT_SEEDS: readonly number[] = [1, 2, 3];
 
 /** Half of the smallest change that counting is meant to find. */
-export const LEAST_COUNTED_CHANGE = Math.log(1.005);
+export const MIN_COUNTED_CHANGE = Math.log(1.005);
 
 /** Ratios that are pure noise, however large, lie so close together in about one case of 200. */
 const TIMES_THE_SCATTER = 3;
@@ -34,7 +34,7 @@ export interface CountJudgement {
 export function judgeInstructions(
   base: readonly number[],
   head: readonly number[],
-  leastChange = LEAST_COUNTED_CHANGE,
+  leastChange = MIN_COUNTED_CHANGE,
 ): CountJudgement {
   const ratios = base.slice(0, head.length).map((each, at) => Math.log(known(head[at], 'both have it') / each));
   const change = medianOf(ratios);

@@ -17,7 +17,7 @@ export const CLEARLY_WITHOUT_YARDSTICK = 3;
 const CLOSELY = 1.25;
 
 /** With fewer ratios, a single one could move their median. */
-const LEAST_FOR_DRIFT = 5;
+const MIN_FOR_DRIFT = 5;
 
 export type Compared = Omit<Measurement, 'ratio' | 'corrected' | 'ratioInterval' | 'verdict' | 'reason'>;
 
@@ -42,7 +42,7 @@ function divide(head: Quantity, base: Quantity): [number, number] | undefined {
 
 export function driftOf(measurements: readonly Measurement[]): { ratio: number; measurements: number } | undefined {
   const logarithms = measurements.flatMap(({ ratio }) => (ratio === undefined ? [] : [Math.log(ratio)]));
-  if (logarithms.length < LEAST_FOR_DRIFT) return undefined;
+  if (logarithms.length < MIN_FOR_DRIFT) return undefined;
   return { ratio: Math.exp(medianOf(logarithms)), measurements: logarithms.length };
 }
 

@@ -32,10 +32,10 @@ function p99Of({ nanoseconds }: Microbenchmark): Quantity | undefined {
 }
 
 /** A benchmark that sleeps for a larger share of its time waits for a disk or for others. */
-const MOST_ASLEEP = 0.1;
+const MAX_ASLEEP = 0.1;
 
 /** On a quiet machine, a thread waits for a smaller share of the time that it wants to run. */
-const MOST_CROWDED = 0.2;
+const MAX_CROWDED = 0.2;
 
 /** Code that got much slower has no sample below this many times the earlier median. */
 const STILL_FAST = 1.5;
@@ -49,9 +49,9 @@ const STILL_FAST = 1.5;
  * comparisons), 40 were called slower without this check, and none with it.
  */
 export function mayBeNeighbours([base, head]: Pair): boolean {
-  const crowded = [base, head].flatMap(({ thread }) => (thread !== undefined && thread.crowded > MOST_CROWDED ? [thread] : []));
+  const crowded = [base, head].flatMap(({ thread }) => (thread !== undefined && thread.crowded > MAX_CROWDED ? [thread] : []));
   if (crowded.length === 0) return false;
-  if (crowded.some(({ asleep }) => asleep > MOST_ASLEEP)) return true;
+  if (crowded.some(({ asleep }) => asleep > MAX_ASLEEP)) return true;
   const times = [base, head].flatMap(({ nanoseconds }) => nanoseconds ?? []).sort((a, b) => a.median - b.median);
   const [fast, slow] = times;
   return fast !== undefined && slow !== undefined && slow.min < STILL_FAST * fast.median;

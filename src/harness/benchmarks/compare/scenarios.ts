@@ -11,7 +11,7 @@ import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
 
 /** A reason names at most this many differences. */
-const MOST_DIFFERENCES = 3;
+const MAX_DIFFERENCES = 3;
 
 /** Many more failures are twice as many and this share of all operations more, or `MUCH_MORE`. */
 const SOME_MORE = 0.01;
@@ -88,8 +88,8 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   if (before !== after) return `answers were wrong in ${after ? 'HEAD' : 'BASE'}`;
   const differences = configurationDifferences(loadOf(base), loadOf(head));
   if (differences.length === 0) return undefined;
-  const more = differences.length - MOST_DIFFERENCES;
-  return `another configuration: ${differences.slice(0, MOST_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+  const more = differences.length - MAX_DIFFERENCES;
+  return `another configuration: ${differences.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }
 
 function byName({ statistics }: ScenarioResult): Map<string, Statistic> {

@@ -15,7 +15,7 @@ export interface PairedEstimate {
 }
 
 /** With more pairs, the normal approximation is nearly as good, and n^2 / 2 means take time. */
-const MOST_PAIRS = 200;
+const MAX_PAIRS = 200;
 
 /**
  * @param differences 1 to 200 finite numbers, independent and symmetric around the estimate
@@ -23,7 +23,7 @@ const MOST_PAIRS = 200;
  */
 export function estimateDifference(differences: readonly number[], confidence: number): PairedEstimate {
   const n = differences.length;
-  assert(n >= 1 && n <= MOST_PAIRS, `there are 1 to ${MOST_PAIRS} pairs, not ${n}`);
+  assert(n >= 1 && n <= MAX_PAIRS, `there are 1 to ${MAX_PAIRS} pairs, not ${n}`);
   assert(differences.every(Number.isFinite), 'every difference is a finite number');
   assert(confidence > 0 && confidence < 1, `the confidence is above 0 and below 1, not ${confidence}`);
   const means = walshAverages(differences);
@@ -70,7 +70,7 @@ export interface SignedRankTest {
  * @param differences 0 to 200 finite numbers
  */
 export function signedRankTest(differences: readonly number[]): SignedRankTest {
-  assert(differences.length <= MOST_PAIRS, `there are at most ${MOST_PAIRS} pairs, not ${differences.length}`);
+  assert(differences.length <= MAX_PAIRS, `there are at most ${MAX_PAIRS} pairs, not ${differences.length}`);
   assert(differences.every(Number.isFinite), 'every difference is a finite number');
   const other = differences.filter((difference) => difference !== 0);
   const ranks = doubledRanks(other.map(Math.abs));

@@ -9,7 +9,7 @@ import type { Random } from '../../../runtime/random.ts';
 import type { SwappedSides } from '../../result/gate-validation.ts';
 import { conclude, judgeRerun, judgeRounds, LOOKS } from './gate-rule.ts';
 
-const MOST_ROUNDS = known(LOOKS.at(-1), 'there is a last look').rounds;
+const MAX_ROUNDS = known(LOOKS.at(-1), 'there is a last look').rounds;
 
 /**
  * @param gates for each, the rounds of its unchanged benchmarks, ln(HEAD / BASE). If a benchmark
@@ -29,7 +29,7 @@ export function alarmsWithSwappedSides(
         const first = known(judged.get(String(at)), 'each is judged');
         if (first.verdict === 'faster') return true;
         if (first.verdict !== 'slower') return false;
-        const rerun = judgeRerun(resampled(rounds, MOST_ROUNDS, random));
+        const rerun = judgeRerun(resampled(rounds, MAX_ROUNDS, random));
         return conclude(first, rerun).verdict === 'slower';
       });
       alarms += changed.length;
@@ -41,8 +41,8 @@ export function alarmsWithSwappedSides(
 }
 
 function drawn(rounds: readonly number[], random: Random): number[] {
-  const own = rounds.slice(0, MOST_ROUNDS).map((round) => swap(round, random));
-  return [...own, ...resampled(rounds, MOST_ROUNDS - own.length, random)];
+  const own = rounds.slice(0, MAX_ROUNDS).map((round) => swap(round, random));
+  return [...own, ...resampled(rounds, MAX_ROUNDS - own.length, random)];
 }
 
 function resampled(rounds: readonly number[], count: number, random: Random): number[] {

@@ -8,7 +8,7 @@ import type { Gate } from '../../result/gate.ts';
 import { failingCasualties } from '../../result/evidence.ts';
 import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
 import { type Trend, type TrendPoint, type Trends, type TrendUnit, TRENDS_VERSION } from '../../result/trends.ts';
-import { changePoints, FALSE_RATE, LEAST_POINTS } from './change-points.ts';
+import { changePoints, FALSE_RATE, MIN_POINTS } from './change-points.ts';
 import { loadOf } from './configurations.ts';
 import { countingFingerprintOf, fingerprintOf } from './environments.ts';
 import { judgeInstructions } from './instructions.ts';
@@ -16,7 +16,7 @@ import { speedRatio } from './machine-speed.ts';
 import { faultTimes } from './scenarios.ts';
 
 /** Fewer points give no useful deviation. */
-const LEAST_FOR_BAND = 5;
+const MIN_FOR_BAND = 5;
 
 /** Standard deviation / median absolute deviation, for a normal distribution. */
 const MAD_TO_DEVIATION = 1.4826;
@@ -26,7 +26,7 @@ const DEVIATIONS = 3;
 const SEED = 1;
 
 /** Older points are left out: they say little, and the search takes quadratic time. */
-const MOST_POINTS = 200;
+const MAX_POINTS = 200;
 
 interface Reading {
   readonly metric: string;
@@ -95,7 +95,7 @@ export function trendsOf(runs: readonly Recorded[], { refused, metric = '' }: Tr
     results,
     refused: [...refused],
     falseRate: FALSE_RATE,
-    leastPoints: LEAST_POINTS,
+    leastPoints: MIN_POINTS,
     series: [...series.values()].map(finish),
   };
 }
@@ -191,8 +191,8 @@ function exactChanges(counts: readonly (readonly number[])[]): NonNullable<Trend
 }
 
 function finish({ points: all, counts, ...series }: Growing): Trend {
-  const points = all.slice(-MOST_POINTS);
-  if (counts.length > 0) return { ...series, exact: true, points, changes: exactChanges(counts.slice(-MOST_POINTS)) };
+  const points = all.slice(-MAX_POINTS);
+  if (counts.length > 0) return { ...series, exact: true, points, changes: exactChanges(counts.slice(-MAX_POINTS)) };
   // Noise is proportional to the value, so use logarithms, unless the series contains a 0.
   const hasLogarithm = points.every(({ value }) => value > 0);
   const scaled = points.map(({ value }) => (hasLogarithm ? Math.log(value) : value));
@@ -208,7 +208,7 @@ function finish({ points: all, counts, ...series }: Growing): Trend {
     ...(band !== undefined && {
       band: { low: unscaled(band.low), median: unscaled(band.middle), high: unscaled(band.high), points: last.length },
     }),
-    ...(points.length >= LEAST_POINTS && {
+    ...(points.length >= MIN_POINTS && {
       changes: found.map(({ at, p }, stretch) => ({
         at,
         p,
@@ -224,7 +224,7 @@ function ratioOf(after: number, before: number): number {
 }
 
 function bandOf(values: readonly number[]): { low: number; middle: number; high: number } | undefined {
-  if (values.length < LEAST_FOR_BAND) return undefined;
+  if (values.length < MIN_FOR_BAND) return undefined;
   const middle = medianOf(values);
   const deviation = MAD_TO_DEVIATION * medianOf(values.map((value) => Math.abs(value - middle)));
   return { low: middle - DEVIATIONS * deviation, middle, high: middle + DEVIATIONS * deviation };

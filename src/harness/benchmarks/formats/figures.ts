@@ -12,7 +12,7 @@ import { FORMATS } from './registry.ts';
 import { type Scale, scaleOf } from './units.ts';
 
 /** Larger output is refused. pytest-benchmark writes some 30 bytes for each call that it timed. */
-export const MOST_OUTPUT_BYTES = 256 * 2 ** 20;
+export const MAX_OUTPUT_BYTES = 256 * 2 ** 20;
 
 /** One measured quantity of one benchmark. */
 export interface Figure extends Pick<Scale, 'unit' | 'label' | 'isMemory'> {

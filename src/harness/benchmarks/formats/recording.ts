@@ -7,7 +7,7 @@ import { readSavedText } from '../../../runtime/saved-text.ts';
 import { ResultError } from '../../result/error.ts';
 import { readRun } from '../../result/files.ts';
 import type { Run } from '../../result/schema.ts';
-import { type Figures, formatAdvice, MOST_OUTPUT_BYTES, readFigures } from './figures.ts';
+import { type Figures, formatAdvice, MAX_OUTPUT_BYTES, readFigures } from './figures.ts';
 
 export interface Recording extends Pick<Figures, 'figures' | 'skipped'> {
   readonly schema: 'foreign';
@@ -25,8 +25,8 @@ const DATED = /(?<!\d)(20\d\d)-?([01]\d)-?([0-3]\d)(?:T(\d\d):?(\d\d):?(\d\d)Z?)
 export async function readRecorded(path: string): Promise<Run | Recording> {
   const file = await stat(path).catch(() => undefined);
   if (file === undefined || file.isDirectory() || basename(path) === 'run.json') return readRun(path);
-  if (file.size > MOST_OUTPUT_BYTES)
-    throw new ResultError('unreadable', `${path} is larger than ${MOST_OUTPUT_BYTES / 2 ** 20} MiB`);
+  if (file.size > MAX_OUTPUT_BYTES)
+    throw new ResultError('unreadable', `${path} is larger than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
   const text = await readSavedText(path).catch((cause: unknown) => {
     throw new ResultError('unreadable', `${path} cannot be read: ${errorMessage(cause)}`, { cause });
   });

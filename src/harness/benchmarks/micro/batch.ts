@@ -9,7 +9,7 @@ import type { ReadyBenchmark } from './ready-benchmark.ts';
 const SAMPLE_MS = 2;
 
 /** No real operation needs more calls to last 2 ms. */
-export const MOST_CALLS = 10_000_000;
+export const MAX_CALLS = 10_000_000;
 
 /** Receives results, so that the compiler cannot drop the work. */
 const sink: { value: unknown } = { value: undefined };
@@ -80,7 +80,7 @@ export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): n
 }
 
 /**
- * Finds how many calls last about `sampleMs`, 1 to `MOST_CALLS`, and warms the operation up. Runs
+ * Finds how many calls last about `sampleMs`, 1 to `MAX_CALLS`, and warms the operation up. Runs
  * batches for `budgetMs`, at least one, and uses the last ones, when the code is compiled.
  * @throws Error if so many calls take no time at all
  */
@@ -99,7 +99,7 @@ export async function calibrate(
     await batchOf(benchmark, calls)();
     const elapsedMs = clock.now() - startMs;
     // tinybench would sample for ever, because its budget is the sum of its samples.
-    if (elapsedMs === 0 && calls === MOST_CALLS) throw new Error(`${calls} calls took no time: optimised away?`);
+    if (elapsedMs === 0 && calls === MAX_CALLS) throw new Error(`${calls} calls took no time: optimised away?`);
     recent.push(callsPerSample(calls, elapsedMs, sampleMs));
     if (recent.length > 5) recent.shift();
     // A batch of microseconds predicts one of milliseconds badly, so approach in steps.
@@ -109,6 +109,6 @@ export async function calibrate(
 }
 
 function callsPerSample(calls: number, elapsedMs: number, sampleMs: number): number {
-  const wanted = elapsedMs > 0 ? Math.round((calls * sampleMs) / elapsedMs) : MOST_CALLS;
-  return Math.min(MOST_CALLS, Math.max(1, wanted));
+  const wanted = elapsedMs > 0 ? Math.round((calls * sampleMs) / elapsedMs) : MAX_CALLS;
+  return Math.min(MAX_CALLS, Math.max(1, wanted));
 }

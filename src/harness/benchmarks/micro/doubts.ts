@@ -8,7 +8,7 @@ import type { Counts } from './benchmark.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
 /** Real work takes at least this long. */
-const LEAST_NANOSECONDS = 1;
+const MIN_NANOSECONDS = 1;
 
 /** An empty call never takes this long, so slower operations are not compared with one. */
 const SURELY_WORK_NANOSECONDS = 100;
@@ -30,7 +30,7 @@ export function failed(id: string, error: unknown): Microbenchmark {
  * compared with an empty one: if their answer is already there, they are as fast.
  */
 export function doubtOf(benchmark: ReadyBenchmark, median: number, clock: Clock): string | undefined {
-  if (median < LEAST_NANOSECONDS) return `${median.toPrecision(2)} ns per operation is less than any work takes: optimised away?`;
+  if (median < MIN_NANOSECONDS) return `${median.toPrecision(2)} ns per operation is less than any work takes: optimised away?`;
   const isSurelyWork = median * benchmark.operationsPerCall >= SURELY_WORK_NANOSECONDS;
   if (benchmark.kind === 'async' || isSurelyWork) return undefined;
   const times = timesAnEmptyCall(benchmark, clock);

@@ -17,7 +17,7 @@ import { summarise } from './statistics.ts';
 const WARM_UP_SHARE = 0.25;
 
 /** Minimum number of samples for a 95 % interval of the median. */
-const LEAST_SAMPLES = 6;
+const MIN_SAMPLES = 6;
 
 /** V8 counts allocations in buffers of this size. */
 const ALLOCATION_STEP_BYTES = 256 * 1_024;
@@ -90,7 +90,7 @@ async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number
   const allocated = { before: 0, after: 0 };
   const bench = new Bench({
     time: budgetMs,
-    iterations: LEAST_SAMPLES,
+    iterations: MIN_SAMPLES,
     // The operation is warm after the calibration. This is for tinybench's own loop.
     warmupTime: 0,
     warmupIterations: 2,

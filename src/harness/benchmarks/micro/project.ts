@@ -103,7 +103,7 @@ async function runJob(job: FileJob, { signal, timeBudgetMs }: ProjectOptions, on
   });
   const limitMs = SILENCE_MS + 20 * timeBudgetMs;
   let outcome = undefined as { readonly error?: string } | undefined;
-  let lastWords = '';
+  let outputTail = '';
   const stop = (error?: string) => {
     outcome ??= error === undefined ? {} : { error };
     child.kill('SIGKILL');
@@ -112,7 +112,7 @@ async function runJob(job: FileJob, { signal, timeBudgetMs }: ProjectOptions, on
   const onAbort = () => stop();
   let cancel = watch();
   signal.addEventListener('abort', onAbort);
-  child.stderr?.on('data', (bytes: Buffer) => (lastWords = `${lastWords}${bytes.toString()}`.slice(-2_000)));
+  child.stderr?.on('data', (bytes: Buffer) => (outputTail = `${outputTail}${bytes.toString()}`.slice(-2_000)));
   child.on('message', (news: FileNews) => {
     cancel();
     cancel = watch();
@@ -123,7 +123,7 @@ async function runJob(job: FileJob, { signal, timeBudgetMs }: ProjectOptions, on
   try {
     const [[code, by]] = await Promise.all([once(child, 'exit'), once(child, 'disconnect')]);
     return outcome === undefined
-      ? `${job.file} ended its process (${by ?? `exit code ${code}`}) ${lastWords}`.trim()
+      ? `${job.file} ended its process (${by ?? `exit code ${code}`}) ${outputTail}`.trim()
       : outcome.error;
   } finally {
     cancel();

@@ -20,7 +20,7 @@ export interface ReadyBenchmark extends SelfTimed {
   readonly isProcess: boolean;
 }
 
-const LAST_WORDS_LENGTH = 2_000;
+const OUTPUT_TAIL_LENGTH = 2_000;
 
 /**
  * Sets the benchmark up, and calls its operation once to see whether it returns a promise.
@@ -65,7 +65,7 @@ async function refuseRunner(benchmark: ProcessBenchmark): Promise<void> {
   if (why === undefined)
     await runCommand(benchmark, (text) => {
       why ??= whyNotTimed(command, end + text);
-      end = (end + text).slice(-LAST_WORDS_LENGTH);
+      end = (end + text).slice(-OUTPUT_TAIL_LENGTH);
     });
   if (why !== undefined) throw new Error(why);
 }
@@ -79,14 +79,14 @@ function runCommand({ command, environment }: ProcessBenchmark, onOutput?: (text
     env: { ...process.env, ...environment },
   });
   if (onOutput) child.stdout?.setEncoding('utf8').on('data', onOutput);
-  let lastWords = '';
+  let outputTail = '';
   child.stderr?.on('data', (bytes: Buffer) => {
-    lastWords = `${lastWords}${bytes.toString()}`.slice(-LAST_WORDS_LENGTH);
+    outputTail = `${outputTail}${bytes.toString()}`.slice(-OUTPUT_TAIL_LENGTH);
   });
   child.once('error', (error) => reject(new Error(`'${command.join(' ')}' cannot be started: ${error.message}`)));
   child.once('close', (code, signal) => {
     if (code === 0) resolve(code);
-    else reject(new Error(`'${command.join(' ')}' ended with ${signal ?? `exit code ${code}`}: ${lastWords.trim()}`));
+    else reject(new Error(`'${command.join(' ')}' ended with ${signal ?? `exit code ${code}`}: ${outputTail.trim()}`));
   });
   return promise;
 }

@@ -17,7 +17,7 @@ import type { Member } from '../../systems/running-system.ts';
 import type { Choice, Template } from './plan.ts';
 
 /** A scenario in both of its forms. */
-export interface Quarry {
+export interface HuntTarget {
   readonly valid: ValidScenario;
   readonly written: Scenario<string, string>;
 }
@@ -33,7 +33,7 @@ export interface Wishes {
 export const USUAL = 'usual';
 
 /** @throws ExpectedError if a kind that was asked for cannot be drawn */
-export function choicesFor(quarry: Quarry, { kinds, majorities }: Wishes): Choice[] {
+export function choicesFor(quarry: HuntTarget, { kinds, majorities }: Wishes): Choice[] {
   const { system, nemesis, faults } = quarry.valid;
   const { members } = factsOf(system);
   const possible = ({ kind }: { readonly kind: string }): boolean => impossibleOn(system, kind) === undefined;
@@ -76,7 +76,7 @@ function kindNamed(kind: string): FaultKind {
   throw new ExpectedError(`--faults takes ${names.join(', ')}, not '${kind}'${didYouMean(kind, names)}`);
 }
 
-export function ownTemplate({ written }: Quarry, list: 'faults' | 'nemesis.mix', at: number): Template {
+export function ownTemplate({ written }: HuntTarget, list: 'faults' | 'nemesis.mix', at: number): Template {
   const path = `${list}[${at}]`;
   const own = faultsIn(written).get(path) ?? {};
   const { weight: _, ...fault } = faultTemplate.parse(own);

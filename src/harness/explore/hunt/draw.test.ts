@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { aimsAtLeader } from '../../faults/begin-fault.ts';
 import { etcd, external, processes, reference } from '../../scenario/scenario.ts';
 import { drawPlan } from './draw.ts';
-import { variantOf } from './ground.ts';
-import { endOf, type Ground, type Plan } from './plan.ts';
+import { variantOf } from './search-space.ts';
+import { endOf, type SearchSpace, type Plan } from './plan.ts';
 import { smallerPlans } from './smaller.ts';
-import { groundFor, quarryOf, VOTES } from './testing/model.ts';
+import { searchSpaceFor, createHuntTarget, VOTES } from './testing/model.ts';
 
-const plansOf = (ground: Ground, count = 300) => Array.from({ length: count }, (_, at) => drawPlan(ground, 7, at + 1));
+const plansOf = (ground: SearchSpace, count = 300) => Array.from({ length: count }, (_, at) => drawPlan(ground, 7, at + 1));
 const faultsOf = (plans: Plan[]) => plans.flatMap(({ faults }) => faults.map(({ fault }) => fault));
 const kindsOf = (plans: Plan[]) => [...new Set(faultsOf(plans).map(({ kind }) => kind))].sort();
 const pairsOf = (plans: Plan[]) =>
@@ -31,7 +31,7 @@ test.for([
   ['etcd', etcd()],
   ['the reference cluster', reference({ nodes: 5 })],
 ] as const)('what is drawn for %s, and each step from it, is a valid scenario', ([, system]) => {
-  const ground = groundFor(quarryOf({ system }), { majorities: true });
+  const ground = searchSpaceFor(createHuntTarget({ system }), { majorities: true });
   const plans = plansOf(ground, 15);
   const smaller = plans.slice(0, 2).flatMap((plan) => smallerPlans(plan, ground, 5_000).map((step) => step.plan));
   expect([...plans, ...smaller].flatMap((plan) => ground.problem(plan) ?? [])).toEqual([]);
@@ -39,7 +39,7 @@ test.for([
 });
 
 test('unasked, no data is destroyed, and no two members are dead at once', () => {
-  const plans = plansOf(groundFor(quarryOf()));
+  const plans = plansOf(searchSpaceFor(createHuntTarget()));
   expect(kindsOf(plans).join(' ')).toBe(
     'bandwidth crash hold latency loss partition pause power-failure reset restart slow-close slow-disk stutter',
   );
@@ -49,7 +49,7 @@ test('unasked, no data is destroyed, and no two members are dead at once', () =>
 });
 
 test('tries differ in their kinds, and aim at leaders, recoveries and each other', () => {
-  const plans = plansOf(groundFor(quarryOf()));
+  const plans = plansOf(searchSpaceFor(createHuntTarget()));
   const pairs = pairsOf(plans);
   expect(Math.max(...plans.map((plan) => kindsOf([plan]).length))).toBe(3);
   expect(faultsOf(plans).filter(aimsAtLeader).length / faultsOf(plans).length).toBeGreaterThan(0.5);
@@ -58,7 +58,7 @@ test('tries differ in their kinds, and aim at leaders, recoveries and each other
 });
 
 test('a wipe that is asked for comes once in a try, on one member, and far from other faults', () => {
-  const plans = plansOf(groundFor(quarryOf(), { kinds: ['wipe', 'crash'], majorities: true }));
+  const plans = plansOf(searchSpaceFor(createHuntTarget(), { kinds: ['wipe', 'crash'], majorities: true }));
   const wipes = plans.map((plan) => faultsOf([plan]).filter(({ kind }) => kind === 'wipe'));
   expect(Math.max(...wipes.map(({ length }) => length))).toBe(1);
   expect(wipes.flat().filter(({ target }) => target === 'all' || target === 'majority')).toEqual([]);
@@ -72,7 +72,7 @@ test('a nemesis says which faults are drawn, and how long they last', () => {
     { kind: 'pause', target: 'db-2' },
     { kind: 'latency', target: 'leader', delay: '7ms' },
   ];
-  const ground = groundFor(quarryOf({ nemesis: { mix, every: '5s', lasts: ['1s', '2s'] } }));
+  const ground = searchSpaceFor(createHuntTarget({ nemesis: { mix, every: '5s', lasts: ['1s', '2s'] } }));
   const plans = plansOf(ground, 12);
   expect(new Set(plans.flatMap(({ faults }) => faults.map(({ written }) => JSON.stringify(written))))).toEqual(
     new Set(mix.map((each) => JSON.stringify(each))),
@@ -83,14 +83,14 @@ test('a nemesis says which faults are drawn, and how long they last', () => {
 
 test("the first try has the scenario's own faults, and its wipe is drawn in no other", () => {
   const faults = [{ kind: 'wipe', target: 'db-1', at: '5s', duration: '1s' }];
-  const quarry = quarryOf({ faults });
-  const plans = plansOf(groundFor(quarry), 40);
+  const quarry = createHuntTarget({ faults });
+  const plans = plansOf(searchSpaceFor(quarry), 40);
   expect(variantOf(quarry, plans[0] as Plan)).toMatchObject({ faults, loads: { votes: {} } });
   expect(kindsOf(plans.filter((_, at) => at % 4 !== 0))).not.toContain('wipe');
 });
 
 test('a system without faults gets only other seeds', () => {
-  const plans = plansOf(groundFor(quarryOf({ system: external({ httpEndpoints: ['127.0.0.1:1'] }) })), 5);
+  const plans = plansOf(searchSpaceFor(createHuntTarget({ system: external({ httpEndpoints: ['127.0.0.1:1'] }) })), 5);
   expect([faultsOf(plans).length, new Set(plans.map(({ seed }) => seed)).size]).toEqual([0, 5]);
 });
 
@@ -99,7 +99,7 @@ test.for([
   ['clock-skew', '--faults: clock-skew is not available with processes'],
   ['join', '--faults: join cannot be drawn for this system'],
 ] as const)('--faults %s is refused', ([kind, message]) => {
-  expect(() => groundFor(quarryOf(), { kinds: [kind] })).toThrow(message);
+  expect(() => searchSpaceFor(createHuntTarget(), { kinds: [kind] })).toThrow(message);
 });
 
 test('loads of every shape are stretched and scaled', () => {
@@ -109,12 +109,12 @@ test('loads of every shape are stretched and scaled', () => {
     late: { executor: 'ramping-vus', startTime: '20s', stages, workload: VOTES },
     counted: { executor: 'shared-iterations', vus: 4, iterations: 10, workload: VOTES },
   };
-  const quarry = quarryOf({ loads });
+  const quarry = createHuntTarget({ loads });
   const plan = { seed: 1, durationMs: 10_000, sizes: { open: 25, late: 10, counted: 4 }, faults: [] };
   expect(variantOf(quarry, plan).loads).toEqual({
     open: { duration: '5s', rate: 25, preAllocatedVUs: 2, maxVUs: 76 },
     late: { startTime: '5s', startVUs: 1, stages: [{ target: 10, duration: '5s' }] },
     counted: { executor: 'constant-vus', duration: '10s' },
   });
-  expect(groundFor(quarry).problem(plan)).toBeUndefined();
+  expect(searchSpaceFor(quarry).problem(plan)).toBeUndefined();
 });

@@ -7,7 +7,7 @@ import { aimsAtLeader } from '../../faults/begin-fault.ts';
 import { faultKind } from '../../faults/registry.ts';
 import { collide, harmsSyncedData } from '../../faults/together.ts';
 import { weighted } from '../../scenario/nemesis.ts';
-import { type Choice, endOf, type Ground, type Plan, type Template, tenths, type TimedFault } from './plan.ts';
+import { type Choice, endOf, type SearchSpace, type Plan, type Template, tenths, type TimedFault } from './plan.ts';
 
 /** When the second fault of a pair begins: after the first one's recovery, in it, or before it. */
 const RHYTHMS = ['apart', 'in-recovery', 'overlapping'] as const;
@@ -15,12 +15,12 @@ type Rhythm = (typeof RHYTHMS)[number];
 
 /** One try in so many is the scenario as it is written, beginning with the first. */
 const AS_WRITTEN_EVERY = 4;
-const MOST_KINDS = 3;
+const MAX_KINDS = 3;
 /** Share of the faults that are drawn among those on a leader. The rest may hit one too. */
 const AT_LEADERS = 0.6;
 
 /** @param attempt gives another plan for the same try, if one turns out to be impossible */
-export function drawPlan(ground: Ground, huntSeed: number, number: number, attempt = 0): Plan {
+export function drawPlan(ground: SearchSpace, huntSeed: number, number: number, attempt = 0): Plan {
   const random = new Random(huntSeed).fork(`try ${number}/${attempt}`);
   const seed = random.integer(1, 999_999_999);
   const sizes = Object.fromEntries(Object.entries(ground.loads).map(([name, { size }]) => [name, size]));
@@ -29,9 +29,9 @@ export function drawPlan(ground: Ground, huntSeed: number, number: number, attem
   return { seed, sizes, durationMs: ground.durationMs, faults: drawFaults(ground, random) };
 }
 
-function drawFaults(ground: Ground, random: Random): TimedFault[] {
+function drawFaults(ground: SearchSpace, random: Random): TimedFault[] {
   const rhythm = random.pick(RHYTHMS);
-  const mix = someOf(ground.choices, random.integer(rhythm === 'overlapping' ? 2 : 1, MOST_KINDS), random);
+  const mix = someOf(ground.choices, random.integer(rhythm === 'overlapping' ? 2 : 1, MAX_KINDS), random);
   const untilMs = ground.durationMs - ground.recoveryMs;
   const faults: TimedFault[] = [];
   for (;;) {
@@ -65,7 +65,7 @@ function drawTemplate(mix: readonly Choice[], hasHarm: boolean, random: Random):
 }
 
 /** Most faults outlast the usual timeouts of failure detectors. Some end before anybody notices. */
-function drawDuration({ lasts, shortestFaultMs }: Ground, random: Random): number {
+function drawDuration({ lasts, shortestFaultMs }: SearchSpace, random: Random): number {
   const luck = random.float();
   const [low, high] = lasts
     ? [lasts.shortestMs, lasts.longestMs]
@@ -77,7 +77,13 @@ function drawDuration({ lasts, shortestFaultMs }: Ground, random: Random): numbe
   return Math.max(shortestFaultMs, between(low, high, random));
 }
 
-function placed(next: TimedFault, earlier: readonly TimedFault[], rhythm: Rhythm, ground: Ground, random: Random): TimedFault {
+function placed(
+  next: TimedFault,
+  earlier: readonly TimedFault[],
+  rhythm: Rhythm,
+  ground: SearchSpace,
+  random: Random,
+): TimedFault {
   if (earlier.length === 0) return { ...next, atMs: ground.firstFaultMs + between(0, 1_500, random) };
   const last = known(earlier.at(-1), 'there is an earlier fault');
   if (rhythm === 'apart' || isSolitary(last) || isSolitary(next))
@@ -97,7 +103,7 @@ function isSolitary({ fault }: Template): boolean {
   return hunted === undefined || hunted.isHarsh === true;
 }
 
-function mayOverlap(first: TimedFault, second: TimedFault, { members, majorities }: Ground): boolean {
+function mayOverlap(first: TimedFault, second: TimedFault, { members, majorities }: SearchSpace): boolean {
   const timed = ({ fault, atMs, durationMs }: TimedFault) => ({ ...fault, atMs, durationMs });
   const killsBoth = [first, second].every(({ fault }) => faultKind(fault.kind).needs.includes('processes'));
   // A fault that only slows traffic cannot show that on a way that is closed.

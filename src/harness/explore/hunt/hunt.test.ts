@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { huntSchema } from '../../result/hunt.ts';
 import { exitCodeOf } from './hunt.ts';
 import { endOf, type Plan } from './plan.ts';
-import { failing, groundFor, huntModel, type Model, quarryOf } from './testing/model.ts';
+import { failing, searchSpaceFor, huntModel, type Model, createHuntTarget } from './testing/model.ts';
 import { huntText } from './text.ts';
 
-const real = groundFor(quarryOf());
+const real = searchSpaceFor(createHuntTarget());
 /** Validating thousands of plans would take seconds. draw.test.ts does it for some. */
 const ground = { ...real, problem: () => undefined };
 const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);

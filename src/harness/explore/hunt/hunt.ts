@@ -6,7 +6,7 @@ import { type Finding, type Hunt, HUNT_VERSION, type HuntFailure, type HuntTry }
 import { withoutIdle } from './choices.ts';
 import { drawPlan } from './draw.ts';
 import { CUT_SHORT, type Outcome } from './outcome.ts';
-import type { Ground, Plan } from './plan.ts';
+import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
 import { faultWords, sizeWords } from './words.ts';
 
@@ -14,7 +14,7 @@ import { faultWords, sizeWords } from './words.ts';
 export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs' | 'loads' | 'planned'>;
 
 export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'> {
-  readonly ground: Ground;
+  readonly ground: SearchSpace;
   /** No try of the search begins later, in milliseconds. */
   readonly budgetMs: number;
   /** The same for shrinking, from its start. */
@@ -35,8 +35,8 @@ export interface Hunted {
 }
 
 /** Tries in a row that could not even begin, after which the search is given up. */
-const MOST_BROKEN = 3;
-const MOST_DRAWS = 50;
+const MAX_BROKEN = 3;
+const MAX_DRAWS = 50;
 
 /** @throws ConfigurationError if no valid scenario can be drawn */
 export async function hunt(options: HuntOptions): Promise<Hunted> {
@@ -63,7 +63,7 @@ class Hunter {
       const smallest = await this.#shrink(found.plan, found.finding, found.failure);
       await this.#repeat(smallest, found.failure);
     }
-    const isBroken = found === undefined && this.#broken >= Math.min(MOST_BROKEN, this.#tries.length);
+    const isBroken = found === undefined && this.#broken >= Math.min(MAX_BROKEN, this.#tries.length);
     const status = this.#options.signal.aborted ? 'interrupted' : isBroken ? 'broken' : 'complete';
     return { hunt: this.#soFar(status), smallest: this.#smallest };
   }
@@ -71,7 +71,7 @@ class Hunter {
   async #search(): Promise<{ plan: Plan; finding: Finding; failure: HuntFailure } | undefined> {
     const { clock, budgetMs, signal } = this.#options;
     const hasTime = (): boolean => this.#tries.length === 0 || clock.now() - this.#startMs < budgetMs;
-    while (!signal.aborted && this.#broken < MOST_BROKEN && hasTime()) {
+    while (!signal.aborted && this.#broken < MAX_BROKEN && hasTime()) {
       const plan = this.#draw();
       const { findings, number } = await this.#play(plan, 'search');
       const [finding] = findings;
@@ -93,7 +93,7 @@ class Hunter {
       const plan = drawPlan(lively, seed, this.#tries.length + 1, attempt);
       const problem = ground.problem(plan);
       if (problem === undefined) return plan;
-      if (attempt === MOST_DRAWS) throw new ConfigurationError(`the hunt cannot vary this scenario: ${problem}`);
+      if (attempt === MAX_DRAWS) throw new ConfigurationError(`the hunt cannot vary this scenario: ${problem}`);
     }
   }
 

@@ -4,7 +4,7 @@ import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import type { ValidStage } from '../../workloads/executors/stages.ts';
 import type { ValidLoad } from '../../scenario/valid-scenario.ts';
-import type { Quarry } from './choices.ts';
+import type { HuntTarget } from './choices.ts';
 import { endOf, type LoadSize, type Plan } from './plan.ts';
 
 type Options = Readonly<Record<string, unknown>>;
@@ -13,7 +13,7 @@ type Options = Readonly<Record<string, unknown>>;
 const USERS = ['vus', 'startVUs', 'preAllocatedVUs', 'connections'];
 const RATES = ['rate', 'startRate'];
 /** At a lower rate, a short fault meets no operation. */
-const LEAST_RATE = 2;
+const MIN_RATE = 2;
 /** Users for each operation that can wait at once, since a timeout may be noticed late. */
 const HEADROOM = 1.5;
 
@@ -22,24 +22,24 @@ export function sizeOf(load: ValidLoad): LoadSize {
   const isOpen = ratePerSecond !== undefined;
   const size = Math.max(1, Math.ceil(ratePerSecond ?? users));
   const canShrink = [...USERS, ...RATES].some((option) => typeof load[option] === 'number');
-  return { size, least: canShrink ? Math.min(size, isOpen ? LEAST_RATE : 1) : size, isOpen };
+  return { size, least: canShrink ? Math.min(size, isOpen ? MIN_RATE : 1) : size, isOpen };
 }
 
 /** False if an executor of the user's own has no option that we know to be its duration. */
-export function isStretchable({ valid, written }: Quarry): boolean {
+export function isStretchable({ valid, written }: HuntTarget): boolean {
   return Object.entries(valid.loads).every(
     ([name, load]) => isCounted(load) || 'stages' in load || 'duration' in (written.loads[name] ?? {}),
   );
 }
 
 /** How long the scenario lasts. A number of iterations says nothing about that. 0 if nothing does. */
-export function spanOf({ valid: { loads, faults, recoveryMs, totalDurationMs } }: Quarry): number {
+export function spanOf({ valid: { loads, faults, recoveryMs, totalDurationMs } }: HuntTarget): number {
   const timed = Object.values(loads).map((load) => (isCounted(load) ? 0 : load.startTimeMs + load.durationMs));
   return Math.min(totalDurationMs, Math.max(0, ...timed, ...faults.map((fault) => endOf(fault) + recoveryMs)));
 }
 
 /** The options that differ from the scenario's, for each load of the plan. */
-export function loadChanges(quarry: Quarry, { sizes, durationMs }: Plan): Record<string, Options> {
+export function loadChanges(quarry: HuntTarget, { sizes, durationMs }: Plan): Record<string, Options> {
   const { loads, operationTimeoutMs } = quarry.valid;
   const stretch = isStretchable(quarry) ? durationMs / (spanOf(quarry) || durationMs) : 1;
   return Object.fromEntries(

@@ -43,7 +43,7 @@ export interface Choice {
 }
 
 /** All that drawing and shrinking know of a scenario. */
-export interface Ground {
+export interface SearchSpace {
   readonly members: readonly Member[];
   readonly loads: Readonly<Record<string, LoadSize>>;
   readonly choices: readonly Choice[];

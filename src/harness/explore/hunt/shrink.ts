@@ -1,7 +1,7 @@
 // Makes a failing plan smaller while the same kind of failure remains. A real system does not fail
 // every time, so a smaller plan that passed gets further chances, once all others have had theirs.
 
-import type { Ground, Plan } from './plan.ts';
+import type { SearchSpace, Plan } from './plan.ts';
 import { smallerPlans, type Step } from './smaller.ts';
 
 /** What a run says about the failure that is being shrunk. */
@@ -19,7 +19,7 @@ const WEAR_OF_INVALID = 0.5;
 
 /** Decides what to run next. It runs nothing itself. */
 export class Shrinker {
-  readonly #ground: Ground;
+  readonly #ground: SearchSpace;
   #smallest: Plan;
   #failedAtMs: number | undefined;
   #steps: readonly Step[] = [];
@@ -30,7 +30,7 @@ export class Shrinker {
   /** Of all plans that were taken. One imagined pass keeps the estimate below certainty. */
   readonly #taken = { failed: 1, passed: 1 };
 
-  constructor(ground: Ground, failing: Plan, failedAtMs: number | undefined) {
+  constructor(ground: SearchSpace, failing: Plan, failedAtMs: number | undefined) {
     this.#ground = ground;
     this.#smallest = failing;
     this.#failedAtMs = failedAtMs;

@@ -1,6 +1,6 @@
 // The plans that are one step smaller than a given one, the most promising first.
 
-import { endOf, type Ground, type Plan, tenths, type TimedFault } from './plan.ts';
+import { endOf, type SearchSpace, type Plan, tenths, type TimedFault } from './plan.ts';
 
 export interface Step {
   /** Says what is tried. The same step on a later plan has the same label. */
@@ -13,12 +13,12 @@ export interface Step {
 }
 
 /** A step must save at least this much time to be worth its runs. */
-const LEAST_SAVING_MS = 1_000;
+const MIN_SAVING_MS = 1_000;
 /** Nothing misleads the reader of a bug report more than a fault that has no part in it. */
 const WORTH_OF_FEWER_FAULTS = 2;
 
 /** @param failedAtMs when the failure showed, if that is known */
-export function smallerPlans(plan: Plan, ground: Ground, failedAtMs: number | undefined): Step[] {
+export function smallerPlans(plan: Plan, ground: SearchSpace, failedAtMs: number | undefined): Step[] {
   const subsets = fewerFaults(plan, failedAtMs);
   const isEmpty = (step: Step): boolean => step.plan.faults.length === 0;
   return [
@@ -52,7 +52,7 @@ function fewerFaults(plan: Plan, failedAtMs: number | undefined): Step[] {
   return [...new Map(steps.map((step) => [step.label, step])).values()];
 }
 
-function shorterRuns(plan: Plan, ground: Ground): Step[] {
+function shorterRuns(plan: Plan, ground: SearchSpace): Step[] {
   const { faults, durationMs } = plan;
   const lastMs = Math.max(ground.firstFaultMs, ...faults.map(endOf));
   const cut = (from: Plan, tailMs: number): Plan => ({
@@ -70,13 +70,13 @@ function shorterRuns(plan: Plan, ground: Ground): Step[] {
     [`${halfTailMs} ms after fault ${ids}`, cut(plan, halfTailMs)],
   ];
   return plans
-    .filter(([, each]) => each.durationMs <= durationMs - LEAST_SAVING_MS && each.durationMs >= ground.shortestRunMs)
+    .filter(([, each]) => each.durationMs <= durationMs - MIN_SAVING_MS && each.durationMs >= ground.shortestRunMs)
     .filter(([, each], at, all) => all.findIndex(([, other]) => JSON.stringify(other) === JSON.stringify(each)) === at)
     .map(([label, each]) => ({ label, plan: each, isGradual: true }));
 }
 
 /** Moves the faults forward. Those that overlap, or meet a recovery, keep their distances. */
-function withoutGaps(plan: Plan, { firstFaultMs, recoveryMs }: Ground): Plan {
+function withoutGaps(plan: Plan, { firstFaultMs, recoveryMs }: SearchSpace): Plan {
   let savedMs = 0;
   let freeFromMs = firstFaultMs;
   const faults = plan.faults.map((fault) => {
@@ -87,11 +87,11 @@ function withoutGaps(plan: Plan, { firstFaultMs, recoveryMs }: Ground): Plan {
   return { ...plan, faults, durationMs: plan.durationMs - savedMs };
 }
 
-function shorterFaults(plan: Plan, ground: Ground): Step[] {
+function shorterFaults(plan: Plan, ground: SearchSpace): Step[] {
   return plan.faults.flatMap((fault) => {
     const durationMs = Math.max(ground.shortestFaultMs, tenths(fault.durationMs / 2));
     const savedMs = fault.durationMs - durationMs;
-    if (savedMs < LEAST_SAVING_MS) return [];
+    if (savedMs < MIN_SAVING_MS) return [];
     // The time is cut out of the whole run, so that later faults keep their distance from its end.
     const moved = (ms: number): number => (ms <= fault.atMs ? ms : ms >= endOf(fault) ? ms - savedMs : squeezed(ms));
     const squeezed = (ms: number): number => fault.atMs + tenths(((ms - fault.atMs) * durationMs) / fault.durationMs);
@@ -105,7 +105,7 @@ function shorterFaults(plan: Plan, ground: Ground): Step[] {
   });
 }
 
-function fewerClients(plan: Plan, ground: Ground): Step[] {
+function fewerClients(plan: Plan, ground: SearchSpace): Step[] {
   const loads = Object.entries(plan.sizes);
   const without = (loads.length > 1 ? loads : []).map(([name]): Step => {
     const sizes = Object.fromEntries(loads.filter(([other]) => other !== name));

@@ -4,12 +4,12 @@ import { dirname, relative } from 'node:path';
 import { inspect } from 'node:util';
 import { known } from '../../../runtime/assert.ts';
 import { isBuiltIn } from '../../faults/registry.ts';
-import type { Quarry } from './choices.ts';
-import { variantOf } from './ground.ts';
+import type { HuntTarget } from './choices.ts';
+import { variantOf } from './search-space.ts';
 import type { Plan } from './plan.ts';
 
 /** @param file where it will be: it names the hunted scenario from there @param heading sentences */
-export function sourceOf(quarry: Quarry, plan: Plan, file: string, heading: readonly string[] = []): string {
+export function sourceOf(quarry: HuntTarget, plan: Plan, file: string, heading: readonly string[] = []): string {
   const { name, module } = quarry.valid;
   const path = relative(dirname(file), known(module, 'a hunted scenario is a module'));
   const { faults = [], loads = {}, ...rest } = variantOf(quarry, plan);

@@ -16,7 +16,7 @@ export interface Left {
   readonly command: string;
 }
 
-const MOST_DOUBTS = 5;
+const MAX_DOUBTS = 5;
 const LONGEST_LINE = 300;
 const DOING: Readonly<Record<HuntTry['stage'], string>> = { search: 'searching', shrink: 'shrinking', repeat: 'repeating' };
 
@@ -147,9 +147,9 @@ function doubtLines({ tries, status }: Hunt, width: number): string[] {
   return [
     `  ${count(invalid.length, 'try', 'tries')} found nothing, but ${invalid.length === 1 ? 'was INVALID and counts' : 'were INVALID and count'} as nothing:`,
     ...groups
-      .slice(0, MOST_DOUBTS)
+      .slice(0, MAX_DOUBTS)
       .flatMap((all) => hang(all.length === 1 ? '    ' : `    ${all.length} like: `, fit(all[0] ?? '', LONGEST_LINE), width)),
-    ...(groups.length > MOST_DOUBTS ? ['    hunt.json has the other reasons'] : []),
+    ...(groups.length > MAX_DOUBTS ? ['    hunt.json has the other reasons'] : []),
   ];
 }
 

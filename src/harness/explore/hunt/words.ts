@@ -1,7 +1,7 @@
 // Names the parts of a plan for people.
 
 import { subjectOf } from '../../faults/begin-fault.ts';
-import type { Ground, Plan, Template } from './plan.ts';
+import type { SearchSpace, Plan, Template } from './plan.ts';
 
 /** Options that the subject of a fault names already. */
 const NAMED = new Set(['kind', 'like', 'target', 'between', 'shape']);
@@ -14,7 +14,7 @@ export function faultWords({ fault, written }: Template): string {
   return `${fault.kind} ${subjectOf(fault)}${options.length === 0 ? '' : ` (${options.join(', ')})`}`;
 }
 
-export function sizeWords({ sizes }: Plan, { loads }: Pick<Ground, 'loads'>): Record<string, string> {
+export function sizeWords({ sizes }: Plan, { loads }: Pick<SearchSpace, 'loads'>): Record<string, string> {
   const words = (name: string, size: number): string =>
     loads[name]?.isOpen === true ? `${size}/s` : `${size} ${size === 1 ? 'user' : 'users'}`;
   return Object.fromEntries(Object.entries(sizes).map(([name, size]) => [name, words(name, size)]));

@@ -18,7 +18,7 @@ import type {
 } from '../../workloads/operation.ts';
 import type { LoadRecorder } from '../users/run-loads.ts';
 import { countedAs, type Ended } from '../statistics/ended.ts';
-import { MOST_MESSAGES } from '../statistics/failure-counts.ts';
+import { MAX_MESSAGES } from '../statistics/failure-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 
 /** Fields shared by operations that ended the same way. */
@@ -68,7 +68,7 @@ const FIRST_CAPACITY = 4_096;
  * Number of labels that both threads remember. Messages, codes and names may contain an id, so that
  * each is new. Successes have more room, so that a flood of errors does not slow them down.
  */
-const MOST_LABELS = { ok: 2_000, fail: 1_000, info: 1_000 } as const;
+const MAX_LABELS = { ok: 2_000, fail: 1_000, info: 1_000 } as const;
 
 interface Ending {
   /** Index of the label without a message. */
@@ -250,7 +250,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     const same = message === undefined ? ending?.at : ending?.messages.get(message);
     if (same !== undefined) return same;
     const label = { load, operation, isRead, outcome, code, message, stack: message && stack };
-    const isFull = this.#labelCount >= MOST_LABELS[outcome] || (message !== undefined && ending?.messages.size === MOST_MESSAGES);
+    const isFull = this.#labelCount >= MAX_LABELS[outcome] || (message !== undefined && ending?.messages.size === MAX_MESSAGES);
     return isFull ? -this.#once.push(label) : this.#remember(label, ending ?? this.#addEnding(label, words));
   }
 

@@ -6,7 +6,7 @@ import { lagOf, type ThreadLoad } from '../users/instrument.ts';
 import type { ThreadSample } from './protocol.ts';
 
 /** Maximum series length; must be even. At the limit, neighbours are merged to bound memory. */
-const MOST_MOMENTS = 1_800;
+const MAX_MOMENTS = 1_800;
 
 interface Stretch {
   readonly moment: GeneratorMoment;
@@ -73,7 +73,7 @@ export class GeneratorWatch {
       this.#series[this.#series.length - 1] = together(last, stretch);
       return;
     }
-    if (this.#series.length === MOST_MOMENTS) {
+    if (this.#series.length === MAX_MOMENTS) {
       this.#samplesPerMoment *= 2;
       this.#series = this.#series.flatMap((each, at) => (at % 2 === 0 ? [together(each, this.#series[at + 1] as Stretch)] : []));
     }

@@ -19,7 +19,7 @@ import { Generators } from './generators.ts';
 import { generatorProblems } from './generator-verdict.ts';
 import type { ServerMeasured } from './testing/http-server.ts';
 
-const MOST_ATTEMPTS = 3;
+const MAX_ATTEMPTS = 3;
 
 let folder: string;
 const servers: ChildProcess[] = [];
@@ -93,10 +93,10 @@ const isBusy = () => (loadavg()[0] ?? 0) > availableParallelism();
 
 /** Repeats `attempt` until it returns no reason. The last one checks only what always holds. */
 async function repeated(attempt: (isLast: boolean) => Promise<string | undefined>): Promise<void> {
-  for (let number = 1; number <= MOST_ATTEMPTS; number++) {
-    const reason = await attempt(number === MOST_ATTEMPTS);
+  for (let number = 1; number <= MAX_ATTEMPTS; number++) {
+    const reason = await attempt(number === MAX_ATTEMPTS);
     if (reason === undefined) return;
-    process.stderr.write(`attempt ${number} of ${MOST_ATTEMPTS} says nothing about the times: ${reason}\n`);
+    process.stderr.write(`attempt ${number} of ${MAX_ATTEMPTS} says nothing about the times: ${reason}\n`);
   }
 }
 

@@ -11,7 +11,7 @@ import type { ValidSaturation } from '../../scenario/valid-scenario.ts';
 /** Share of due operations to answer in time. The rest allows for edges and Poisson arrivals. */
 const KEEPS_UP = 0.95;
 /** Largest share of failures in a step that holds. Failures have no response time. */
-const MOST_ERRORS = 0.01;
+const MAX_ERRORS = 0.01;
 
 type SaturationStep = Saturation['steps'][number];
 
@@ -62,7 +62,7 @@ function judged(step: MeasuredStep, limitMs: number): Omit<SaturationStep, 'gene
   if (slowest === undefined) reasons.push('nothing was answered');
   else if (slowest >= limitMs) reasons.push(`${name} ${formatDuration(slowest)}`);
   if (step.answered < step.due * KEEPS_UP) reasons.push(`${Math.floor((step.answered * 100) / step.due)}% answered in time`);
-  if (step.errors > step.due * MOST_ERRORS) reasons.push(`${formatShare(step.errors / step.due)} failed`);
+  if (step.errors > step.due * MAX_ERRORS) reasons.push(`${formatShare(step.errors / step.due)} failed`);
   if (step.dropped > 0) reasons.push(`${step.dropped.toLocaleString('en')} dropped`);
   return {
     rate: step.rate,

@@ -20,8 +20,8 @@ const FEWEST_WINDOWS = 8;
  * trend. Medians of longer stretches are more independent: with a correlation of 0.5 between
  * windows, only one in a hundred steady loads is called unsteady.
  */
-const MOST_STRETCHES = 10;
-const MOST_PROBABLE = 0.005;
+const MAX_STRETCHES = 10;
+const MAX_PROBABLE = 0.005;
 /** Smallest change over the whole baseline that matters, in either direction. */
 const SMALLEST_RATIO = 1.25;
 
@@ -68,7 +68,7 @@ export function steadinessOf(
 
 /** @param series at least 8 values in milliseconds */
 export function judge(series: readonly number[]): Omit<Steadiness, 'load'> {
-  const count = Math.min(MOST_STRETCHES, series.length);
+  const count = Math.min(MAX_STRETCHES, series.length);
   const stretches = Array.from({ length: count }, (_, at) => {
     const [from, to] = [at, at + 1].map((edge) => Math.floor((edge * series.length) / count));
     return medianOf(series.slice(from, to));
@@ -76,7 +76,7 @@ export function judge(series: readonly number[]): Omit<Steadiness, 'load'> {
   // Compares ratios, because a fall from 300 to 6 ms is not linear. 0 has no ratio.
   const { probability, change } = trendOf(stretches.map((ms) => Math.log(Math.max(ms, 0.001))));
   return {
-    isSteady: probability > MOST_PROBABLE || Math.abs(change) < Math.log(SMALLEST_RATIO),
+    isSteady: probability > MAX_PROBABLE || Math.abs(change) < Math.log(SMALLEST_RATIO),
     firstP50Ms: known(stretches[0], 'there are stretches'),
     lastP50Ms: known(stretches.at(-1), 'there are stretches'),
     probability,

@@ -6,7 +6,7 @@ import type { SimulatedDisks } from '../../systems/parts.ts';
 
 const EVERY_MS = 1_000;
 /** A long run has fewer intervals than seconds. */
-const MOST_INTERVALS = 600;
+const MAX_INTERVALS = 600;
 
 interface Reading {
   readonly atMs: number;
@@ -39,7 +39,7 @@ export class DiskRecorder {
     await this.#reading;
     const all = this.#readings;
     const [first, last] = [all[0], all.at(-1)];
-    const step = Math.ceil(all.length / MOST_INTERVALS);
+    const step = Math.ceil(all.length / MAX_INTERVALS);
     // The last reading may follow a regular one too closely for a rate.
     const shown = all.slice(0, -1).filter((_, at) => at % step === 0);
     return {

@@ -7,11 +7,11 @@ import type { Ended } from './ended.ts';
 import { NameLimit } from './name-limit.ts';
 
 /** Most codes of one load. */
-export const MOST_CODES = 50;
+export const MAX_CODES = 50;
 /** Most messages of failures with the same load, operation, outcome and code. */
-export const MOST_MESSAGES = 5;
+export const MAX_MESSAGES = 5;
 /** Number of a load's messages after which only the first one of each code is kept. */
-const MOST_MESSAGES_OF_LOAD = 100;
+const MAX_MESSAGES_OF_LOAD = 100;
 
 /** Failures with the same load, operation, outcome and code. */
 interface Kind {
@@ -32,7 +32,7 @@ export class FailureCounts {
 
   /** @param isJudged whether a code is kept beyond the limit */
   constructor(isJudged: (code: string) => boolean) {
-    this.#codes = new NameLimit(MOST_CODES, isJudged);
+    this.#codes = new NameLimit(MAX_CODES, isJudged);
   }
 
   /** In order of appearance. Live: do not change. */
@@ -63,8 +63,8 @@ export class FailureCounts {
 /** Whether the message is known, or there was room to add it. */
 function keeps(load: Load, { messages }: Kind, code: string, message: string): boolean {
   if (messages.has(message)) return true;
-  if (messages.size >= MOST_MESSAGES) return false;
-  if (load.messages >= MOST_MESSAGES_OF_LOAD && load.codesWithMessage.has(code)) return false;
+  if (messages.size >= MAX_MESSAGES) return false;
+  if (load.messages >= MAX_MESSAGES_OF_LOAD && load.codesWithMessage.has(code)) return false;
   messages.add(message);
   load.codesWithMessage.add(code);
   load.messages++;

@@ -5,7 +5,7 @@ import type { Failure, Phase } from '../../result/schema.ts';
 import type { Step } from '../../workloads/operation.ts';
 import type { Ended, Measured } from './ended.ts';
 import { FailureCounts } from './failure-counts.ts';
-import { type Judged, MOST_OPERATIONS, NameLimit } from './name-limit.ts';
+import { type Judged, MAX_OPERATIONS, NameLimit } from './name-limit.ts';
 
 /** @param step with `startMs` from the start of the scenario */
 export function endedStep(load: string, { name, startMs, durationMs, outcome, code, message }: Step): Ended {
@@ -23,7 +23,7 @@ export class FlowRecorder {
 
   constructor(phaseAt: (ms: number) => Phase, judged: Judged) {
     this.#phaseAt = phaseAt;
-    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
+    this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
     this.#failures = new FailureCounts(judged.code);
   }
 

@@ -14,7 +14,7 @@ export interface Judged {
 export const NOTHING_JUDGED: Judged = { operation: () => false, code: () => false };
 
 /** Most names of operations of one load, and as many of its steps. */
-export const MOST_OPERATIONS = 100;
+export const MAX_OPERATIONS = 100;
 
 export class NameLimit {
   readonly #most: number;

@@ -57,7 +57,7 @@ export function isOnlyInWarmup(measurements: Measurements, tags: ThresholdTags):
   return tags.phase === undefined && cells.length > 0 && cells.every(({ phase }) => phase === 'warmup');
 }
 
-const MOST_LISTED = 10;
+const MAX_LISTED = 10;
 
 /** Explains that a threshold names an operation that never occurred. Otherwise undefined. */
 export function missingOperation(measurements: Measurements, { load, operation }: ThresholdTags): Observation | undefined {
@@ -69,7 +69,7 @@ export function missingOperation(measurements: Measurements, { load, operation }
 }
 
 export function listed(names: readonly string[]): string {
-  return `${names.slice(0, MOST_LISTED).join(', ')}${names.length > MOST_LISTED ? ' and others' : ''}`;
+  return `${names.slice(0, MAX_LISTED).join(', ')}${names.length > MAX_LISTED ? ' and others' : ''}`;
 }
 
 /** The metric `operations`. Undefined if no load ran, because then nothing was measured. */

@@ -9,9 +9,9 @@ import type { Ended } from './ended.ts';
 import { OTHER } from './name-limit.ts';
 
 /** Operations, and steps, with a course of their own. More lines cannot be told apart. */
-const MOST_NAMES = 11;
+const MAX_NAMES = 11;
 /** Beyond this, neighbouring intervals are joined. */
-const MOST_INTERVALS = 300;
+const MAX_INTERVALS = 300;
 
 interface Interval {
   ok: number;
@@ -62,7 +62,7 @@ export class OperationRecorder {
   }
 
   #add(course: Course, { outcome, scheduledMs, atMs }: Counted): void {
-    while (atMs >= this.#intervalMs * MOST_INTERVALS) this.#joinNeighbours();
+    while (atMs >= this.#intervalMs * MAX_INTERVALS) this.#joinNeighbours();
     const interval = (course.intervals[Math.max(0, Math.floor(atMs / this.#intervalMs))] ??= emptyInterval());
     if (outcome !== 'ok') {
       interval.failed++;
@@ -89,8 +89,8 @@ export class OperationRecorder {
 /** The list is short, so searching it is quicker than two maps. */
 function courseOf(courses: Course[], { load, operation }: Counted, isStep: boolean): Course {
   for (const course of courses) if (course.operation === operation && course.load === load) return course;
-  const name = courses.length < MOST_NAMES ? { load, operation } : { load: OTHER, operation: OTHER };
-  return (courses[Math.min(courses.length, MOST_NAMES)] ??= { ...name, ...(isStep && { isStep }), intervals: [] });
+  const name = courses.length < MAX_NAMES ? { load, operation } : { load: OTHER, operation: OTHER };
+  return (courses[Math.min(courses.length, MAX_NAMES)] ??= { ...name, ...(isStep && { isStep }), intervals: [] });
 }
 
 function emptyInterval(): Interval {

@@ -13,7 +13,7 @@ import { FaultSpans } from './fault-spans.ts';
 import { endedStep, FlowRecorder } from './flow-recorder.ts';
 import { phaseOfOperation } from '../../scenario/phases.ts';
 import type { LoadTimes } from './load-times.ts';
-import { MOST_OPERATIONS, NameLimit, NOTHING_JUDGED } from './name-limit.ts';
+import { MAX_OPERATIONS, NameLimit, NOTHING_JUDGED } from './name-limit.ts';
 import type { LoadEvent } from '../../workloads/operation.ts';
 import { OperationRecorder } from './operation-recorder.ts';
 import { P99Recovery } from './p99-recovery.ts';
@@ -107,7 +107,7 @@ export class Recorder {
     judged = NOTHING_JUDGED,
   ) {
     this.#failures = new FailureCounts(judged.code);
-    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
+    this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
     this.#phaseAt = phaseAt;
     this.#times = times;
     this.#listeners = listeners;

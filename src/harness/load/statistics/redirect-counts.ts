@@ -4,7 +4,7 @@ import type { NetworkResult } from '../../result/schema.ts';
 import type { Redirected } from '../../workloads/operation.ts';
 import { OTHER } from './name-limit.ts';
 
-const MOST_PLACES = 20;
+const MAX_PLACES = 20;
 
 export class RedirectCounts {
   readonly #endings = new Map<string, number>();
@@ -18,7 +18,7 @@ export class RedirectCounts {
     const { count, place } = redirected;
     this.#followed += count;
     if (place === undefined) return;
-    const key = this.#endings.has(place) || this.#endings.size < MOST_PLACES ? place : OTHER;
+    const key = this.#endings.has(place) || this.#endings.size < MAX_PLACES ? place : OTHER;
     this.#endings.set(key, (this.#endings.get(key) ?? 0) + 1);
   }
 

@@ -48,7 +48,7 @@ const COLUMNS = [
 ] as const satisfies readonly (keyof Entry)[];
 
 /** Buffer size in characters. */
-const MOST_WAITING = 64 * 1_024;
+const MAX_WAITING = 64 * 1_024;
 
 /** Bytes that the file gives back when the disk is full, so that the result of the run has room. */
 const RESERVE_BYTES = 16 << 20;
@@ -161,7 +161,7 @@ export class RequestLog {
     this.#count++;
     if (this.#problem !== undefined) return;
     this.#waiting += this.#format(entry);
-    if (this.#waiting.length >= MOST_WAITING) this.flush();
+    if (this.#waiting.length >= MAX_WAITING) this.flush();
   }
 }
 

@@ -3,7 +3,7 @@
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
 import type { Phase } from '../../result/schema.ts';
 import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../workloads/measures.ts';
-import { type Judged, MOST_OPERATIONS, NameLimit } from './name-limit.ts';
+import { type Judged, MAX_OPERATIONS, NameLimit } from './name-limit.ts';
 import { ValueHistogram } from './value-histogram.ts';
 
 export interface Sample {
@@ -29,7 +29,7 @@ export class SampleRecorder {
   readonly #names: NameLimit;
 
   constructor(judged: Judged) {
-    this.#names = new NameLimit(MOST_OPERATIONS, judged.operation);
+    this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
   }
 
   /** Returns the sample's cell, whose name may be another one because of the limit on names. */

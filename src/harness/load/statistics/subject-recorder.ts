@@ -5,7 +5,7 @@ import { identify, type Period, type Subject, type SubjectId } from '../../resul
 import type { PhaseTracker } from '../../scenario/phases.ts';
 import type { AnyWorkloadKind } from '../../workloads/workload-kind.ts';
 import type { Ended } from './ended.ts';
-import { MOST_CODES } from './failure-counts.ts';
+import { MAX_CODES } from './failure-counts.ts';
 import { type Judged, NameLimit } from './name-limit.ts';
 import type { Listener } from './recorder.ts';
 import type { Sample } from './sample-recorder.ts';
@@ -31,7 +31,7 @@ export class SubjectRecorder implements Listener {
   constructor(tracker: Pick<PhaseTracker, 'periodOf'>, loads: Readonly<Record<string, LoadSubjects>>, judged: Judged) {
     this.#tracker = tracker;
     this.#loads = loads;
-    this.#codes = new NameLimit(MOST_CODES, judged.code);
+    this.#codes = new NameLimit(MAX_CODES, judged.code);
   }
 
   ended(event: Ended): void {

@@ -30,7 +30,7 @@ export interface FinalReadContext {
 
 const AGAIN_AFTER_MS = 200;
 /** A queue that never runs dry is given up after so many timeouts, however much comes out. */
-const MOST_DRAIN_TIMEOUTS = 10;
+const MAX_DRAIN_TIMEOUTS = 10;
 /** Errors of a member that is well, but leaves reads to another. */
 const DECLINES = /\bHTTP_(30\d|421)\b|\bMOVED\b|not.{0,12}(leader|primary|master)/i;
 
@@ -163,7 +163,7 @@ class FinalReads {
     const readers = [...this.#readers];
     const taken = new Set<string>();
     let newestMs = this.#clock.now();
-    const lastMs = newestMs + quietMs + MOST_DRAIN_TIMEOUTS * timeoutMs;
+    const lastMs = newestMs + quietMs + MAX_DRAIN_TIMEOUTS * timeoutMs;
     const deadlineMs = () => Math.min(newestMs + quietMs + timeoutMs, lastMs);
     /** Resolves with undefined when it is empty, or else with an error code. */
     const empty = async (through: Invoke<Read>, limitMs: number): Promise<string | undefined> => {

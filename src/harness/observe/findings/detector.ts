@@ -49,8 +49,8 @@ export interface Detection {
 }
 
 /** A cause must cost a request this long. Every service has a largest part, however fast it is. */
-export const LEAST_MS = 30;
-export const LEAST_SHARE = 0.3;
+export const MIN_MS = 30;
+export const MIN_SHARE = 0.3;
 
 /** Milliseconds for each request of the sample. */
 export function costOf(steps: readonly Step[], { requests }: Sample): number {
@@ -62,7 +62,7 @@ export function shareOf(steps: readonly Step[], sample: Sample): number {
 }
 
 export function matters(steps: readonly Step[], sample: Sample): boolean {
-  return costOf(steps, sample) >= LEAST_MS && shareOf(steps, sample) >= LEAST_SHARE;
+  return costOf(steps, sample) >= MIN_MS && shareOf(steps, sample) >= MIN_SHARE;
 }
 
 /** Steps of one service, and of one name unless they were grouped by service. */
@@ -93,7 +93,7 @@ export function windowsOf({ requests, during }: Sample): readonly Interval[] {
  */
 export function noiseMs({ result, sample }: Evidence): number {
   const waits = (result.memberResources ?? []).flatMap((member) => readingsOf(member, 'cpuWait', windowsOf(sample)));
-  return Math.max(LEAST_MS, 3 * (result.instrument.eventLoopDelay.p99 ?? 0), 1_000 * largestOf(waits.map(({ value }) => value)));
+  return Math.max(MIN_MS, 3 * (result.instrument.eventLoopDelay.p99 ?? 0), 1_000 * largestOf(waits.map(({ value }) => value)));
 }
 
 export function isBeyondNoise(steps: readonly Step[], evidence: Evidence): boolean {
@@ -105,7 +105,7 @@ export function silentSteps(steps: readonly Step[], { activity }: Evidence): Ste
   return steps.filter((step) => {
     const { service, process } = step;
     return (
-      service !== undefined && lengthOf(step) >= LEAST_MS && activity.silenceMs({ service, process }, step) >= lengthOf(step) / 2
+      service !== undefined && lengthOf(step) >= MIN_MS && activity.silenceMs({ service, process }, step) >= lengthOf(step) / 2
     );
   });
 }

@@ -18,8 +18,8 @@ import type { SpanLog } from './span-log.ts';
 import { verdictOf } from './verdict.ts';
 import { percent, whereWords } from './words.ts';
 
-const MOST_FINDINGS = 10;
-const MOST_QUESTIONS = 3;
+const MAX_FINDINGS = 10;
+const MAX_QUESTIONS = 3;
 
 /**
  * Adds the diagnosis and the verdict `explained`. If that fails, the result gets a note instead.
@@ -47,7 +47,7 @@ export function diagnose(
   const findings = findingsOf(all);
   const isUndecided = all.some((each) => each.isUndecided && findings.some(({ sentence }) => sentence === each.finding.sentence));
   const left = examined.map((each) => each.left);
-  const notKnown = left.flatMap(questionsOf).slice(0, MOST_QUESTIONS);
+  const notKnown = left.flatMap(questionsOf).slice(0, MAX_QUESTIONS);
   const { explained, summary } = verdictOf(result, left, { findings, notKnown }, isUndecided);
   return { ...result, diagnosis: { findings, notKnown, summary }, verdicts: { ...result.verdicts, explained } };
 }
@@ -72,7 +72,7 @@ function findingsOf(found: readonly Found[]): Finding[] {
   const distinct = sorted.filter(({ key }, at) => sorted.findIndex((each) => each.key === key) === at);
   return distinct
     .filter(({ causeKey }) => !distinct.some(({ key }) => key === causeKey))
-    .slice(0, MOST_FINDINGS)
+    .slice(0, MAX_FINDINGS)
     .map(({ key, finding }) => {
       const symptoms = distinct.filter(({ causeKey }) => causeKey === key).map((each) => `As a result, ${each.finding.sentence}`);
       return { ...finding, evidence: [...finding.evidence, ...symptoms] };

@@ -2,7 +2,7 @@
 
 import type { OpenQuestion } from '../../result/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
-import { costOf, type Evidence, isBeyondNoise, LEAST_MS, shareOf, silentSteps } from './detector.ts';
+import { costOf, type Evidence, isBeyondNoise, MIN_MS, shareOf, silentSteps } from './detector.ts';
 import { SERVER_ERROR } from './detectors/exception.ts';
 import { totalMs } from './intervals.ts';
 import { isDisturbed, type Step } from './samples.ts';
@@ -42,7 +42,7 @@ function aboutStart({ sample, steps }: Evidence): Question[] {
   // With a lasting cause, the first requests are not the news.
   if (shareOf(steps, sample) < 0.5) return [];
   const coldMs = totalMs(cold) / (cold.length || 1);
-  if (cold.length <= requests.length || coldMs < 2 * meanMs + LEAST_MS) return [];
+  if (cold.length <= requests.length || coldMs < 2 * meanMs + MIN_MS) return [];
   return [
     {
       sentence: `why the slowest requests, which took ${time(coldMs)}, were the first ones. The system may have been cold`,
@@ -54,7 +54,7 @@ function aboutStart({ sample, steps }: Evidence): Question[] {
 function aboutTime(left: Evidence): Question[] {
   const { sample, result } = left;
   const remainder = left.steps.filter(isRemainder);
-  if (costOf(remainder, sample) < LEAST_MS || shareOf(remainder, sample) <= 0.5) return [];
+  if (costOf(remainder, sample) < MIN_MS || shareOf(remainder, sample) <= 0.5) return [];
   const [steps = []] = [...Map.groupBy(remainder, ({ part }) => part).values()].toSorted((a, b) => totalMs(b) - totalMs(a));
   const { sentence, wouldTell } = aboutPart(steps, left);
   const others = othersShareOf(result, sample.during);

@@ -7,8 +7,8 @@ import {
   type Group,
   isBeyondNoise,
   isTrusted,
-  LEAST_MS,
-  LEAST_SHARE,
+  MIN_MS,
+  MIN_SHARE,
   matters,
   windowsOf,
 } from './detector.ts';
@@ -35,14 +35,13 @@ const UNMISTAKABLE_MS = 100;
 export function slownessOf(group: Group, evidence: Evidence): Slowness | undefined {
   const { sample } = evidence;
   const { service, steps, worst } = group;
-  if (costOf(steps, sample) < LEAST_MS) return undefined;
+  if (costOf(steps, sample) < MIN_MS) return undefined;
   const lengths = lengthsOf(group, evidence);
   const [fastestMs, medianMs] = [quantileOf(lengths, 0), quantileOf(lengths, 0.5)];
   const isSteady = fastestMs >= UNMISTAKABLE_MS || (fastestMs >= UNMISTAKABLE_MS / 2 && medianMs <= 3 * fastestMs);
-  const isAlways =
-    lengths.length >= 3 && (isCalm(service, evidence) ? fastestMs >= LEAST_MS / 2 && medianMs >= LEAST_MS : isSteady);
+  const isAlways = lengths.length >= 3 && (isCalm(service, evidence) ? fastestMs >= MIN_MS / 2 && medianMs >= MIN_MS : isSteady);
   const isVerySlow = Math.min(medianMs, costOf(steps, sample)) >= VERY_SLOW_MS;
-  if (isAlways && (isVerySlow || costOf(steps, sample) >= LEAST_SHARE * (sample.meanMs - starvedMs(group, evidence)))) {
+  if (isAlways && (isVerySlow || costOf(steps, sample) >= MIN_SHARE * (sample.meanMs - starvedMs(group, evidence)))) {
     const atOnce = meanAtOnce(evidence.activity.executions({ service, kind: worst.kind, name: group.name }), steps);
     if (medianMs > 4 * fastestMs && atOnce >= 3)
       return {
@@ -60,7 +59,7 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
   if (lengths.length === 0) return { takes: `up to ${time(lengthOf(worst))}`, evidence: [] };
   const slow = lengths.filter((ms) => ms >= slowMs);
   // Once is an accident.
-  if (slow.length < 3 || slowMs < LEAST_MS / 2) return undefined;
+  if (slow.length < 3 || slowMs < MIN_MS / 2) return undefined;
   return {
     takes: `up to ${time(lengthOf(worst))} at times`,
     evidence: [

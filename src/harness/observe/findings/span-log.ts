@@ -25,9 +25,9 @@ export interface Execution extends Interval {
 }
 
 /** Later spans replace the oldest. Each takes 21 bytes. */
-const MOST_SPANS = 250_000;
+const MAX_SPANS = 250_000;
 /** Spans with further names are left out. */
-const MOST_WORKS = 5_000;
+const MAX_WORKS = 5_000;
 
 export function processOf({ instance, resource }: ReceivedSpan): string {
   return `${instance} ${String(resource['host.name'] ?? '')} ${String(resource['process.pid'] ?? '')}`;
@@ -45,7 +45,7 @@ export class SpanLog {
   #added = 0;
   #forgottenUntilMs = -Infinity;
 
-  constructor(room = MOST_SPANS) {
+  constructor(room = MAX_SPANS) {
     this.#startsMs = new Float64Array(room);
     this.#lengthsMs = new Float32Array(room);
     this.#traces = new Uint32Array(room);
@@ -98,7 +98,7 @@ export class SpanLog {
     const text = span.attributes['db.query.text'] ?? span.attributes['db.statement'];
     if (text === undefined) return this.#numberOf(span);
     const key = `${span.service}\n${processOf(span)}\n${span.name}\n${text}`;
-    if (this.#statements.size >= MOST_WORKS) this.#statements.clear();
+    if (this.#statements.size >= MAX_WORKS) this.#statements.clear();
     const number = this.#statements.get(key) ?? this.#numberOf(span);
     if (number !== undefined) this.#statements.set(key, number);
     return number;
@@ -109,7 +109,7 @@ export class SpanLog {
     const process = processOf(span);
     const key = `${span.service}\n${process}\n${kind}\n${name}`;
     const number = this.#numbers.get(key);
-    if (number !== undefined || this.#works.length >= MOST_WORKS) return number;
+    if (number !== undefined || this.#works.length >= MAX_WORKS) return number;
     this.#numbers.set(key, this.#works.length);
     return this.#works.push({ service: span.service, process, kind, name, fastestMs: Infinity }) - 1;
   }

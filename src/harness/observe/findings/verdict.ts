@@ -4,7 +4,7 @@ import { gapOf } from '../traces/trace-gap.ts';
 import type { Diagnosis } from '../../result/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { costOf, type Evidence, LEAST_MS, shareOf } from './detector.ts';
+import { costOf, type Evidence, MIN_MS, shareOf } from './detector.ts';
 import { overlapMs } from './intervals.ts';
 import type { Step } from './samples.ts';
 import { counted, percent, time, whereWords } from './words.ts';
@@ -40,7 +40,7 @@ export function verdictOf(
   if (share > 0.5) {
     if (unnamed.every(({ kind }) => kind === undefined || kind === 'generator'))
       return partial(`${percent(share)} of ${of} has no name: the system sends no spans for it`);
-    const isSmall = findings.length === 0 && costOf(unnamed, sample) < LEAST_MS;
+    const isSmall = findings.length === 0 && costOf(unnamed, sample) < MIN_MS;
     return partial(
       isSmall
         ? `nothing stands out; ${percent(share)} of ${of}, ${time(costOf(unnamed, sample))}, lies outside named spans`

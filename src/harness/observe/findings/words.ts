@@ -10,11 +10,11 @@ import type { Evidence } from './detector.ts';
 import { sumOf } from './intervals.ts';
 import type { Sample } from './samples.ts';
 
-const MOST_NAME = 140;
+const MAX_NAME = 140;
 
 /** Text from the system under test, in backticks. */
 export function named(text: string): string {
-  return `\`${fit(plain(hideSecrets(text)).replaceAll('`', '"'), MOST_NAME)}\``;
+  return `\`${fit(plain(hideSecrets(text)).replaceAll('`', '"'), MAX_NAME)}\``;
 }
 
 export const time: (ms: number) => string = formatDuration;

@@ -9,7 +9,7 @@ export interface LogEntry extends Trouble {
   readonly lines: readonly string[];
 }
 
-const MOST_LINES = 6;
+const MAX_LINES = 6;
 const CONTINUES = /^(?:\s|[}\]]$|Caused by: |goroutine \d+ \[)/;
 const TRACEBACK = 'Traceback (most recent call last):';
 /** A traceback this soon after an error belongs to it. */
@@ -32,7 +32,7 @@ export class EntryReader {
     if (text === TRACEBACK) return this.#beginTraceback(Date.parse(time));
     const open = this.#open;
     if (open !== undefined && this.#isInTraceback) {
-      if (open.lines.length === MOST_LINES) open.lines.splice(1, 1);
+      if (open.lines.length === MAX_LINES) open.lines.splice(1, 1);
       if (!/^\s*[~^]+$/.test(text)) open.lines.push(text);
       if (CONTINUES.test(text)) return;
       // Its last line names the exception.
@@ -40,7 +40,7 @@ export class EntryReader {
       return this.end();
     }
     if (CONTINUES.test(text) && (open !== undefined || /^\s+at /.test(text))) {
-      if (open !== undefined && open.lines.length < MOST_LINES) open.lines.push(text);
+      if (open !== undefined && open.lines.length < MAX_LINES) open.lines.push(text);
       // Some programs indent every line, but a stack's lines arrive together.
       if (open === undefined || Date.parse(time) - open.wallMs <= TOGETHER_MS) return;
       if (open.lines.at(-1) === text) open.lines.pop();

@@ -21,9 +21,9 @@ export interface LoggedRun extends Course {
   readonly folder: string;
 }
 
-const MOST_PATTERNS = 30;
+const MAX_PATTERNS = 30;
 /** So that one noisy member leaves room for the others. */
-const MOST_OF_MEMBER = 8;
+const MAX_OF_MEMBER = 8;
 const LONGEST_EXAMPLE_LINE = 400;
 /** The lines about the last requests may arrive after their answers. */
 const LAST_LINES_MS = 20;
@@ -67,7 +67,7 @@ function chosen(all: LogPattern[]): LogPattern[] {
     const isTwice = own.some(
       ({ file, pattern }) => file !== each.file && (pattern.includes(each.pattern) || each.pattern.includes(pattern)),
     );
-    if (!isTwice && own.length < MOST_OF_MEMBER && kept.push(each) === MOST_PATTERNS) break;
+    if (!isTwice && own.length < MAX_OF_MEMBER && kept.push(each) === MAX_PATTERNS) break;
   }
   return kept;
 }

@@ -19,9 +19,9 @@ const NEAR_MS = 1_000;
 const SLOW = { factor: 5, byMs: 100 };
 /** How much more often than otherwise a pattern must be logged. */
 const MORE_OFTEN = 4;
-const LEAST_FREQUENT = 5;
+const MIN_FREQUENT = 5;
 /** With less calm time than this, there is no usual rate to compare with. */
-const LEAST_CALM_MS = 2_000;
+const MIN_CALM_MS = 2_000;
 
 /** Faults first, then failures, then slow stretches. */
 export function occasionsOf({ faults, timeline }: Course): Occasion[] {
@@ -85,7 +85,7 @@ export function occasionFor(
     const expected = calmMs === 0 ? 0 : (calmCount * (Math.min(toMs, durationMs) - fromMs)) / calmMs;
     if (count === 0 || count < MORE_OFTEN * expected) return [];
     if (countBefore === 0 && (times[0] as number) >= fromMs) return [{ ...occasion, count, why: 'new' }];
-    const isFrequent = count >= LEAST_FREQUENT && (calmMs >= LEAST_CALM_MS || count >= MORE_OFTEN * countBefore);
+    const isFrequent = count >= MIN_FREQUENT && (calmMs >= MIN_CALM_MS || count >= MORE_OFTEN * countBefore);
     return isFrequent ? [{ ...occasion, count, why: 'frequent' }] : [];
   });
   // A fault explains more than the failures that it causes, unless it has few of the lines.

@@ -16,9 +16,9 @@ export interface Tally {
 const ANY = '<*>';
 const LONGEST_PATTERN = 200;
 /** Beyond this many patterns, further messages are grouped by their first words. */
-const MOST_PATTERNS = 2_000;
+const MAX_PATTERNS = 2_000;
 /** Patterns that differ in one word are one pattern, if there are this many of them. */
-const LEAST_VARIANTS = 4;
+const MIN_VARIANTS = 4;
 
 /** A word with a digit in it: a number, id, address or time. HTTP statuses say too much to hide. */
 const VARIABLE = /(?<![\w.:+-])(?<!\b(?:HTTP|status|code)[ =])[\w.:+-]*\d(?:[\w.:+-]*\w)?/g;
@@ -54,8 +54,8 @@ export class PatternTally {
     if (!(atMs <= this.#endMs)) return;
     let pattern = patternOf(message);
     const isFull = (most: number) => this.#tallies.size >= most && !this.#tallies.has(`${level} ${pattern}`);
-    if (isFull(MOST_PATTERNS)) pattern = `${pattern.split(' ').slice(0, -1).slice(0, 2).join(' ')} ${ANY}`.trim();
-    if (isFull(2 * MOST_PATTERNS)) pattern = ANY;
+    if (isFull(MAX_PATTERNS)) pattern = `${pattern.split(' ').slice(0, -1).slice(0, 2).join(' ')} ${ANY}`.trim();
+    if (isFull(2 * MAX_PATTERNS)) pattern = ANY;
     let tally = this.#tallies.get(`${level} ${pattern}`);
     if (tally === undefined)
       this.#tallies.set(`${level} ${pattern}`, (tally = { pattern, level, example: [], countBefore: 0, times: [] }));
@@ -75,9 +75,9 @@ export class PatternTally {
     });
     const groups = [...Map.groupBy(variants, ({ tally, general }) => `${tally.level} ${general}`).values()];
     const joined: Tally[] = [];
-    for (const group of groups.filter(({ length }) => length >= LEAST_VARIANTS).sort((a, b) => b.length - a.length)) {
+    for (const group of groups.filter(({ length }) => length >= MIN_VARIANTS).sort((a, b) => b.length - a.length)) {
       const parts = group.map(({ tally }) => tally).filter((tally) => left.has(tally));
-      if (parts.length < LEAST_VARIANTS) continue;
+      if (parts.length < MIN_VARIANTS) continue;
       for (const part of parts) left.delete(part);
       const [first] = parts.toSorted((a, b) => (a.times[0] ?? Infinity) - (b.times[0] ?? Infinity)) as [Tally];
       const countBefore = parts.reduce((sum, part) => sum + part.countBefore, 0);

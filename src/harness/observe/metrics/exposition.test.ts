@@ -5,7 +5,7 @@ import {
   ExpositionReader,
   formatFamilies,
   LONGEST_SAMPLE,
-  MOST_SAMPLES,
+  MAX_SAMPLES,
   mergeFamilies,
   parseExposition,
   withLabel,
@@ -122,7 +122,7 @@ describe('reading', () => {
   });
 
   test('an exposition has limits', () => {
-    expect(() => parseExposition('a 1\n'.repeat(MOST_SAMPLES + 1))).toThrow('more than 50000 series');
+    expect(() => parseExposition('a 1\n'.repeat(MAX_SAMPLES + 1))).toThrow('more than 50000 series');
     expect(() => parseExposition(`a{b="${'c'.repeat(LONGEST_SAMPLE)}"} 1`)).toThrow('a line of more than 8192 characters');
     expect(parseExposition(`# HELP a ${'b'.repeat(100_000)}\na 1`)[0]?.help).toHaveLength(1_025);
   });

@@ -22,7 +22,7 @@ const NEXT_FAMILY = '\n# HELP ';
 const SUFFIX = /_(?:total|created|bucket|count|sum)$/;
 
 /** Limits for one exposition. Beyond one it is refused whole, as by Prometheus. */
-export const MOST_SAMPLES = 50_000;
+export const MAX_SAMPLES = 50_000;
 export const LONGEST_SAMPLE = 8_192;
 /** A longer help text is cut. */
 const LONGEST_HELP = 1_024;
@@ -40,7 +40,7 @@ export function parseExposition(text: string | Iterable<string>): Family[] {
       declare(line.slice(0, LONGEST_SAMPLE), declared);
       continue;
     }
-    if (++count > MOST_SAMPLES) throw new ExpositionError(`more than ${MOST_SAMPLES} series`);
+    if (++count > MAX_SAMPLES) throw new ExpositionError(`more than ${MAX_SAMPLES} series`);
     if (line.length > LONGEST_SAMPLE)
       throw new ExpositionError(`a line of more than ${LONGEST_SAMPLE} characters: ${JSON.stringify(line.slice(0, 60))}`);
     const sample = parseSample(line);

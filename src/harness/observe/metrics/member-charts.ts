@@ -10,10 +10,10 @@ import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
 import { NODE_JOB } from './run-metrics.ts';
 
 /** Charts besides those that thresholds name: of the services' own metrics, and of their runtimes. */
-const MOST_CHARTS = { own: 16, runtime: 12 };
-const MOST_SERIES = 10;
+const MAX_CHARTS = { own: 16, runtime: 12 };
+const MAX_SERIES = 10;
 /** Points of a long run that its result keeps. */
-const MOST_POINTS = 600;
+const MAX_POINTS = 600;
 const QUANTILES = [0.5, 0.99];
 /** Of the dozens of metrics that a runtime has, these come first. */
 const TELLING =
@@ -42,9 +42,9 @@ export function memberMetrics(all: readonly MemberSeries[], thresholds: readonly
     ...[...byName].filter(([name]) => named.has(name)).map(([name, own]) => seriesChart(name, own)),
     ...chartsOf(
       changed.filter(([name]) => !isOfRuntime(name)),
-      MOST_CHARTS.own,
+      MAX_CHARTS.own,
     ),
-    ...chartsOf(ofRuntimes, MOST_CHARTS.runtime),
+    ...chartsOf(ofRuntimes, MAX_CHARTS.runtime),
   ];
 }
 
@@ -67,7 +67,7 @@ function seriesChart(name: string, own: readonly Owned[]): MemberMetric {
   const [first] = own as [Owned];
   const at = timesOf(first.member);
   const moving = new Set(own.filter(({ series, member }) => hasChanged(series, member)));
-  const shown = own.length <= MOST_SERIES ? own : [...moving, ...own.filter((each) => !moving.has(each))].slice(0, MOST_SERIES);
+  const shown = own.length <= MAX_SERIES ? own : [...moving, ...own.filter((each) => !moving.has(each))].slice(0, MAX_SERIES);
   return {
     name,
     kind: first.series.isCounter ? 'per second' : 'value',
@@ -94,12 +94,12 @@ function percentileChart(name: string, own: readonly Owned[]): MemberMetric {
       values: nearestTo(at, member, values),
     })),
   );
-  return { name: name.replace(/_bucket$/, ''), kind: 'value', at, series: series.slice(0, MOST_SERIES) };
+  return { name: name.replace(/_bucket$/, ''), kind: 'value', at, series: series.slice(0, MAX_SERIES) };
 }
 
 function timesOf({ scrapes }: MemberSeries): number[] {
   const times = scrapes.map(({ atMs }) => atMs).filter((atMs) => atMs >= 0);
-  const each = Math.ceil(times.length / MOST_POINTS);
+  const each = Math.ceil(times.length / MAX_POINTS);
   return times.filter((_, moment) => moment % each === 0);
 }
 

@@ -16,8 +16,8 @@ export type { MemberSeries };
 /** Series that are not worth charting. */
 const NOT_FIGURES = /_(created|info)$|^(promhttp|scrape|target)_/;
 /** Series of one member that are read only because they may be charted. Buckets have as many again. */
-const MOST_CANDIDATES = 2_000;
-const MOST_LABELS_SHOWN = 10;
+const MAX_CANDIDATES = 2_000;
+const MAX_LABELS_SHOWN = 10;
 /** Labels that hold a number, which libraries write differently: '1' and '1.0'. */
 const NUMERIC_LABELS: ReadonlySet<string> = new Set(['le', 'quantile']);
 /** OpenTelemetry's conventions give these labels only to the series of failures. */
@@ -39,7 +39,7 @@ export async function readMemberSeries(
     if (job === NODE_JOB || NOT_FIGURES.test(name)) return false;
     const kind = `${job} ${member} ${name.endsWith('_bucket')}`;
     candidates.set(kind, (candidates.get(kind) ?? 0) + 1);
-    return (candidates.get(kind) ?? 0) <= MOST_CANDIDATES;
+    return (candidates.get(kind) ?? 0) <= MAX_CANDIDATES;
   });
 }
 
@@ -110,7 +110,7 @@ function wrongSelector(members: readonly MemberSeries[], { name = '', labels = {
   const known = new Set(members.flatMap(({ names }) => [...(names.get(name) ?? [])]));
   const unknown = Object.keys(labels).find((label) => !known.has(label) && !OPTIONAL_LABELS.has(label));
   if (unknown === undefined) return undefined;
-  const others = known.size === 0 ? 'none' : [...known].slice(0, MOST_LABELS_SHOWN).join(', ');
+  const others = known.size === 0 ? 'none' : [...known].slice(0, MAX_LABELS_SHOWN).join(', ');
   return { undecided: true, note: `no series of ${name} has the label '${unknown}'; its labels: ${others}` };
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { MemberLog } from '../logs/log-patterns.ts';
-import { MOST_SAMPLES } from '../metrics/exposition.ts';
+import { MAX_SAMPLES } from '../metrics/exposition.ts';
 import type { Scrape } from '../metrics/scraper.ts';
 import { LogFile } from '../../systems/members/log-file.ts';
 import { MEMBER_ATTRIBUTE } from '../../systems/members/tracing-environment.ts';
@@ -24,7 +24,7 @@ export interface MemberSignalsOptions {
 }
 
 /** Senders that are no members of the scenario, such as a service that already runs. */
-const MOST_STRANGERS = 32;
+const MAX_STRANGERS = 32;
 
 export class MemberSignals {
   readonly #options: MemberSignalsOptions;
@@ -59,10 +59,10 @@ export class MemberSignals {
         this.#metrics.set(member, metrics);
         metrics.add(batch, atMs);
         const families = metrics.families();
-        const isTooMuch = families.reduce((sum, { samples }) => sum + samples.length, 0) > MOST_SAMPLES;
+        const isTooMuch = families.reduce((sum, { samples }) => sum + samples.length, 0) > MAX_SAMPLES;
         this.#options.onMetrics(member, {
           atMs,
-          answer: isTooMuch ? { problem: `more than ${MOST_SAMPLES} series` } : { families, tookMs: 0 },
+          answer: isTooMuch ? { problem: `more than ${MAX_SAMPLES} series` } : { families, tookMs: 0 },
         });
       }
   }
@@ -92,9 +92,9 @@ export class MemberSignals {
       hideSecrets(resource.get('service.name') ?? '')
         .replaceAll(/[^\w.-]+|^\./g, '_')
         .slice(0, 64) || 'unknown_service';
-    if (this.#strangers.size < MOST_STRANGERS) this.#strangers.add(name);
+    if (this.#strangers.size < MAX_STRANGERS) this.#strangers.add(name);
     if (this.#strangers.has(name)) return name;
-    onNote(`more than ${MOST_STRANGERS} services sent metrics or logs; those of the others were left out`);
+    onNote(`more than ${MAX_STRANGERS} services sent metrics or logs; those of the others were left out`);
     return undefined;
   }
 

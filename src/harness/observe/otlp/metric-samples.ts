@@ -111,14 +111,14 @@ function nameOf(text: string): string {
 
 /** A member sends the same attributes every second. */
 const written = new Map<string, string>();
-const MOST_REMEMBERED = 5_000;
+const MAX_REMEMBERED = 5_000;
 
 function labelsOf(attributes: ReadonlyMap<string, string>): string {
   let key = '';
   for (const [name, value] of attributes) key += `${name}\0${value.length > LONGEST_LABEL ? value.length : value}\0`;
   let labels = written.get(key);
   if (labels === undefined) {
-    if (written.size === MOST_REMEMBERED) written.clear();
+    if (written.size === MAX_REMEMBERED) written.clear();
     written.set(key, (labels = writeLabels(attributes)));
   }
   return labels;

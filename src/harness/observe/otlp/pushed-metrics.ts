@@ -1,6 +1,6 @@
 // What one member has sent by OTLP, as it would answer a scrape now.
 
-import { type Family, joinLabels, MOST_SAMPLES } from '../metrics/exposition.ts';
+import { type Family, joinLabels, MAX_SAMPLES } from '../metrics/exposition.ts';
 import { type MetricSamples, type NumberSample, samplesOf } from './metric-samples.ts';
 import type { Batch, Metric } from './requests.ts';
 
@@ -16,8 +16,8 @@ interface Sender {
 const USUAL_INTERVAL_MS = 60_000;
 /** A process that has missed this many of its intervals, and this much time, has ended. */
 const GONE = { intervals: 3, ms: 5_000 };
-const MOST_SENDERS = 64;
-const MOST_IN_A_RUN = 10_000;
+const MAX_SENDERS = 64;
+const MAX_IN_A_RUN = 10_000;
 
 export class PushedMetrics {
   /** By their resource. */
@@ -35,13 +35,13 @@ export class PushedMetrics {
       let metric = sender.metrics.get(name);
       // Two libraries may send one metric in the same request.
       if (metric === undefined || (!isDelta && !sent.has(name))) metric = { type, samples: new Map() };
-      if (sender.metrics.size < MOST_SAMPLES) sender.metrics.set(name, metric);
+      if (sender.metrics.size < MAX_SAMPLES) sender.metrics.set(name, metric);
       sent.add(name);
       for (const sample of samples) {
         const key = `${sample.name} ${sample.labels}`;
         const before = metric.samples.get(key);
         if (before !== undefined) metric.samples.set(key, { ...sample, value: before.value + sample.value });
-        else if (metric.samples.size <= MOST_SAMPLES) metric.samples.set(key, sample);
+        else if (metric.samples.size <= MAX_SAMPLES) metric.samples.set(key, sample);
       }
     }
   }
@@ -72,7 +72,7 @@ export class PushedMetrics {
     let sender = this.#senders.get(key);
     if (sender !== undefined) return Object.assign(sender, { intervalMs: atMs - sender.lastMs, lastMs: atMs });
     const number = this.#numbers.get(key) ?? this.#numbers.size + 1;
-    if (this.#senders.size === MOST_SENDERS || number > MOST_IN_A_RUN) return undefined;
+    if (this.#senders.size === MAX_SENDERS || number > MAX_IN_A_RUN) return undefined;
     this.#numbers.set(key, number);
     const label = number === 1 ? '' : `process="${number}"`;
     this.#senders.set(key, (sender = { label, metrics: new Map(), lastMs: atMs, intervalMs: USUAL_INTERVAL_MS }));

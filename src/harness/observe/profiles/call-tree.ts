@@ -15,9 +15,9 @@ interface Counted {
   totalMs: number;
 }
 
-const MOST_HOTTEST = 15;
+const MAX_HOTTEST = 15;
 /** Limits of the stored tree. A flame graph could not show more. */
-const MOST_CALLS = 1_500;
+const MAX_CALLS = 1_500;
 const DEEPEST = 100;
 const SMALLEST_SHARE = 0.001;
 const LONGEST_NAME = 200;
@@ -53,11 +53,11 @@ export class CallTree {
     const hottest = [...this.#functions.values()]
       .filter(({ selfMs }) => selfMs > 0)
       .sort((a, b) => b.selfMs - a.selfMs)
-      .slice(0, MOST_HOTTEST)
+      .slice(0, MAX_HOTTEST)
       .map(({ named, selfMs, totalMs }) => ({ ...shown(named), selfShare: share(selfMs), totalShare: share(totalMs) }));
     let smallestMs = this.#busyMs * SMALLEST_SHARE;
     let tree = this.#tree(smallestMs);
-    while (tree.stacks.length > MOST_CALLS) tree = this.#tree((smallestMs *= 1.5));
+    while (tree.stacks.length > MAX_CALLS) tree = this.#tree((smallestMs *= 1.5));
     return { busyMs: Math.round(this.#busyMs), hottest, ...tree };
   }
 

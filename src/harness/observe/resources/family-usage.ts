@@ -24,7 +24,7 @@ interface Reading {
 
 /** Processor time in one interval from which the further threads of a process are read singly. */
 const BUSY_THREADS_SECONDS = 0.1;
-const MOST_THREADS = 64;
+const MAX_THREADS = 64;
 
 export class FamilyUsage {
   #last = new Map<number, Reading>();
@@ -100,7 +100,7 @@ function readingOf(pid: number, stat: ProcessStat, last: Reading | undefined): R
   const times = new Map(main === undefined ? [] : [[pid, main]]);
   const ofMain = (main?.seconds ?? 0) - (last?.times.get(pid)?.seconds ?? 0);
   const ofOthers = stat.seconds - (last?.stat.seconds ?? 0) - ofMain;
-  if (main !== undefined && stat.threads > 1 && stat.threads <= MOST_THREADS && ofOthers >= BUSY_THREADS_SECONDS)
+  if (main !== undefined && stat.threads > 1 && stat.threads <= MAX_THREADS && ofOthers >= BUSY_THREADS_SECONDS)
     for (const thread of numbersIn(`/proc/${pid}/task`) ?? []) {
       const own = thread === pid ? undefined : threadTimesOf(pid, thread);
       if (own !== undefined) times.set(thread, own);

@@ -12,7 +12,7 @@ export interface RunTimes {
 }
 
 /** Points of a long run that its result keeps. */
-const MOST_POINTS = 600;
+const MAX_POINTS = 600;
 /** An interval that ends this soon after the start or the end lies mostly outside the load. */
 const EDGE_MS = 500;
 
@@ -64,7 +64,7 @@ export function resourcesOf(
 
 /** Joins the intervals of a long run, and rounds the values. */
 export function thinned(resources: MemberResources): MemberResources {
-  const each = Math.ceil(resources.at.length / MOST_POINTS);
+  const each = Math.ceil(resources.at.length / MAX_POINTS);
   const figures = Object.entries(resources.figures).map(([figure, values = []]) => [
     figure,
     groupsOf(values, each).map((group) => {
@@ -84,7 +84,7 @@ export function machineUseOf(
   let [last] = readings;
   if (last === undefined) return undefined;
   const use: MachineUse = { cores: last.cores, at: [], busyCores: [] };
-  const shortestMs = Math.max(EDGE_MS, durationMs / MOST_POINTS);
+  const shortestMs = Math.max(EDGE_MS, durationMs / MAX_POINTS);
   for (const reading of readings) {
     const [atMs, ms] = [Math.round(reading.wallMs - startedWallMs), reading.wallMs - last.wallMs];
     if (ms < shortestMs || atMs > durationMs + EDGE_MS) continue;

@@ -6,8 +6,8 @@ import { nameWithoutLiterals } from './literals.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import { describeSpan, isForeign, layerOf } from './span-names.ts';
 
-const MOST_EXCEPTIONS = 5;
-const MOST_CHARACTERS = 300;
+const MAX_EXCEPTIONS = 5;
+const MAX_CHARACTERS = 300;
 
 type Recorded = Omit<RecordedException, 'traces'> & { readonly depth: number };
 
@@ -16,7 +16,7 @@ export function exceptionsOf(traces: readonly AssembledTrace[]): RecordedExcepti
   return [...Map.groupBy(traces.flatMap(ofTrace), keyOf).values()]
     .map((alike) => ({ ...(alike[0] as Recorded), traces: alike.length }))
     .sort((a, b) => b.traces - a.traces || Number('type' in b) - Number('type' in a) || b.depth - a.depth)
-    .slice(0, MOST_EXCEPTIONS)
+    .slice(0, MAX_EXCEPTIONS)
     .map((each) => {
       const { depth: _, ...exception } = each;
       return exception;
@@ -91,5 +91,5 @@ function frameOf(stack: string): string | undefined {
 
 function firstLine(text: string): string {
   const [line = ''] = text.trim().split(/\r?\n/, 1);
-  return line.length <= MOST_CHARACTERS ? line : `${line.slice(0, MOST_CHARACTERS - 1).toWellFormed()}…`;
+  return line.length <= MAX_CHARACTERS ? line : `${line.slice(0, MAX_CHARACTERS - 1).toWellFormed()}…`;
 }

@@ -5,9 +5,9 @@
 export const TICK_MS = 1_000;
 
 /** Limits the loss if a node dies by itself. */
-const MOST_TICKS = 10;
+const MAX_TICKS = 10;
 /** A quarter of the writes that a node remembers. */
-const MOST_OPERATIONS = 8_192;
+const MAX_OPERATIONS = 8_192;
 /** Allows two fetches, because followers have their spans only after the leader was asked. */
 const BEFORE_FAULT_MS = 2.5 * TICK_MS;
 
@@ -43,7 +43,7 @@ export class FetchSchedule {
     const waited = ++this.#ticks - this.#fetchedAtTick;
     // The pauses double at first. A first fetch after V8 has optimized a node's code for streams
     // would make it compile all that again.
-    const isLate = waited >= Math.min(this.#fetchedAtTick, MOST_TICKS) || this.#operations >= MOST_OPERATIONS;
+    const isLate = waited >= Math.min(this.#fetchedAtTick, MAX_TICKS) || this.#operations >= MAX_OPERATIONS;
     if (!hasUnknownWork && !isFaultNear && !isLate) return false;
     this.#fetchedAtTick = this.#ticks;
     this.#operations = 0;

@@ -13,7 +13,7 @@ import type { SpanSource } from './span-sources.ts';
 
 const TIMEOUT_MS = 5_000;
 const AT_ONCE = 4;
-const MOST_BYTES = 16 * 2 ** 20;
+const MAX_BYTES = 16 * 2 ** 20;
 
 export class JaegerReader implements SpanSource {
   /** The address without credentials, and without a slash at its end. */
@@ -94,7 +94,7 @@ export class JaegerReader implements SpanSource {
     const pieces: Uint8Array[] = [];
     let bytes = 0;
     for await (const piece of body as AsyncIterable<Uint8Array>) {
-      if ((bytes += piece.length) > MOST_BYTES) throw new Error(`an answer has more than ${MOST_BYTES} bytes`);
+      if ((bytes += piece.length) > MAX_BYTES) throw new Error(`an answer has more than ${MAX_BYTES} bytes`);
       pieces.push(piece);
     }
     return decodeJson(Buffer.concat(pieces).toString('utf8'));

@@ -1,9 +1,9 @@
 // Removes the values from statements, paths and names, so that calls of one kind share a name.
 
 /** Longest name of a part, without its service. */
-const MOST_CHARACTERS = 160;
+const MAX_CHARACTERS = 160;
 /** A longer list of columns would push the table out of sight. */
-const MOST_COLUMN_CHARACTERS = 30;
+const MAX_COLUMN_CHARACTERS = 30;
 
 const COMMENT = String.raw`--[^\n]*|/\*.*?(?:\*/|$)`;
 const DOLLAR_QUOTED = String.raw`\$(?<tag>[a-z_]*)\$.*?(?:\$\k<tag>\$|$)`;
@@ -41,7 +41,7 @@ export function sqlWithoutLiterals(text: string, system = ''): string {
     .trim();
   return shortened(
     bare.replace(/^(select )(.*?)( from )/i, (all, select: string, columns: string, from: string) =>
-      columns.length > MOST_COLUMN_CHARACTERS && !/\bselect\b/i.test(columns) ? `${select}...${from}` : all,
+      columns.length > MAX_COLUMN_CHARACTERS && !/\bselect\b/i.test(columns) ? `${select}...${from}` : all,
     ),
   );
 }
@@ -70,5 +70,5 @@ export function nameWithoutLiterals(name: string): string {
 }
 
 function shortened(text: string): string {
-  return text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS - 1).toWellFormed()}…`;
+  return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS - 1).toWellFormed()}…`;
 }

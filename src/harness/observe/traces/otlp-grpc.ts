@@ -21,7 +21,7 @@ const METHODS: ReadonlyMap<string | undefined, Signal> = new Map([
 
 /** A message begins with a byte that says whether it is compressed, and four for its length. */
 const PREFIX_BYTES = 5;
-const MOST_STREAMS = 32;
+const MAX_STREAMS = 32;
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc', 'grpc-accept-encoding': 'gzip' };
 
 /** By HTTP status: UNIMPLEMENTED, RESOURCE_EXHAUSTED, INTERNAL, and UNAVAILABLE, which is retried. */
@@ -35,7 +35,7 @@ export function statusCodeOf(httpStatus: number): number {
 
 /** A server that does not listen. It serves the sockets that it gets as `connection` events. */
 export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number): Http2Server {
-  return createServer({ settings: { maxConcurrentStreams: MOST_STREAMS } }).on('stream', (stream: ServerHttp2Stream, headers) => {
+  return createServer({ settings: { maxConcurrentStreams: MAX_STREAMS } }).on('stream', (stream: ServerHttp2Stream, headers) => {
     // A sender that goes away is no error of the run.
     stream.on('error', () => {});
     stream.once(

@@ -15,14 +15,14 @@ const STATUS_ERRORS: ReadonlySet<unknown> = new Set([2, '2', 'STATUS_CODE_ERROR'
 const RANDOM = 2;
 
 /** Longer strings are truncated. */
-const MOST_CHARACTERS = 1_024;
+const MAX_CHARACTERS = 1_024;
 /** These have more room, because the table or the innermost frame may come last. */
 const LONG_TEXTS: ReadonlySet<unknown> = new Set(['db.query.text', 'db.statement', 'exception.stacktrace']);
-const MOST_OF_LONG_TEXT = 8_192;
+const MAX_OF_LONG_TEXT = 8_192;
 /** Limit for nested lists. Deeper ones are shown as '…'. */
-const MOST_DEPTH = 4;
+const MAX_DEPTH = 4;
 /** Limit for attributes, events and links. OpenTelemetry's SDKs have the same. */
-const MOST_ITEMS = 128;
+const MAX_ITEMS = 128;
 /** Attribute that says what was left out. */
 const CUT = 'windtunnel.cut';
 
@@ -52,10 +52,10 @@ function spanOf(fields: Fields, at: string): Span {
   const startMs = timeOf(fields['startTimeUnixNano'], `${at}.startTimeUnixNano`);
   const parent = fields['parentSpanId'];
   // A link may lack its ids if it has attributes, which we do not keep.
-  const links = itemsOf(fields, 'links', `${at}.`, MOST_ITEMS)
+  const links = itemsOf(fields, 'links', `${at}.`, MAX_ITEMS)
     .filter(([link]) => !isEmptyId(link['traceId']) && !isEmptyId(link['spanId']))
     .map(([link, place]) => contextOf(link, place));
-  const events = itemsOf(fields, 'events', `${at}.`, MOST_ITEMS).map(([event, place]) => eventOf(event, place, startMs));
+  const events = itemsOf(fields, 'events', `${at}.`, MAX_ITEMS).map(([event, place]) => eventOf(event, place, startMs));
   const error = errorOf(fields, at);
   return {
     ...contextOf(fields, at),
@@ -135,23 +135,21 @@ function textOf(value: unknown, at: string): string {
 }
 
 function attributesOf(fields: Fields, at: string): Record<string, AttributeValue> {
-  const entries = itemsOf(fields, 'attributes', `${at}.`, MOST_ITEMS).map(([attribute, place]): [string, AttributeValue] => [
+  const entries = itemsOf(fields, 'attributes', `${at}.`, MAX_ITEMS).map(([attribute, place]): [string, AttributeValue] => [
     textOf(attribute['key'] ?? '', `${place}.key`),
     valueOf(attribute['key'], objectOf(attribute['value'] ?? {}, `${place}.value`), `${place}.value`),
   ]);
-  const cuts = ['attributes', 'events', 'links'].filter(
-    (name) => Array.isArray(fields[name]) && fields[name].length > MOST_ITEMS,
-  );
+  const cuts = ['attributes', 'events', 'links'].filter((name) => Array.isArray(fields[name]) && fields[name].length > MAX_ITEMS);
   // The note is within the limit, so that it survives when the stored span is read again.
-  if (cuts.length > 0) entries.splice(MOST_ITEMS - 1, 1, [CUT, `more than ${MOST_ITEMS} ${cuts.join(', ')}`]);
+  if (cuts.length > 0) entries.splice(MAX_ITEMS - 1, 1, [CUT, `more than ${MAX_ITEMS} ${cuts.join(', ')}`]);
   return Object.fromEntries(entries);
 }
 
 function valueOf(key: unknown, any: Fields, at: string): AttributeValue {
   const text = any['stringValue'];
   if (LONG_TEXTS.has(key) && typeof text === 'string')
-    return key === 'exception.stacktrace' ? withoutMiddle(text) : cut(text, MOST_OF_LONG_TEXT);
-  const plain = plainOf(any, at, MOST_DEPTH);
+    return key === 'exception.stacktrace' ? withoutMiddle(text) : cut(text, MAX_OF_LONG_TEXT);
+  const plain = plainOf(any, at, MAX_DEPTH);
   return typeof plain === 'object' ? cut(JSON.stringify(plain)) : plain;
 }
 
@@ -166,11 +164,11 @@ function plainOf(any: Fields, at: string, depth: number): AttributeValue | objec
     return cut(Buffer.isBuffer(bytesValue) ? bytesValue.toString('base64') : textOf(bytesValue, `${at}.bytesValue`));
   if (depth === 0) return '…';
   if (isGiven(arrayValue))
-    return itemsOf(objectOf(arrayValue, `${at}.arrayValue`), 'values', `${at}.`, MOST_CHARACTERS / 2).map(([item, place]) =>
+    return itemsOf(objectOf(arrayValue, `${at}.arrayValue`), 'values', `${at}.`, MAX_CHARACTERS / 2).map(([item, place]) =>
       plainOf(item, place, depth - 1),
     );
   if (!isGiven(kvlistValue)) return '';
-  const entries = itemsOf(objectOf(kvlistValue, `${at}.kvlistValue`), 'values', `${at}.`, MOST_CHARACTERS / 2);
+  const entries = itemsOf(objectOf(kvlistValue, `${at}.kvlistValue`), 'values', `${at}.`, MAX_CHARACTERS / 2);
   return Object.fromEntries(
     entries.map(([entry, place]) => [
       textOf(entry['key'] ?? '', `${place}.key`),
@@ -213,11 +211,11 @@ function itemsOf(fields: Fields, name: string, before: string, most = Infinity):
 }
 
 function withoutMiddle(text: string): string {
-  const half = MOST_OF_LONG_TEXT / 2;
-  return text.length <= MOST_OF_LONG_TEXT ? text : Buffer.from(`${cut(text, half)}${text.slice(-half)}`).toString();
+  const half = MAX_OF_LONG_TEXT / 2;
+  return text.length <= MAX_OF_LONG_TEXT ? text : Buffer.from(`${cut(text, half)}${text.slice(-half)}`).toString();
 }
 
-function cut(text: string, most = MOST_CHARACTERS): string {
+function cut(text: string, most = MAX_CHARACTERS): string {
   // A copy, because a slice keeps the whole text in memory.
   return text.length <= most ? text : Buffer.from(`${text.slice(0, most - 1)}…`).toString();
 }

@@ -30,7 +30,7 @@ type Tallies = ReadonlyMap<PathPart, Tally>;
 type Tallied = PathOfTrace & { readonly tallies: Tallies };
 
 /** Number of the system's own parts that are listed separately. The others are combined. */
-const MOST_OWN_PARTS = 16;
+const MAX_OWN_PARTS = 16;
 
 /** Returns an entry for each load, phase and bucket with a complete trace, in that order. */
 export function pathShares(all: readonly PathOfTrace[]): CriticalPath[] {
@@ -127,7 +127,7 @@ function sharesOf(all: readonly Tallies[]): PathShare[] {
   const dropped = shares
     .filter(({ part }) => !isKnownPart(part))
     .toSorted((a, b) => weight(b) - weight(a))
-    .slice(MOST_OWN_PARTS);
+    .slice(MAX_OWN_PARTS);
   const isRest = (each: PathShare): boolean => each.part === 'other' || dropped.includes(each);
   const rest = Math.min(
     1,

@@ -53,7 +53,7 @@ const BAND = Math.log(1.08);
 const NEAR = Math.log(1.25);
 
 /** Error codes of a load and phase that have traces. Codes may contain an id. */
-const MOST_CODES = 8;
+const MAX_CODES = 8;
 
 /** A fixed number of items, sampled uniformly from all that were offered (Vitter's algorithm R). */
 interface Reservoir {
@@ -95,7 +95,7 @@ export class TraceSelection {
     if (operation.outcome !== 'ok') {
       const { failed } = stratum;
       const code = operation.code ?? operation.outcome;
-      if (failed.size < MOST_CODES || failed.has(code)) this.#draw(failed, code, operation, this.#limits.failed);
+      if (failed.size < MAX_CODES || failed.has(code)) this.#draw(failed, code, operation, this.#limits.failed);
       return;
     }
     // Clocks do not resolve less than a microsecond.

@@ -13,7 +13,7 @@ import type { ReceivedSpan } from './received-span.ts';
 export const TRACES_FILE = 'traces.jsonl';
 
 /** Limit for the length of a line. */
-const MOST_LINE = 32 * 2 ** 20;
+const MAX_LINE = 32 * 2 ** 20;
 
 /** Writes the complete file, or nothing. */
 export async function writeTraces(path: string, traces: readonly AssembledTrace[]): Promise<void> {
@@ -36,7 +36,7 @@ export async function readTraces(path: string): Promise<Map<string, ReceivedSpan
 
 function spansOfLine(line: string, place: string): ReceivedSpan[] {
   try {
-    if (line.length > MOST_LINE) throw new OtlpError(`a line of ${line.length} characters is too long`);
+    if (line.length > MAX_LINE) throw new OtlpError(`a line of ${line.length} characters is too long`);
     return spansOf(decodeJson(line));
   } catch (error) {
     throw new OtlpError(`${place}: ${errorMessage(error)}`, { cause: error });

@@ -32,7 +32,7 @@ export interface StoreCounts {
 }
 
 /** Ids of dropped traces that are remembered, in case one of them is wanted after all. */
-const MOST_RELEASED = 50_000;
+const MAX_RELEASED = 50_000;
 
 interface StoredTrace {
   readonly spans: Map<string, ReceivedSpan>;
@@ -147,7 +147,7 @@ export class TraceStore {
       this.#release(traceId, oldest);
       this.#unwanted += oldest.spans.size;
       const [young] = this.#released;
-      if (young.add(traceId).size >= MOST_RELEASED) this.#released = [new Set(), young];
+      if (young.add(traceId).size >= MAX_RELEASED) this.#released = [new Set(), young];
     }
   }
 

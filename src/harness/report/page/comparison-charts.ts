@@ -18,7 +18,7 @@ export interface Side {
   readonly scenario: ScenarioResult;
 }
 
-const MOST_POINTS = 600;
+const MAX_POINTS = 600;
 
 /** The base is grey, so that the heads stand out. */
 function sideLook({ label, number }: Side): Omit<ChartSeries, 'values'> {
@@ -67,7 +67,7 @@ function distributionChart(sides: readonly Side[]): ChartData[] {
 
 function courseCharts(sides: readonly Side[], charts: ChartPlaces): ChartData[] {
   const longestMs = Math.max(...sides.map(({ scenario }) => scenario.durationMs));
-  const each = Math.max(1, Math.ceil(longestMs / 1_000 / MOST_POINTS));
+  const each = Math.max(1, Math.ceil(longestMs / 1_000 / MAX_POINTS));
   const points = sides.map(({ scenario }) => pointsEvery(scenario, each));
   const at = points.reduce((longest, own) => (own.length > longest.length ? own : longest)).map((point) => point.at);
   if (at.length < 2) return [];

@@ -8,13 +8,13 @@ import { anchorOf } from './anchors.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 
 /** Further findings are folded, so that the chart stays near. */
-const MOST_OPEN = 2;
+const MAX_OPEN = 2;
 
 /** @param has whether the page has an element with this id; a link to any other is left out */
 export function findingsPart({ diagnosis }: ScenarioResult, number: number, has: (id: string) => boolean): Part {
   const { findings = [], notKnown = [] } = diagnosis ?? {};
   if (findings.length + notKnown.length === 0) return undefined;
-  const found = findings.map((finding, at) => findingItem(finding, at < MOST_OPEN, targetsOf(finding.link, number).find(has)));
+  const found = findings.map((finding, at) => findingItem(finding, at < MAX_OPEN, targetsOf(finding.link, number).find(has)));
   const open = notKnown.map(
     ({ sentence, wouldTell }) =>
       markup`<li class="finding open"><p class="sentence">${withNames(sentence)}</p><p class="note">${withNames(wouldTell)}</p></li>`,

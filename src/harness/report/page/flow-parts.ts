@@ -8,13 +8,13 @@ import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, numberColumns } from './tables.ts';
 
 /** The table of latencies has all of them. */
-const MOST_STEPS = 8;
+const MAX_STEPS = 8;
 
 /** A row for each step and request of the flows, in their order. */
 export function stepsInShort({ steps = [] }: ScenarioResult): Part {
   const byName = [...Map.groupBy(steps, ({ operation }) => operation)];
   if (byName.length === 0) return undefined;
-  const rows = byName.slice(0, MOST_STEPS).map(([name, statistics]) => {
+  const rows = byName.slice(0, MAX_STEPS).map(([name, statistics]) => {
     const times = successTimes({ statistics });
     const failed = statistics.reduce((sum, { outcome, count }) => sum + (outcome === 'ok' ? 0 : count), 0);
     const at = (percentile: number): string => {

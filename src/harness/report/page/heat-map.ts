@@ -8,14 +8,14 @@ import { markup, type Part } from './markup.ts';
 import { pointsOf } from './scenario-charts.ts';
 
 /** More columns would be too narrow to see. */
-const MOST_COLUMNS = 600;
+const MAX_COLUMNS = 600;
 
 /** Number of colours in the style sheet: --heat-1 to --heat-7. */
 const COLOURS = 7;
 
 /** @param most limit for the number of columns */
 export function heatMapPart(scenario: ScenarioResult, charts: ChartPlaces, group: number, most: number): Part {
-  const points = pointsOf(scenario, Math.min(MOST_COLUMNS, most));
+  const points = pointsOf(scenario, Math.min(MAX_COLUMNS, most));
   if (points.length < 2) return undefined;
   const columns = points.map(({ seconds }) => {
     const column = new Distribution();

@@ -17,7 +17,7 @@ const PERIOD_MS = 1_000;
 const SHARE = 0.1;
 
 /** More open pages are probably a mistake. */
-const MOST_VIEWERS = 16;
+const MAX_VIEWERS = 16;
 
 /** How long closing waits for browsers to receive the last page. */
 const FAREWELL_MS = 2_000;
@@ -155,8 +155,8 @@ export class LiveServer {
   }
 
   #follow(response: ServerResponse): void {
-    if (this.#viewers.size >= MOST_VIEWERS) {
-      refuse(response, 503, `${MOST_VIEWERS} pages are open already`);
+    if (this.#viewers.size >= MAX_VIEWERS) {
+      refuse(response, 503, `${MAX_VIEWERS} pages are open already`);
       return;
     }
     response.writeHead(200, { ...HEADERS, 'content-type': 'text/event-stream' });

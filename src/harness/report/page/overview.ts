@@ -67,14 +67,14 @@ function outcome(run: Run): Markup {
 }
 
 /** Further reasons are folded, so that the figures stay on the first screen. */
-const MOST_REASONS = 3;
+const MAX_REASONS = 3;
 
 function reasonList(reasons: readonly string[]): Part {
   const list = (some: readonly string[]): Markup =>
     markup`<ul>${some.map((reason) => markup`<li>${withNames(reason)}</li>`)}</ul>`;
-  const more = reasons.slice(MOST_REASONS);
+  const more = reasons.slice(MAX_REASONS);
   return [
-    reasons.length > 0 && list(reasons.slice(0, MOST_REASONS)),
+    reasons.length > 0 && list(reasons.slice(0, MAX_REASONS)),
     more.length > 0 && markup`<details><summary class="note">${more.length} more</summary>${list(more)}</details>`,
   ];
 }

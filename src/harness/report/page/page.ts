@@ -17,13 +17,13 @@ import type { ScenarioSpans } from './trace-part.ts';
 
 /** Maximum number of points on the time axes of all scenarios, and the minimum per scenario. */
 const ALL_POINTS = 12_000;
-const LEAST_POINTS = 200;
+const MIN_POINTS = 200;
 
 /** Fewer points during the run, because the page is built every second. */
 const LIVE_POINTS = 2_400;
 
 /** Limit in characters up to which waterfalls are added. Keeps the page below 2 MB. */
-const MOST_CHARACTERS = 1_900_000;
+const MAX_CHARACTERS = 1_900_000;
 
 export interface PageOptions {
   /** Whether the page will be next to run.json, so that it can link to files there. */
@@ -40,7 +40,7 @@ export function renderPage(run: Run, options: PageOptions): string {
   const page = pageOf(renderContent(run, without), options);
   const traced = spans.filter((each) => each !== undefined).length;
   if (traced === 0) return page;
-  const traceBytes = Math.max(0, MOST_CHARACTERS - page.length) / traced;
+  const traceBytes = Math.max(0, MAX_CHARACTERS - page.length) / traced;
   return pageOf(renderContent(run, options, traceBytes), options);
 }
 
@@ -55,7 +55,7 @@ export function renderContent(original: Run, { isBesideResult, live, spans = [] 
   const running = live?.kind === 'running' ? live : undefined;
   const charts = new ChartPlaces();
   const link = fileLink(isBesideResult);
-  const mostPoints = Math.max(LEAST_POINTS, Math.floor((running ? LIVE_POINTS : ALL_POINTS) / Math.max(1, run.scenarios.length)));
+  const mostPoints = Math.max(MIN_POINTS, Math.floor((running ? LIVE_POINTS : ALL_POINTS) / Math.max(1, run.scenarios.length)));
   const isAlone = run.scenarios.length === 1;
   const scenarios = run.scenarios.map((scenario, number) =>
     scenarioPart(

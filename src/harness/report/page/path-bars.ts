@@ -21,9 +21,9 @@ export type PartClass = (part: PathPart) => string;
 const OWN_COLOURS = 16;
 /** Units of the longest bar of a figure, and of the shortest that can be seen. */
 const WIDTH = 1_000;
-const LEAST_WIDTH = 4;
+const MIN_WIDTH = 4;
 /** The legend leaves out parts that are too thin to be seen. */
-const LEAST_SHARE = 0.005;
+const MIN_SHARE = 0.005;
 
 /** Returns a figure for each load and phase, except the warm-up. */
 export function pathBars(traces: Breakdowns): Part {
@@ -40,7 +40,7 @@ export function pathBars(traces: Breakdowns): Part {
     ),
   );
   if (figures.length === 0) return undefined;
-  return markup`<div class="legend parts">${partsOf(bars, LEAST_SHARE).map((part) => markup`<span><i class="swatch ${classOf(part)}"></i>${part}</span>`)}</div>
+  return markup`<div class="legend parts">${partsOf(bars, MIN_SHARE).map((part) => markup`<span><i class="swatch ${classOf(part)}"></i>${part}</span>`)}</div>
 <div class="columns">${figures}</div>
 <details class="numbers"><summary>What the parts are</summary><dl class="meanings">${partsOf(bars).map((part) => markup`<dt>${part}</dt><dd>${meaningOf(largestOf(bars, part))}</dd>`)}</dl></details>`;
 }
@@ -70,7 +70,7 @@ function largestOf(bars: readonly Bar[], part: PathPart): PathShare {
 function pathFigure(title: string, bars: readonly Bar[], classOf: PartClass): Markup {
   const longestMs = Math.max(...bars.map(({ responseMs }) => responseMs));
   return markup`<figure class="paths"><figcaption><h4>${title}</h4></figcaption>
-${bars.map((bar) => pathRow(bar, Math.max(LEAST_WIDTH, (WIDTH * bar.responseMs) / longestMs || 0), classOf))}
+${bars.map((bar) => pathRow(bar, Math.max(MIN_WIDTH, (WIDTH * bar.responseMs) / longestMs || 0), classOf))}
 ${pathNotes(bars).map((words) => markup`<p class="path-note">${words}</p>`)}
 <details class="numbers"><summary>Numbers<span class="unseen"> of where the time went, ${title}</span></summary>${pathTable(title, bars)}</details></figure>`;
 }

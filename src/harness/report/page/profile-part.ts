@@ -11,8 +11,8 @@ import type { FileLink } from './file-link.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, numberColumns } from './tables.ts';
 
-const MOST_FUNCTIONS = 10;
-const MOST_FILES = 6;
+const MAX_FUNCTIONS = 10;
+const MAX_FILES = 6;
 
 export function profilePart({ profiles = [] }: ScenarioResult, link: FileLink, number: number): Part {
   return profiles
@@ -26,7 +26,7 @@ function oneProfile(
   id: string,
 ): Markup {
   const columns = [{ head: 'function' }, ...numberColumns(['itself', 'with its calls']), { head: 'where' }];
-  const rows = hottest.slice(0, MOST_FUNCTIONS).map((each) => ({
+  const rows = hottest.slice(0, MAX_FUNCTIONS).map((each) => ({
     cells: [
       markup`<code>${each.name}</code>`,
       formatShare(each.selfShare),
@@ -35,10 +35,10 @@ function oneProfile(
     ],
   }));
   const flames: FlameData = { name: member, busyMs, functions: functions.map((each) => [each.name, placeOf(each)]), stacks };
-  const links = files.slice(0, MOST_FILES).map((file) => [' ', link(file)]);
+  const links = files.slice(0, MAX_FILES).map((file) => [' ', link(file)]);
   return markup`<section class="part" id="${id}"><h3>Profile of ${member} <span class="note">busy for ${formatDuration(busyMs)} in ${formatDuration(durationMs)}</span></h3>
 ${dataTable(`Hottest functions of ${member}`, columns, rows)}
 <figure class="flames"><figcaption><h4>Flame graph</h4><span class="note">callers above, width is time, runtime and libraries in grey; a click zooms</span></figcaption>
 <div data-flames="${JSON.stringify(flames)}" role="img" aria-label="${`Flame graph of ${member}. The table above has its hottest functions.`}"></div><p class="note pointed"></p></figure>
-${files.length > 0 && markup`<p class="note">Whole:${links}${files.length > MOST_FILES && ` and ${files.length - MOST_FILES} more`}</p>`}</section>`;
+${files.length > 0 && markup`<p class="note">Whole:${links}${files.length > MAX_FILES && ` and ${files.length - MAX_FILES} more`}</p>`}</section>`;
 }

@@ -12,7 +12,7 @@ type Role = RoleChange['role'];
 const HEIGHTS: Record<Role, number> = { leader: 16, candidate: 11, 'pre-candidate': 8, follower: 5, up: 5, down: 2 };
 const ROW = 20;
 
-const MOST_ROWS = 20;
+const MAX_ROWS = 20;
 /** Characters that fit in the column of names. */
 const LONGEST_NAME = 8;
 
@@ -52,10 +52,10 @@ ${names.length < all.length && markup`<p class="note">${formatCount(names.length
 
 /** Chooses the members with the most changes. Hundreds of empty rows would hide the others. */
 function busiest(names: readonly string[], roles: readonly RoleChange[]): readonly string[] {
-  if (names.length <= MOST_ROWS) return names;
+  if (names.length <= MAX_ROWS) return names;
   const changes = Map.groupBy(roles, ({ node }) => node);
   const countOf = (name: string) => changes.get(name)?.length ?? 0;
-  const chosen = new Set(names.toSorted((a, b) => countOf(b) - countOf(a)).slice(0, MOST_ROWS));
+  const chosen = new Set(names.toSorted((a, b) => countOf(b) - countOf(a)).slice(0, MAX_ROWS));
   return names.filter((name) => chosen.has(name));
 }
 

@@ -19,7 +19,7 @@ import { lookOf } from './shades.ts';
 import { violationMs } from './violation-part.ts';
 
 /** Minimum value on a log axis: one microsecond, in milliseconds. */
-const LEAST_MS = 0.001;
+const MIN_MS = 0.001;
 
 /** Points on a percentile curve per doubling of the rarity. */
 const POINTS_PER_DOUBLING = 8;
@@ -126,7 +126,7 @@ function requestOf({ traceId, keptFor, load, operation, phase, outcome, startMs,
     {
       trace: traceId,
       at: seconds(startMs + responseMs),
-      value: roundNumber(Math.max(LEAST_MS, responseMs)),
+      value: roundNumber(Math.max(MIN_MS, responseMs)),
       label: outcome === 'ok' ? took : `${took}, ${outcome}`,
       ...(outcome !== 'ok' && { hasFailed: true }),
     },
@@ -297,7 +297,7 @@ export function rate({ seconds: all }: Point, count: (second: Second) => number)
 }
 
 export function onLog(ms: number | null | undefined): number | null {
-  return ms === null || ms === undefined ? null : roundNumber(Math.max(LEAST_MS, ms));
+  return ms === null || ms === undefined ? null : roundNumber(Math.max(MIN_MS, ms));
 }
 
 function rounded(value: number | undefined): number | null {

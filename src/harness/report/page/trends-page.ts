@@ -12,14 +12,14 @@ import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, figures, numberColumns } from './tables.ts';
 
 /** Maximum number of plots, because each takes milliseconds to draw. The table has all series. */
-const MOST_CHARTS = 60;
+const MAX_CHARTS = 60;
 const HEIGHT = 180;
 
 /** Text from results cannot become markup or script. */
 export function renderTrendsPage(original: Trends): string {
   const trends = plainDeep(original);
   const charts = new ChartPlaces();
-  const plotted = new Set(byInterest(trends.series).slice(0, MOST_CHARTS));
+  const plotted = new Set(byInterest(trends.series).slice(0, MAX_CHARTS));
   const body = markup`<header class="page"><h1><span>Windtunnel</span> History</h1>
 <ul class="facts"><li>${trends.results.length} results</li><li>${trends.series.length} series</li></ul></header>
 <main id="history">
@@ -49,7 +49,7 @@ function machinePart(trends: Trends, machine: number, plotted: ReadonlySet<Trend
   return markup`<section><h2>Machine ${machine + 1}</h2>
 ${figures(Object.entries(trends.machines[machine] ?? {}))}
 ${shown.map((each) => charts.add(chartOf(each), changesText(each)))}
-${shown.length < series.length && markup`<p class="note">${series.length - shown.length} of its series are not plotted, because they are single points or the page has ${MOST_CHARTS} plots already: select series with --metric.</p>`}
+${shown.length < series.length && markup`<p class="note">${series.length - shown.length} of its series are not plotted, because they are single points or the page has ${MAX_CHARTS} plots already: select series with --metric.</p>`}
 ${tableOf(series)}</section>`;
 }
 

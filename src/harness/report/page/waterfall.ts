@@ -13,11 +13,11 @@ import { type Markup, markup, type Part } from './markup.ts';
 import type { PartClass } from './path-bars.ts';
 
 /** Maximum number of spans in a waterfall, and maximum indentation depth. */
-const MOST_ROWS = 200;
-const MOST_DEPTH = 9;
+const MAX_ROWS = 200;
+const MAX_DEPTH = 9;
 /** Units of the axis, and the least width of a bar. */
 const WIDTH = 1_000;
-const LEAST_WIDTH = 2;
+const MIN_WIDTH = 2;
 /** Clock differences above this are mentioned. */
 const MOVED_MS = 1;
 
@@ -63,9 +63,9 @@ function rowsOf({ spans }: AssembledTrace, { fromMs }: Stretch): Row[] {
   const children = new SpanChildren(spans);
   const visit = (placed: Placed, depth: number, isPeer: boolean): void => {
     const { span } = placed;
-    if (seen.has(span.spanId) || rows.length >= MOST_ROWS) return;
+    if (seen.has(span.spanId) || rows.length >= MAX_ROWS) return;
     seen.add(span.spanId);
-    rows.push({ placed, depth: Math.min(depth, MOST_DEPTH), isPeer });
+    rows.push({ placed, depth: Math.min(depth, MAX_DEPTH), isPeer });
     const own = children.of(span);
     for (const child of own) visit(placeChild(child, placed, own), depth + 1, isPeer || kindOf(span) === 'raft.replicate');
   };
@@ -123,8 +123,8 @@ function attributeList({ span, shiftMs }: Placed, { fromMs }: Stretch): Markup {
 function place(fromMs: number, toMs: number, stretch: Stretch): Markup {
   const lengthMs = stretch.toMs - stretch.fromMs;
   const at = (ms: number) => Math.round((WIDTH * Math.min(lengthMs, Math.max(0, ms))) / lengthMs);
-  const x = Math.min(WIDTH - LEAST_WIDTH, at(fromMs));
-  return markup`x="${x}" width="${Math.max(LEAST_WIDTH, at(toMs) - x)}" height="1"`;
+  const x = Math.min(WIDTH - MIN_WIDTH, at(fromMs));
+  return markup`x="${x}" width="${Math.max(MIN_WIDTH, at(toMs) - x)}" height="1"`;
 }
 
 function signed(ms: number): string {

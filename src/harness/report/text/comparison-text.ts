@@ -24,10 +24,10 @@ const ALLOCATION_SCATTER = 0.05;
 const NUMBERS_WIDTH = 69;
 
 /** Maximum number of names to list that only one side has. The JSON has them all. */
-const MOST_MISSING = 20;
+const MAX_MISSING = 20;
 
 /** Maximum number of inconclusive results to list. Only large differences qualify. */
-const MOST_UNCLEAR = 10;
+const MAX_UNCLEAR = 10;
 const CLOSELY = Math.log(1.25);
 
 const MOODS = { slower: 'bad', faster: 'good', same: 'faint', inconclusive: 'faint', incomparable: 'doubtful' } as const;
@@ -43,7 +43,7 @@ export function renderComparison(original: Comparison, options: ComparisonTextOp
   const { style, width } = layoutOf(options);
   const changed = byEffect(comparison.measurements.filter(isChange));
   const unclear = byEffect(comparison.measurements.filter(({ verdict }) => verdict === 'inconclusive'));
-  const largest = options.all === true ? [] : unclear.filter((each) => effectOf(each) > CLOSELY).slice(0, MOST_UNCLEAR);
+  const largest = options.all === true ? [] : unclear.filter((each) => effectOf(each) > CLOSELY).slice(0, MAX_UNCLEAR);
   const rest = comparison.measurements.filter((each) => !isChange(each) && !largest.includes(each));
   return joinSections([
     heading(comparison, style, width),
@@ -191,8 +191,8 @@ function allocations({ allocations: all }: Comparison, style: Style, width: numb
 
 function missing({ onlyInBase, onlyInHead }: Comparison, style: Style, width: number): string[] {
   const list = (names: readonly string[]) => {
-    const more = names.length - MOST_MISSING;
-    return more > 0 ? [...names.slice(0, MOST_MISSING), `and ${more} more`] : names;
+    const more = names.length - MAX_MISSING;
+    return more > 0 ? [...names.slice(0, MAX_MISSING), `and ${more} more`] : names;
   };
   return [
     ...(onlyInBase.length === 0 ? [] : hang('only in BASE  ', list(onlyInBase), width)),

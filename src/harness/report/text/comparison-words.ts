@@ -96,7 +96,7 @@ function looksMuchSlower(measurement: Measurement): boolean {
   return better === 'higher' || (base?.interval95 !== undefined && (ratioInterval?.[0] ?? Infinity) >= 1.25);
 }
 
-const MOST_CAUSES = 6;
+const MAX_CAUSES = 6;
 
 /**
  * What fails more, what cannot be compared, where the time went, and what was found in HEAD alone.
@@ -110,14 +110,14 @@ export function causeTexts(comparison: Comparison, quote?: (text: string) => str
     .map(({ name, reason = '' }) => `${named(name)} cannot be compared: ${quote?.(reason) ?? reason}`);
   return [
     ...moreFailures
-      .slice(0, MOST_CAUSES)
+      .slice(0, MAX_CAUSES)
       .map(
         ({ scenario, base, head }) =>
           `${named(scenario)}: ${formatShare(head)} of operations failed, ${formatShare(base)} before`,
       ),
-    ...[...new Set(obstacles)].slice(0, MOST_CAUSES),
-    ...growth.slice(0, MOST_CAUSES).map((each) => growthText(each, quote)),
-    ...newFindings.slice(0, MOST_CAUSES).map(({ sentence }) => `new in HEAD: ${quote?.(sentence) ?? sentence}`),
+    ...[...new Set(obstacles)].slice(0, MAX_CAUSES),
+    ...growth.slice(0, MAX_CAUSES).map((each) => growthText(each, quote)),
+    ...newFindings.slice(0, MAX_CAUSES).map(({ sentence }) => `new in HEAD: ${quote?.(sentence) ?? sentence}`),
   ];
 }
 

@@ -7,8 +7,8 @@ import { HIDDEN, hideSecrets } from '../../../runtime/secrets.ts';
 import type { ShownMessage, ShownRequest } from '../../workloads/measures.ts';
 import { isTokenName, withoutHtmlSecrets } from './html-secrets.ts';
 
-const MOST_LINES = 20;
-const MOST_CHARACTERS = 2_000;
+const MAX_LINES = 20;
+const MAX_CHARACTERS = 2_000;
 
 export function exchangeLines({ line, sent, status, received, durationMs }: ShownRequest): string[] {
   return [
@@ -51,7 +51,7 @@ function bodyLines(body: string): string[] {
   const isChanged = json !== undefined && json !== JSON.stringify(data);
   const whole = isChanged ? json : isForm ? shownForm(body) : withoutHtmlSecrets(withoutSecretParts(body));
   const text = shownText(whole.replaceAll('\r\n', '\n')).trimEnd();
-  const lines = text.slice(0, MOST_CHARACTERS).split('\n').slice(0, MOST_LINES);
+  const lines = text.slice(0, MAX_CHARACTERS).split('\n').slice(0, MAX_LINES);
   return lines.join('\n').length < text.length ? [...lines, '(and more)'] : lines;
 }
 

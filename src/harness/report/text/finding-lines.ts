@@ -5,7 +5,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { hang, type Style } from './text.ts';
 
 /** Findings beyond this number are printed without their evidence. */
-const MOST_IN_FULL = 3;
+const MAX_IN_FULL = 3;
 
 /** Returns the findings with their evidence, then what is not known. Empty if there is neither. */
 export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, style: Style, width: number): string[] {
@@ -14,7 +14,7 @@ export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, s
   return [
     ...findings.flatMap((finding, at) => [
       ...hang('    ▸ ', finding.sentence, width).map(style.strong),
-      ...(at < MOST_IN_FULL ? detail(evidenceText(finding)) : []),
+      ...(at < MAX_IN_FULL ? detail(evidenceText(finding)) : []),
     ]),
     ...notKnown.flatMap(({ sentence, wouldTell }) => [
       ...hang('    ? ', sentence, width).map(style.doubtful),

@@ -13,13 +13,11 @@ export function changeText(ratio: number | undefined): string {
 }
 
 /** An interval of fewer than four rounds would look too certain. */
-const LEAST_CONFIDENCE = 0.85;
+const MIN_CONFIDENCE = 0.85;
 
 /** Such as '+3.1% to +7.4%'. */
 export function intervalText({ interval, confidence = 0 }: GateSubject['first']): string {
-  return interval === undefined || confidence < LEAST_CONFIDENCE
-    ? '–'
-    : `${changeText(interval[0])} to ${changeText(interval[1])}`;
+  return interval === undefined || confidence < MIN_CONFIDENCE ? '–' : `${changeText(interval[0])} to ${changeText(interval[1])}`;
 }
 
 /** Returns the reason for a verdict, and a warning if the benchmark itself was edited. */
@@ -90,7 +88,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
   if (open.size === 0) return undefined;
   const missing = [...open.values()].map(({ first, seconds }) => {
     const rounds = first.rounds.length;
-    return rounds === 0 ? seconds + MOST_ROUNDS : (seconds / rounds) * Math.max(0, MOST_ROUNDS - rounds);
+    return rounds === 0 ? seconds + MAX_ROUNDS : (seconds / rounds) * Math.max(0, MAX_ROUNDS - rounds);
   });
   const seconds = missing.reduce((sum, each) => sum + each, 0);
   if (seconds === 0)
@@ -102,7 +100,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
 }
 
 /** Maximum number of rounds of a benchmark. See the looks of the decision rule. */
-const MOST_ROUNDS = 30;
+const MAX_ROUNDS = 30;
 
 export function methodText(gate: Gate): string {
   const took = Date.parse(gate.finishedAt) - Date.parse(gate.startedAt);

@@ -8,9 +8,9 @@ import { formatShare } from '../../../runtime/numbers.ts';
 import { hang, type Style, table } from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 
-const MOST_FUNCTIONS = 3;
-const MOST_PATTERNS = 5;
-const MOST_ON_SCREEN = 2;
+const MAX_FUNCTIONS = 3;
+const MAX_PATTERNS = 5;
+const MAX_ON_SCREEN = 2;
 
 export function resourceTable(scenario: ScenarioResult, style: Style, width: number): string[] {
   const { heads, rows } = resourceRows(scenario);
@@ -22,7 +22,7 @@ export function resourceTable(scenario: ScenarioResult, style: Style, width: num
 
 /** Only errors that go with a fault, failures or a slow stretch. @param folder of run.json */
 export function logLines({ logPatterns = [] }: ScenarioResult, style: Style, width: number, folder: string): string[] {
-  const shown = logPatterns.filter(({ around }) => around !== undefined).slice(0, MOST_PATTERNS);
+  const shown = logPatterns.filter(({ around }) => around !== undefined).slice(0, MAX_PATTERNS);
   if (shown.length === 0) return [];
   const files = new Set(shown.flatMap(({ file }) => (file === undefined ? [] : [join(folder, file)])));
   return [
@@ -41,7 +41,7 @@ export function hottestLines({ profiles = [] }: ScenarioResult, style: Style, wi
   return [
     `  ${style.strong('hottest functions')}`,
     ...profiles.flatMap(({ member, hottest }) =>
-      hottest.slice(0, MOST_FUNCTIONS).map((each, at) => {
+      hottest.slice(0, MAX_FUNCTIONS).map((each, at) => {
         const share = formatShare(each.selfShare).padStart(6);
         return fit(`    ${(at === 0 ? member : '').padEnd(names)} ${share}  ${each.name}  ${placeOf(each)}`.trimEnd(), width);
       }),
@@ -74,7 +74,7 @@ export function memberScreenParts(
     ({ around, level }) => around !== undefined && (level === 'error' || around.kind !== 'fault'),
   );
   const logged = telling
-    .slice(0, MOST_ON_SCREEN)
+    .slice(0, MAX_ON_SCREEN)
     .map((each) => [
       fit(`    · ${each.member} logged: ${each.pattern}`, width),
       style.faint(fit(`      ${logTimesWords(each)}`, width)),

@@ -4,22 +4,22 @@ import type { RecordedException } from '../../result/path-details.ts';
 import type { CriticalPath, PathShare } from '../../result/schema.ts';
 import { formatCount, formatLatency } from '../../../runtime/numbers.ts';
 
-const LEAST_SHARE = 0.1;
+const MIN_SHARE = 0.1;
 const MANY_CALLS = 2;
 /** Limit for parts, and for exceptions. */
-const MOST_NOTES = 4;
+const MAX_NOTES = 4;
 
 /** Names in full the parts that are called often, fail, or are statements of some weight. */
 export function pathNotes(paths: readonly Pick<CriticalPath, 'shares' | 'exceptions'>[]): string[] {
   const noted = paths.flatMap(({ shares }) => shares.filter(isNoted)).toSorted((a, b) => b.share - a.share);
   const calls = [...Map.groupBy(noted, ({ part }) => part)].map(([part, [most]]) => `${part}: ${callWords(most ?? {})}`);
-  return [...calls.slice(0, MOST_NOTES), ...exceptionNotes(paths)];
+  return [...calls.slice(0, MAX_NOTES), ...exceptionNotes(paths)];
 }
 
 function isNoted({ kind, caller, share, calls = 0, failedCalls }: PathShare): boolean {
   // That the load's own request failed is no news.
   if (failedCalls !== undefined && (kind !== 'own' || caller !== undefined)) return true;
-  return share >= LEAST_SHARE && (calls >= MANY_CALLS || kind === 'statement');
+  return share >= MIN_SHARE && (calls >= MANY_CALLS || kind === 'statement');
 }
 
 /** Such as '61 calls for each request, 1.2ms each, 2 of them failed'. Empty for a part without calls. */
@@ -37,5 +37,5 @@ export function callWords({ calls, callMs, failedCalls }: Pick<PathShare, 'calls
 function exceptionNotes(paths: readonly Pick<CriticalPath, 'exceptions'>[]): string[] {
   const words = ({ part, type, message, at }: RecordedException): string =>
     `${part} recorded ${[type, message].filter(Boolean).join(': ') || 'an exception'}${at === undefined ? '' : `, at ${at}`}`;
-  return [...new Set(paths.flatMap(({ exceptions = [] }) => exceptions.map(words)))].slice(0, MOST_NOTES);
+  return [...new Set(paths.flatMap(({ exceptions = [] }) => exceptions.map(words)))].slice(0, MAX_NOTES);
 }

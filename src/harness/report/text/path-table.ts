@@ -20,12 +20,12 @@ const PHASES_SHOWN: readonly Phase[] = ['baseline', 'fault'];
 const BUCKETS_SHOWN: readonly PathBucket[] = ['p50', 'p90', 'p99', 'slowest'];
 
 /** Parts with a smaller share in all columns have no row. */
-const LEAST_SHARE = 0.005;
+const MIN_SHARE = 0.005;
 const INDENT = 4;
 const GAP = '    ';
 /** Names are cut to make room for the columns, but not to less than this. */
-const LEAST_NAME_WIDTH = 32;
-const MOST_HEAD_WIDTH = 24;
+const MIN_NAME_WIDTH = 32;
+const MAX_HEAD_WIDTH = 24;
 
 /** A breakdown under the head of its column. */
 type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
@@ -61,7 +61,7 @@ export function pathTable({ traces }: ScenarioResult, style: Style, width: numbe
 
 /** Whether a breakdown says more than how long its requests took. */
 export function isNamed({ shares, exceptions }: Pick<CriticalPath, 'shares' | 'exceptions'>): boolean {
-  return exceptions !== undefined || shares.some(({ part, share }) => part !== 'other' && share >= LEAST_SHARE);
+  return exceptions !== undefined || shares.some(({ part, share }) => part !== 'other' && share >= MIN_SHARE);
 }
 
 /** Without the usual phases, the first one. */
@@ -85,18 +85,18 @@ function loadTable(all: readonly Column[], title: string, style: Style, width: n
 }
 
 function sideBySide(phases: readonly (readonly Column[])[], title: string, style: Style, width: number): string[] {
-  const parts = partsOf(phases.flat(), LEAST_SHARE);
+  const parts = partsOf(phases.flat(), MIN_SHARE);
   const blocks = phases
     .map((columns) => [style.strong(`${title}${columns[0]?.phase}`), ...phaseBlock(columns, parts, style, width)])
     .reduce((left, right) => joined(left, right));
-  const room = Math.max(LEAST_NAME_WIDTH + INDENT, width - GAP.length - Math.max(...blocks.map(shownLength)));
+  const room = Math.max(MIN_NAME_WIDTH + INDENT, width - GAP.length - Math.max(...blocks.map(shownLength)));
   const words = [[''], [''], ...['response time', ...parts].map((text) => [text]), [{ text: 'traces', paint: style.faint }]];
   return joined(table(words, { align: 'l', indent: INDENT, width: room }), blocks);
 }
 
 function phaseBlock(columns: readonly Column[], parts: readonly PathPart[], style: Style, width: number): string[] {
   const rows: (readonly (Cell | string)[])[] = [
-    columns.map(({ head }) => ({ text: fit(head, MOST_HEAD_WIDTH), paint: style.faint })),
+    columns.map(({ head }) => ({ text: fit(head, MAX_HEAD_WIDTH), paint: style.faint })),
     columns.map(({ responseMs }) => formatLatency(responseMs)),
     ...parts.map((part) =>
       columns.map((path): Cell => {

@@ -3,7 +3,7 @@
 import type { ScenarioResult } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 /** Returns a sentence for each load with requests that did not end where they were sent. */
 export function redirectedLoads({ network = [], loads = [] }: Pick<ScenarioResult, 'network' | 'loads'>): string[] {
@@ -13,9 +13,9 @@ export function redirectedLoads({ network = [], loads = [] }: Pick<ScenarioResul
     const moved = endings.reduce((sum, { count }) => sum + count, 0);
     const share = `${moved === requests ? 'all' : `${formatCount(moved)} of`} ${formatCount(requests)} requests`;
     const places = endings
-      .slice(0, MOST_NAMED)
+      .slice(0, MAX_NAMED)
       .map(({ place, count }) => (endings.length === 1 ? place : `${place} (${formatCount(count)})`));
-    const where = `${places.join(', ')}${endings.length > MOST_NAMED ? ' and elsewhere' : ''}`;
+    const where = `${places.join(', ')}${endings.length > MAX_NAMED ? ' and elsewhere' : ''}`;
     return [
       `${requests === 1 ? 'the request' : share}${loads.length > 1 ? ` of ${load}` : ''} ended at ${where}, whose answers were counted; a login page means that the session is not accepted`,
     ];

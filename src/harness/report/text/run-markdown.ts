@@ -18,8 +18,8 @@ import { askedThresholds, observedText, thresholdNote } from './threshold-table.
 import { askedVerdicts } from './verdict-lines.ts';
 
 /** GitHub refuses a job summary of more than 1 MiB. */
-const MOST_ROWS = 50;
-const MOST_BENCHMARKS = 500;
+const MAX_ROWS = 50;
+const MAX_BENCHMARKS = 500;
 const LONGEST_TEXT = 400;
 
 /** Ends in a newline. Text from the run cannot become markup, a link or a mention. */
@@ -92,19 +92,19 @@ function microbenchmarks(all: readonly Microbenchmark[]): string {
       ? [quoted(id), status === 'idle' ? 'no work' : 'failed', '']
       : [quoted(id), formatNanoseconds(nanoseconds.median), formatRate(operationsPerSecond)],
   );
-  return folded(`Microbenchmarks: ${formatCount(all.length)}`, tableOf(['benchmark', 'median', 'ops/s'], rows, MOST_BENCHMARKS));
+  return folded(`Microbenchmarks: ${formatCount(all.length)}`, tableOf(['benchmark', 'median', 'ops/s'], rows, MAX_BENCHMARKS));
 }
 
-function tableOf(heads: readonly string[], rows: readonly (readonly string[])[], most = MOST_ROWS): string {
+function tableOf(heads: readonly string[], rows: readonly (readonly string[])[], most = MAX_ROWS): string {
   return rows.length === 0 ? '' : grid(heads, rows.slice(0, most)) + rest(rows.length - most);
 }
 
 function list(items: readonly string[]): string {
   return (
     items
-      .slice(0, MOST_ROWS)
+      .slice(0, MAX_ROWS)
       .map((item) => `- ${item}`)
-      .join('\n') + rest(items.length - MOST_ROWS)
+      .join('\n') + rest(items.length - MAX_ROWS)
   );
 }
 

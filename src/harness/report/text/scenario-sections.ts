@@ -126,7 +126,7 @@ function findings(scenario: ScenarioResult, style: Style, width: number): string
 }
 
 /** Maximum number of lines of an explanation to show. A file has the rest. */
-const MOST_EXPLANATION_LINES = 40;
+const MAX_EXPLANATION_LINES = 40;
 
 function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, width: number, folder: string): string[] {
   if (all.length === 0) return [];
@@ -146,7 +146,7 @@ function checks({ checks: all, operationsLost }: ScenarioResult, style: Style, w
     if (reason !== undefined && explanation?.includes(reason) !== true) lines.push(...hang('      ', reason, width));
     // Keeps line breaks and indentation, because they may be a drawing.
     const drawn = (explanation ?? '').split('\n').filter((text) => text.trim() !== '');
-    const shown = explanationFile === undefined ? drawn : drawn.slice(0, MOST_EXPLANATION_LINES);
+    const shown = explanationFile === undefined ? drawn : drawn.slice(0, MAX_EXPLANATION_LINES);
     for (const line of shown) lines.push(...fold(`      ${line}`, width));
     if (explanationFile !== undefined) {
       const more = drawn.length > shown.length ? `${formatCount(drawn.length - shown.length)} more lines in ` : '';
@@ -310,12 +310,12 @@ function orNever(ms: number | undefined): string {
 }
 
 /** Most error codes to show for each load. */
-const MOST_ERROR_ROWS = 20;
+const MAX_ERROR_ROWS = 20;
 
 function errors(scenario: ScenarioResult, style: Style, width: number): string[] {
   const ofLoads = [...Map.groupBy(failureRows(scenario), ({ load }) => load).values()];
-  const all = ofLoads.flatMap((own) => own.slice(0, MOST_ERROR_ROWS));
-  const rest = ofLoads.flatMap((own) => own.slice(MOST_ERROR_ROWS));
+  const all = ofLoads.flatMap((own) => own.slice(0, MAX_ERROR_ROWS));
+  const rest = ofLoads.flatMap((own) => own.slice(MAX_ERROR_ROWS));
   if (all.length === 0) return [];
   const phases = phasesOfFailures(all);
   const rows = all.map(({ load, code, outcome, count, phases: counts }, at): (Cell | string)[] => [

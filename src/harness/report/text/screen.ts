@@ -15,7 +15,7 @@ import { hang, layoutOf, plainDeep, type Style, wrapFacts } from './text.ts';
  * Most lines, by command. With what is printed before them, by npm too, the default loads of `http`
  * and `grpc` take 25 lines, and `npm run bench` 60.
  */
-const MOST_LINES: ReadonlyMap<string | undefined, number> = new Map([
+const MAX_LINES: ReadonlyMap<string | undefined, number> = new Map([
   ['http', 21],
   ['grpc', 21],
   ['bench', 42],
@@ -38,7 +38,7 @@ export function renderScreen(original: Run, options: SummaryOptions): string {
     SPACE,
     places(run, { path, page }, style),
   ];
-  const lines = fitScreen(parts, MOST_LINES.get(run.command[0]) ?? LINES_OF_A_SCENARIO * run.scenarios.length);
+  const lines = fitScreen(parts, MAX_LINES.get(run.command[0]) ?? LINES_OF_A_SCENARIO * run.scenarios.length);
   return `${lines.filter((line, at) => line !== '' || lines[at - 1] !== '').join('\n')}\n`;
 }
 

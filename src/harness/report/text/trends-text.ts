@@ -8,7 +8,7 @@ import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, 
 import { trendName, trendValueText } from './trend-words.ts';
 
 /** Maximum number of points in a sparkline. Shows the latest. */
-const MOST_BARS = 24;
+const MAX_BARS = 24;
 const CHANGE = '┊';
 const ROUNDING = 1e-9;
 
@@ -56,7 +56,7 @@ function ofMachine({ machines, results, series: all }: Trends, machine: number, 
  * Marks changes of the level.
  */
 function barsOf({ points, changes = [] }: Trend): string {
-  const from = Math.max(0, points.length - MOST_BARS);
+  const from = Math.max(0, points.length - MAX_BARS);
   const values = points.slice(from).map(({ value }) => value);
   const least = Math.min(...values);
   const range = Math.max(Math.max(...values) - least, least / 2) || 1;

@@ -5,8 +5,8 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { ContainerBody } from '../docker/docker-body.ts';
-import { type BodyEnd, endOfExitCode } from '../members/server-body.ts';
+import { ContainerHandle } from '../docker/container-handle.ts';
+import { type ProcessEnd, endOfExitCode } from '../members/process-handle.ts';
 import { LaunchError } from '../running-system.ts';
 import type { ComposeProject } from './project.ts';
 
@@ -24,7 +24,7 @@ export class ServiceContainer {
   readonly #engine: ContainerRuntimeClient;
   readonly #clock: Clock;
   /** Attached before the container starts, so that no line and no end is missed. */
-  #first: ContainerBody | undefined;
+  #first: ContainerHandle | undefined;
   /** By the engine's clock: when the life that we watch began, and when the last one ended. */
   #startedMs: number;
   #endedMs = 0;
@@ -36,14 +36,14 @@ export class ServiceContainer {
   static async of(project: ComposeProject, member: string, clock: Clock): Promise<ServiceContainer> {
     const { engine } = project;
     const created = await engine.container.getById(await project.containerOf(member)).inspect();
-    return new ServiceContainer(engine, member, created, await ContainerBody.expect(engine, created), clock);
+    return new ServiceContainer(engine, member, created, await ContainerHandle.expect(engine, created), clock);
   }
 
   private constructor(
     engine: ContainerRuntimeClient,
     member: string,
     created: ContainerFacts,
-    first: ContainerBody,
+    first: ContainerHandle,
     clock: Clock,
   ) {
     this.#engine = engine;
@@ -70,10 +70,10 @@ export class ServiceContainer {
   }
 
   /** The first time, it waits until Compose has started it. Later, it starts it. @throws LaunchError */
-  async run(signal: AbortSignal): Promise<ContainerBody> {
+  async run(signal: AbortSignal): Promise<ContainerHandle> {
     const first = this.#first;
     if (first === undefined) {
-      const body = await ContainerBody.join(this.#engine, this.created.Id);
+      const body = await ContainerHandle.join(this.#engine, this.created.Id);
       this.#startedMs = Date.parse((await this.inspect()).State.StartedAt);
       return body;
     }
@@ -86,7 +86,7 @@ export class ServiceContainer {
    * Call it when the body of `run` or `restarted` has ended. The engine may have started the
    * container again by then, and Docker 20.10 reports exit code 0. Only its events know better.
    */
-  async endOf(told: BodyEnd): Promise<BodyEnd> {
+  async endOf(told: ProcessEnd): Promise<ProcessEnd> {
     if (!this.hasRestartPolicy) return told;
     const { State: state } = await this.inspect();
     this.#endedMs = Date.parse(state.FinishedAt);
@@ -100,8 +100,8 @@ export class ServiceContainer {
   }
 
   /** Call it after `endOf`. Undefined if the engine does not start it again, or after `signal`. */
-  async restarted(signal: AbortSignal): Promise<ContainerBody | undefined> {
-    let followed: { readonly body: ContainerBody; readonly startedAt: string } | undefined;
+  async restarted(signal: AbortSignal): Promise<ContainerHandle | undefined> {
+    let followed: { readonly body: ContainerHandle; readonly startedAt: string } | undefined;
     while (this.hasRestartPolicy) {
       const facts = await this.inspect().catch(() => undefined);
       const isUp = facts?.State.Running === true && !facts.State.Restarting;
@@ -114,7 +114,7 @@ export class ServiceContainer {
       followed = undefined;
       if (facts?.State.Running !== true || signal.aborted) break;
       if (isUp)
-        followed = { body: await ContainerBody.follow(this.#engine, facts, this.#endedMs), startedAt: facts.State.StartedAt };
+        followed = { body: await ContainerHandle.follow(this.#engine, facts, this.#endedMs), startedAt: facts.State.StartedAt };
       else await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
     }
     return undefined;

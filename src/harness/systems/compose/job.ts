@@ -1,10 +1,10 @@
 // A service that runs once and ends, such as a migration.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { type BodyEnd, endingOf, type ServerBody } from '../members/server-body.ts';
+import { type ProcessEnd, endingOf, type ProcessHandle } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 import { indented } from '../services/service-member.ts';
-import { ServiceBody } from './body.ts';
+import { ServiceHandle } from './service-handle.ts';
 import type { ServiceContainer } from './container.ts';
 
 export interface JobOptions extends Pick<ServerProcessOptions, 'logFile' | 'clock'> {
@@ -19,16 +19,16 @@ export const JOB_WITHIN_MS = 600_000;
 /** `start` resolves when it has ended well. */
 export class Job extends ServerProcess {
   readonly #options: JobOptions;
-  #ended: Promise<BodyEnd> | undefined;
+  #ended: Promise<ProcessEnd> | undefined;
 
   constructor(options: JobOptions) {
     super({ ...options, id: options.container.member, startTimeoutMs: options.withinMs ?? JOB_WITHIN_MS, onEvent: () => {} });
     this.#options = options;
   }
 
-  protected async embody(): Promise<ServerBody> {
+  protected async spawn(): Promise<ProcessHandle> {
     const { container, stopping } = this.#options;
-    const body = new ServiceBody(container, await container.run(stopping));
+    const body = new ServiceHandle(container, await container.run(stopping));
     // These policies also repeat a job that has ended well.
     if (container.created.HostConfig.RestartPolicy?.Name !== 'on-failure') body.settle();
     this.#ended = body.ended;
@@ -41,7 +41,7 @@ export class Job extends ServerProcess {
 
   protected hear(): void {}
 
-  protected ending(end: BodyEnd): string {
+  protected ending(end: ProcessEnd): string {
     return endingOf(end);
   }
 
@@ -49,9 +49,9 @@ export class Job extends ServerProcess {
     return true;
   }
 
-  protected override problem(lastWords: string, end?: BodyEnd): string {
+  protected override problem(outputTail: string, end?: ProcessEnd): string {
     const { withinMs = JOB_WITHIN_MS, logFile } = this.#options;
     const what = end ? `failed (${endingOf(end)})` : `has not ended after ${formatDuration(withinMs)} (readyWithin)`;
-    return `the job ${this.id} ${what}. The end of ${logFile}:\n${indented(lastWords)}`;
+    return `the job ${this.id} ${what}. The end of ${logFile}:\n${indented(outputTail)}`;
   }
 }

@@ -4,12 +4,12 @@ import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { checkContainerPort } from '../docker/container-port.ts';
-import type { BodyEnd, ServerBody } from '../members/server-body.ts';
+import type { ProcessEnd, ProcessHandle } from '../members/process-handle.ts';
 import type { ServerProcessOptions } from '../members/server-process.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import type { CommonDefinition, Member } from '../services/options.ts';
 import { ServiceMember } from '../services/service-member.ts';
-import { ServiceBody } from './body.ts';
+import { ServiceHandle } from './service-handle.ts';
 import { ServiceContainer } from './container.ts';
 import { hasHealthCheck, healthOf } from './health.ts';
 import type { ServiceOutline } from './outline.ts';
@@ -39,7 +39,7 @@ const NOT_NAMED = 'The scenario does not list it';
 export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
   readonly #options: ComposeMemberOptions;
   #container: ServiceContainer;
-  #body: ServiceBody | undefined;
+  #body: ServiceHandle | undefined;
   /** Who starts the container next. */
   #next: 'us' | 'engine' | 'compose' = 'us';
   /** Pending while the engine brings it back. */
@@ -96,7 +96,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     this.#next = 'compose';
   }
 
-  protected async embody(): Promise<ServerBody> {
+  protected async spawn(): Promise<ProcessHandle> {
     const { project, stopping, clock } = this.#options;
     const next = this.#next;
     this.#next = 'us';
@@ -108,7 +108,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     }
     const running = await (next === 'engine' ? this.#container.restarted(stopping) : this.#container.run(stopping));
     if (running === undefined) throw new LaunchError(`the engine does not start ${this.id} again`);
-    return (this.#body = new ServiceBody(this.#container, running));
+    return (this.#body = new ServiceHandle(this.#container, running));
   }
 
   protected override async serves(signal: AbortSignal): Promise<void> {
@@ -154,7 +154,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     this.#comeback.catch(() => {});
   }
 
-  protected advice(_lastWords: string, end: BodyEnd | undefined): string {
+  protected advice(_outputTail: string, end: ProcessEnd | undefined): string {
     const { outline, member } = this.#options;
     if (end !== undefined) return end.code === 0 ? ` If it is meant to end, give the service \`job: true\`.` : '';
     return outline.settings.ready === undefined && outline.portsFrom !== 'scenario' && this.#awaitsPort

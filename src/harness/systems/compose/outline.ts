@@ -27,7 +27,7 @@ export interface ServiceOutline {
   readonly settings: ServiceSettings;
 }
 
-const MOST_MEMBERS = 32;
+const MAX_MEMBERS = 32;
 
 export function outlineOf(
   { services = {} }: ComposeModel,
@@ -88,14 +88,14 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
     ...(running.length === 0 ? ['file: it starts no service that keeps running. Its services may need `profiles`'] : []),
     ...(twice === undefined ? [] : [`file: two members would be called '${twice}': rename that service`]),
     ...outline
-      .filter((service) => service.members.length > MOST_MEMBERS)
-      .map(({ name }) => `services.${name}: it has more than ${MOST_MEMBERS} replicas: give it a \`count\``),
+      .filter((service) => service.members.length > MAX_MEMBERS)
+      .map(({ name }) => `services.${name}: it has more than ${MAX_MEMBERS} replicas: give it a \`count\``),
   ];
 }
 
 function memberNames(service: string, count: number): string[] {
   if (count === 1 && !RESERVED.includes(service)) return [service];
-  return Array.from({ length: Math.min(count, MOST_MEMBERS + 1) }, (_, at) => `${service}-${at + 1}`);
+  return Array.from({ length: Math.min(count, MAX_MEMBERS + 1) }, (_, at) => `${service}-${at + 1}`);
 }
 
 function portsOf(service: ModelService, { port }: ServiceSettings): Pick<ServiceOutline, 'ports' | 'portsFrom'> {

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { type ContainerRuntimeClient, DockerComposeEnvironment } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
+import { READY_BY_ITS_OUTPUT } from '../docker/container-handle.ts';
 import { killFamily, MARK } from '../members/process-family.ts';
 import { LaunchError } from '../running-system.ts';
 import { composeFailure, runCompose } from './compose-program.ts';

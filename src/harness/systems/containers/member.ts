@@ -7,10 +7,10 @@ import type { ContainerServiceDefinition } from './options.ts';
 import { command, type Member } from '../services/options.ts';
 import { LaunchError } from '../running-system.ts';
 import { partsOf } from '../docker/mount-parts.ts';
-import { ContainerBody, portBindings, type PublishedPort, READY_BY_ITS_OUTPUT } from '../docker/docker-body.ts';
+import { ContainerHandle, portBindings, type PublishedPort, READY_BY_ITS_OUTPUT } from '../docker/container-handle.ts';
 import { valueFor } from '../services/member-values.ts';
 import type { MountCopies } from '../docker/mount-copies.ts';
-import type { ServerBody } from '../members/server-body.ts';
+import type { ProcessHandle } from '../members/process-handle.ts';
 import { ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
 
 export interface ContainerMemberOptions extends ServiceMemberOptions<Member, ContainerServiceDefinition> {
@@ -56,12 +56,12 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     if (id !== undefined) await this.#options.engine.container.getById(id).remove({ force: true, v: true });
   }
 
-  protected async embody(): Promise<ServerBody> {
+  protected async spawn(): Promise<ProcessHandle> {
     const { engine, name } = this.#options;
-    if (this.#container !== undefined) return ContainerBody.join(engine, this.#container);
+    if (this.#container !== undefined) return ContainerHandle.join(engine, this.#container);
     const container = this.#make();
     await this.#isolateMounts((container as unknown as Inside).hostConfig);
-    const body = await ContainerBody.start(engine, container, { name, afterwards: 'stays' });
+    const body = await ContainerHandle.start(engine, container, { name, afterwards: 'stays' });
     this.#container = body.id;
     return body;
   }

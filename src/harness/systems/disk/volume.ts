@@ -12,7 +12,7 @@ import { type DiskFaults, type DiskLoss, type DiskModel, NO_DISK_FAULTS } from '
 /** Linux's default of `vm.dirty_expire_centisecs`. */
 export const WRITE_BACK_AFTER_MS = 30_000;
 /** Linux also writes back when too much is dirty. This bounds our memory at 256 MiB. */
-const MOST_DIRTY_PAGES = 65_536;
+const MAX_DIRTY_PAGES = 65_536;
 const ZEROS = Buffer.alloc(16 * PAGE_BYTES);
 
 export interface OpenFile {
@@ -55,7 +55,7 @@ export class Volume {
   #nextWriteBackMs = 0;
   #frozen = false;
 
-  constructor(folder: string, model: DiskModel, mostDirtyPages = MOST_DIRTY_PAGES) {
+  constructor(folder: string, model: DiskModel, mostDirtyPages = MAX_DIRTY_PAGES) {
     this.tree = new FileTree(folder, (inode) => {
       this.#persist(inode);
       this.#states.delete(inode);

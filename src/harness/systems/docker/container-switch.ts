@@ -12,12 +12,12 @@ import { RemoteNetwork } from '../links/remote-links.ts';
 import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../links/rule.ts';
 import { LogFile } from '../members/log-file.ts';
 import { readLines } from '../members/output-lines.ts';
-import { endingOf } from '../members/server-body.ts';
+import { endingOf } from '../members/process-handle.ts';
 import { addressFor, type Entrance, type SwitchCommands } from '../network/switch-protocol.ts';
 import type { NetworkControl, ProcessControl } from '../parts.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import type { PacketFaults } from '../system-kind.ts';
-import type { ContainerBody } from './docker-body.ts';
+import type { ContainerHandle } from './container-handle.ts';
 import { labelsOf } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
 import { startSwitchContainer } from './switch-container.ts';
@@ -48,13 +48,13 @@ const FIRST_ENTRANCE = 20_000;
 /** Includes the installation of the tools. */
 const START_TIMEOUT_MS = 180_000;
 /** A container may end while it is wired. The engine then knows that a moment later. */
-const MOST_TRIES = 5;
+const MAX_TRIES = 5;
 const TRY_AGAIN_MS = 200;
 const LAST_LINES = 5;
 
 export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements NetworkControl {
   readonly #options: ContainerSwitchOptions;
-  readonly #body: ContainerBody;
+  readonly #body: ContainerHandle;
   readonly #entrances: readonly Entrance[];
   /** Resolves with how the container ended, and its last words. */
   readonly #ended: Promise<string>;
@@ -85,7 +85,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     }
   }
 
-  private constructor(options: ContainerSwitchOptions, body: ContainerBody, entrances: readonly Entrance[]) {
+  private constructor(options: ContainerSwitchOptions, body: ContainerHandle, entrances: readonly Entrance[]) {
     super(body.stdout, body.stdin, 'the switch of the containers');
     this.#options = options;
     this.#body = body;
@@ -211,7 +211,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
         this.#wiring = wiring;
         return;
       } catch (error) {
-        if (attempt === MOST_TRIES)
+        if (attempt === MAX_TRIES)
           throw new LaunchError(`the containers could not be connected to the switch: ${errorMessage(error)}`, { cause: error });
         await sleep(clock, TRY_AGAIN_MS);
       }

@@ -19,8 +19,8 @@ export interface HostMount {
 }
 
 /** Limits for one mount. */
-const MOST_BYTES = 2 ** 31;
-const MOST_FILES = 500_000;
+const MAX_BYTES = 2 ** 31;
+const MAX_FILES = 500_000;
 /** Interfaces of the kernel and sockets of running programs. A copy of them is of no use. */
 const NOT_DATA = /^\/(proc|sys|dev(?!\/shm\/)|run(?!\/media\/)|var\/run)(\/|$)/;
 
@@ -156,8 +156,8 @@ function whyTooLarge(source: string): string | undefined {
     const facts = lstatSync(path, { throwIfNoEntry: false });
     bytes += facts?.size ?? 0;
     if (facts?.isDirectory() === true) for (const name of readdirSync(path)) paths.push(join(path, name));
-    if (bytes > MOST_BYTES) return `it has more than ${MOST_BYTES / 2 ** 30} GiB`;
-    if (paths.length > MOST_FILES) return `it has more than ${MOST_FILES} files`;
+    if (bytes > MAX_BYTES) return `it has more than ${MAX_BYTES / 2 ** 30} GiB`;
+    if (paths.length > MAX_FILES) return `it has more than ${MAX_FILES} files`;
   }
   return undefined;
 }

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
-import { ContainerBody, READY_BY_ITS_OUTPUT } from './docker-body.ts';
+import { ContainerHandle, READY_BY_ITS_OUTPUT } from './container-handle.ts';
 import { BUILT_LABEL, controlGroupOf } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
 import { type CopiedFile, programFiles, SWITCH_FOLDER, SWITCH_PROGRAM, toolFiles } from './switch-files.ts';
@@ -28,7 +28,7 @@ exec node "$0"`;
 const EMPTY_ARCHIVE = Buffer.alloc(1_024);
 
 /** Resolves when the container runs. Whoever removes what has `labels` removes its image too. */
-export async function startSwitchContainer(engine: ContainerRuntimeClient, plan: SwitchContainerPlan): Promise<ContainerBody> {
+export async function startSwitchContainer(engine: ContainerRuntimeClient, plan: SwitchContainerPlan): Promise<ContainerHandle> {
   const { dockerode } = engine.container;
   const given = process.env['WINDTUNNEL_SWITCH_IMAGE'] || undefined;
   const tools = given === undefined ? await toolFiles((await dockerode.version()).Arch) : undefined;
@@ -36,7 +36,7 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
   const [{ bindAddress }, controlGroup] = await Promise.all([enginePlace(engine), controlGroupOf(engine)]);
   const container = new SwitchContainer(image, tools, { ...plan, bindAddress, controlGroup });
   try {
-    return await ContainerBody.start(engine, container, { name: plan.name, afterwards: 'stays' });
+    return await ContainerHandle.start(engine, container, { name: plan.name, afterwards: 'stays' });
   } catch (error) {
     // There may be no container that names the image. If there is one, the engine refuses.
     if (tools !== undefined)

@@ -4,7 +4,7 @@ import { sleep } from '../../../runtime/clock.ts';
 import type { EtcdEndpoint } from './api/etcd-api.ts';
 import { LaunchError } from '../running-system.ts';
 import { findProgram } from '../members/find-program.ts';
-import { type BodyEnd, ChildBody, endingOf, type ServerBody } from '../members/server-body.ts';
+import { type ProcessEnd, ChildHandle, endingOf, type ProcessHandle } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 
 export interface EtcdProcessOptions extends ServerProcessOptions {
@@ -38,14 +38,14 @@ export class EtcdProcess extends ServerProcess {
     this.#options = options;
   }
 
-  protected embody(): Promise<ServerBody> {
+  protected spawn(): Promise<ProcessHandle> {
     const { binary, arguments: words, proxy } = this.#options;
     this.#closed = false;
     const own = Object.keys(process.env).filter((name) => name.startsWith('ETCD_'));
     const without = Object.fromEntries([...PROXY_VARIABLES, ...own].map((name) => [name, undefined]));
     const environment = { ...process.env, ...without, ...(proxy !== undefined && { HTTP_PROXY: `socks5://${proxy}` }) };
     const command = { program: '/bin/sh', words: ['-c', WITH_GUARD, binary, ...words], environment };
-    return Promise.resolve(new ChildBody(command, this.clock));
+    return Promise.resolve(new ChildHandle(command, this.clock));
   }
 
   /** etcd answers only as part of a cluster that has a leader. */
@@ -65,7 +65,7 @@ export class EtcdProcess extends ServerProcess {
   }
 
   /** After an orderly shutdown, etcd ends itself with the signal that asked for it. */
-  protected ending(end: BodyEnd): string {
+  protected ending(end: ProcessEnd): string {
     return end.signal === 'SIGTERM' && this.#closed ? 'in good order, by SIGTERM' : endingOf(end);
   }
 }

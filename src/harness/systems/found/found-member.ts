@@ -9,7 +9,7 @@ import { LaunchError } from '../running-system.ts';
 import type { FoundPlace, MemberControl } from './found-place.ts';
 import { FoundProcess, isNewerThan, pidIn, startForGood } from './found-process.ts';
 import { Readiness } from '../services/readiness.ts';
-import type { BodyEnd, ServerBody } from '../members/server-body.ts';
+import type { ProcessEnd, ProcessHandle } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 
 export interface FoundMemberOptions extends Omit<ServerProcessOptions, 'id' | 'startTimeoutMs'> {
@@ -26,7 +26,7 @@ const ASK_AGAIN_MS = 20;
 
 export class FoundMember extends ServerProcess {
   readonly #options: FoundMemberOptions;
-  readonly #bodies: (ServerBody & { leave(): void })[] = [];
+  readonly #bodies: (ProcessHandle & { leave(): void })[] = [];
   #pid: number | undefined;
   #isRemovedAtExit = false;
 
@@ -71,7 +71,7 @@ export class FoundMember extends ServerProcess {
     return problem;
   }
 
-  protected async embody(): Promise<ServerBody> {
+  protected async spawn(): Promise<ProcessHandle> {
     const body = await this.#find();
     this.#bodies.push(body);
     return body;
@@ -90,25 +90,25 @@ export class FoundMember extends ServerProcess {
 
   protected hear(): void {}
 
-  protected ending(end: BodyEnd): string {
+  protected ending(end: ProcessEnd): string {
     return this.endingOfOthers(end);
   }
 
-  protected override problem(_lastWords: string, end?: BodyEnd): string {
+  protected override problem(_outputTail: string, end?: ProcessEnd): string {
     const { member, logFile } = this.#options;
     if (end)
       return `${this.id} ended soon after it was started; see ${logFile}. A program that ends when the member runs, as systemctl does, needs the file with the member's process id in \`processes\``;
     return `${this.id} was started again, but nothing listens on ${member.address} after ${formatDuration(START_TIMEOUT_MS)}; see ${logFile}`;
   }
 
-  async #find(): Promise<ServerBody & { leave(): void }> {
+  async #find(): Promise<ProcessHandle & { leave(): void }> {
     const { control, engine } = this.#options;
     if (control.kind === 'container') {
       // Imported late, because Testcontainers takes half a second to load.
-      const { ContainerBody } = await import('../docker/docker-body.ts');
+      const { ContainerHandle } = await import('../docker/container-handle.ts');
       const client = known(engine, 'there is an engine where there are containers');
       if (this.#bodies.length === 0) await this.#examine(client, control.container);
-      return ContainerBody.join(client, control.container);
+      return ContainerHandle.join(client, control.container);
     }
     const before = this.#pid;
     this.#pid = before === undefined ? this.#firstPid(control) : await this.#nextPid(control, before);

@@ -12,17 +12,17 @@ import { LaunchError } from '../running-system.ts';
 import { sayCut } from '../members/log-file.ts';
 import { type Family, killFamily, membersOfFamily } from '../members/process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from '../members/process-pause.ts';
-import type { BodyEnd, ServerBody, StopSignal } from '../members/server-body.ts';
+import type { ProcessEnd, ProcessHandle, StopSignal } from '../members/process-handle.ts';
 
 /** We must poll, because only the parent is notified when a process exits. */
 const LOOK_EVERY_MS = 10;
 
-export class FoundProcess implements ServerBody {
+export class FoundProcess implements ProcessHandle {
   readonly stdin = new PassThrough();
   /** These stay empty: the process writes elsewhere. */
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
-  readonly ended: Promise<BodyEnd>;
+  readonly ended: Promise<ProcessEnd>;
   readonly #pid: number;
   readonly #startTime: number;
   readonly #clock: Clock;
@@ -68,7 +68,7 @@ export class FoundProcess implements ServerBody {
     return isRunning(this.#pid, this.#startTime);
   }
 
-  async #end(): Promise<BodyEnd> {
+  async #end(): Promise<ProcessEnd> {
     while (this.#isThere) {
       await sleep(this.#clock, LOOK_EVERY_MS, this.#left.signal).catch(() => {});
       if (this.#left.signal.aborted) return new Promise<never>(() => {});

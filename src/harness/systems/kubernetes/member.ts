@@ -14,7 +14,7 @@ import { LogFile, sayCut } from '../members/log-file.ts';
 import { stamped } from '../members/log-time.ts';
 import { LastLines } from '../members/output-lines.ts';
 import type { SeenMember } from '../members/seen-member.ts';
-import { endingOf, endOfExitCode } from '../members/server-body.ts';
+import { endingOf, endOfExitCode } from '../members/process-handle.ts';
 import type { Happening, SystemEvent } from '../running-system.ts';
 import { ContainerLog } from './container-log.ts';
 
@@ -64,7 +64,7 @@ export class PodMember implements SeenMember {
   readonly #log: LogFile;
   readonly #attachedMs: number;
   #home: Home | undefined;
-  #lastWords = new LastLines();
+  #outputTail = new LastLines();
   #hasServed = false;
   /** An event waits for the lines that were printed before it. */
   #told: Promise<void> = Promise.resolve();
@@ -105,7 +105,7 @@ export class PodMember implements SeenMember {
       sinceMs: this.#attachedMs,
       clock,
       onLine: (line, wallMs) => {
-        this.#lastWords.add(line);
+        this.#outputTail.add(line);
         this.#log.write(stamped(line, wallMs));
       },
       onProblem: (error) => onNote(`the log of ${this.id} may lack lines: ${errorMessage(error)}`),
@@ -143,8 +143,8 @@ export class PodMember implements SeenMember {
   /** Reports that the member was not ready in time. It may still come back. */
   giveUp(obstacle: string): void {
     this.#tell(() => {
-      const lastWords = [this.#lastWords.text, obstacle].filter(Boolean).join('\n');
-      return { type: 'exited', expected: true, how: 'not ready in time', failedStart: 'late', lastWords };
+      const outputTail = [this.#outputTail.text, obstacle].filter(Boolean).join('\n');
+      return { type: 'exited', expected: true, how: 'not ready in time', failedStart: 'late', outputTail };
     });
   }
 
@@ -186,9 +186,10 @@ export class PodMember implements SeenMember {
     const isFailedStart = !life.isReady && !expected;
     if (isFailedStart) this.failedStarts++;
     this.#tell(() => {
-      const lastWords = this.#lastWords.text || `no line of it was seen: kubectl logs --previous ${nameOf(pod)} -c ${container}`;
-      this.#lastWords = new LastLines();
-      return { type: 'exited', expected, how, ...(isFailedStart && { failedStart: 'ended' }), ...(!expected && { lastWords }) };
+      const outputTail =
+        this.#outputTail.text || `no line of it was seen: kubectl logs --previous ${nameOf(pod)} -c ${container}`;
+      this.#outputTail = new LastLines();
+      return { type: 'exited', expected, how, ...(isFailedStart && { failedStart: 'ended' }), ...(!expected && { outputTail }) };
     });
   }
 

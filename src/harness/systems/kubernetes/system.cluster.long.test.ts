@@ -176,7 +176,7 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     await vi.waitFor(() => expect(system.notes).toEqual(['the container agent beside api restarted, in the pod api']), PATIENCE);
     await system.stop();
     expect(storyOf(system)).toEqual(story);
-    expect(system.events[3]).toMatchObject({ lastWords: 'api begins\napi gives up' });
+    expect(system.events[3]).toMatchObject({ outputTail: 'api begins\napi gives up' });
     expect(logOf(system).match(/api gives up/g)).toHaveLength(2);
     expect((await podsIn(namespace, 'app=api')).map((pod) => statusOf(pod, 'api')?.restartCount)).toEqual([2]);
   });
@@ -197,7 +197,7 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
     await using system = await attach(namespace, services('mesh'), [CRASH]);
     expect(await system.processes.crash('api')).toBe('SIGKILL');
     await expect(system.processes.restart('api')).rejects.toThrow(FailedStartError);
-    expect(system.events[2]).toMatchObject({ how: 'exit code 4', failedStart: 'ended', lastWords: 'mesh begins\nlocked' });
+    expect(system.events[2]).toMatchObject({ how: 'exit code 4', failedStart: 'ended', outputTail: 'mesh begins\nlocked' });
   });
 
   test('a second crash is spared the back-off; a rollout is followed, and is no casualty', async () => {

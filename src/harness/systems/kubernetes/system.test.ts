@@ -132,7 +132,7 @@ test('a member that does not come back is blamed only if the server says so', as
   api.tell();
   await told('started', 'exit code 1');
   await expect(processes.restart('api')).rejects.toThrow(FailedStartError);
-  expect(events[2]).toMatchObject({ failedStart: 'late', lastWords: expect.stringContaining('has not started again') });
+  expect(events[2]).toMatchObject({ failedStart: 'late', outputTail: expect.stringContaining('has not started again') });
 
   api.isSilent = true;
   const restart = processes.restart('api').catch((error: unknown) => error);

@@ -25,7 +25,7 @@ export interface KubernetesSystemOptions extends Pick<LaunchContext, 'logFolder'
 
 /** Time for a last look at the pods. */
 const LAST_LOOK_MS = 3_000;
-const MOST_NOTES = 20;
+const MAX_NOTES = 20;
 
 /**
  * @throws LaunchError or KubernetesError if permissions, pods or Chaos Mesh are missing; then
@@ -152,7 +152,7 @@ export class KubernetesSystem implements RunningSystem {
 
   #note(note: string): void {
     const hidden = hideSecrets(note);
-    if (!this.notes.includes(hidden) && this.notes.length < MOST_NOTES) this.notes.push(hidden);
+    if (!this.notes.includes(hidden) && this.notes.length < MAX_NOTES) this.notes.push(hidden);
   }
 
   /** Users read it before the load, and in the result. */

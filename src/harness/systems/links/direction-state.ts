@@ -19,7 +19,7 @@ export interface Resettable extends RuleFollower {
 const PACKET_BYTES = 1_460;
 
 /** TCP would soon give up too. */
-const MOST_RETRANSMISSIONS = 8;
+const MAX_RETRANSMISSIONS = 8;
 
 /** Transmission time of one piece. Short, so that throttled traffic flows evenly. */
 const PIECE_MS = 20;
@@ -129,7 +129,7 @@ export class DirectionState {
     const { retransmitMs = 0 } = this.#rule;
     let packets = Math.ceil(bytes / PACKET_BYTES);
     let delayMs = 0;
-    for (let round = 0; round < MOST_RETRANSMISSIONS; round++) {
+    for (let round = 0; round < MAX_RETRANSMISSIONS; round++) {
       let lost = 0;
       for (let packet = 0; packet < packets; packet++) if (this.#random.chance(probability)) lost++;
       if (lost === 0) break;

@@ -22,16 +22,16 @@ type Item =
   | { readonly kind: 'end' | 'abort'; readonly dueMs: number };
 
 /** The most bytes that rules may hold, enough for 100 ms at 80 Mbit/s. */
-const MOST_HELD_BYTES = 1 << 20;
+const MAX_HELD_BYTES = 1 << 20;
 /** The most bytes that wait for a slow receiver without rules. Its socket holds as many again. */
-const MOST_UNREAD_BYTES = 1 << 16;
+const MAX_UNREAD_BYTES = 1 << 16;
 
 /**
  * One direction of a connection. It has no socket, so it can be tested in virtual time. Invariants:
  * 1. Bytes come out complete and in order, and none while the direction is blocked.
  * 2. Each chunk has at least the delay that applied when it came in.
  * 3. Blocks and bandwidth also apply to chunks that are already waiting.
- * 4. At most MOST_HELD_BYTES and one chunk wait.
+ * 4. At most MAX_HELD_BYTES and one chunk wait.
  */
 export class Pipe implements RuleFollower {
   readonly #direction: DirectionState;
@@ -187,7 +187,7 @@ export class Pipe implements RuleFollower {
 
   /** Pauses the source while too many bytes wait. */
   #regulate(): void {
-    const most = this.#direction.idle ? MOST_UNREAD_BYTES : MOST_HELD_BYTES;
+    const most = this.#direction.idle ? MAX_UNREAD_BYTES : MAX_HELD_BYTES;
     if (this.#destroyed) {
       this.#source.pause();
     } else if (!this.#sourcePaused && this.#heldBytes >= most) {

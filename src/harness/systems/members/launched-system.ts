@@ -14,7 +14,7 @@ import { EventLog } from './event-log.ts';
 import { freePorts } from './free-ports.ts';
 import { LinkProcess } from './link-process.ts';
 import type { SeenMember } from './seen-member.ts';
-import { type ServerBody, windtunnelBody } from './server-body.ts';
+import { type ProcessHandle, spawnWindtunnel } from './process-handle.ts';
 import type { ServerProcess } from './server-process.ts';
 
 export interface LocalSystemOptions {
@@ -110,8 +110,8 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     return addresses;
   }
 
-  protected linksBody(words: readonly string[]): Promise<ServerBody> {
-    return Promise.resolve(windtunnelBody(words, this.clock));
+  protected linksBody(words: readonly string[]): Promise<ProcessHandle> {
+    return Promise.resolve(spawnWindtunnel(words, this.clock));
   }
 
   /**
@@ -156,7 +156,7 @@ function isPortTaken(error: unknown): boolean {
 }
 
 /** Another program may take a free port before our member does, or have it on a remote engine. */
-const MOST_TRIES = 5;
+const MAX_TRIES = 5;
 
 /**
  * Retries on other ports if one was taken meanwhile.
@@ -171,7 +171,7 @@ export async function launchOnFreePorts<Started extends RunningSystem>(
     try {
       return await start(await freePorts(count, random));
     } catch (error) {
-      if (!isPortTaken(error) || attempt === MOST_TRIES) throw error;
+      if (!isPortTaken(error) || attempt === MAX_TRIES) throw error;
     }
   }
 }

@@ -2,13 +2,13 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { RemoteLinks } from '../links/remote-links.ts';
 import { LogFile } from './log-file.ts';
 import { readLines } from './output-lines.ts';
-import { endingOf, type ServerBody } from './server-body.ts';
+import { endingOf, type ProcessHandle } from './process-handle.ts';
 
 const STOP_TIMEOUT_MS = 5_000;
 
 export interface LinkProcessOptions {
   /** Runs `windtunnel links`, which ends when its standard input closes. */
-  readonly body: ServerBody;
+  readonly body: ProcessHandle;
   /** Receives the error output. */
   readonly logFile: string;
   readonly clock: Clock;
@@ -18,7 +18,7 @@ export interface LinkProcessOptions {
 
 export class LinkProcess {
   readonly control: RemoteLinks;
-  readonly #body: ServerBody;
+  readonly #body: ProcessHandle;
   readonly #clock: Clock;
   readonly #ended: Promise<void>;
   #stopping = false;

@@ -12,7 +12,7 @@ import { CLIENT } from '../links/rule.ts';
 import { surroundingsOf } from '../testing/surroundings.ts';
 import type { NodeCluster } from '../reference/node-cluster.ts';
 import { LinkProcess } from './link-process.ts';
-import { windtunnelBody } from './server-body.ts';
+import { spawnWindtunnel } from './process-handle.ts';
 import { launchProcesses } from '../reference/as-processes.ts';
 import { nightly } from '../../../runtime/testing/nightly.ts';
 
@@ -149,7 +149,7 @@ describe('a cluster behind links', () => {
 describe('the process of the links', () => {
   test('ends with the input that controls it, and says when it ended by itself', async () => {
     const deaths: string[] = [];
-    const start = () => windtunnelBody(['links', '--cluster=links-test', '--seed=1'], clock);
+    const start = () => spawnWindtunnel(['links', '--cluster=links-test', '--seed=1'], clock);
     const options = {
       logFile: join(folder, 'links.log'),
       clock,

@@ -16,7 +16,7 @@ export interface LogFileOptions {
 }
 
 /** Also bounds the memory of lines that wait for a slow disk. */
-const MOST_BYTES = 100 << 20;
+const MAX_BYTES = 100 << 20;
 /** Characters of the latest lines that follow the cut. They say why a program ended. */
 const KEPT_END = 65_536;
 /** Bytes that a log gives back to a full disk, so that the result of the run finds room. */
@@ -43,7 +43,7 @@ export class LogFile {
   #end = '';
 
   /** Makes the file and its folder. */
-  constructor(path: string, { onCut = sayCut, mostBytes = MOST_BYTES, replaces = false }: LogFileOptions = {}) {
+  constructor(path: string, { onCut = sayCut, mostBytes = MAX_BYTES, replaces = false }: LogFileOptions = {}) {
     this.#path = path;
     this.#onCut = onCut;
     this.#mostBytes = mostBytes;

@@ -22,9 +22,9 @@ interface Process {
 }
 
 /** Limit on scans, ample even for a program that forks while it is being stopped. */
-const MOST_ROUNDS = 50;
+const MAX_ROUNDS = 50;
 /** Limit on reads of one environment. They are a millisecond apart. */
-const MOST_READS = 500;
+const MAX_READS = 500;
 
 /** Ids of the first process, its descendants, its process group, and all that carry the mark. */
 export function membersOfFamily({ root, mark }: Family): number[] {
@@ -53,7 +53,7 @@ export function childrenOf(parent: number): number[] {
  */
 export function freeze(family: Family, before: (pid: number) => void = () => {}): number[] {
   const frozen = new Set<number>();
-  for (let round = 0; round < MOST_ROUNDS; round++) {
+  for (let round = 0; round < MAX_ROUNDS; round++) {
     const others = membersOfFamily(family).filter((pid) => !frozen.has(pid));
     if (others.length === 0) break;
     for (const pid of others) {
@@ -113,7 +113,7 @@ function fromPs(): Process[] {
 /** Always false outside Linux, because only Linux exposes a process's environment. */
 export function carries(pid: number, mark: string): boolean {
   try {
-    for (let attempt = 0; attempt < MOST_READS; attempt++) {
+    for (let attempt = 0; attempt < MAX_READS; attempt++) {
       const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
       if (environment.split('\0').includes(`${MARK}=${mark}`)) return true;
       if (isWhole(environment, pid)) return false;

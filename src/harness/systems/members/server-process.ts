@@ -11,7 +11,7 @@ import { LastLines, readLines } from './output-lines.ts';
 import type { Family } from './process-family.ts';
 import type { PausedProcess } from './process-pause.ts';
 import type { SeenMember, UsageStream } from './seen-member.ts';
-import { type BodyEnd, endingOf, type ServerBody, type StopSignal } from './server-body.ts';
+import { type ProcessEnd, endingOf, type ProcessHandle, type StopSignal } from './process-handle.ts';
 
 export interface ServerProcessOptions {
   readonly id: string;
@@ -35,12 +35,12 @@ export abstract class ServerProcess implements SeenMember {
   readonly #options: ServerProcessOptions;
   readonly #log: LogFile;
   /** Defined from the moment the body is being made. */
-  #life: Promise<ServerBody> | undefined;
-  #body: ServerBody | undefined;
+  #life: Promise<ProcessHandle> | undefined;
+  #body: ProcessHandle | undefined;
   #exited: Promise<string> = Promise.resolve('never started');
   protected exitExpected = false;
   #pause: PausedProcess | undefined;
-  #lastWords = new LastLines();
+  #outputTail = new LastLines();
 
   constructor(options: ServerProcessOptions) {
     this.id = options.id;
@@ -53,7 +53,7 @@ export abstract class ServerProcess implements SeenMember {
   }
 
   /** Starts the server, which must exit when standard input closes. Rejects with LaunchError. */
-  protected abstract embody(): Promise<ServerBody>;
+  protected abstract spawn(): Promise<ProcessHandle>;
 
   /** Resolves when a new server is ready. It need not settle once `signal` is aborted. */
   protected abstract serves(signal: AbortSignal): Promise<void>;
@@ -61,10 +61,10 @@ export abstract class ServerProcess implements SeenMember {
   /** Receives every line of output. */
   protected abstract hear(line: string): void;
 
-  protected abstract ending(end: BodyEnd): string;
+  protected abstract ending(end: ProcessEnd): string;
 
   /** For third-party programs. Many do not handle `stopSignal`, so that counts as a clean exit. */
-  protected endingOfOthers(end: BodyEnd): string {
+  protected endingOfOthers(end: ProcessEnd): string {
     const isAsked = this.exitExpected && end.signal === (this.#options.stopSignal ?? 'SIGTERM');
     return isAsked ? `in good order, by ${end.signal}` : endingOf(end);
   }
@@ -82,10 +82,10 @@ export abstract class ServerProcess implements SeenMember {
   }
 
   /** Describes a failed start. @param end undefined if the server still runs */
-  protected problem(lastWords: string, end?: BodyEnd): string {
+  protected problem(outputTail: string, end?: ProcessEnd): string {
     return end
-      ? `${this.id} ended before it listened (${this.ending(end)}): ${lastWords}`
-      : `${this.id} did not listen within ${this.#startTimeoutMs} ms: ${lastWords}`;
+      ? `${this.id} ended before it listened (${this.ending(end)}): ${outputTail}`
+      : `${this.id} did not listen within ${this.#startTimeoutMs} ms: ${outputTail}`;
   }
 
   protected log(line: string): void {
@@ -109,9 +109,9 @@ export abstract class ServerProcess implements SeenMember {
   async start(): Promise<void> {
     if (this.#life) throw new LaunchError(`${this.id} is running already`);
     this.exitExpected = false;
-    this.#lastWords = new LastLines();
-    this.#life = this.embody();
-    let body: ServerBody;
+    this.#outputTail = new LastLines();
+    this.#life = this.spawn();
+    let body: ProcessHandle;
     try {
       body = await this.#life;
     } catch (error) {
@@ -139,7 +139,7 @@ export abstract class ServerProcess implements SeenMember {
         state === 'late' ? 'late' : state === 'starting' && !expected ? 'ended' : undefined;
       const downfall = {
         ...(failedStart && { failedStart }),
-        ...((failedStart || !expected) && { lastWords: this.#words }),
+        ...((failedStart || !expected) && { outputTail: this.#words }),
       };
       this.emit({ type: 'exited', expected, how, ...downfall });
       this.onExit(how);
@@ -222,7 +222,7 @@ export abstract class ServerProcess implements SeenMember {
     return this.#exited;
   }
 
-  protected endWithAll(body: ServerBody): void {
+  protected endWithAll(body: ProcessHandle): void {
     body.kill(this.#options.stopSignal ?? 'SIGTERM');
   }
 
@@ -258,9 +258,9 @@ export abstract class ServerProcess implements SeenMember {
     await this.#life?.catch(() => {});
   }
 
-  async #listenTo({ stdout, stderr }: ServerBody): Promise<void> {
+  async #listenTo({ stdout, stderr }: ProcessHandle): Promise<void> {
     const keep = (line: string, mayExplain: boolean): void => {
-      if (mayExplain) this.#lastWords.add(line);
+      if (mayExplain) this.#outputTail.add(line);
       this.log(line);
       this.hear(line);
     };
@@ -271,6 +271,6 @@ export abstract class ServerProcess implements SeenMember {
   }
 
   get #words(): string {
-    return this.#lastWords.text || 'it printed nothing';
+    return this.#outputTail.text || 'it printed nothing';
   }
 }

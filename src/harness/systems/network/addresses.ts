@@ -8,7 +8,7 @@ export const LOAD_ADDRESS = '10.77.0.1';
 /** Where `ready`, `role` and scrapes come from, and where members send their spans. */
 export const HARNESS_ADDRESS = '10.77.1.1';
 const FIRST_MEMBER = 11;
-export const MOST_MEMBERS = 200;
+export const MAX_MEMBERS = 200;
 
 /** @param index of the member among all members of the system */
 export function addressAt(index: number): string {

@@ -36,7 +36,7 @@ export async function packetControl(options: PacketControlOptions): Promise<Pack
 type Layer = readonly (readonly [Path, LinkRule])[];
 
 /** The most packets that Linux lets TCP hand to a device in one piece. */
-const MOST_SEGMENTS = 65_535;
+const MAX_SEGMENTS = 65_535;
 
 export class PacketControl implements NetworkControl {
   readonly #run: RunCommand;
@@ -245,7 +245,7 @@ export class PacketControl implements NetworkControl {
     await Promise.all(
       changed.map(async (end) => {
         const { ownDevice: device, namespace } = end;
-        const segments = String(lossy.has(end) ? 1 : MOST_SEGMENTS);
+        const segments = String(lossy.has(end) ? 1 : MAX_SEGMENTS);
         await this.#run({ words: ['ip', 'link', 'set', 'dev', device, 'gso_max_segs', segments], namespace });
         if (!this.#splitting.delete(end)) this.#splitting.add(end);
       }),

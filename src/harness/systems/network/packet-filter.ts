@@ -14,7 +14,7 @@ export const PROBE_PORT = 61_999;
 export const DELAY_MARK = 0x77;
 
 /** Without root, a transaction must fit into a socket's buffer, which is often 208 KiB. */
-const MOST_LINES = 800;
+const MAX_LINES = 800;
 /** By number, because nft reads the name from a file that a container may lack. */
 export const IGMP = 2;
 const CHANCES = 1_000_000_000;
@@ -34,7 +34,7 @@ export function transactions(groups: readonly (readonly string[])[]): Command[] 
   const packed: string[][] = [];
   for (const group of groups) {
     const last = packed.at(-1);
-    if (last !== undefined && last.length + group.length <= MOST_LINES) last.push(...group);
+    if (last !== undefined && last.length + group.length <= MAX_LINES) last.push(...group);
     else packed.push([...group]);
   }
   return packed.map(nft);

@@ -8,7 +8,7 @@ const FRAME_BYTES = 1_514;
 const BURST_MS = 10;
 /** The queue holds the traffic of this time, and at least what TCP sends at once. */
 const QUEUE_MS = 250;
-const LEAST_QUEUE_BYTES = 128 * 1_024;
+const MIN_QUEUE_BYTES = 128 * 1_024;
 /** 100 Gbit/s. */
 const UNLIMITED = 12_500_000_000;
 /** Handle of each port's root, in hex. It only sorts packets into the paths' buckets. */
@@ -121,7 +121,7 @@ function filterCommands(path: Path, isToLoad: boolean): string[] {
 function bucketCommand({ receiver, number }: Path, bytesPerSecond: number, burst = burstBytes(bytesPerSecond)): string {
   const name = number.toString(16);
   const rate = Math.max(1, Math.floor(Math.min(bytesPerSecond, UNLIMITED)));
-  const limit = Math.min(2 ** 30, Math.max(LEAST_QUEUE_BYTES, Math.ceil((rate * QUEUE_MS) / 1_000)));
+  const limit = Math.min(2 ** 30, Math.max(MIN_QUEUE_BYTES, Math.ceil((rate * QUEUE_MS) / 1_000)));
   const bucket = `tbf rate ${rate}bps burst ${burst} limit ${limit}`;
   return `qdisc replace dev ${receiver.device} parent ${ROOT}:${name} handle ${name}: ${bucket}`;
 }

@@ -16,7 +16,7 @@ import type { Guard } from '../members/guard.ts';
 import { checked, valueFor } from '../services/member-values.ts';
 import { LastLines, readLines } from '../members/output-lines.ts';
 import { MARK } from '../members/process-family.ts';
-import { type BodyEnd, ChildBody, endingOf, type ServerBody } from '../members/server-body.ts';
+import { type ProcessEnd, ChildHandle, endingOf, type ProcessHandle } from '../members/process-handle.ts';
 import { indented, ServiceMember, type ServiceMemberOptions } from '../services/service-member.ts';
 import { INSIDE, isInside, withoutCapabilities } from '../namespaces/namespaces.ts';
 import { adviceFor } from './start-advice.ts';
@@ -53,7 +53,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     this.#mark = `${options.run}/${options.member.name}`;
   }
 
-  protected async embody(): Promise<ServerBody> {
+  protected async spawn(): Promise<ProcessHandle> {
     const { member, service } = this.#options;
     await this.#prepare();
     return this.#run(valueFor('command', command, service.command, member), this.#mark, this.#options.nodeOptions);
@@ -148,12 +148,12 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     );
   }
 
-  protected advice(lastWords: string, end: BodyEnd | undefined): string {
+  protected advice(outputTail: string, end: ProcessEnd | undefined): string {
     const { member, service } = this.#options;
-    return adviceFor({ end, lastWords, port: member.port, host: member.host, service });
+    return adviceFor({ end, outputTail, port: member.port, host: member.host, service });
   }
 
-  async #run(words: readonly string[], mark: string, nodeOptions?: string): Promise<ChildBody> {
+  async #run(words: readonly string[], mark: string, nodeOptions?: string): Promise<ChildHandle> {
     const { member, service, guard, folder: from } = this.#options;
     const folder = resolve(from, service.cwd === undefined ? '.' : valueFor('cwd', z.string(), service.cwd, member));
     if (!existsSync(folder)) throw new LaunchError(`${this.id}: there is no folder ${folder} to start in (cwd)`);
@@ -166,7 +166,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
     const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, ...before, program, ...words.slice(1)] };
     const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
-    const body = new ChildBody({ ...command, environment: variables, folder, user, mark }, this.clock);
+    const body = new ChildHandle({ ...command, environment: variables, folder, user, mark }, this.clock);
     if (body.pid !== undefined) await guard.watch({ root: body.pid, mark }, body.ended);
     body.stdin.end('\n');
     return body;

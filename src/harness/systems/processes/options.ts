@@ -16,7 +16,7 @@ import {
   type ValidService,
 } from '../services/options.ts';
 import type { CallableService } from '../services/callable-service.ts';
-import { MOST_MEMBERS } from '../network/addresses.ts';
+import { MAX_MEMBERS } from '../network/addresses.ts';
 
 /** A process on this machine. Its environment contains its port as PORT. */
 export interface ProcessMember extends Member {
@@ -137,8 +137,8 @@ export const processesSchema = servicesSchema('processes', service, {
 }).superRefine((system, context) => {
   for (const problem of problemsOfPorts(system)) context.addIssue({ code: 'custom', ...problem });
   const count = system.services.flatMap(({ members }) => members).length;
-  if (system.network === 'private' && count > MOST_MEMBERS)
-    context.addIssue({ code: 'custom', path: ['network'], message: `has room for ${MOST_MEMBERS} members, not ${count}` });
+  if (system.network === 'private' && count > MAX_MEMBERS)
+    context.addIssue({ code: 'custom', path: ['network'], message: `has room for ${MAX_MEMBERS} members, not ${count}` });
 });
 
 function problemsOfPorts({ services, network }: ValidProcesses): { path: string[]; message: string }[] {

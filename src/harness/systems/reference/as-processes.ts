@@ -7,7 +7,7 @@ import { LaunchError } from '../running-system.ts';
 import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from '../members/launched-system.ts';
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
-import { windtunnelBody } from '../members/server-body.ts';
+import { spawnWindtunnel } from '../members/process-handle.ts';
 
 export interface ProcessClusterOptions extends NodeClusterOptions {
   /** Contains a folder for each node. */
@@ -79,8 +79,8 @@ class ProcessCluster extends NodeCluster {
     const data = join(dataFolder, id);
     const profiled = profiling && { NODE_OPTIONS: `${profiling(id)} ${process.env['NODE_OPTIONS'] ?? ''}` };
     return {
-      embody: (words) =>
-        Promise.resolve(windtunnelBody([...words, '--data', data], this.clock, { ...environment?.(id), ...profiled }, program)),
+      spawn: (words) =>
+        Promise.resolve(spawnWindtunnel([...words, '--data', data], this.clock, { ...environment?.(id), ...profiled }, program)),
       deleteData: () => rm(data, { recursive: true, force: true }),
     };
   }

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { LaunchError, type Role } from '../running-system.ts';
-import { ContainerBody } from '../docker/docker-body.ts';
+import { ContainerHandle } from '../docker/container-handle.ts';
 import { NodeProcess, type NodeProcessOptions } from './node-process.ts';
 
-export interface ComposeNodeOptions extends Omit<NodeProcessOptions, 'logFile' | 'arguments' | 'embody'> {
+export interface ComposeNodeOptions extends Omit<NodeProcessOptions, 'logFile' | 'arguments' | 'spawn'> {
   readonly engine: ContainerRuntimeClient;
   readonly container: string;
   readonly http: string;
@@ -18,7 +18,7 @@ const STATUS_TIMEOUT_MS = 5_000;
 
 export class ComposeNode extends NodeProcess {
   readonly #options: ComposeNodeOptions;
-  readonly #bodies: ContainerBody[] = [];
+  readonly #bodies: ContainerHandle[] = [];
   #hasSaidRole = false;
   /** Whether the node was started before the harness attached. If so, it is already serving. */
   #found = true;
@@ -29,7 +29,7 @@ export class ComposeNode extends NodeProcess {
       ...options,
       logFile: join(options.logFolder, `${options.id}.log`),
       arguments: [],
-      embody: async () => this.#keep(await ContainerBody.join(engine, container)),
+      spawn: async () => this.#keep(await ContainerHandle.join(engine, container)),
       onEvent: (event) => {
         this.#hasSaidRole ||= event.type === 'role';
         onEvent(event);
@@ -64,7 +64,7 @@ export class ComposeNode extends NodeProcess {
     return found ? Promise.resolve() : super.serves();
   }
 
-  #keep(body: ContainerBody): ContainerBody {
+  #keep(body: ContainerHandle): ContainerHandle {
     this.#bodies.push(body);
     return body;
   }

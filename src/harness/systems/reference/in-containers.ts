@@ -11,7 +11,7 @@ import { CLIENT } from '../links/rule.ts';
 import type { Parts } from '../parts.ts';
 import { LaunchError, type RunningSystem } from '../running-system.ts';
 import type { MemberTracing } from '../system-kind.ts';
-import { type ContainerBody, type ContainerLimits, type ContainerPlan, startOwnContainer } from '../docker/docker-body.ts';
+import { type ContainerHandle, type ContainerLimits, type ContainerPlan, startOwnContainer } from '../docker/container-handle.ts';
 import { controlGroupOf, dockerEngine, labelsOf } from '../docker/docker-engine.ts';
 import { IMAGE_PORTS, imageOfCheckout } from './image.ts';
 import { ContainerNetwork, uniqueName } from '../docker/docker-network.ts';
@@ -19,7 +19,7 @@ import { type EnginePlace, enginePlace, HOST_ALIAS, wayBack } from '../docker/en
 import { launchOnFreePorts, startedOrStopped } from '../members/launched-system.ts';
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
-import type { ServerBody } from '../members/server-body.ts';
+import type { ProcessHandle } from '../members/process-handle.ts';
 
 export interface DockerClusterOptions extends NodeClusterOptions {
   /** Default: the image of this Windtunnel, which is built if it is missing. */
@@ -67,7 +67,7 @@ export class DockerCluster extends NodeCluster {
   readonly #options: DockerClusterOptions;
   readonly #means: Means;
   readonly #name: string;
-  readonly #bodies = new Map<string, ContainerBody>();
+  readonly #bodies = new Map<string, ContainerHandle>();
   #network: ContainerNetwork | undefined;
   #volumes: string[] = [];
   /** This machine, as containers see it. The engine knows its own. */
@@ -131,7 +131,7 @@ export class DockerCluster extends NodeCluster {
     }`;
   }
 
-  protected override linksBody(words: readonly string[]): Promise<ServerBody> {
+  protected override linksBody(words: readonly string[]): Promise<ProcessHandle> {
     return startOwnContainer(this.#means.engine, {
       ...this.#plan(LINKS_ALIAS, words),
       ports: this.#linkPorts,
@@ -153,7 +153,7 @@ export class DockerCluster extends NodeCluster {
     const first = 2 * (Number(id.slice(1)) - 1);
     return {
       // --insecure is safe here, because the containers' network is closed.
-      embody: async (words) => {
+      spawn: async (words) => {
         await this.#createVolume(volume);
         const body = await startOwnContainer(engine, {
           ...this.#plan(id, [...words, '--data', '/data', '--insecure']),

@@ -111,7 +111,7 @@ export abstract class NodeCluster extends LocalSystem<NodeProcess> {
         ...this.#places.map((node) => `--advertise=${node.id}=${routes.client(node.id)}`),
         ...nodeArguments,
       ],
-      embody: (words) => this.home(id).embody(words),
+      spawn: (words) => this.home(id).spawn(words),
       reports: this.reports,
       logFile: join(logFolder, `${id}.log`),
       clock,

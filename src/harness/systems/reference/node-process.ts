@@ -5,7 +5,7 @@ import type { Injection, InjectionReport } from '../../../reference/rpc/injectio
 import type { NodeEvent } from '../../../reference/rpc/node-event.ts';
 import type { EventLog } from '../members/event-log.ts';
 import { type Happening, LaunchError, type SystemEvent } from '../running-system.ts';
-import { type BodyEnd, endingOf, type ServerBody } from '../members/server-body.ts';
+import { type ProcessEnd, endingOf, type ProcessHandle } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 
 /** What only our nodes report. */
@@ -41,13 +41,13 @@ export interface NodeProcessOptions extends ServerProcessOptions {
   readonly reports: EventLog<ClusterEvent>;
   /** Arguments after `windtunnel node`. */
   readonly arguments: readonly string[];
-  readonly embody: NodeHome['embody'];
+  readonly spawn: NodeHome['spawn'];
 }
 
 /** Where a node runs. Its data persists there across restarts. */
 export interface NodeHome {
   /** Starts `windtunnel` with these arguments and the data folder. @throws LaunchError */
-  embody(words: readonly string[]): Promise<ServerBody>;
+  spawn(words: readonly string[]): Promise<ProcessHandle>;
   /** Call it only while the node does not run. */
   deleteData(): Promise<void>;
 }
@@ -116,15 +116,15 @@ export class NodeProcess extends ServerProcess {
     }
   }
 
-  protected embody(): Promise<ServerBody> {
-    const { arguments: words, embody } = this.#options;
+  protected spawn(): Promise<ProcessHandle> {
+    const { arguments: words, spawn } = this.#options;
     this.#fatal = undefined;
     this.#listening = Promise.withResolvers();
-    return embody(['node', ...words]);
+    return spawn(['node', ...words]);
   }
 
   /** A signal would first make the node hand over its leadership, to a node that is ending too. */
-  protected override endWithAll({ stdin }: ServerBody): void {
+  protected override endWithAll({ stdin }: ProcessHandle): void {
     stdin.end();
   }
 
@@ -137,7 +137,7 @@ export class NodeProcess extends ServerProcess {
     if (event !== undefined) this.#hearEvent(event);
   }
 
-  protected ending(end: BodyEnd): string {
+  protected ending(end: ProcessEnd): string {
     return this.#fatal === undefined || end.signal !== null ? endingOf(end) : `${endingOf(end)}, ${this.#fatal}`;
   }
 

@@ -6,7 +6,7 @@ import { rememberSecrets } from '../../../runtime/secrets.ts';
 import { type CommonDefinition, environment, type Member } from './options.ts';
 import { valueFor } from './member-values.ts';
 import { Readiness } from './readiness.ts';
-import { type BodyEnd, endingOf } from '../members/server-body.ts';
+import { type ProcessEnd, endingOf } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 import { withMemberName } from '../members/tracing-environment.ts';
 
@@ -43,7 +43,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
   protected abstract deleteData(): void | Promise<void>;
 
   /** What to do about a failed start: a sentence with a leading space, or ''. */
-  protected abstract advice(lastWords: string, end: BodyEnd | undefined): string;
+  protected abstract advice(outputTail: string, end: ProcessEnd | undefined): string;
 
   async wipe(): Promise<string> {
     const how = await this.kill();
@@ -84,7 +84,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     this.#readiness.hear(line);
   }
 
-  protected ending(end: BodyEnd): string {
+  protected ending(end: ProcessEnd): string {
     return this.endingOfOthers(end);
   }
 
@@ -92,12 +92,12 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     return true;
   }
 
-  protected override problem(lastWords: string, end?: BodyEnd): string {
+  protected override problem(outputTail: string, end?: ProcessEnd): string {
     const { service, logFile } = this.#options;
     const what = end
       ? `${this.id} ended before it was ready (${endingOf(end)})`
       : `${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.missing}`;
-    return `${what}.${this.advice(lastWords, end)} The end of ${logFile}:\n${indented(lastWords)}`;
+    return `${what}.${this.advice(outputTail, end)} The end of ${logFile}:\n${indented(outputTail)}`;
   }
 }
 

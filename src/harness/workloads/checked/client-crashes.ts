@@ -5,7 +5,7 @@ import { isHandedOver, ownedBy, type StrayErrorOwner } from '../stray-errors.ts'
 import { type LateErrorListener, UserCall } from '../user-call.ts';
 
 /** Further errors are only counted. Each may have a message of its own. */
-const MOST_KINDS = 5;
+const MAX_KINDS = 5;
 
 /** Collects the errors of one load, for the notes of the run. */
 export class ClientCrashes {
@@ -21,7 +21,7 @@ export class ClientCrashes {
     const { code, message } = failureOf(error);
     const kind = `${code}: ${message}`;
     this.#count++;
-    if (this.#kinds.size < MOST_KINDS && !this.#kinds.has(kind))
+    if (this.#kinds.size < MAX_KINDS && !this.#kinds.has(kind))
       this.#kinds.set(kind, error instanceof Error ? stackOf(error) : undefined);
   };
 

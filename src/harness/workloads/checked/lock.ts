@@ -27,7 +27,7 @@ interface Turn {
 }
 
 /** A lock that ignores leases stays taken until a release gets through. */
-const MOST_RELEASES = 3;
+const MAX_RELEASES = 3;
 
 export const lock = defineWorkload({
   kind: 'lock',
@@ -93,8 +93,7 @@ export const lock = defineWorkload({
           turn.token = typeof found === 'number' ? found : undefined;
           // Without an answer the user may have the lock, and gives it back.
           turn.step = outcome === 'info' ? 'release' : outcome === 'ok' && found !== false ? 'hold' : 'done';
-        } else if (turn.step === 'release')
-          turn.step = outcome === 'ok' || ++turn.releases === MOST_RELEASES ? 'done' : 'release';
+        } else if (turn.step === 'release') turn.step = outcome === 'ok' || ++turn.releases === MAX_RELEASES ? 'done' : 'release';
         else turn.step = turn.step === 'hold' && !without.includes('write') ? 'write' : 'release';
         if (turn.step === 'done') byOwner.delete(turn.owner);
       },

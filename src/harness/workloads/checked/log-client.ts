@@ -33,9 +33,9 @@ export type Records = (readonly [offset: Offset, value: unknown])[];
 /** How long an operation of the load waits for the first record of a watch. */
 const WAIT_MS = 50;
 const SILENCE_MS = 1_000;
-const MOST_AT_ONCE = 1_000;
+const MAX_AT_ONCE = 1_000;
 /** More would not fit into one line of the history. */
-const MOST_IN_A_LOG = 1_000_000;
+const MAX_IN_A_LOG = 1_000_000;
 
 /** @param demand begins the message of the TypeError for anything else */
 export function offsetFrom(given: unknown, demand: string): Offset {
@@ -84,7 +84,7 @@ export async function readAll(client: LogClient, key: string): Promise<Records> 
       const page: Records = await (watch?.take(SILENCE_MS) ?? readOn(client, key, after));
       pages.push(page);
       count += page.length;
-      if (count > MOST_IN_A_LOG)
+      if (count > MAX_IN_A_LOG)
         throw Object.assign(new RangeError('a log has over 1,000,000 records: use more keys'), { code: 'log-too-long' });
       const highest = highestOffset(after, page);
       if (highest === after) return pages.flat();
@@ -118,7 +118,7 @@ class Watch {
   async take(waitMs: number): Promise<Records> {
     const records: Records = [];
     try {
-      while (records.length < MOST_AT_ONCE && !this.#abort.signal.aborted) {
+      while (records.length < MAX_AT_ONCE && !this.#abort.signal.aborted) {
         const result = await this.#nextWithin(records.length === 0 ? waitMs : 0);
         if (result === undefined) break;
         if (result.done === true) this.close();

@@ -59,7 +59,7 @@ export class ClientUse implements ClientDefaults {
 
   /** Returns the user's promise for a request that has just begun. If nothing handles its rejection, that is a stray error. */
   keep<T>(promise: Promise<T>): Promise<T> {
-    if (this.underWay.size <= 1 || this.#promises.length >= MOST_KEPT) this.#promises = [promise];
+    if (this.underWay.size <= 1 || this.#promises.length >= MAX_KEPT) this.#promises = [promise];
     else this.#promises.push(promise);
     return handOver(promise, this.#rejected);
   }
@@ -81,4 +81,4 @@ export class ClientUse implements ClientDefaults {
 }
 
 /** A user whose requests always overlap would keep all of its answers. */
-const MOST_KEPT = 1_000;
+const MAX_KEPT = 1_000;

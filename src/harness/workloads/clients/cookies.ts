@@ -5,9 +5,9 @@ import { rememberCookie } from '../../../runtime/hidden-values.ts';
 import { machineTime } from '../../../runtime/machine-time.ts';
 
 /** Limits as in browsers. A server may set a new name with every answer. */
-const MOST_COOKIES = 180;
+const MAX_COOKIES = 180;
 const LONGEST_COOKIE = 8_192;
-const MOST_REMEMBERED = 100;
+const MAX_REMEMBERED = 100;
 
 export class UserCookies {
   /** Made with the first cookie, because many systems set none. */
@@ -26,7 +26,7 @@ export class UserCookies {
     const url = this.#dependsOnPath ? origin + path : origin;
     let header = this.#headers.get(url);
     if (header === undefined) {
-      if (this.#headers.size === MOST_REMEMBERED) this.#headers.clear();
+      if (this.#headers.size === MAX_REMEMBERED) this.#headers.clear();
       this.#headers.set(url, (header = this.#jar.getCookieStringSync(url)));
     }
     return header;
@@ -73,7 +73,7 @@ export class UserCookies {
     this.#cookies.delete(key);
     this.#cookies.set(key, cookie);
     const [oldest] = this.#cookies.keys();
-    if (this.#cookies.size > MOST_COOKIES) this.#remove(oldest as string);
+    if (this.#cookies.size > MAX_COOKIES) this.#remove(oldest as string);
   }
 
   #remove(key: string): void {

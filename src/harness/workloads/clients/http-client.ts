@@ -9,7 +9,7 @@ import { textOf } from '../http/decoding.ts';
 import { REDIRECT_FAILED } from '../http/error-codes.ts';
 import { statusesOf } from '../http/options.ts';
 import { Outgoing, sentBody } from '../http/outgoing.ts';
-import { MOST_REDIRECTS, redirectOf, sumOf } from '../http/redirect-rules.ts';
+import { MAX_REDIRECTS, redirectOf, sumOf } from '../http/redirect-rules.ts';
 import type { Exchange } from '../operation.ts';
 import type { ClientUse } from './client-use.ts';
 import { UserCookies } from './cookies.ts';
@@ -96,7 +96,7 @@ export class ClientHttp implements FlowHttp {
     const { clock, measures, clients } = this.#shared.context;
     let target = this.#firstTarget(method, given, options, isStream);
     const name = options.name ?? (use.isFlow ? defaultName(target.method, target.url.pathname) : undefined);
-    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MOST_REDIRECTS : 0 } = options;
+    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MAX_REDIRECTS : 0 } = options;
     const timeout = use.chooseTimeout(
       'http',
       options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined),

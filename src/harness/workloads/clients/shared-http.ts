@@ -10,8 +10,8 @@ import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
 import { unsendable } from './request-error.ts';
 
 /** Users may compute a timeout for each request. */
-const MOST_TIMEOUTS = 100;
-const MOST_URLS = 1_000;
+const MAX_TIMEOUTS = 100;
+const MAX_URLS = 1_000;
 
 /** For `DriverContext.shared`. @throws ScenarioError */
 export const sharedHttp = (context: SharedContext): SharedHttp => new SharedHttp(context);
@@ -75,7 +75,7 @@ export class SharedHttp {
   #parse(text: string): URL | null {
     let url = this.#urls.get(text);
     if (url === undefined) {
-      if (this.#urls.size === MOST_URLS) this.#urls.clear();
+      if (this.#urls.size === MAX_URLS) this.#urls.clear();
       this.#urls.set(text, (url = URL.parse(text)));
     }
     return url;
@@ -107,7 +107,7 @@ export class SharedHttp {
     let deadlines = this.#deadlines.get(timeoutMs);
     if (deadlines === undefined) {
       // Those that are forgotten still end their requests.
-      if (this.#deadlines.size === MOST_TIMEOUTS) this.#deadlines.clear();
+      if (this.#deadlines.size === MAX_TIMEOUTS) this.#deadlines.clear();
       this.#deadlines.set(timeoutMs, (deadlines = new Deadlines(this.context.clock, timeoutMs)));
     }
     return deadlines;

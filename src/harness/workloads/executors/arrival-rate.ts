@@ -48,7 +48,7 @@ export function perSecond(rate: number, { timeUnitMs }: ArrivalData): number {
  * Maximum overdue arrivals to start in one turn of the event loop, about 15 ms of work. With fewer,
  * a generator that was once held up would never catch up, because its turns are long.
  */
-const MOST_DUE_PER_TURN = 1_024;
+const MAX_DUE_PER_TURN = 1_024;
 
 /** Starts operations on schedule. Each arrival takes a free user, or a new one up to `maxVUs`. */
 export class ArrivalRate implements Executor {
@@ -87,7 +87,7 @@ export class ArrivalRate implements Executor {
 
   #issueDue(): void {
     const dueMs = this.#context.elapsedMs() + DUE_TOLERANCE_MS;
-    for (let begun = 0; begun < MOST_DUE_PER_TURN && this.#running && this.#next.atMs <= dueMs; begun++) {
+    for (let begun = 0; begun < MAX_DUE_PER_TURN && this.#running && this.#next.atMs <= dueMs; begun++) {
       if (this.#next.kind === 'end') {
         this.stop();
         return;

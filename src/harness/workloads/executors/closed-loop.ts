@@ -1,5 +1,5 @@
 import type { Cancel } from '../../../runtime/clock.ts';
-import { MOST_PER_TURN } from './executor.ts';
+import { MAX_PER_TURN } from './executor.ts';
 import type { ExecutorContext, User } from './executor.ts';
 
 /**
@@ -46,7 +46,7 @@ export class ClosedLoop {
     if (!this.#running || freeAtMs >= this.#endMs) return;
     // Immediate answers, one after another in microtasks, would starve the event loop.
     this.#cancelTurn ??= this.#context.clock.scheduleImmediate(() => this.#turn());
-    if (this.#begunThisTurn >= MOST_PER_TURN) {
+    if (this.#begunThisTurn >= MAX_PER_TURN) {
       this.#nextTurn.push({ user, freeAtMs });
       return;
     }

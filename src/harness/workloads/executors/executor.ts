@@ -4,7 +4,7 @@ import type { Random } from '../../../runtime/random.ts';
 import type { Share } from './share.ts';
 
 /** Maximum operations to start per turn of the event loop, so that responses still get read. */
-export const MOST_PER_TURN = 64;
+export const MAX_PER_TURN = 64;
 
 /** A virtual user. It has one operation at a time. */
 export interface User {

@@ -3,7 +3,7 @@
 import { type Duration, secondsAdvice } from '../../../runtime/duration.ts';
 
 /** Largest number that was probably meant as seconds. */
-const MOST_SECONDS = 10;
+const MAX_SECONDS = 10;
 /** Random pauses in milliseconds are short now and then, so the first few decide together. */
 const JUDGED = 5;
 
@@ -13,7 +13,7 @@ let isDecided = false;
 /** Prints at most once in each generator. */
 export function warnOfBarePause(duration: Duration): void {
   if (isDecided || typeof duration !== 'number' || duration === 0) return;
-  if (duration > MOST_SECONDS) isDecided = true;
+  if (duration > MAX_SECONDS) isDecided = true;
   else if (Number.isInteger(duration) || ++short === JUDGED) {
     isDecided = true;
     process.stderr.write(`windtunnel: pause(): ${secondsAdvice(Number(duration.toPrecision(2)))}\n`);

@@ -15,7 +15,7 @@ export interface BodyLimits {
 }
 
 /** A stream holds each piece as an object, so tiny ones count as this many bytes. */
-const LEAST_PIECE_BYTES = 64;
+const MIN_PIECE_BYTES = 64;
 
 /** Older versions of `fetch` cancel the body of a Response when its clone is collected. */
 const clones = new WeakMap<Response, Response>();
@@ -66,7 +66,7 @@ async function endOfBody(response: Response, { signal, keptBytes, onStream }: Bo
   if (signal.aborted) abandon();
   try {
     for (let piece = await reader.read(); !piece.done; piece = await reader.read())
-      room?.take(Math.max(piece.value.length, LEAST_PIECE_BYTES));
+      room?.take(Math.max(piece.value.length, MIN_PIECE_BYTES));
   } catch (error) {
     giveUp(error);
   }

@@ -12,7 +12,7 @@ import { markSource } from '../error-sources.ts';
 import { failureOf } from '../function-errors.ts';
 
 /** Each name gets a row in the result. Names with an id in them would make thousands. */
-const MOST_NAMES = 100;
+const MAX_NAMES = 100;
 
 interface OpenStep {
   readonly name: string;
@@ -105,8 +105,8 @@ export class FlowTimes {
     if (typeof name !== 'string' || name.trim() === '')
       throw new TypeError(`a step has a name such as 'login', not ${JSON.stringify(name)}`);
     if (this.#names.has(name)) return;
-    if (this.#names.size >= MOST_NAMES)
-      throw new RangeError(`step '${name}': there are ${MOST_NAMES} names of steps already; a name must not hold an id`);
+    if (this.#names.size >= MAX_NAMES)
+      throw new RangeError(`step '${name}': there are ${MAX_NAMES} names of steps already; a name must not hold an id`);
     this.#names.add(name);
   }
 }

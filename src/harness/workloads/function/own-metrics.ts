@@ -7,7 +7,7 @@ import { findConditionProblem, isDoubtful } from './conditions.ts';
 import type { FlowContext } from './inputs.ts';
 
 /** Each name gets a row in the result. Names with an id in them would make thousands. */
-const MOST_NAMES = 100;
+const MAX_NAMES = 100;
 
 /** Error code of a `check` or `rate` that is written wrongly. */
 const INVALID_CHECK = 'INVALID_CHECK';
@@ -63,7 +63,7 @@ function admit(kind: OwnKind, name: unknown, names: Set<string>): void {
     throw new TypeError(
       `the first argument of a ${kind} is its name, such as 'orders', not ${name === '' ? "''" : `a value of the type ${typeof name}`}`,
     );
-  if (names.size >= MOST_NAMES)
-    throw new RangeError(`${kind} '${name}': there are ${MOST_NAMES} names already; a name must not hold an id`);
+  if (names.size >= MAX_NAMES)
+    throw new RangeError(`${kind} '${name}': there are ${MAX_NAMES} names already; a name must not hold an id`);
   names.add(name);
 }

@@ -47,7 +47,7 @@ export interface GrpcResult extends Status {
 }
 
 /** Number of attempts if the server reports that it did not process the call. */
-const MOST_ATTEMPTS = 5;
+const MAX_ATTEMPTS = 5;
 
 export function callGrpc(options: GrpcCallOptions): Promise<GrpcResult> {
   return new Promise((resolve) => new GrpcCall(options, resolve).begin());
@@ -190,8 +190,8 @@ class GrpcCall implements Waiting {
   #sendAgain(): void {
     this.#stream = undefined;
     this.#bytesSent = 0;
-    if (this.#attempts < MOST_ATTEMPTS) this.#options.channel.enqueue(this);
-    else this.#end({ code: grpcStatus.UNAVAILABLE, message: `the server refused the call ${MOST_ATTEMPTS} times` });
+    if (this.#attempts < MAX_ATTEMPTS) this.#options.channel.enqueue(this);
+    else this.#end({ code: grpcStatus.UNAVAILABLE, message: `the server refused the call ${MAX_ATTEMPTS} times` });
   }
 
   #expire(): void {

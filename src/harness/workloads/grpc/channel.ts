@@ -20,7 +20,7 @@ export interface Waiting {
 }
 
 /** Protects against servers that allow almost no calls on a connection. */
-const MOST_CONNECTIONS = 1_000;
+const MAX_CONNECTIONS = 1_000;
 
 /** Connects on demand. The next call replaces a lost connection. */
 export class GrpcChannel {
@@ -76,7 +76,7 @@ export class GrpcChannel {
 
   #connect(): void {
     const { connections: wanted } = this.#options;
-    while (!this.#isClosed && this.#connections.size < (wanted ?? MOST_CONNECTIONS)) {
+    while (!this.#isClosed && this.#connections.size < (wanted ?? MAX_CONNECTIONS)) {
       // The connections that are being made will have room for all waiting calls.
       if (wanted === undefined && this.#connecting > 0 && this.#connecting * this.#callsPerConnection >= this.#waiting.size)
         return;

@@ -44,7 +44,7 @@ interface Prepared {
 }
 
 /** Limit for all replies of one call that are kept for its check, unless one may be larger. */
-const MOST_KEPT_BYTES = 16 << 20;
+const MAX_KEPT_BYTES = 16 << 20;
 /** What a reply takes in memory besides its bytes, so that empty ones count too. */
 const BYTES_PER_REPLY = 100;
 
@@ -211,7 +211,7 @@ async function call(
       if (replies > 0 && !method.replyStream) throw new FrameError('the server sent several replies, but the method has one');
       if (check !== undefined) {
         keptBytes += message.length + BYTES_PER_REPLY;
-        const mostBytes = Math.max(MOST_KEPT_BYTES, (workload.maxAnswerBytes ?? 0) + BYTES_PER_REPLY);
+        const mostBytes = Math.max(MAX_KEPT_BYTES, (workload.maxAnswerBytes ?? 0) + BYTES_PER_REPLY);
         if (keptBytes > mostBytes)
           throw new FrameError(
             `the replies for the check exceed ${Math.floor(mostBytes / 2 ** 20)} MiB; the option replies ends a call earlier`,

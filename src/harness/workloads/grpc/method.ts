@@ -5,7 +5,7 @@ import { readProto } from './protobuf-files.ts';
 import type { Method, Services } from './protobuf-schema.ts';
 import type { ValidGrpc } from './options.ts';
 
-const MOST_LISTED_CHARACTERS = 2_000;
+const MAX_LISTED_CHARACTERS = 2_000;
 
 /** Checks method and request against the .proto file. Throws ScenarioError, which names `load`. */
 export async function checkGrpcWorkload(load: string, workload: ValidGrpc & { readonly proto: string }): Promise<void> {
@@ -56,7 +56,7 @@ export function findMethod(
 /** A server may name any number of services and methods. */
 function listOf(names: readonly string[]): string {
   const list = names.join(', ');
-  return list.length <= MOST_LISTED_CHARACTERS ? list : `${list.slice(0, MOST_LISTED_CHARACTERS)}... (${names.length} in all)`;
+  return list.length <= MAX_LISTED_CHARACTERS ? list : `${list.slice(0, MAX_LISTED_CHARACTERS)}... (${names.length} in all)`;
 }
 
 /**

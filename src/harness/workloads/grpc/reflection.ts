@@ -25,8 +25,8 @@ class ReflectionError extends Error {
 const VERSIONS = ['v1', 'v1alpha'];
 const TIMEOUT_MS = 10_000;
 /** Limits for the description of one service, whose imports could go on for ever. */
-const MOST_FILES = 1_000;
-const MOST_BYTES = 16 << 20;
+const MAX_FILES = 1_000;
+const MAX_BYTES = 16 << 20;
 
 /** The part of ServerReflectionRequest that is used. */
 type Question = { readonly fileByFilename: string } | { readonly fileContainingSymbol: string } | { readonly listServices: '' };
@@ -59,8 +59,8 @@ export async function describeService(channel: GrpcChannel, clock: Clock, servic
       if (files.has(file.name)) continue;
       files.set(file.name, file);
       bytes += descriptor.length;
-      if (files.size > MOST_FILES || bytes > MOST_BYTES)
-        throw new ReflectionError(`it describes the service in more than ${MOST_FILES} files or ${MOST_BYTES >> 20} MiB`);
+      if (files.size > MAX_FILES || bytes > MAX_BYTES)
+        throw new ReflectionError(`it describes the service in more than ${MAX_FILES} files or ${MAX_BYTES >> 20} MiB`);
     }
   };
   await add({ fileContainingSymbol: service });

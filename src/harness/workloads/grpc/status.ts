@@ -19,7 +19,7 @@ export interface Status {
 export type ResponseHeaders = IncomingHttpHeaders & IncomingHttpStatusHeader;
 
 /** Characters of a server's text that are kept. */
-const MOST_CHARACTERS = 4_096;
+const MAX_CHARACTERS = 4_096;
 
 /** Source: gRPC's "HTTP to gRPC Status Code Mapping". All others are UNKNOWN. */
 const OF_HTTP: ReadonlyMap<number | undefined, grpcStatus> = new Map([
@@ -91,5 +91,5 @@ function decoded(text: string): string {
 }
 
 function shortened(text: string): string {
-  return text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS)}… (cut)`;
+  return text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS)}… (cut)`;
 }

@@ -33,7 +33,7 @@ const STREAMS = 100;
  * free connection. That many new connections would overflow its queue, take a second each, and keep
  * it slow. Connections that become free serve most of these requests sooner.
  */
-const MOST_AT_A_TIME = 32;
+const MAX_AT_A_TIME = 32;
 
 /** Makes connections on demand, up to the limits. Beyond them, requests wait in order. */
 export class HttpConnections {
@@ -97,7 +97,7 @@ export class HttpConnections {
 
   get #mayMake(): boolean {
     if (this.#options.http2 && this.#streams === undefined) return this.#all.size === 0;
-    return this.#all.size < (this.#options.most ?? Infinity) && this.#connecting.size < MOST_AT_A_TIME;
+    return this.#all.size < (this.#options.most ?? Infinity) && this.#connecting.size < MAX_AT_A_TIME;
   }
 
   /** The connection has been made, or has failed. */

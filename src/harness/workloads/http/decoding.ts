@@ -25,7 +25,7 @@ const CODINGS: ReadonlyMap<string, Coding> = new Map([
   ['zstd', { decode: zlib.zstdDecompressSync, flush: ZSTD_e_flush }],
 ]);
 
-const MOST_CODINGS = 5;
+const MAX_CODINGS = 5;
 
 /** Some servers leave out the header of zlib (RFC 1950, section 2.2). */
 function inflate(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
@@ -44,7 +44,7 @@ export function decompressed(body: Buffer, headers: Headers, mostBytes: number, 
   const given = headers['content-encoding'];
   if (given === undefined || body.length === 0) return body;
   const names = String(given).toLowerCase().split(',');
-  if (names.length > MOST_CODINGS) throw new Error(`the answer has ${names.length} encodings; the limit is ${MOST_CODINGS}`);
+  if (names.length > MAX_CODINGS) throw new Error(`the answer has ${names.length} encodings; the limit is ${MAX_CODINGS}`);
   return names.reduceRight((bytes, name) => {
     const coding = CODINGS.get(name.trim());
     if (coding === undefined) return bytes;

@@ -32,7 +32,7 @@ interface Destination {
 }
 
 /** Limits the connections that a server can make us keep by redirects. */
-const MOST_ORIGINS = 100;
+const MAX_ORIGINS = 100;
 
 /** Connections are made on demand. */
 export class HttpDriver implements Driver<NumberedAction> {
@@ -123,8 +123,8 @@ export class HttpDriver implements Driver<NumberedAction> {
 
   #starter(deadlines: Deadlines): StartExchange {
     return (outgoing, caller) => {
-      if (!this.#connections.has(outgoing.origin) && this.#connections.size >= MOST_ORIGINS)
-        throw new Error(`redirects have led to more than ${MOST_ORIGINS} servers`);
+      if (!this.#connections.has(outgoing.origin) && this.#connections.size >= MAX_ORIGINS)
+        throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers`);
       const exchange = this.#exchangeOf(deadlines, this.#connectionsTo(outgoing.origin), outgoing, caller);
       exchange.start();
       return exchange;

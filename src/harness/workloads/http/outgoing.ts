@@ -21,7 +21,7 @@ type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus' | 'proxy' | '
 
 /** Limits for the search for secrets, which every failed request makes. */
 const SEARCHED_BODY_BYTES = 64 * 2 ** 10;
-const MOST_SECRETS = 100;
+const MAX_SECRETS = 100;
 
 export class Outgoing {
   readonly method: string;
@@ -80,7 +80,7 @@ export class Outgoing {
     if (this.#secrets !== undefined) return this.#secrets;
     const { path, headers, body } = this.#parts;
     const text = Buffer.isBuffer(body) ? body.toString('utf8', 0, SEARCHED_BODY_BYTES) : undefined;
-    return (this.#secrets = secretsOfRequest(path, headers, text).slice(0, MOST_SECRETS));
+    return (this.#secrets = secretsOfRequest(path, headers, text).slice(0, MAX_SECRETS));
   }
 
   options(traceparent: string | undefined): Dispatcher.DispatchOptions {

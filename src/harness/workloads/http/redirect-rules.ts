@@ -3,7 +3,7 @@
 import type { Exchange } from '../operation.ts';
 
 export const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
-export const MOST_REDIRECTS = 20;
+export const MAX_REDIRECTS = 20;
 
 export interface Redirect {
   readonly url: URL;

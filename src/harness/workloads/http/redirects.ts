@@ -11,7 +11,7 @@ import { REDIRECT_FAILED } from './error-codes.ts';
 import type { HttpCaller, HttpExchange } from './exchange.ts';
 import { onlyReads } from './options.ts';
 import type { Outgoing } from './outgoing.ts';
-import { MOST_REDIRECTS, sumOf } from './redirect-rules.ts';
+import { MAX_REDIRECTS, sumOf } from './redirect-rules.ts';
 
 /** Starts a request. Throws an Error if it cannot. */
 export type StartExchange = (outgoing: Outgoing, caller: HttpCaller) => HttpExchange;
@@ -47,7 +47,7 @@ export class Redirects extends Timed implements HttpCaller {
 
   redirected(status: number, location: string, exchange: Exchange): void {
     try {
-      if (this.#count === MOST_REDIRECTS) throw new Error(`there were more than ${MOST_REDIRECTS} redirects`);
+      if (this.#count === MAX_REDIRECTS) throw new Error(`there were more than ${MAX_REDIRECTS} redirects`);
       this.#outgoing = this.#outgoing.redirected(status, location);
       this.#count++;
       this.#exchange = this.#start(this.#outgoing, this);

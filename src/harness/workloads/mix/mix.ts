@@ -8,7 +8,7 @@ import { http } from '../http/http.ts';
 import type { AnyWorkloadKind, WorkloadKind } from '../workload-kind.ts';
 import type { MixWorkload } from './inputs.ts';
 
-const MOST_CHOICES = 100;
+const MAX_CHOICES = 100;
 
 const kinds = new Kinds<AnyWorkloadKind>('workload', [http, grpc, userFunction]);
 
@@ -33,8 +33,8 @@ const schema = options({
   of: z
     .record(z.string(), choice, 'must be an object with a name for each choice')
     .refine(
-      (all) => Object.keys(all).length > 0 && Object.keys(all).length <= MOST_CHOICES,
-      `must have 1 to ${MOST_CHOICES} choices`,
+      (all) => Object.keys(all).length > 0 && Object.keys(all).length <= MAX_CHOICES,
+      `must have 1 to ${MAX_CHOICES} choices`,
     ),
 });
 

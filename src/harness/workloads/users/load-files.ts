@@ -10,7 +10,7 @@ import type { RowOptions, ValidDataFile, ValidLoadFiles } from './options.ts';
 import { type FileContent, type IndexedFile, openRows, readContent, type Rows } from './rows.ts';
 
 /** A run sends each file to every agent, in one message. */
-const MOST_BYTES = 48 * 2 ** 20;
+const MAX_BYTES = 48 * 2 ** 20;
 
 /** Servers judge an upload by its type. */
 const TYPES: Readonly<Record<string, string>> = {
@@ -86,8 +86,8 @@ function checkFile(path: string): Stats {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) throw new Error(`there is no file ${path}; paths start from the folder of the scenario`);
   if (!found.isFile()) throw new Error('it is not a regular file');
-  if (found.size > MOST_BYTES)
-    throw new Error(`it has ${Math.ceil(found.size / 2 ** 20)} MiB; the limit is ${MOST_BYTES / 2 ** 20} MiB`);
+  if (found.size > MAX_BYTES)
+    throw new Error(`it has ${Math.ceil(found.size / 2 ** 20)} MiB; the limit is ${MAX_BYTES / 2 ** 20} MiB`);
   return found;
 }
 

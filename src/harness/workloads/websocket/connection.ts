@@ -10,7 +10,7 @@ import type { WebSocketMessage } from './inputs.ts';
 import { payloadOf, WS_CLOSED } from './options.ts';
 
 /** With this much unread, the connection stops reading, and the server has to wait. */
-const MOST_UNREAD = { messages: 1_000, bytes: 2 ** 20 };
+const MAX_UNREAD = { messages: 1_000, bytes: 2 ** 20 };
 
 type Matches = (message: WebSocketMessage) => unknown;
 
@@ -147,7 +147,7 @@ export class Connection {
   #keep(data: Buffer): void {
     if (!this.#keepsUnread) return;
     this.#unreadBytes += data.length;
-    if (this.#unread.push(data) >= MOST_UNREAD.messages || this.#unreadBytes >= MOST_UNREAD.bytes) this.#socket.pause();
+    if (this.#unread.push(data) >= MAX_UNREAD.messages || this.#unreadBytes >= MAX_UNREAD.bytes) this.#socket.pause();
   }
 }
 

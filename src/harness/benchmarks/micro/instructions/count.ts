@@ -58,7 +58,7 @@ export interface CountOptions {
 /** Programs run some fifty times slower under callgrind. */
 const COUNT_LIMIT_MS = 900_000;
 
-const LAST_WORDS_LENGTH = 2_000;
+const OUTPUT_TAIL_LENGTH = 2_000;
 
 /** No process is left when the promise settles. @throws the signal's reason */
 export async function countInstructions(
@@ -73,9 +73,9 @@ export async function countInstructions(
     cwd: benchmark.project,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  let lastWords = '';
+  let outputTail = '';
   child.stderr.on('data', (bytes: Buffer) => {
-    lastWords = `${lastWords}${bytes.toString()}`.slice(-LAST_WORDS_LENGTH);
+    outputTail = `${outputTail}${bytes.toString()}`.slice(-OUTPUT_TAIL_LENGTH);
   });
   const { promise: ended, resolve: end } = Promise.withResolvers<string>();
   child.once('error', (error) => end(`could not be started: ${error.message}`));
@@ -100,7 +100,7 @@ export async function countInstructions(
   signal.throwIfAborted();
   const answer = await readFile(join(folder, ANSWER_FILE), 'utf8').catch(() => undefined);
   if (answer !== undefined) return JSON.parse(answer) as CountAnswer;
-  return { is: 'failed', error: `the process under valgrind ${how}${lastWords && `: ${lastWords.trim()}`}` };
+  return { is: 'failed', error: `the process under valgrind ${how}${outputTail && `: ${outputTail.trim()}`}` };
 }
 
 function wordsFor(job: CountJob, seed: number): string[] {

@@ -14,10 +14,10 @@ const WARM_UP_STRETCHES = 3;
 const AGREEING = 3;
 const AGREEMENT = 0.002;
 
-const MOST_STRETCHES = 24;
+const MAX_STRETCHES = 24;
 
 /** Slow operations get fewer stretches: callgrind needs some twenty seconds for this many. */
-const MOST_INSTRUCTIONS = 2e9;
+const MAX_INSTRUCTIONS = 2e9;
 
 /**
  * Instructions for one call, once the code is compiled.
@@ -37,7 +37,7 @@ export function countUntilSteady(count: (calls: number) => number): { readonly p
     stretches.push(instructions / calls);
     total += instructions;
     const last = stretches.slice(-AGREEING).sort((a, b) => a - b);
-    const isSpent = stretches.length >= MOST_STRETCHES || (total >= MOST_INSTRUCTIONS && stretches.length > AGREEING);
+    const isSpent = stretches.length >= MAX_STRETCHES || (total >= MAX_INSTRUCTIONS && stretches.length > AGREEING);
     if (!isSpent && stretches.length < WARM_UP_STRETCHES + AGREEING) continue;
     const isSteady = known(last.at(-1), 'one was counted') <= (1 + AGREEMENT) * known(last[0], 'one was counted');
     if (isSteady) return { perCall: medianOf(last), isSteady };

@@ -4,17 +4,17 @@ import { Random } from '../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { processes, type Scenario } from '../../../scenario/scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
-import { choicesFor, type Quarry, type Wishes } from '../choices.ts';
-import { groundOf } from '../ground.ts';
+import { choicesFor, type HuntTarget, type Wishes } from '../choices.ts';
+import { createSearchSpace } from '../search-space.ts';
 import { hunt, type Hunted, type HuntOptions } from '../hunt.ts';
 import type { Outcome } from '../outcome.ts';
-import type { Ground, Plan } from '../plan.ts';
+import type { SearchSpace, Plan } from '../plan.ts';
 
 const client = () => ({ add: async () => {}, readAll: async () => [] });
 export const VOTES = { kind: 'set', client } as const;
 
 /** Three members with a leader, which nothing starts. */
-export function quarryOf(changes: object = {}): Quarry {
+export function createHuntTarget(changes: object = {}): HuntTarget {
   const written: Scenario = {
     name: 'model',
     description: 'a model',
@@ -25,9 +25,9 @@ export function quarryOf(changes: object = {}): Quarry {
   return { written, valid: validateScenario(written, 'model', '/project/model.scenario.ts') };
 }
 
-export function groundFor(quarry: Quarry, wishes: Partial<Wishes> = {}): Ground {
+export function searchSpaceFor(quarry: HuntTarget, wishes: Partial<Wishes> = {}): SearchSpace {
   const { kinds, majorities = false } = wishes;
-  return groundOf(quarry, { choices: choicesFor(quarry, { kinds, majorities }), majorities, asWrittenUpToMs: 60_000 });
+  return createSearchSpace(quarry, { choices: choicesFor(quarry, { kinds, majorities }), majorities, asWrittenUpToMs: 60_000 });
 }
 
 export function failing(kind = 'lost'): Partial<Outcome> {
@@ -37,7 +37,7 @@ export function failing(kind = 'lost'): Partial<Outcome> {
 export type Model = (plan: Plan, random: Random, number: number) => Partial<Outcome>;
 
 /** A try takes as long as its load. By default it passes, and proves all its faults. */
-export function huntModel(ground: Ground, model: Model, options: Partial<HuntOptions> = {}): Promise<Hunted> {
+export function huntModel(ground: SearchSpace, model: Model, options: Partial<HuntOptions> = {}): Promise<Hunted> {
   const clock = new VirtualClock();
   const random = new Random(options.seed ?? 1).fork('the system');
   return hunt({

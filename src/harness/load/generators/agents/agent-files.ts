@@ -21,7 +21,7 @@ import { MAX_MESSAGE_BYTES, type ShippedFile, type ShippedPackage } from './agen
 const RUN_FOLDER = 'run-folder:';
 
 /** All files go in one message, which also has their paths. */
-const MOST_BYTES = MAX_MESSAGE_BYTES - 2 ** 20;
+const MAX_BYTES = MAX_MESSAGE_BYTES - 2 ** 20;
 
 export interface Shipment {
   readonly files: readonly ShippedFile[];
@@ -86,8 +86,8 @@ function asLoaded(module: string): string {
 function checkSize(paths: readonly string[]): void {
   const files = paths.map((path) => ({ path, bytes: statSync(path).size })).toSorted((a, b) => b.bytes - a.bytes);
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
-  if (bytes <= MOST_BYTES) return;
-  const size = `${(bytes / 2 ** 20).toFixed(1)} MiB, and agents take ${MOST_BYTES / 2 ** 20} MiB`;
+  if (bytes <= MAX_BYTES) return;
+  const size = `${(bytes / 2 ** 20).toFixed(1)} MiB, and agents take ${MAX_BYTES / 2 ** 20} MiB`;
   throw new GeneratorError(`the scenario's files have ${size}; the largest is ${files[0]?.path}`);
 }
 

@@ -24,7 +24,7 @@ export interface AgentsContext {
 export type AgentsSource = (context: AgentsContext) => Promise<AgentsOptions & AsyncDisposable>;
 
 /** Limit for the drift between clocks. Beyond it, times cannot be compared. */
-const MOST_DRIFT_MS = 5;
+const MAX_DRIFT_MS = 5;
 
 /** Connects with all agents, or with none. @throws GeneratorError */
 export async function connectAgents(
@@ -77,7 +77,7 @@ export function withCauses(failures: readonly string[], agents: readonly Pick<Ag
 /** Reasons why the run's numbers must not be used. */
 export function agentProblems(agents: readonly Agent[]): string[] {
   return agents.flatMap(({ name, result: { clockDriftMs } }) =>
-    clockDriftMs > MOST_DRIFT_MS
+    clockDriftMs > MAX_DRIFT_MS
       ? [`the clock of the agent ${name} moved by ${formatDuration(clockDriftMs)} against ours: its times cannot be compared`]
       : [],
   );

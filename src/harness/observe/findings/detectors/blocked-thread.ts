@@ -7,8 +7,8 @@ import { readingsOf } from '../usage.ts';
 import { hotFunction, named, profileOf, time } from '../words.ts';
 
 /** Processor time is known by the second, so a shorter stretch drowns in the ordinary work. */
-const LEAST_STALL_MS = 100;
-const MOST_USUAL = 0.15;
+const MIN_STALL_MS = 100;
+const MAX_USUAL = 0.15;
 
 export const blockedThread: Detector = {
   kind: 'blocked-thread',
@@ -21,16 +21,16 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   const own = evidence.steps.filter((step) => step.service === service);
   // Its ordinary work must not count. If it stalls in every second, the quietest has a stall too.
   const seconds = readingsOf(member, 'busiestThread', [sample.during]).map(({ value }) => value);
-  const usual = Math.min(MOST_USUAL, quantileOf(seconds, 0.1));
+  const usual = Math.min(MAX_USUAL, quantileOf(seconds, 0.1));
   const stalls = silentSteps(own, evidence)
     .map((step) => ({ step, stillMs: activity.silenceMs({ service, process: step.process }, step) }))
     .filter(({ step, stillMs }) => {
       const computedMs = sumOf(readingsOf(member, 'busiestThread', [step]).map((each) => (each.value - usual) * lengthOf(each)));
-      return computedMs >= Math.max(LEAST_STALL_MS, stillMs) * 0.7;
+      return computedMs >= Math.max(MIN_STALL_MS, stillMs) * 0.7;
     });
   const steps = stalls.map(({ step }) => step);
   const longestMs = largestOf(stalls.map(({ stillMs }) => stillMs));
-  if (longestMs < LEAST_STALL_MS || !matters(steps, sample) || !isBeyondNoise(steps, evidence)) return [];
+  if (longestMs < MIN_STALL_MS || !matters(steps, sample) || !isBeyondNoise(steps, evidence)) return [];
   // A service that waits for its database is silent too, and may compute before and after.
   if (!steps.some(({ kind }) => kind === 'queue' || kind === 'own' || kind === 'internal')) return [];
   const profile = profileOf(result, service);

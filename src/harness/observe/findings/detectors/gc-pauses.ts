@@ -1,7 +1,7 @@
 // Garbage collections stop a service for long, or take much of its time.
 
 import type { MemberResources } from '../../../result/members.ts';
-import { type Detection, type Detector, type Evidence, LEAST_MS, matters, noiseMs, silentSteps, windowsOf } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, MIN_MS, matters, noiseMs, silentSteps, windowsOf } from '../detector.ts';
 import { largestOf, lengthOf } from '../intervals.ts';
 import type { Step } from '../samples.ts';
 import { isStrained, meanOf, readingsOf } from '../usage.ts';
@@ -37,7 +37,7 @@ function pausesOf(member: MemberResources, evidence: Evidence): Detection[] {
   const isHeavy = share >= Math.max(HEAVY_OF_ALL_TIME, HEAVY_OF_BUSY_TIME * busy);
   const steps =
     isHeavy && isStrained(member, windowsOf(sample)) ? stepsHeldUpBy(service, evidence) : stoppedSteps(member, isHeavy, evidence);
-  if (sample.requests.length === 0 ? !isHeavy || sample.meanMs < LEAST_MS : !matters(steps, sample)) return [];
+  if (sample.requests.length === 0 ? !isHeavy || sample.meanMs < MIN_MS : !matters(steps, sample)) return [];
   const worstMs = largestOf(readingsOf(member, 'gcMsPerSecond', [sample.during]).map(({ value }) => value));
   const stillMs = largestOf(steps.map((step) => evidence.activity.silenceMs({ service, process: step.process }, step)));
   const heapBytes = largestOf(readingsOf(member, 'heapBytes', [sample.during]).map(({ value }) => value));
@@ -50,7 +50,7 @@ function pausesOf(member: MemberResources, evidence: Evidence): Detection[] {
         reported > 0
           ? `Its runtime reports up to ${time(worstMs)} of collections in a second.`
           : 'Its CPU profile shows the collector.',
-        ...(stillMs >= LEAST_MS ? [`It began and ended no span for up to ${time(stillMs)} while requests waited.`] : []),
+        ...(stillMs >= MIN_MS ? [`It began and ended no span for up to ${time(stillMs)} while requests waited.`] : []),
         ...(heapBytes > 0 ? [`Its heap held up to ${formatBytes(heapBytes)}.`] : []),
       ],
       steps,

@@ -9,7 +9,7 @@ import {
   groupsOf,
   isBeyondNoise,
   isTrusted,
-  LEAST_MS,
+  MIN_MS,
   matters,
 } from '../detector.ts';
 import { lengthOf, meanAtOnce, quantileOf } from '../intervals.ts';
@@ -50,7 +50,7 @@ function namedLock(group: Group, evidence: Evidence): Detection[] {
 function databaseLock(group: Group, evidence: Evidence): Detection[] {
   const { activity, sample } = evidence;
   const { service, name, worst } = group;
-  if (costOf(group.steps, sample) < LEAST_MS) return [];
+  if (costOf(group.steps, sample) < MIN_MS) return [];
   const waits = group.steps.filter((step) => activity.covers(step));
   const all = activity.executions({ service, kind: 'statement', name });
   const fastestMs = quantileOf(
@@ -70,7 +70,7 @@ function databaseLock(group: Group, evidence: Evidence): Detection[] {
       evidence: [
         `The statement takes ${time(fastestMs)} at best, and up to ${time(lengthOf(worst))} with ${Math.max(1, Math.round(atOnce))} under way.`,
         sign,
-        ...(steps.some((step) => step.kind === 'pool' && lengthOf(step) >= LEAST_MS)
+        ...(steps.some((step) => step.kind === 'pool' && lengthOf(step) >= MIN_MS)
           ? ['The waiting statements hold the connections of the pool, so other requests wait for those.']
           : []),
       ],

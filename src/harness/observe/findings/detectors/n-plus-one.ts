@@ -1,16 +1,16 @@
 // A request repeats one statement or call for each item, instead of asking once for all.
 
 import { hasFailed } from '../../traces/span-names.ts';
-import { costOf, type Detection, type Detector, type Evidence, LEAST_MS, LEAST_SHARE } from '../detector.ts';
+import { costOf, type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE } from '../detector.ts';
 import { extentOf, lengthOf, overlapMs, quantileOf, sumOf, totalMs } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
 import { named, time } from '../words.ts';
 
-const LEAST_CALLS = 10;
+const MIN_CALLS = 10;
 /** So many calls are a mistake even where the database is next door, and answers at once. */
 const MANY_CALLS = 20;
-const LEAST_MS_OF_MANY = 5;
+const MIN_MS_OF_MANY = 5;
 /** Of the loop. Less time between its calls is not mentioned. */
 const NOTABLE_SHARE = 0.05;
 /** Statements that only frame others. */
@@ -35,7 +35,7 @@ function repetitionsOf({ trace, kept }: Request, { steps, result, activity }: Ev
   const calls = trace.spans.filter((span) => services.includes(span.service) && !hasFailed(span));
   return [...Map.groupBy(calls, (span) => labelOf(span).part).values()].flatMap((spans) => {
     const described = spans[0] && labelOf(spans[0]);
-    if (described === undefined || spans.length < LEAST_CALLS || FRAMING.test(described.name)) return [];
+    if (described === undefined || spans.length < MIN_CALLS || FRAMING.test(described.name)) return [];
     if (described.kind !== 'statement' && described.kind !== 'call') return [];
     // One statement in each of many calls of this service is the caller's loop.
     if (trace.spans.filter((span) => span.kind === 'server' && span.service === described.service).length > spans.length / 2)
@@ -43,7 +43,7 @@ function repetitionsOf({ trace, kept }: Request, { steps, result, activity }: Ev
     const intervals = spans.map(({ startMs, endMs }) => ({ fromMs: startMs - originMs, toMs: endMs - originMs }));
     const loop = extentOf(intervals);
     // Other slow work may lie between the calls. The loop costs only what is not much longer than them.
-    const longestMs = Math.max(LEAST_MS, 5 * quantileOf(intervals.map(lengthOf), 0.9));
+    const longestMs = Math.max(MIN_MS, 5 * quantileOf(intervals.map(lengthOf), 0.9));
     const own = steps.filter(
       (step) => step.traceId === kept.traceId && overlapMs(step, loop) > lengthOf(step) / 2 && lengthOf(step) <= longestMs,
     );
@@ -62,8 +62,8 @@ function detectionOf(same: readonly Repetition[], { sample }: Evidence): Detecti
   const working = sample.requests
     .flatMap((request) => request.steps)
     .filter(({ kind, caller }) => kind !== 'pool' && (kind !== 'queue' || caller !== undefined));
-  const leastMs = calls >= MANY_CALLS ? LEAST_MS_OF_MANY : LEAST_MS;
-  if (first === undefined || costOf(steps, sample) < leastMs || totalMs(steps) < LEAST_SHARE * totalMs(working)) return [];
+  const leastMs = calls >= MANY_CALLS ? MIN_MS_OF_MANY : MIN_MS;
+  if (first === undefined || costOf(steps, sample) < leastMs || totalMs(steps) < MIN_SHARE * totalMs(working)) return [];
   const { service, name, kind } = first;
   // The mean, as below the table of parts.
   const lengthsMs = same.flatMap((each) => each.lengthsMs);

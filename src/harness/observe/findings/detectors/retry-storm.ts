@@ -10,8 +10,8 @@ import type { Execution } from '../span-log.ts';
 import { counted, named, percent, time } from '../words.ts';
 
 /** Occasional retries are what they are for. A storm adds at least this share to the calls. */
-const LEAST_EXTRA = 0.3;
-const LEAST_RETRIES = 10;
+const MIN_EXTRA = 0.3;
+const MIN_RETRIES = 10;
 
 export const retryStorm: Detector = {
   kind: 'retry-storm',
@@ -50,7 +50,7 @@ function stormOf({ service, name, kind, part, caller }: Call, evidence: Evidence
   const pauses = byRequest.flat();
   const mostAttempts = 1 + largestOf(byRequest.map(({ length }) => length));
   const firstCalls = calls.length - pauses.length;
-  if (pauses.length < Math.max(LEAST_RETRIES, LEAST_EXTRA * firstCalls) || mostAttempts < 3) return [];
+  if (pauses.length < Math.max(MIN_RETRIES, MIN_EXTRA * firstCalls) || mostAttempts < 3) return [];
   // A loop over items that goes on after a failure makes as many calls whatever fails.
   if (isLoop(calls)) return [];
   const failedShare = sumOf(calls.map((each) => Number(each.hasFailed))) / calls.length;

@@ -1,7 +1,7 @@
 // A service has no processor time left, or computes for most of a request's time.
 
 import type { MemberResources } from '../../../result/members.ts';
-import { type Detection, type Detector, type Evidence, LEAST_MS, matters, windowsOf } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, MIN_MS, matters, windowsOf } from '../detector.ts';
 import { holesOf, lengthOf, overlapMs, quantileOf, sumOf, totalMs } from '../intervals.ts';
 import { holderOf } from '../queues.ts';
 import type { Step } from '../samples.ts';
@@ -22,7 +22,7 @@ export const saturatedCpu: Detector = {
 function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
   const { result, sample } = evidence;
   const { service } = member;
-  if (sample.meanMs < LEAST_MS || readingsOf(member, 'cpu', windowsOf(sample)).length === 0) return [];
+  if (sample.meanMs < MIN_MS || readingsOf(member, 'cpu', windowsOf(sample)).length === 0) return [];
   const requestMs = cpuPerRequestMs(service, evidence);
   const limit = limitWords(member, evidence);
   if (limit !== undefined && isCalledMuch(service, evidence)) return [ofCalled(member, limit, evidence)];

@@ -5,7 +5,7 @@ import type { Moments } from './chart-data.ts';
 import { colourOf } from './theme.ts';
 
 /** With more leaders, they become short marks without names. */
-const MOST_LINES = 30;
+const MAX_LINES = 30;
 const TICK = 7;
 
 /** Width and dashes of a line, in pixels. */
@@ -32,7 +32,7 @@ export function markMoments(plot: Plot, moments: Moments, named: boolean): void 
   const { min = 0, max = 0 } = plot.scales['x'] ?? {};
   const elections = moments.leaders.filter(({ atS }) => min <= atS && atS <= max);
   // Too many lines would hide the series.
-  const length = elections.length > MOST_LINES ? TICK * devicePixelRatio : plot.bbox.height;
+  const length = elections.length > MAX_LINES ? TICK * devicePixelRatio : plot.bbox.height;
   for (const { atS } of elections) line(plot, atS, length, colourOf('leader'), LEADER);
   for (const { atS } of moments.violations) line(plot, atS, plot.bbox.height, colourOf('bad'), VIOLATION);
   if (!named) return;
@@ -45,7 +45,7 @@ function namesOf({ faults, leaders, violations, warmupEndS }: Moments): Name[][]
   const ofFaults = faults.map((fault) => ({ ...fault, colour: 'fault-text' }) as const);
   const ofLeaders = leaders.map(({ atS, label }) => ({ fromS: atS, toS: atS, label, colour: 'leader' }) as const);
   const ofViolations = violations.map(({ atS, label }) => ({ fromS: atS, toS: atS, label, colour: 'bad' }) as const);
-  return [[...warmUp, ...ofFaults], leaders.length > MOST_LINES ? [] : ofLeaders, ofViolations].filter((row) => row.length > 0);
+  return [[...warmUp, ...ofFaults], leaders.length > MAX_LINES ? [] : ofLeaders, ofViolations].filter((row) => row.length > 0);
 }
 
 /** Describes the active faults for readers who cannot see the shades. */

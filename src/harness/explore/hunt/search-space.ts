@@ -7,11 +7,11 @@ import type { Variant } from '../../scenario/scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 import { varied } from '../../scenario/variant.ts';
 import { factsOf } from '../../systems/registry.ts';
-import { ownTemplate, type Quarry } from './choices.ts';
+import { ownTemplate, type HuntTarget } from './choices.ts';
 import { durationText, isStretchable, loadChanges, sizeOf, spanOf } from './loads.ts';
-import { type Choice, type Ground, type Plan, tenths, type TimedFault } from './plan.ts';
+import { type Choice, type SearchSpace, type Plan, tenths, type TimedFault } from './plan.ts';
 
-export interface GroundOptions {
+export interface SearchSpaceOptions {
   readonly choices: readonly Choice[];
   readonly majorities: boolean;
   /** Of each try with drawn faults. Default: the scenario's, within `TRY_MS`. */
@@ -30,7 +30,7 @@ const RECOVERY_MS = { least: 1_000, most: 5_000 };
 /** A fault that deposes an elected leader is proven by the next one, and elections take time. */
 const SHORTEST_FAULT_MS = { withElections: 3_000, without: 500 };
 
-export function groundOf(quarry: Quarry, options: GroundOptions): Ground {
+export function createSearchSpace(quarry: HuntTarget, options: SearchSpaceOptions): SearchSpace {
   const { valid } = quarry;
   const { members, elects } = factsOf(valid.system);
   const spanMs = spanOf(quarry);
@@ -58,12 +58,12 @@ function within(ms: number, { least, most }: { readonly least: number; readonly 
   return Math.min(most, Math.max(least, ms));
 }
 
-function warmupOf({ valid }: Quarry): number {
+function warmupOf({ valid }: HuntTarget): number {
   return Math.min(valid.warmupMs, LONGEST_WARMUP_MS);
 }
 
 /** The scenario's faults, and those that its nemesis draws from the seed. */
-function ownFaults(quarry: Quarry, totalDurationMs: number, seed: number): TimedFault[] {
+function ownFaults(quarry: HuntTarget, totalDurationMs: number, seed: number): TimedFault[] {
   const { faults, nemesis } = quarry.valid;
   // A drawn fault has all fields of its template, and so tells where it comes from.
   const marked = nemesis && { ...nemesis, mix: nemesis.mix.map((template, place) => ({ ...template, place })) };
@@ -84,7 +84,7 @@ function ownFaults(quarry: Quarry, totalDurationMs: number, seed: number): Timed
 }
 
 /** What a plan changes in the scenario. */
-export function variantOf(quarry: Quarry, plan: Plan): Omit<Variant<string>, 'basedOn'> {
+export function variantOf(quarry: HuntTarget, plan: Plan): Omit<Variant<string>, 'basedOn'> {
   const faults = plan.faults.map(({ written, atMs, durationMs, optional }) => ({
     ...written,
     at: durationText(atMs),
@@ -101,7 +101,7 @@ export function variantOf(quarry: Quarry, plan: Plan): Omit<Variant<string>, 'ba
   };
 }
 
-function problemOf(quarry: Quarry, plan: Plan): string | undefined {
+function problemOf(quarry: HuntTarget, plan: Plan): string | undefined {
   const { name, module, basedOn } = quarry.valid;
   try {
     validateScenario(varied(quarry.written, { basedOn: name, ...variantOf(quarry, plan) }, name), name, module, basedOn);

@@ -1,4 +1,4 @@
-// A body runs a server from start to exit: a process here, a container in docker-body.ts.
+// A body runs a server from start to exit: a process here, a container in container-handle.ts.
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
@@ -11,13 +11,13 @@ import { windtunnelProgram } from './windtunnel-program.ts';
 
 export type StopSignal = 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
 
-export interface ServerBody {
+export interface ProcessHandle {
   /** When it closes, the server knows that its harness is gone. */
   readonly stdin: Writable;
   readonly stdout: Readable;
   readonly stderr: Readable;
   /** Resolves when the server is gone and all its output has arrived. */
-  readonly ended: Promise<BodyEnd>;
+  readonly ended: Promise<ProcessEnd>;
   /** Does nothing if the server is gone. */
   kill(signal: StopSignal | 'SIGKILL'): void;
   /** Freezes the server, which continues if the harness dies. Missing in pods. @throws LaunchError */
@@ -29,7 +29,7 @@ export interface ServerBody {
   readonly usage?: UsageStream | undefined;
 }
 
-export interface BodyEnd {
+export interface ProcessEnd {
   readonly code: number | null;
   readonly signal: string | null;
   /** Extra detail, such as a failed start or a lack of memory. */
@@ -54,8 +54,8 @@ export interface ChildCommand {
 /** How long the outputs of a process may stay open after its end. */
 const LAST_OUTPUT_MS = 2_000;
 
-export class ChildBody implements ServerBody {
-  readonly ended: Promise<BodyEnd>;
+export class ChildHandle implements ProcessHandle {
+  readonly ended: Promise<ProcessEnd>;
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
   readonly #clock: Clock;
   readonly #mark: string | undefined;
@@ -76,7 +76,7 @@ export class ChildBody implements ServerBody {
     this.#child = child;
     child.stdin.on('error', () => {});
     if (mark !== undefined) child.once('exit', () => this.#endDescendants());
-    this.ended = new Promise<BodyEnd>((settle) => {
+    this.ended = new Promise<ProcessEnd>((settle) => {
       child.once('error', ({ message }) => settle({ code: null, signal: null, remark: `could not be started: ${message}` }));
       child.once('close', (code, signal) => settle({ code, signal }));
     }).finally(() => {
@@ -141,26 +141,26 @@ export class ChildBody implements ServerBody {
  * @param environment added to our own
  * @param program bin/windtunnel.js, perhaps of another checkout
  */
-export function windtunnelBody(
+export function spawnWindtunnel(
   words: readonly string[],
   clock: Clock,
   environment: Readonly<Record<string, string>> = {},
   program = windtunnelProgram(),
-): ChildBody {
+): ChildHandle {
   const command = { program: process.execPath, words: [program, ...words] };
-  return new ChildBody({ ...command, environment: { ...process.env, ...environment } }, clock);
+  return new ChildHandle({ ...command, environment: { ...process.env, ...environment } }, clock);
 }
 
 /** A process killed by a signal has exit code 128 plus the signal's number. */
 const SIGNALS: Readonly<Record<number, string>> = { 2: 'SIGINT', 6: 'SIGABRT', 9: 'SIGKILL', 11: 'SIGSEGV', 15: 'SIGTERM' };
 
 /** Infers the signal from the exit code, which is all that a container reports. */
-export function endOfExitCode(code: number): BodyEnd {
+export function endOfExitCode(code: number): ProcessEnd {
   const signal = SIGNALS[code - 128];
   return signal === undefined ? { code, signal: null } : { code: null, signal };
 }
 
-export function endingOf({ code, signal, remark }: BodyEnd): string {
+export function endingOf({ code, signal, remark }: ProcessEnd): string {
   if (code === null && signal === null) return remark ?? 'for a reason that is not known';
   const how = signal ?? `exit code ${code}`;
   return remark === undefined ? how : `${how}, ${remark}`;

@@ -3,24 +3,24 @@
 
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { ContainerBody } from '../docker/docker-body.ts';
+import type { ContainerHandle } from '../docker/container-handle.ts';
 import type { PausedProcess } from '../members/process-pause.ts';
 import type { UsageStream } from '../members/seen-member.ts';
-import type { BodyEnd, ServerBody, StopSignal } from '../members/server-body.ts';
+import type { ProcessEnd, ProcessHandle, StopSignal } from '../members/process-handle.ts';
 import type { ServiceContainer } from './container.ts';
 
-export class ServiceBody implements ServerBody {
+export class ServiceHandle implements ProcessHandle {
   readonly stdin = new PassThrough();
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
-  readonly ended: Promise<BodyEnd>;
+  readonly ended: Promise<ProcessEnd>;
   readonly #container: ServiceContainer;
   readonly #settled = new AbortController();
-  #now: ContainerBody;
+  #now: ContainerHandle;
   /** Whether it has ended, and waits for the engine. */
   isDown = false;
 
-  constructor(container: ServiceContainer, first: ContainerBody) {
+  constructor(container: ServiceContainer, first: ContainerHandle) {
     this.#container = container;
     this.#now = first;
     this.ended = this.#end();
@@ -50,7 +50,7 @@ export class ServiceBody implements ServerBody {
     return this.#now.isPaused();
   }
 
-  async #end(): Promise<BodyEnd> {
+  async #end(): Promise<ProcessEnd> {
     for (;;) {
       const { ended, stdout, stderr } = this.#now;
       const [end] = await Promise.all([

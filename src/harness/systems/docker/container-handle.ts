@@ -8,7 +8,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { LaunchError } from '../running-system.ts';
 import type { PausedProcess } from '../members/process-pause.ts';
 import type { UsageStream } from '../members/seen-member.ts';
-import { type BodyEnd, endOfExitCode, type ServerBody } from '../members/server-body.ts';
+import { type ProcessEnd, endOfExitCode, type ProcessHandle } from '../members/process-handle.ts';
 import { containerUsage } from './container-usage.ts';
 import { HOST_ALIAS } from './engine-place.ts';
 
@@ -58,11 +58,11 @@ export interface ContainerLimits {
 type Engine = ContainerRuntimeClient;
 type Inspected = Awaited<ReturnType<Engine['container']['inspect']>>;
 
-const MOST_PAUSES = 5;
+const MAX_PAUSES = 5;
 
 export type Afterwards = 'is removed' | 'stays';
 
-export class ContainerBody implements ServerBody {
+export class ContainerHandle implements ProcessHandle {
   readonly #engine: Engine;
   readonly #id: string;
   readonly #left = new AbortController();
@@ -70,7 +70,7 @@ export class ContainerBody implements ServerBody {
   readonly stdin: Writable;
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
-  readonly ended: Promise<BodyEnd>;
+  readonly ended: Promise<ProcessEnd>;
   readonly usage: UsageStream;
 
   /** Resolves when the container runs. Keeps its output until it is read. @throws LaunchError */
@@ -78,13 +78,13 @@ export class ContainerBody implements ServerBody {
     engine: Engine,
     container: GenericContainer,
     { name, afterwards }: { readonly name: string; readonly afterwards: Afterwards },
-  ): Promise<ContainerBody> {
-    const made = Promise.withResolvers<ContainerBody>();
+  ): Promise<ContainerHandle> {
+    const made = Promise.withResolvers<ContainerHandle>();
     // Testcontainers calls this before the container runs.
     let created: string | undefined;
     const containerCreated = async (id: string) => {
       created = id;
-      made.resolve(await ContainerBody.#attach(engine, id, afterwards));
+      made.resolve(await ContainerHandle.#attach(engine, id, afterwards));
     };
     const started = Object.assign(container, { containerCreated }).start();
     // A container that ends at once gets no ports. Its output says more than Testcontainers' error.
@@ -110,11 +110,11 @@ export class ContainerBody implements ServerBody {
    * output from now on is kept until it is read.
    * @throws LaunchError
    */
-  static async join(engine: Engine, id: string): Promise<ContainerBody> {
+  static async join(engine: Engine, id: string): Promise<ContainerHandle> {
     try {
       const { State: state, Config: config } = await engine.container.getById(id).inspect();
       // Without its input: a container of `docker run -i` ends when an attached input closes.
-      const body = await ContainerBody.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
+      const body = await ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
       if (!state.Running) await engine.container.getById(id).start();
       return body;
     } catch (error) {
@@ -125,12 +125,12 @@ export class ContainerBody implements ServerBody {
   }
 
   /** Attaches to a container that another program is about to start. */
-  static expect(engine: Engine, { Id: id, Config: config }: Inspected): Promise<ContainerBody> {
-    return ContainerBody.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
+  static expect(engine: Engine, { Id: id, Config: config }: Inspected): Promise<ContainerHandle> {
+    return ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
   }
 
   /** Joins a container that the engine has started again, with its output since a wall time. */
-  static async follow(engine: Engine, { Id: id, Config: config }: Inspected, sinceMs: number): Promise<ContainerBody> {
+  static async follow(engine: Engine, { Id: id, Config: config }: Inspected, sinceMs: number): Promise<ContainerHandle> {
     const container = engine.container.getById(id);
     const what = { stdout: true, stderr: true };
     const output = (await container
@@ -139,7 +139,7 @@ export class ContainerBody implements ServerBody {
       .catch(() => container.attach({ ...what, stream: true }))) as Readable;
     const stream = new PassThrough();
     pipeline(output, stream).catch(() => {});
-    return new ContainerBody(engine, id, stream, 'stays', config.Tty, 'not-running');
+    return new ContainerHandle(engine, id, stream, 'stays', config.Tty, 'not-running');
   }
 
   static async #attach(
@@ -147,7 +147,7 @@ export class ContainerBody implements ServerBody {
     id: string,
     afterwards: Afterwards,
     { hasInput = true, hasTerminal = false } = {},
-  ): Promise<ContainerBody> {
+  ): Promise<ContainerHandle> {
     const { modem } = engine.container.dockerode;
     // Dockerode's `attach` repeats its options in the body, which Podman passes on as input.
     const stream = await promisify(modem.dial.bind(modem))({
@@ -159,7 +159,7 @@ export class ContainerBody implements ServerBody {
       hijack: true,
       statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
     });
-    return new ContainerBody(engine, id, stream as Readable & Writable, afterwards, hasTerminal);
+    return new ContainerHandle(engine, id, stream as Readable & Writable, afterwards, hasTerminal);
   }
 
   private constructor(
@@ -204,7 +204,7 @@ export class ContainerBody implements ServerBody {
         break;
       } catch (error) {
         // The freezer fails if a health check starts at the same moment.
-        if (attempt === MOST_PAUSES || !/unable to freeze/.test(errorMessage(error)))
+        if (attempt === MAX_PAUSES || !/unable to freeze/.test(errorMessage(error)))
           throw new LaunchError(`the container could not be paused: ${errorMessage(error)}`, { cause: error });
       }
     }
@@ -237,7 +237,7 @@ export class ContainerBody implements ServerBody {
       .catch(() => undefined);
   }
 
-  async #end(exit: Promise<{ StatusCode: number }>, stream: Readable, afterwards: Afterwards): Promise<BodyEnd> {
+  async #end(exit: Promise<{ StatusCode: number }>, stream: Readable, afterwards: Afterwards): Promise<ProcessEnd> {
     try {
       const { StatusCode: code } = await exit;
       await finished(stream, { writable: false, cleanup: true }).catch(() => {});
@@ -272,9 +272,9 @@ export const READY_BY_ITS_OUTPUT: WaitStrategy = {
   getStartupTimeout: () => 0,
 };
 
-/** Starts a container of our image, and removes it on exit. See ContainerBody.start. */
-export function startOwnContainer(engine: Engine, plan: ContainerPlan): Promise<ContainerBody> {
-  return ContainerBody.start(engine, new OwnContainer(plan), { name: plan.name, afterwards: 'is removed' });
+/** Starts a container of our image, and removes it on exit. See ContainerHandle.start. */
+export function startOwnContainer(engine: Engine, plan: ContainerPlan): Promise<ContainerHandle> {
+  return ContainerHandle.start(engine, new OwnContainer(plan), { name: plan.name, afterwards: 'is removed' });
 }
 
 class OwnContainer extends GenericContainer {
