@@ -5,7 +5,7 @@ import { keepsData, type ValidLoad } from './valid-scenario.ts';
 const RATE_PER_GENERATOR = 10_000;
 const VUS_PER_GENERATOR = 16;
 
-const MOST = 8;
+const MAX_DEFAULT_GENERATORS = 8;
 
 /**
  * Default thread count: at most half of the cores, because the service may need the others. Loads
@@ -15,7 +15,7 @@ const MOST = 8;
 export function defaultGenerators(loads: readonly ValidLoad[], cores: number): number {
   if (loads.some(({ workload }) => keepsData(workload))) return 1;
   const useful = loads.reduce((sum, load) => sum + usefulFor(load), 0);
-  return Math.max(1, Math.min(MOST, Math.floor((cores - 1) / 2), Math.floor(useful)));
+  return Math.max(1, Math.min(MAX_DEFAULT_GENERATORS, Math.floor((cores - 1) / 2), Math.floor(useful)));
 }
 
 function usefulFor(load: ValidLoad): number {

@@ -9,8 +9,8 @@ import { dataTable, numberColumns, type Row } from './tables.ts';
 type Nanoseconds = NonNullable<Microbenchmark['nanoseconds']>;
 
 /** Range of the spread's axis, in multiples of the median. Arrows mark values beyond it. */
-const LEAST = 0.5;
-const MOST = 4;
+const MIN_SPREAD = 0.5;
+const MAX_SPREAD = 4;
 const WIDTH = 240;
 const HEIGHT = 18;
 
@@ -20,7 +20,7 @@ export function microPart({ microbenchmarks: all }: Run): Part {
   const columns = [
     { head: 'benchmark' },
     ...numberColumns(['median', '±']),
-    { head: `spread, ${LEAST} to ${MOST} times the median` },
+    { head: `spread, ${MIN_SPREAD} to ${MAX_SPREAD} times the median` },
     ...numberColumns(['min', 'p75', 'p99', 'max', 'ops/s', 'heap/op', 'samples', ...(isCounted ? ['instructions/op'] : [])]),
   ];
   return markup`<section id="microbenchmarks" aria-labelledby="micro-title"><h2 id="micro-title">Microbenchmarks</h2>
@@ -71,11 +71,11 @@ function drawing(id: string, { median, min, max, p75, p99, mad }: Nanoseconds): 
 <line class="range" x1="${x(min)}" x2="${x(max)}" y1="${middle}" y2="${middle}"/>
 <rect class="box" x="${low}" width="${Math.max(1, high - low)}" y="${middle - 5}" height="10"/>
 ${tick(p75, 'tick')}${p99 !== undefined && tick(p99, 'tick')}${tick(median, 'median')}
-${max / median > MOST && markup`<path class="beyond" d="${`M${WIDTH - 5} ${middle - 4}l5 4l-5 4z`}"/>`}
+${max / median > MAX_SPREAD && markup`<path class="beyond" d="${`M${WIDTH - 5} ${middle - 4}l5 4l-5 4z`}"/>`}
 </svg>`;
 }
 
 function position(multiple: number): number {
-  const within = Math.min(MOST, Math.max(LEAST, multiple));
-  return Math.round((Math.log(within / LEAST) / Math.log(MOST / LEAST)) * WIDTH * 10) / 10;
+  const within = Math.min(MAX_SPREAD, Math.max(MIN_SPREAD, multiple));
+  return Math.round((Math.log(within / MIN_SPREAD) / Math.log(MAX_SPREAD / MIN_SPREAD)) * WIDTH * 10) / 10;
 }
