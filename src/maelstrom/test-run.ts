@@ -1,9 +1,9 @@
 // Tests nodes that speak Maelstrom's protocol, with a workload, a faulty network and a history.
 
-import { aborted } from 'node:util';
 import { ExpectedError } from '../runtime/exit-code.ts';
 import { type Cancel, type Clock, every, sleep } from '../runtime/clock.ts';
 import type { Random } from '../runtime/random.ts';
+import { abortable } from '../runtime/wait.ts';
 import { HistoryWriter } from '../harness/history/writer.ts';
 import { SimulatedNetwork } from '../simulate/network.ts';
 import { Clients } from './clients.ts';
@@ -66,7 +66,7 @@ export async function testNodes(options: TestOptions): Promise<TestOutcome> {
   const tested = new Map<string, TestedNode>();
   const router = new Router({ clock, network, nodes, deliver: (node, packet) => tested.get(node)?.receive(packet) });
   for (const node of nodes) tested.set(node, await options.start(node, (packet) => router.route(node, packet)));
-  await Promise.race([Promise.all(nodes.map((node) => begin(router, node, nodes))), aborted(signal, signal)]);
+  await abortable(Promise.all(nodes.map((node) => begin(router, node, nodes))), signal);
   signal.throwIfAborted();
 
   const history = await HistoryWriter.open(options.history, { model: 'register-map', seed: random.seed }, { clock });

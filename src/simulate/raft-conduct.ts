@@ -2,6 +2,7 @@
 // Deciding on too little evidence rarely does harm, so the outcome alone would not show it.
 
 import type { Clock } from '../runtime/clock.ts';
+import { sum } from '../runtime/sum.ts';
 import { isVoter } from '../reference/raft/configuration.ts';
 import { sizeOf } from '../reference/raft/log.ts';
 import type { RaftOptions } from '../reference/raft/options.ts';
@@ -198,7 +199,7 @@ export class RaftConduct {
   }
 
   #checkBacklog({ id, log }: View, effects: readonly Effect[], appliedIndex: number): void {
-    const bytesUpTo = (index: number) => log.slice(appliedIndex, index).reduce((sum, entry) => sum + sizeOf(entry), 0);
+    const bytesUpTo = (index: number) => sum(log.slice(appliedIndex, index), sizeOf);
     const last = effects.findLast((effect) => effect.type === 'proposed');
     if (last !== undefined && bytesUpTo(last.index - 1) >= this.#maxUnappliedBytes)
       fail('bounded backlog', `${id} takes a proposal, and has not applied ${bytesUpTo(last.index - 1)} bytes`);

@@ -7,6 +7,7 @@ import { isIPv6 } from 'node:net';
 import { type ExporterConfig, JaegerExporter } from '@opentelemetry/exporter-jaeger';
 import { sleep, systemClock } from '../runtime/clock.ts';
 import { shownUrl } from '../runtime/hidden-values.ts';
+import { withTimeout } from '../runtime/wait.ts';
 import { exporterOf, exportSpans, type ReadableSpan, type Resource, resourceOf, type SpanExporter } from './readable-span.ts';
 import { SPANS_IN_DATAGRAM } from './udp-drops.ts';
 import { webPageError } from './web-page.ts';
@@ -86,10 +87,10 @@ class Senders {
   }
 
   async send(spans: readonly ReadableSpan[]): Promise<void> {
-    const late = Promise.withResolvers<never>();
-    const cancel = systemClock.schedule(this.#timeoutMs, () => late.reject(new Error(`no answer within ${this.#timeoutMs} ms`)));
     const sent = [...Map.groupBy(spans, ({ resource }) => resource)].map(([resource, own]) => this.#sendOf(resource, own));
-    await Promise.race([Promise.all(sent), late.promise]).finally(cancel);
+    await withTimeout(systemClock, this.#timeoutMs, Promise.all(sent), () => {
+      throw new Error(`no answer within ${this.#timeoutMs} ms`);
+    });
   }
 
   async close(): Promise<void> {

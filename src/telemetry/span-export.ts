@@ -2,6 +2,7 @@
 
 import { type Cancel, type Clock, systemClock } from '../runtime/clock.ts';
 import { errorMessage } from '../runtime/error-message.ts';
+import { withTimeout } from '../runtime/wait.ts';
 import {
   exportSpans,
   type OutgoingSpan,
@@ -100,11 +101,8 @@ export class SpanExport {
   }
 
   async #close(timeoutMs: number): Promise<void> {
-    const { promise: late, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#clock.schedule(timeoutMs, resolve);
     const closed = this.flush().then(() => this.#exporter.shutdown());
-    await Promise.race([closed.catch((error: unknown) => this.#note(error)), late]);
-    cancel();
+    await withTimeout(this.#clock, timeoutMs, closed, () => {}).catch((error: unknown) => this.#note(error));
     const left = this.#waiting.splice(0).length + this.#underWay;
     // Stops `drain` from counting these spans again.
     this.#underWay = 0;

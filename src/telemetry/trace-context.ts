@@ -1,5 +1,6 @@
 // Reads and writes the headers traceparent and tracestate of W3C Trace Context level 2.
 
+import { sum } from '../runtime/sum.ts';
 import { type Parsed, quote, trimOptionalSpace } from './header-text.ts';
 
 export interface TraceParent {
@@ -95,7 +96,7 @@ export function parseTracestate(headers: readonly string[]): Parsed<string> {
 }
 
 function shorten(members: string[]): string[] {
-  const length = () => kept.reduce((sum, member) => sum + member.length, 0) + Math.max(0, kept.length - 1);
+  const length = () => sum(kept, (member) => member.length) + Math.max(0, kept.length - 1);
   let kept = members;
   if (length() > LONGEST_TRACESTATE) kept = kept.filter((member) => member.length <= LARGE_MEMBER);
   while (length() > LONGEST_TRACESTATE) kept = kept.slice(0, -1);

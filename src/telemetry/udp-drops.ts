@@ -5,13 +5,14 @@ import { readFile } from 'node:fs/promises';
 
 /** Limits how many spans are lost with one datagram. */
 export const SPANS_IN_DATAGRAM = 8;
+import { sum } from '../runtime/sum.ts';
 
 const TABLES = ['/proc/net/udp', '/proc/net/udp6'];
 
 /** Drops since the listener at `port` started. 0 if there is none, or not on Linux. */
 export async function droppedDatagrams(port: number): Promise<number> {
   const texts = await Promise.all(TABLES.map((path) => readFile(path, 'utf8').catch(() => '')));
-  return texts.reduce((sum, text) => sum + dropsIn(text, port), 0);
+  return sum(texts, (text) => dropsIn(text, port));
 }
 
 /**

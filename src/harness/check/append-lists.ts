@@ -8,6 +8,7 @@
 import { systemClock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { breathe } from '../../runtime/breathe.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { ExplainedOperation, Explanation } from './explanation.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from './linearizability.ts';
 import { describeValue } from './model.ts';
@@ -49,7 +50,7 @@ export async function checkAppendLists(
   const deadline = clock.now() + timeLimitMs;
   const lists = listsOf(operations);
   const progress = { partitionsDone: 0, partitions: lists.length, operationsDone: 0, operations: operations.length, steps: 0 };
-  const lost = lists.reduce((sum, list) => sum + lostAppends(list), 0);
+  const lost = sum(lists, lostAppends);
   const examined = () => ({
     checker: 'linearizability' as const,
     model: 'append',

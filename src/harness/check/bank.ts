@@ -14,6 +14,7 @@ import type { Operation } from './operation.ts';
 import { HistoryStructureError } from './operation.ts';
 import { type CheckerVerdict, contradicted } from './verdict.ts';
 import { firstWhere } from '../../runtime/bisect.ts';
+import { sum } from '../../runtime/sum.ts';
 
 /** Initial balance of each account, by name. Integers, at least 0. */
 export type BankStart = ReadonlyMap<string, number>;
@@ -154,7 +155,7 @@ class Bank {
     this.#options = options;
     this.#money = money;
     this.#start = start;
-    this.#total = start.reduce((sum, each) => sum + each, 0);
+    this.#total = sum(start);
     this.#transfers = transfersOf(operations, money);
   }
 
@@ -271,7 +272,7 @@ class Bank {
   }
 
   #wrongBalance(balances: readonly number[]): string | undefined {
-    const total = balances.reduce((sum, each) => sum + each, 0);
+    const total = sum(balances);
     const { names, coins } = this.#money;
     if (total !== this.#total) return `the total is ${total / coins}, not ${this.#total / coins}`;
     const negative = balances.findIndex((each) => each < 0);

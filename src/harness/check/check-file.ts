@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { Budget, BudgetError, requireHeapFor } from '../history/budget.ts';
 import { NEMESIS } from '../history/clients.ts';
 import type { HistoryModel } from '../history/event.ts';
@@ -160,7 +161,7 @@ function givenUp(known: Progress & Pick<CheckedFile, 'path'>, reason: string): C
 
 /** In many recordings, nil means that the answer was not recorded. */
 function nilReadsWords(count: number): string {
-  const which = count === 1 ? '1 read that answered nil was' : `${count.toLocaleString('en-US')} reads that answered nil were`;
+  const which = plural(count, 'read that answered nil was', 'reads that answered nil were');
   return `${which} left out, because nil may mean that nobody noted the answer: --nil absent takes it for "there is no value"`;
 }
 

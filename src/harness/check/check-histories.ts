@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
+import { sum } from '../../runtime/sum.ts';
 import { BudgetError } from '../history/budget.ts';
 import { HistoryFormatError } from '../history/event.ts';
 import { isAboutNodes } from '../result/evidence.ts';
@@ -130,7 +131,7 @@ export function uncheckedHistories(paths: readonly string[], reason: string): Ch
 /** Returns how many acknowledged operations are missing. Undefined if no check could find out. */
 export function operationsLost(checks: readonly CheckResult[]): number | undefined {
   const told = checks.flatMap(({ verdict, counts }) => (verdict === 'unknown' ? [] : (counts['lost'] ?? [])));
-  return told.length === 0 ? undefined : told.reduce((sum, lost) => sum + lost, 0);
+  return told.length === 0 ? undefined : sum(told);
 }
 
 /** Verdict on the clients' answers. It is `unknown` if too few operations succeeded. */

@@ -7,6 +7,7 @@ import type { CheckedFile, CheckFileOptions } from './check-file.ts';
 import { checkFile } from './check-file.ts';
 import { refusalOf, reportOf } from './report.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import { formatCount, plural } from '../../runtime/numbers.ts';
 
 export interface Judgement {
   readonly report: CheckedHistory;
@@ -38,14 +39,13 @@ function messageOf(path: string, error: unknown): string {
 
 function describe(checked: CheckedFile, durationMs: number): string {
   const { path, verdict, model, consistency, evidence, summary, note } = checked;
-  const number = (value: number) => value.toLocaleString('en-US');
   const { operations, succeeded, unknown, keys } = evidence;
   const facts = [
     model,
     ...(consistency === 'strict-serializable' ? [] : [consistency]),
-    `${number(succeeded)} of ${number(operations)} operations succeeded`,
-    ...(unknown > 0 ? [`${number(unknown)} unknown`] : []),
-    ...(keys > 0 ? [`${number(keys)} ${keys === 1 ? 'key' : 'keys'}`] : []),
+    `${formatCount(succeeded)} of ${formatCount(operations)} operations succeeded`,
+    ...(unknown > 0 ? [`${formatCount(unknown)} unknown`] : []),
+    ...(keys > 0 ? [plural(keys, 'key')] : []),
     formatDuration(durationMs),
   ];
   const lines = note === undefined ? summary : `${summary}\n${note}`;

@@ -3,6 +3,7 @@
 import { inspect } from 'node:util';
 import type { Clock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
+import { withTimeout } from '../../runtime/wait.ts';
 import { openHistory } from '../history/open.ts';
 import type { Check, CheckAnswer, CheckedOperation, CheckFunction, SequentialModel } from '../workloads/checks.ts';
 import type { CheckerResult } from './checkers/checker.ts';
@@ -55,13 +56,9 @@ export async function runOwnCheck(
 }
 
 async function inTime(check: CheckFunction, operations: readonly CheckedOperation[], { clock, timeLimitMs }: Limits) {
-  const late = Promise.withResolvers<never>();
-  const cancel = clock.schedule(timeLimitMs, () => late.reject(new Error(`it took longer than ${formatDuration(timeLimitMs)}`)));
-  try {
-    return await Promise.race([check(operations), late.promise]);
-  } finally {
-    cancel();
-  }
+  return withTimeout(clock, timeLimitMs, check(operations), () => {
+    throw new Error(`it took longer than ${formatDuration(timeLimitMs)}`);
+  });
 }
 
 type Verdict = CheckerVerdict extends infer Each ? (Each extends unknown ? Omit<Each, 'checker' | 'counts'> : never) : never;

@@ -2,6 +2,8 @@
 // comes out as often as promised. In a linearizable queue, an answer "empty" is also true at some
 // moment.
 
+import { sum } from '../../runtime/sum.ts';
+import { plural } from '../../runtime/numbers.ts';
 import type { Delivery } from '../history/promises.ts';
 import { elementsOf } from '../history/value.ts';
 import { describeValue, keyOf } from './model.ts';
@@ -52,10 +54,10 @@ export function checkQueue(operations: readonly Operation[], promise: QueuePromi
     }),
     ...(losses.lost > 0 ? [] : falseEmpty(grouped)),
   ];
-  const dequeued = all.reduce((sum, { dequeues }) => sum + dequeues.length, 0);
+  const dequeued = sum(all, ({ dequeues }) => dequeues.length);
   if (dequeued + empties.length === 0) findings.unshift({ doubts: PROMISES, reason: 'nothing was taken out' });
   const counts = {
-    enqueued: all.reduce((sum, { enqueues }) => sum + enqueues.filter(isAcknowledged).length, 0),
+    enqueued: sum(all, ({ enqueues }) => enqueues.filter(isAcknowledged).length),
     dequeued,
     empty: empties.length,
     unanswered: unanswered.length,
@@ -121,7 +123,7 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
   const findings: Finding[] = [];
   const what = `${missing.length} acknowledged never came out ${sampleOf(missing.map(({ input }) => input))}`;
   if (empty !== undefined && lost > 0) {
-    const unheard = excuses === 1 ? '1 unanswered dequeue' : `${excuses} unanswered dequeues`;
+    const unheard = plural(excuses, 'unanswered dequeue');
     const excused = `at least ${lost} lost: ${what}, and ${unheard} may have taken up to ${excuses} of them`;
     findings.push({
       // Other queues may answer "empty" while a value waits for its next delivery.

@@ -1,5 +1,6 @@
 // Formats the results of checks as text.
 
+import { plural } from '../../runtime/numbers.ts';
 import { showName } from '../history/value.ts';
 import { boundOfLosses } from '../result/evidence.ts';
 import type { AcknowledgedWritesResult } from './acknowledged-writes.ts';
@@ -13,7 +14,7 @@ const SHOWN = 32;
 
 /** Formats the verdict and, if violated, the operations that cannot be ordered. */
 export function explain(result: LinearizabilityResult, mostShown = SHOWN): string {
-  const examined = `${count(result.operations, 'operation')} on ${count(result.partitions, 'key')}, model ${result.model}`;
+  const examined = `${plural(result.operations, 'operation')} on ${plural(result.partitions, 'key')}, model ${result.model}`;
   if (result.verdict === 'valid') return `valid: ${examined}: all can be put in one order`;
   if (result.verdict === 'unknown') return printable(`unknown: ${result.reason} (${examined})`);
   const { reason, explanation } = result;
@@ -32,9 +33,9 @@ function violationLines(
   const because = note !== undefined ? `; ${note}` : selfContained ? ', whatever the value was before' : '';
   const shown = around(witness, stuck, mostShown);
   return [
-    `  ${witness.length === 1 ? 'this' : 'these'} ${witness.length} of ${count(operations, 'operation')}${where} cannot be put in any order${because}:`,
+    `  ${witness.length === 1 ? 'this' : 'these'} ${witness.length} of ${plural(operations, 'operation')}${where} cannot be put in any order${because}:`,
     ...table(shown, stuck),
-    ...(shown.length < witness.length ? [`    ... (${count(witness.length - shown.length, 'operation')} not shown)`] : []),
+    ...(shown.length < witness.length ? [`    ... (${plural(witness.length - shown.length, 'operation')} not shown)`] : []),
     ...(prefix === undefined ? [] : prefixLines(prefix)),
   ];
 }
@@ -54,7 +55,7 @@ function prefixLines({ length, tail, state }: NonNullable<Explanation['prefix']>
   if (length === 0) return ['  nothing took effect before'];
   const ending = state === undefined ? '' : `, ending in state ${state}`;
   const changes = tail.length === 0 ? 'none of them changed it' : `the last changes: ${tail.map(({ text }) => text).join('; ')}`;
-  return [`  before that, ${count(length, 'operation')} can be ordered${ending}`, `    ${changes}`];
+  return [`  before that, ${plural(length, 'operation')} can be ordered${ending}`, `    ${changes}`];
 }
 
 function table(witness: readonly ExplainedOperation[], stuck: ExplainedOperation): string[] {
@@ -81,10 +82,6 @@ function outcome({ operation: { outcome, error }, required }: ExplainedOperation
   const reason = error === undefined ? '' : ` (${error})`;
   if (outcome === 'unknown') return `unknown${reason}`;
   return `${outcome}${reason}${required ? '' : ', under way'}`;
-}
-
-function count(number: number, thing: string): string {
-  return `${number.toLocaleString('en-US')} ${thing}${number === 1 ? '' : 's'}`;
 }
 
 /** Escapes control characters, because values may contain terminal escapes. */

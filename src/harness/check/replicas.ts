@@ -1,6 +1,7 @@
 // Checks that all members hold the same data at the end, after they have had time to converge.
 
 import { formatDuration } from '../../runtime/duration.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { HistoryEvent, HistoryModel } from '../history/event.ts';
 import { contentOf, elementsRead, REPLICA } from '../history/replica-reads.ts';
 import { showName } from '../history/value.ts';
@@ -56,7 +57,7 @@ export class Replicas {
     const counts = {
       members: members.size,
       differing: new Set(differences.map(({ read }) => read.node)).size,
-      missing: differences.reduce((sum, { lacks }) => sum + lacks.length, 0),
+      missing: sum(differences, ({ lacks }) => lacks.length),
       silent: silent.length,
       declined: this.#failures.size - silent.length,
     };

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { entryPoint } from '../../runtime/entry-point.ts';
+import { sum } from '../../runtime/sum.ts';
 import { STANDARD_INPUT } from '../history/source.ts';
 import type { AskedOfFile, Help } from './check-file.ts';
 import type { LinearizabilityResult } from './linearizability.ts';
@@ -69,11 +70,10 @@ function joined(results: readonly LinearizabilityResult[]): LinearizabilityResul
   const worst = (['violated', 'unknown'] as const)
     .map((verdict) => some.find((result) => result.verdict === verdict))
     .find((result) => result !== undefined);
-  const sum = (of: (result: LinearizabilityResult) => number) => results.reduce((total, result) => total + of(result), 0);
   return {
     ...(worst ?? some[0] ?? (results[0] as LinearizabilityResult)),
-    partitions: sum(({ partitions }) => partitions),
-    operations: sum(({ operations }) => operations),
-    steps: sum(({ steps }) => steps),
+    partitions: sum(results, ({ partitions }) => partitions),
+    operations: sum(results, ({ operations }) => operations),
+    steps: sum(results, ({ steps }) => steps),
   };
 }

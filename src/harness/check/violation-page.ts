@@ -1,6 +1,7 @@
 // Draws violations on one self-contained page: a timeline of the operations that cannot be ordered,
 // or a cycle of transactions.
 
+import { sum } from '../../runtime/sum.ts';
 import type { CheckedHistory, CheckedResult, InvolvedOperation, ViolationPicture } from '../result/checked-history.ts';
 
 const STYLE = `
@@ -83,7 +84,7 @@ function columnsFor(places: readonly (readonly [from: number, to: number])[], la
   const narrowFirst = [...places.keys()].sort((a, b) => spanOf(places[a]) - spanOf(places[b]));
   for (const at of narrowFirst) {
     const [from, to] = places[at] as readonly [number, number];
-    const missing = (labels[at] as number) - widths.slice(from, to).reduce((sum, width) => sum + width, 0);
+    const missing = (labels[at] as number) - sum(widths.slice(from, to));
     for (let column = from; column < to; column++)
       widths[column] = (widths[column] as number) + Math.max(0, missing) / (to - from);
   }

@@ -1,4 +1,5 @@
 import { type Clock, LONGEST_TIMER_MS, systemClock } from '../../runtime/clock.ts';
+import { withTimeout } from '../../runtime/wait.ts';
 import type {
   ActorContext,
   ActorFactory,
@@ -155,11 +156,8 @@ export class ActorSystem {
 
   async #shutDown(timeoutMs: number): Promise<ShutdownResult> {
     const topLevel = [...this.#cells.values()].filter((cell) => cell.isTopLevel);
-    const { promise: timeUp, resolve: onTimeUp } = Promise.withResolvers<'timed-out'>();
-    const cancel = this.clock.schedule(timeoutMs, () => onTimeUp('timed-out'));
     const drained = Promise.all(topLevel.map((cell) => cell.stop('drain'))).then(() => 'drained' as const);
-    const outcome = await Promise.race([drained, timeUp]);
-    cancel();
+    const outcome = await withTimeout(this.clock, timeoutMs, drained, () => 'timed-out' as const);
     if (outcome === 'drained') return { outcome };
     const unfinished = this.actors();
     // Stops children too, because a parent that is stuck in a handler would not.

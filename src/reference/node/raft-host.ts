@@ -4,6 +4,7 @@
 import { AssertionError, known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { InFlight } from '../../runtime/in-flight.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { RaftCore, OwnStatus } from '../raft/core.ts';
 import type { Configuration, Effect, Entry, Input, Message, NodeId, Proposal, RaftEvent } from '../raft/protocol.ts';
 import { type Leader, RpcError } from '../rpc/errors.ts';
@@ -400,7 +401,7 @@ export class RaftHost {
           sync?.seconds ?? 0,
           sync?.bytes ?? 0,
         );
-        const entries = batch.reduce((sum, { effect }) => sum + effect.entries.length, 0);
+        const entries = sum(batch, ({ effect }) => effect.entries.length);
         this.#ports.meter.onAppended(entries, (this.#ports.clock.now() - startMs) / 1_000);
         this.#ports.tell({
           type: 'input',

@@ -1,3 +1,5 @@
+import { plural } from '../../runtime/numbers.ts';
+
 /**
  * Why there was no further attempt:
  * - 'attempts': the attempt limit was reached.
@@ -21,7 +23,7 @@ export class RetryError extends Error {
 
   constructor(reason: GiveUpReason, attempts: number, maybeApplied: boolean, cause: unknown) {
     const last = cause instanceof Error ? `: ${cause.message}` : '';
-    super(`gave up after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'} (${reason})${last}`, { cause });
+    super(`gave up after ${plural(attempts, 'attempt')} (${reason})${last}`, { cause });
     this.reason = reason;
     this.attempts = attempts;
     this.maybeApplied = maybeApplied;

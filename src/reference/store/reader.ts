@@ -1,7 +1,5 @@
 // The main process's side of a reader process.
 
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
 import type { Duplex } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { onAbort } from '../../runtime/abort.ts';
@@ -12,6 +10,7 @@ import type { SqlValue } from './bytes.ts';
 import { CommandError } from './command.ts';
 import { StoreFailedError } from './connection.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
+import { describeEnd, type Program, startProgram } from '../../runtime/program.ts';
 import { readOutcome } from './outcome.ts';
 import type { StatementOutcome } from './outcome.ts';
 import { type Read, READER_ANSWER } from './reader-protocol.ts';
@@ -56,7 +55,7 @@ const START_TIMEOUT_MS = 10_000;
 export class ProcessReader implements Reader {
   readonly exited: Promise<void>;
   readonly #clock: Clock;
-  readonly #child: ChildProcess;
+  readonly #child: Program['child'];
   readonly #channel: Duplex;
   readonly #request = new ByteWriter(1_024);
   #received: Buffer[] = [];
@@ -64,30 +63,26 @@ export class ProcessReader implements Reader {
   #pending: Pending | undefined;
   #failure: Error | undefined;
   #isRetired = false;
-  #complaints = '';
 
   private constructor(path: string, clock: Clock, task: 'read' | 'rehearse') {
     this.#clock = clock;
     const program = fileURLToPath(entryPoint(new URL('./reader-process.ts', import.meta.url), import.meta.url));
-    const child = spawn(process.execPath, [program, path, String(process.pid), task], {
+    const reader = startProgram([process.execPath, program, path, String(process.pid), task], {
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
       env: { ...process.env, NODE_OPTIONS: '' },
     });
-    this.#child = child;
-    this.#channel = child.stdio[3] as Duplex;
+    this.#child = reader.child;
+    this.#channel = reader.child.stdio[3] as Duplex;
     this.#channel.on('data', (chunk: Buffer) => this.#receive(chunk));
-    child.stderr?.on('data', (chunk: Buffer) => (this.#complaints = (this.#complaints + chunk.toString()).slice(-1_000)));
-    child.on('error', (error) => this.#fail(new StoreFailedError('cannot start a reader process', { cause: error })));
-    // The 'close' event reports the end of the process, so failed writes need no handling.
+    // A write fails only if the process has ended, which is reported below.
     this.#channel.on('error', () => {});
-    this.exited = new Promise((resolve) => {
-      child.on('close', (code, signal) => {
-        this.#fail(
-          new StoreFailedError(`a reader process ended unexpectedly (${signal ?? `code ${code}`}) ${this.#complaints}`.trim()),
-        );
-        resolve();
-      });
-    });
+    this.exited = reader.ended.then((end) =>
+      this.#fail(
+        end.startError === undefined
+          ? new StoreFailedError(`a reader process ended unexpectedly (${describeEnd(end)}) ${reader.stderrTail()}`.trim())
+          : new StoreFailedError('cannot start a reader process', { cause: end.startError }),
+      ),
+    );
   }
 
   /** Resolves when the process has opened the database, or ends it and throws StoreFailedError. */

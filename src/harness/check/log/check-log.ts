@@ -3,6 +3,7 @@
 // gaps. Takes O(n log n) time.
 
 import { firstWhere } from '../../../runtime/bisect.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import { isAfter, type Offset, sortKeyOf } from '../../history/offsets.ts';
 import { DELIVERIES, type Delivery } from '../../history/promises.ts';
 import { showName } from '../../history/value.ts';
@@ -255,5 +256,5 @@ function named(offset: Offset, value: unknown): string {
 function describe({ f, input, output, outcome }: Operation): string {
   if (f === 'append') return `append ${describeValue(input)}${(output ?? null) === null ? '' : ` -> offset ${output as Offset}`}`;
   const asked = f === 'read-all' ? f : input === null ? 'poll from the beginning' : `poll after offset ${input as Offset}`;
-  return outcome === 'ok' ? `${asked} -> ${output as number} ${output === 1 ? 'record' : 'records'}` : asked;
+  return outcome === 'ok' ? `${asked} -> ${plural(output as number, 'record')}` : asked;
 }

@@ -2,6 +2,7 @@
 
 import { highMedianOf } from '../../../runtime/median.ts';
 import { known } from '../../../runtime/assert.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { LatencyHistogram } from '../../result/histogram.ts';
 import type { GeneratorInstrument, Instrument } from '../../result/schema.ts';
 import type { Measured } from '../statistics/ended.ts';
@@ -19,7 +20,7 @@ export function instrumentOf(lag: LatencyHistogram, generators: readonly Generat
     },
     utilization: most(({ utilization = 0 }) => utilization),
     cpu: most(({ cpu }) => cpu),
-    dropped: generators.reduce((sum, { dropped }) => sum + dropped, 0),
+    dropped: sum(generators, ({ dropped }) => dropped),
     generators: [...generators],
   };
 }

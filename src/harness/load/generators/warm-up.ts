@@ -5,6 +5,7 @@
 
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { Tracer } from '../../../telemetry/tracer.ts';
 import { cryptoIds } from '../../../telemetry/trace-ids.ts';
 import { countedAs } from '../statistics/ended.ts';
@@ -104,6 +105,7 @@ export async function warmUp({ scenario, addresses, share, random, connect, trac
 /** Combines the reports of several generators. The slowest one counts. */
 export function joinWarmUps(reports: readonly WarmUp[]): WarmUp | undefined {
   const [first] = reports.toSorted((a, b) => b.durationMs - a.durationMs);
-  const sum = (count: 'ended' | 'failed') => reports.reduce((total, report) => total + (report[count] ?? 0), 0);
-  return first && { ...first, settled: reports.every(({ settled }) => settled), ended: sum('ended'), failed: sum('failed') };
+  const ended = sum(reports, (report) => report.ended ?? 0);
+  const failed = sum(reports, (report) => report.failed ?? 0);
+  return first && { ...first, settled: reports.every(({ settled }) => settled), ended, failed };
 }

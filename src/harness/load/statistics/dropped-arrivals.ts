@@ -2,6 +2,7 @@
 // have waited longest, so without them a slow system looks faster than it is.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
@@ -26,11 +27,8 @@ export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord):
     const { users, ratePerSecond } = executorOf(load).demand(load);
     const of = record.droppedByPhase().filter((each) => each.load === name);
     if (ratePerSecond === undefined || of.every(({ phase }) => phase === 'warmup' || isJudged(scenario, name, phase))) return [];
-    const dropped = of.reduce((sum, { count }) => sum + count, 0);
-    const sent = record
-      .measured()
-      .filter((each) => each.load === name)
-      .reduce((sum, { count }) => sum + count, 0);
+    const dropped = sum(of, ({ count }) => count);
+    const sent = sum(record.measured(), (cell) => (cell.load === name ? cell.count : 0));
     // A function has no timeout.
     const { timeoutMs: ownMs } = load.workload as { readonly timeoutMs?: number | undefined };
     const timeoutMs = isFlow(load.workload) ? Number.POSITIVE_INFINITY : (ownMs ?? scenario.operationTimeoutMs);
@@ -57,7 +55,7 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
         (tags.load ?? name) === name &&
         (tags.outcome ?? 'ok') === 'ok',
     );
-    const made = record.measured().reduce((sum, cell) => sum + (cell.load === name ? cell.count : 0), 0);
+    const made = sum(record.measured(), (cell) => (cell.load === name ? cell.count : 0));
     if (isCounted || made >= wanted) return [];
     return [
       `${made} of ${wanted} iterations of the load ${name} were made before its maxDuration of ${formatDuration(load.durationMs)} was over: give it more time or more virtual users; a threshold on the count of operations{load:${name}} allows fewer`,

@@ -1,5 +1,6 @@
 // The values of thresholds on requests, checks, metrics of flows, and streamed answers.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
 import type { SampleKind } from '../../workloads/measures.ts';
 import type { Measured } from './ended.ts';
@@ -69,7 +70,7 @@ export function streamsWithoutEvent(measurements: Measurements, tags: ThresholdT
   const requests = (measurements.steps?.() ?? []).filter(
     (cell) => cell.isRequest === true && firstEvents.some(({ load, name }) => load === cell.load && name === cell.operation),
   );
-  const count = (cells: readonly Measured[]): number => cells.reduce((sum, cell) => sum + cell.count, 0);
+  const count = (cells: readonly Measured[]): number => sum(cells, (cell) => cell.count);
   // A stream may begin in one phase, and have its first event in the next.
   const inPhase =
     count(requests.filter((cell) => matches(cell, tags))) -

@@ -1,5 +1,6 @@
 // Summarises each phase of a scenario in a few numbers.
 
+import { sum } from '../../../runtime/sum.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import { percentilesMs } from '../../result/latency.ts';
 import type { Headline, Phase } from '../../result/schema.ts';
@@ -43,15 +44,17 @@ function entryOf(
   runningMs: number,
 ): Headline {
   const ok = ended.filter(({ outcome }) => outcome === 'ok');
-  const sum = (all: readonly { readonly count: number }[]) => all.reduce((total, { count }) => total + count, 0);
-  const completed = ok.reduce((total, cell) => total + cell.completed, 0);
+  const completed = sum(ok, (cell) => cell.completed);
   const times = new LatencyHistogram();
   for (const { responseTime } of ok) times.merge(responseTime);
   return {
     ...name,
-    ended: sum(ended) + sum(untimed),
-    failed: sum([...ended, ...untimed].filter(({ outcome }) => outcome !== 'ok')),
-    dropped: sum(dropped),
+    ended: sum([...ended, ...untimed], ({ count }) => count),
+    failed: sum(
+      [...ended, ...untimed].filter(({ outcome }) => outcome !== 'ok'),
+      ({ count }) => count,
+    ),
+    dropped: sum(dropped, ({ count }) => count),
     okPerSecond: runningMs > 0 ? (completed * 1_000) / runningMs : 0,
     ...percentilesMs(times, 'p50', 'p95', 'p99'),
     ...(times.count > 0 && { max: times.max / 1_000 }),

@@ -1,3 +1,4 @@
+import { sum } from '../../../runtime/sum.ts';
 import type { LoadResult } from '../../result/schema.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
@@ -31,8 +32,6 @@ export function loadResults(
     const isWarmup = inWarmup.has(load) && !later.has(load);
     const counts = (cell: { readonly load: string }) => cell.load === load;
     const ended = recorder.measured().filter(counts);
-    const sum = (cells: typeof ended, of: (cell: (typeof ended)[number]) => number) =>
-      cells.reduce((total, cell) => total + of(cell), 0);
     const ok = ended.filter(({ outcome }) => outcome === 'ok');
     const timed = ok.filter(({ phase }) => (phase === 'warmup') === isWarmup);
     const drops = recorder.droppedByPhase().filter(counts);
@@ -42,7 +41,7 @@ export function loadResults(
       ended: sum(ended, ({ count }) => count),
       ok: sum(ok, ({ count }) => count),
       failed: sum(ended, ({ outcome, count }) => (outcome === 'ok' ? 0 : count)),
-      dropped: drops.reduce((total, { count }) => total + count, 0),
+      dropped: sum(drops, ({ count }) => count),
       ...(drops.length > 0 && { droppedIn: drops.map(({ phase }) => phase) }),
       runningMs,
       okPerSecond: runningMs > 0 ? (sum(timed, ({ completed }) => completed) * 1_000) / runningMs : 0,

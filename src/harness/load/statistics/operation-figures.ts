@@ -1,6 +1,7 @@
 // The values of thresholds on operations. Counts and shares cover the whole run. Only times and
 // rates per second leave out the warm-up, which excuses slow answers but no failures.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Failure, Phase, ThresholdResult } from '../../result/schema.ts';
 import { codesMeantBy, mentions } from '../../scenario/code-tag.ts';
 import type { Aggregation, Threshold, ThresholdTags } from '../../scenario/thresholds.ts';
@@ -43,7 +44,7 @@ export function cellsFor(measurements: Measurements, tags: ThresholdTags): reado
 /** Arrivals that were never sent have only a load and a phase. */
 export function droppedFor(measurements: Measurements, tags: ThresholdTags): number {
   const { operation: _operation, outcome: _outcome, ...ofArrivals } = tags;
-  return sumOf(measurements.droppedByPhase().filter((cell) => matches(cell, ofArrivals)));
+  return totalCount(measurements.droppedByPhase().filter((cell) => matches(cell, ofArrivals)));
 }
 
 /** Returns the tags that select the operations after the warm-up, unless they name a phase. */
@@ -82,10 +83,10 @@ export function operationsFigure(
   const runningMs = runningMsOf(runningTime, tags);
   const cells = cellsFor(measurements, tags);
   if (runningMs <= 0) return undefined;
-  if (kind === 'count') return sumOf(cells);
+  if (kind === 'count') return totalCount(cells);
   // A failure that ends after its load is still one.
   const isOfFailures = tags.outcome === 'fail' || tags.outcome === 'info';
-  return (cells.reduce((sum, cell) => sum + (isOfFailures ? cell.count : cell.completed), 0) * 1_000) / runningMs;
+  return (sum(cells, (cell) => (isOfFailures ? cell.count : cell.completed)) * 1_000) / runningMs;
 }
 
 /** The metric `dropped_iterations`. Undefined if no load ran. */
@@ -102,12 +103,12 @@ export function droppedFigure(
 
 /** The metrics `operations_failed` and `errors`. Undefined if no operation ended. */
 export function failuresFigure(measurements: Measurements, tags: ThresholdTags, { kind }: Aggregation): Observation | undefined {
-  const all = sumOf(ofAnyOutcome(measurements, tags));
+  const all = totalCount(ofAnyOutcome(measurements, tags));
   if (all === 0) return undefined;
   const ofSteps = tags.operation === undefined ? [] : (measurements.stepFailures?.() ?? []);
   const failures = [...measurements.failures(), ...ofSteps].filter((failure) => matches(failure, tags));
   const isMeant = tags.code === undefined ? () => true : codesMeantBy(tags.code);
-  const count = sumOf(failures.filter(({ code }) => isMeant(code)));
+  const count = totalCount(failures.filter(({ code }) => isMeant(code)));
   const doubt = count === 0 && tags.code !== undefined ? doubtAbout(tags.code, failures) : undefined;
   return { observed: kind === 'count' ? count : count / all, ...doubt };
 }
@@ -126,7 +127,7 @@ function doubtAbout(tag: string, failures: readonly Failure[]): Observation | un
 
 /** Counts the failed operations that a threshold on the times of successes leaves out. */
 export function untimedOperations(measurements: Measurements, tags: ThresholdTags): number {
-  return tags.outcome === undefined ? sumOf(cellsFor(measurements, tags).filter(({ outcome }) => outcome !== 'ok')) : 0;
+  return tags.outcome === undefined ? totalCount(cellsFor(measurements, tags).filter(({ outcome }) => outcome !== 'ok')) : 0;
 }
 
 function ofAnyOutcome(measurements: Measurements, tags: ThresholdTags): readonly Measured[] {
@@ -152,6 +153,6 @@ function isInPhase(phase: Phase, tags: ThresholdTags): boolean {
   return tags.phase === undefined ? phase !== 'warmup' || tags.afterWarmup !== true : phase === tags.phase;
 }
 
-function sumOf(cells: readonly { readonly count: number }[]): number {
-  return cells.reduce((sum, cell) => sum + cell.count, 0);
+function totalCount(cells: readonly { readonly count: number }[]): number {
+  return sum(cells, (cell) => cell.count);
 }

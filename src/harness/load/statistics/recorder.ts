@@ -1,6 +1,7 @@
 // Records what was scheduled, and how every operation ended. Its memory does not depend on the
 // rate, nor on the duration, apart from a few numbers per second.
 
+import { sum } from '../../../runtime/sum.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import { latencyOf } from '../../result/latency.ts';
 import { PHASES } from '../../result/schema.ts';
@@ -288,7 +289,7 @@ export class Recorder {
   /** @param durationMs how long the loads ran, for `okPerSecond` */
   totals(durationMs: number): Totals {
     const { ok, fail, info } = this.#outcomes;
-    const completed = this.measured().reduce((sum, cell) => sum + (cell.outcome === 'ok' ? cell.completed : 0), 0);
+    const completed = sum(this.measured(), (cell) => (cell.outcome === 'ok' ? cell.completed : 0));
     const okPerSecond = durationMs > 0 ? (completed * 1_000) / durationMs : 0;
     return {
       scheduled: this.#scheduled,

@@ -1,5 +1,6 @@
 // Records the checks and metrics of flows, and the events of streamed answers.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
 import type { Phase } from '../../result/schema.ts';
 import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../workloads/measures.ts';
@@ -90,7 +91,7 @@ export function isEvent({ kind }: Pick<SampleCell, 'kind'>): boolean {
 export function totalOf(cells: readonly SampleCell[], field: 'count' | 'sum'): number {
   return Math.min(
     Number.MAX_VALUE,
-    cells.reduce((total, cell) => total + cell[field], 0),
+    sum(cells, (cell) => cell[field]),
   );
 }
 

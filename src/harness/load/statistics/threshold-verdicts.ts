@@ -1,5 +1,7 @@
 // Judges measurements by a scenario's thresholds, at the end and during the run.
 
+import { sum } from '../../../runtime/sum.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';
 import type { ThresholdResult } from '../../result/schema.ts';
 import {
@@ -266,7 +268,7 @@ function ofFaults(
     case 'min':
       return values[0];
     case 'avg':
-      return values.reduce((sum, value) => sum + value, 0) / values.length;
+      return sum(values) / values.length;
     case 'med':
       return values[(values.length - 1) >> 1];
     default:
@@ -336,7 +338,7 @@ function percentileOrBound(
   const [lowUs, highUs] = histogram.enclosing95(percentile);
   const [provingUs, refutingUs] = isUpperLimit ? [histogram.max, lowUs] : [histogram.min, highUs];
   const needed = LatencyHistogram.samplesFor(percentile);
-  const of = `of ${histogram.count} ${histogram.count === 1 ? what : `${what}s`}`;
+  const of = `of ${plural(histogram.count, what)}`;
   if (!holds(refutingUs / per, expression))
     return {
       observed: refutingUs / per,

@@ -7,6 +7,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { attempt } from '../../../../runtime/attempt.ts';
 import { OUR_FOLDER, usedAliases } from '../../../../runtime/user-modules.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import { executors } from '../../../workloads/executors/registry.ts';
 import { publishedFiles } from '../../../systems/packaging/installed-packages.ts';
 import { type ImportedPackage, userImports } from '../../../systems/packaging/user-imports.ts';
@@ -85,7 +86,7 @@ function asLoaded(module: string): string {
 
 function checkSize(paths: readonly string[]): void {
   const files = paths.map((path) => ({ path, bytes: statSync(path).size })).toSorted((a, b) => b.bytes - a.bytes);
-  const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
+  const bytes = sum(files, (file) => file.bytes);
   if (bytes <= MAX_BYTES) return;
   const size = `${(bytes / 2 ** 20).toFixed(1)} MiB, and agents take ${MAX_BYTES / 2 ** 20} MiB`;
   throw new GeneratorError(`the scenario's files have ${size}; the largest is ${files[0]?.path}`);
