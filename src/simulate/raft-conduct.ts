@@ -14,7 +14,7 @@ import type { Weather } from './weather.ts';
 type AppendResponse = Extract<Message, { type: 'append-response' }>;
 type VoteRequest = Extract<Message, { type: 'vote-request' | 'pre-vote-request' }>;
 
-interface Read {
+interface WatchedRead {
   /** Last index that was acknowledged or read before this read began. */
   readonly mustSee: number;
   /** Term in which a leader received the read. */
@@ -44,11 +44,11 @@ interface Memory {
   /** Ticks for which it has led without being a voter. */
   oustedTicks: number;
   /** Reads by the number that the host gave them. */
-  readonly reads: Map<number, Read>;
+  readonly reads: Map<number, WatchedRead>;
   /** Entries that are not reported as durable, with the tick at which the disk got them. */
   readonly owed: { readonly sequence: number; readonly tick: number }[];
   /** Reads by follower and request number. If a request is repeated, the first copy counts. */
-  readonly asked: Map<string, Read>;
+  readonly asked: Map<string, WatchedRead>;
   // Only used while the node leads:
   round: number;
   /** True time of each broadcast, indexed by its number minus 1. */
@@ -168,7 +168,7 @@ export class RaftConduct {
     return view.log[index - 1]?.term === view.hardState.term ? index : 0;
   }
 
-  #read(view: View, memory: Memory, asker?: NodeId): Read {
+  #read(view: View, memory: Memory, asker?: NodeId): WatchedRead {
     const expiredRound = this.#expiredRound(memory, this.#clock.now());
     return {
       mustSee: this.#visibleIndex,
@@ -354,7 +354,7 @@ export class RaftConduct {
   }
 
   /** Checks that a majority answered a broadcast after the read began, or within a lease before. */
-  #checkConfirmed(view: View, memory: Memory, read: Read): void {
+  #checkConfirmed(view: View, memory: Memory, read: WatchedRead): void {
     // A confirmed read may wait for the state machine until after the leadership has ended.
     if (view.role !== 'leader' || view.hardState.term !== read.term) return;
     if (read.wasConfirmed || this.#isConfirmed(view, memory, read, read.round)) return;
@@ -366,7 +366,7 @@ export class RaftConduct {
     this.counts['lease-reads']++;
   }
 
-  #isConfirmed(view: View, memory: Memory, { asker = view.id }: Read, afterRound: number): boolean {
+  #isConfirmed(view: View, memory: Memory, { asker = view.id }: WatchedRead, afterRound: number): boolean {
     return this.#properties.canDecide(view, new Set([asker, ...this.#who(view, memory, ({ round }) => round > afterRound)]));
   }
 

@@ -135,9 +135,12 @@ function explanationOf(
   finalRead: Operation,
 ): Explained {
   const wrong = KINDS.flatMap((kind) =>
-    samples[kind].map((value) => ({ add: adds.get(elements.intern(value)), words: `${describeValue(value)}, ${WORDS[kind]}` })),
+    samples[kind].map((value) => ({
+      add: adds.get(elements.intern(value)),
+      description: `${describeValue(value)}, ${WORDS[kind]}`,
+    })),
   );
-  const lines = wrong.map(({ add, words }) => (add === undefined ? words : lineOf(add, `add ${words}`)));
+  const lines = wrong.map(({ add, description }) => (add === undefined ? description : lineOf(add, `add ${description}`)));
   const read = lineOf(finalRead, `the final read-all, of ${((finalRead.output ?? []) as unknown[]).length} elements`);
   return { explanation: [...lines, read], culprit: wrong.find(({ add }) => add !== undefined)?.add };
 }

@@ -41,7 +41,7 @@ interface Transfer {
   readonly amount: number;
 }
 
-interface Read {
+interface BalancesRead {
   readonly operation: Operation;
   readonly balances: readonly number[];
 }
@@ -164,7 +164,7 @@ class Bank {
     const clock = this.#options.clock ?? systemClock;
     const deadline = clock.now() + (this.#options.timeLimitMs ?? Number.POSITIVE_INFINITY);
     const counts = this.#counts;
-    const reads: Read[] = [];
+    const reads: BalancesRead[] = [];
     let wrong: CheckerVerdict | undefined;
     for (const operation of this.#operations) {
       if (operation.f !== 'transfer' && operation.f !== 'read-all') {
@@ -213,7 +213,12 @@ class Bank {
     return { checker: 'bank', counts: this.#counts, ...contradicted(reason, involved, describe) };
   }
 
-  #contradiction(ledger: Ledger, read: Read, previous: Read | undefined, trustsStart: boolean): CheckerVerdict | undefined {
+  #contradiction(
+    ledger: Ledger,
+    read: BalancesRead,
+    previous: BalancesRead | undefined,
+    trustsStart: boolean,
+  ): CheckerVerdict | undefined {
     const explained = trustsStart ? ledger.explains(read) : undefined;
     if (explained === undefined) this.#counts.unexplained++;
     if (explained === false) {
@@ -334,7 +339,7 @@ class Ledger {
   }
 
   /** Whether some transfers under way explain the balances. Undefined if there are too many. */
-  explains({ operation, balances }: Read): boolean | undefined {
+  explains({ operation, balances }: BalancesRead): boolean | undefined {
     const underWay = this.#advance(operation);
     const missing = balances.map((balance, account) => balance - (this.#settled[account] as number));
     return choose(underWay, missing);
@@ -345,7 +350,7 @@ class Ledger {
   }
 
   /** Whether some transfers lead from one read to the other. Undefined if there are too many. */
-  leadsTo(earlier: Read, later: Read): boolean | undefined {
+  leadsTo(earlier: BalancesRead, later: BalancesRead): boolean | undefined {
     const { certain, possible } = this.between(earlier.operation, later.operation);
     const missing = later.balances.map((balance, account) => balance - (earlier.balances[account] as number));
     for (const transfer of certain) move(missing, transfer, -1);

@@ -100,7 +100,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   const progress: Progress = { format: 'unread', model, consistency, evidence: NO_EVIDENCE };
   const budget = new Budget({ timeLimitMs, mostHeapBytes: options.mostHeapBytes, signal, clock });
   let source: HistorySource | undefined;
-  let history: Read;
+  let history: ExaminedFile;
   try {
     source = sourceOf(path, budget);
     history = await read(source, options, progress);
@@ -177,7 +177,7 @@ function refuseBadOptions({ model, consistency, timeLimitMs }: CheckFileOptions)
 
 const READS: ReadonlySet<string> = new Set(['read', 'read-all']);
 
-interface Read {
+interface ExaminedFile {
   readonly examination: Examination;
   /** What was left out. */
   readonly notes: readonly string[];
@@ -186,7 +186,7 @@ interface Read {
   readonly atTheEnd: () => CheckerResult[];
 }
 
-async function read(source: HistorySource, options: CheckFileOptions, progress: Progress, whole = false): Promise<Read> {
+async function read(source: HistorySource, options: CheckFileOptions, progress: Progress, whole = false): Promise<ExaminedFile> {
   const { model, onRead, nil, share } = options;
   const history = await openHistory(source, { whole, ...(model !== undefined && { model }) });
   progress.format = history.format;

@@ -37,7 +37,7 @@ export function findImpossibleRead(operations: readonly Operation[], initial: nu
     return {
       checker: 'linearizability',
       counts: { additions: adds.length, reads: reads.length },
-      ...contradicted(reason, [...witness, read], textOf),
+      ...contradicted(reason, [...witness, read], describeOperation),
     };
   }
   return undefined;
@@ -64,6 +64,6 @@ function lastBefore(read: Operation, reads: readonly Operation[], adds: readonly
   return shown === undefined ? [] : [shown];
 }
 
-function textOf({ f, input, output }: Operation): string {
+function describeOperation({ f, input, output }: Operation): string {
   return f === 'add' ? `add ${describeValue(input)}` : `read -> ${describeValue(output)}`;
 }

@@ -76,12 +76,16 @@ export function checkLock(store: OperationStore, promise: Exclusion): CheckerVer
     const others = promise === 'exclusive' ? '' : `, and ${promise} allows the rest, where a lease may have ended`;
     return ` (${cases.count} of the ${overlaps} overlaps ${cases.count === 1 ? 'is' : 'are'} of this kind${others})`;
   };
-  const finding = (cases: Cases, breaks: readonly Exclusion[], words: (first: string, second: string) => string): Finding[] => {
+  const finding = (
+    cases: Cases,
+    breaks: readonly Exclusion[],
+    describe: (first: string, second: string) => string,
+  ): Finding[] => {
     const involved = cases.rows.map((row) => store.at(row));
     const [first, second] = involved;
     if (first === undefined || second === undefined) return [];
     const where = locks.length > 1 && first.key !== undefined ? ` on key ${showName(first.key)}` : '';
-    const reason = `${words(ownerIn(first), ownerIn(second))}${where}${howMany(cases)}`;
+    const reason = `${describe(ownerIn(first), ownerIn(second))}${where}${howMany(cases)}`;
     return [{ breaks, reason, involved: involved.toSorted((a, b) => a.calledAt - b.calledAt), culprit: second }];
   };
   const findings: Finding[] = [

@@ -27,7 +27,7 @@ export async function writeViolations(checks: readonly CheckResult[], context: V
       const name = ['violation', ...new Set([workload, checker])].join('-');
       const explanationFile = join(context.scenario, `${name}.txt`);
       try {
-        await writeFile(join(context.folder, explanationFile), hideSecrets(textOf(check, explanation, context)));
+        await writeFile(join(context.folder, explanationFile), hideSecrets(renderViolationText(check, explanation, context)));
         return { ...check, explanationFile };
       } catch {
         // The check itself has the explanation too, so a full disk loses nothing.
@@ -37,7 +37,7 @@ export async function writeViolations(checks: readonly CheckResult[], context: V
   );
 }
 
-function textOf(check: CheckResult, explanation: string, context: ViolationContext): string {
+function renderViolationText(check: CheckResult, explanation: string, context: ViolationContext): string {
   const { verdict, operations } = check;
   const { scenario, seed, historyFiles } = context;
   const lines = [

@@ -47,7 +47,7 @@ function sectionOf(report: CheckedHistory): string {
   const parts = [
     head,
     `<p class="dim">${escape(facts)}</p>`,
-    ...[reason, note].flatMap((words) => (words === undefined ? [] : [`<p>${escape(words)}</p>`])),
+    ...[reason, note].flatMap((sentence) => (sentence === undefined ? [] : [`<p>${escape(sentence)}</p>`])),
     ...results.flatMap(partsOf),
   ];
   return `<section>${parts.join('\n')}</section>`;

@@ -96,7 +96,7 @@ async function* withNamedKeys(batches: AsyncIterable<readonly HistoryEvent[]>): 
   }
 }
 
-type Read = (source: HistorySource, last: boolean, skipped: SkippedLines) => AsyncGenerator<readonly HistoryEvent[]>;
+type FormatReader = (source: HistorySource, last: boolean, skipped: SkippedLines) => AsyncGenerator<readonly HistoryEvent[]>;
 
 /** A colon before a keyword would be EDN: {"type" :ok}. */
 const JSON_OBJECT = /^\[?\s*\{\s*"[^"]*"\s*:\s*(["\d[{-]|true|false|null)/;
@@ -109,7 +109,7 @@ function formatOf(
   source: HistorySource,
   { text, number }: Line,
   { firstLines, start, isEtcdLog }: Beginning,
-): [HistoryFormat, Read] {
+): [HistoryFormat, FormatReader] {
   // The first operation of an array, or the first field of an operation, may be on a later line.
   const begin = firstLines.map((line) => line.text).join('\n');
   if (JSON_OBJECT.test(begin)) return ['json', isJson(text) ? readJsonLines : readJsonObjects];
@@ -125,7 +125,7 @@ function formatOf(
 async function openForeign(
   source: HistorySource,
   format: HistoryFormat,
-  read: Read,
+  read: FormatReader,
   options: OpenOptions,
 ): Promise<OpenedHistory> {
   const { model, whole = false } = options;

@@ -55,7 +55,7 @@ public static void main(String[] arguments) throws Exception {
   },
 ];
 
-for (const { language, command, file, program, arguments: words } of LANGUAGES) {
+for (const { language, command, file, program, arguments: args } of LANGUAGES) {
   const isThere = spawnSync(command, [command === 'go' ? 'version' : '-version']).error === undefined;
   if (!isThere)
     process.stderr.write(`\n!!! SKIPPED: the recorder in ${language} was NOT tried: there is no ${command} on PATH\n\n`);
@@ -63,7 +63,7 @@ for (const { language, command, file, program, arguments: words } of LANGUAGES) 
     const folder = mkdtempSync(join(tmpdir(), 'windtunnel-recorder-'));
     try {
       writeFileSync(join(folder, file), program);
-      execFileSync(command, words, { cwd: folder, stdio: 'pipe' });
+      execFileSync(command, args, { cwd: folder, stdio: 'pipe' });
       const { model, batches } = await openHistory(join(folder, 'history.jsonl'));
       const events: HistoryEvent[] = [];
       for await (const batch of batches) events.push(...batch);

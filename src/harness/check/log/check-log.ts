@@ -26,7 +26,7 @@ type Anomaly = keyof typeof BREAKS;
 const ANOMALIES = Object.keys(BREAKS) as Anomaly[];
 
 /** The words for one case, and the rows of its operations. The first row is the culprit. */
-type Case = readonly [words: string, ...rows: number[]];
+type Case = readonly [description: string, ...rows: number[]];
 type Note = (anomaly: Anomaly, explain: () => Case) => void;
 
 export function checkLog({ store, logs }: LogSink, promise: Delivery): CheckerVerdict {
@@ -47,10 +47,10 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery): CheckerVe
     const cases = found.get(anomaly);
     if (cases === undefined) return [];
     const { count, key } = cases;
-    const [words, ...rows] = cases.first;
+    const [description, ...rows] = cases.first;
     const involved = [...new Set(rows)].map((row) => store.at(row));
     const where = logs.size > 1 && key !== undefined ? ` on key ${showName(key)}` : '';
-    const reason = `${count} ${anomaly}: ${words}${where}${count > 1 ? ', ...' : ''}`;
+    const reason = `${count} ${anomaly}: ${description}${where}${count > 1 ? ', ...' : ''}`;
     return [
       {
         breaks: BREAKS[anomaly],

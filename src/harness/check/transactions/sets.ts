@@ -15,7 +15,7 @@ interface Element {
   readonly adders: number[];
 }
 
-interface Read {
+interface SetRead {
   readonly transaction: number;
   readonly elements: Set<number>;
   readonly twice: unknown;
@@ -25,7 +25,7 @@ class GrowingSet {
   readonly name: string;
   readonly elements: Element[] = [];
   readonly numbers = new Map<unknown, number>();
-  readonly reads: Read[] = [];
+  readonly reads: SetRead[] = [];
 
   constructor(name: string) {
     this.name = name;
@@ -49,7 +49,7 @@ export class SetTransactions implements TransactionData {
   readonly name = 'set';
   readonly #sets = new Map<string, GrowingSet>();
   /** The step of each transaction: an added element or a read. */
-  readonly #steps: { readonly set: GrowingSet; readonly element: number; readonly read: Read | undefined }[] = [];
+  readonly #steps: { readonly set: GrowingSet; readonly element: number; readonly read: SetRead | undefined }[] = [];
   readonly #nilIsUnknown: boolean;
   readonly #seen = new Set<number>();
   #outcomeOf: (transaction: number) => Operation['outcome'] = () => 'ok';
@@ -186,7 +186,7 @@ export class SetTransactions implements TransactionData {
     }
   }
 
-  #connectEach(graph: DependencyGraph, elements: readonly Element[], read: Read): void {
+  #connectEach(graph: DependencyGraph, elements: readonly Element[], read: SetRead): void {
     for (const [number, element] of elements.entries()) {
       if (read.elements.has(number)) {
         const adder = this.#adderOf(element);

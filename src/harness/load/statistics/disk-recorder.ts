@@ -8,7 +8,7 @@ const EVERY_MS = 1_000;
 /** A long run has fewer intervals than seconds. */
 const MAX_INTERVALS = 600;
 
-interface Reading {
+interface DiskReading {
   readonly atMs: number;
   /** In the order of the members. */
   readonly counts: readonly Awaited<ReturnType<SimulatedDisks['countsInService']>>[];
@@ -17,7 +17,7 @@ interface Reading {
 export class DiskRecorder {
   readonly #disks: SimulatedDisks;
   readonly #elapsedMs: () => number;
-  readonly #readings: Reading[] = [];
+  readonly #readings: DiskReading[] = [];
   #reading: Promise<void> = Promise.resolve();
   readonly stop: () => void;
 
@@ -67,11 +67,16 @@ export class DiskRecorder {
   }
 }
 
-function rise(from: Reading | undefined, to: Reading | undefined, member: number, name: 'fsyncs' | 'writtenBytes'): number {
+function rise(
+  from: DiskReading | undefined,
+  to: DiskReading | undefined,
+  member: number,
+  name: 'fsyncs' | 'writtenBytes',
+): number {
   return (to?.counts[member]?.[name] ?? 0) - (from?.counts[member]?.[name] ?? 0);
 }
 
-function rate(from: Reading | undefined, to: Reading | undefined, member: number): number {
+function rate(from: DiskReading | undefined, to: DiskReading | undefined, member: number): number {
   const seconds = ((to?.atMs ?? 0) - (from?.atMs ?? 0)) / 1_000;
   return seconds > 0 ? Math.round((100 * rise(from, to, member, 'fsyncs')) / seconds) / 100 : 0;
 }

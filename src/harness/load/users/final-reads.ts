@@ -13,7 +13,7 @@ import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import { isRead, workloadKind } from '../../workloads/registry.ts';
 import type { HistorySink } from './history-sink.ts';
 
-type Read = Call & PlannedOperation;
+type FinalRead = Call & PlannedOperation;
 type Failure = Exclude<Answer, { readonly outcome: 'ok' }>;
 
 export interface FinalReadContext {
@@ -47,9 +47,9 @@ export async function readBack(reads: readonly PlannedOperation[], context: Fina
 /** What one member has answered. */
 interface Replica {
   readonly reader: MemberReader;
-  readonly answers: Map<Read, { readonly value: unknown; readonly content: string }>;
+  readonly answers: Map<FinalRead, { readonly value: unknown; readonly content: string }>;
   /** The read at which its last round stopped. */
-  failed?: { readonly read: Read; readonly why: string; readonly declines: boolean } | undefined;
+  failed?: { readonly read: FinalRead; readonly why: string; readonly declines: boolean } | undefined;
   limitMs: number;
 }
 
@@ -72,7 +72,7 @@ class FinalReads {
     this.#readers = (asksMembers ? context.drivers?.get(load)?.members?.(context.members) : undefined) ?? [];
   }
 
-  async run(all: readonly Read[]): Promise<string | undefined> {
+  async run(all: readonly FinalRead[]): Promise<string | undefined> {
     const reads = all.filter((read) => isRead(read));
     if (reads.length > 0) await this.#converge(reads);
     for (const read of all) {
@@ -83,7 +83,7 @@ class FinalReads {
   }
 
   /** Asks the members until they agree or their time is up, and records their last answers. */
-  async #converge(reads: readonly Read[]): Promise<void> {
+  async #converge(reads: readonly FinalRead[]): Promise<void> {
     const { timeoutMs, scenario } = this.#context;
     const { convergeWithin } = this.#options;
     const startMs = this.#clock.now();
@@ -114,7 +114,7 @@ class FinalReads {
     if (heard.size < 2 && leftMs > 0) await sleep(this.#clock, leftMs);
   }
 
-  async #ask(replica: Replica, reads: readonly Read[]): Promise<void> {
+  async #ask(replica: Replica, reads: readonly FinalRead[]): Promise<void> {
     replica.failed = undefined;
     // An earlier answer must not be compared with later ones of other members.
     for (const read of reads) replica.answers.delete(read);
@@ -146,7 +146,7 @@ class FinalReads {
   }
 
   /** Retries while the system may still be recovering. Resolves with the error code after that. */
-  async #read(read: Read): Promise<string | undefined> {
+  async #read(read: FinalRead): Promise<string | undefined> {
     const deadlineMs = this.#clock.now() + this.#context.timeoutMs;
     for (;;) {
       const answer = await this.#call(this.#context.invoke, read, deadlineMs);
@@ -157,7 +157,7 @@ class FinalReads {
   }
 
   /** Takes elements out, through every member too, until nothing new has come for the stated time. */
-  async #drain(take: Read): Promise<string | undefined> {
+  async #drain(take: FinalRead): Promise<string | undefined> {
     const { invoke, timeoutMs, scenario } = this.#context;
     const { consistency, convergeWithin: quietMs = consistency === 'at-least-once' ? CONVERGE_WITHIN_MS : 0 } = this.#options;
     const readers = [...this.#readers];
@@ -166,7 +166,7 @@ class FinalReads {
     const lastMs = newestMs + quietMs + MAX_DRAIN_TIMEOUTS * timeoutMs;
     const deadlineMs = () => Math.min(newestMs + quietMs + timeoutMs, lastMs);
     /** Resolves with undefined when it is empty, or else with an error code. */
-    const empty = async (through: Invoke<Read>, limitMs: number): Promise<string | undefined> => {
+    const empty = async (through: Invoke<FinalRead>, limitMs: number): Promise<string | undefined> => {
       while (this.#clock.now() < deadlineMs()) {
         const answer = await this.#call(through, take, Math.min(deadlineMs(), this.#clock.now() + limitMs));
         if (answer.outcome !== 'ok') return answer.code;
@@ -186,7 +186,7 @@ class FinalReads {
     }
   }
 
-  #call(invoke: Invoke<Read>, read: Read, deadlineMs: number): Promise<Answer> {
+  #call(invoke: Invoke<FinalRead>, read: FinalRead, deadlineMs: number): Promise<Answer> {
     const { history, elapsedMs } = this.#context;
     return history.final(read, elapsedMs, () => invoke(read, this.#signal, Math.max(1, deadlineMs - this.#clock.now())));
   }
