@@ -109,6 +109,12 @@ export function shownExchange(
       shown.ended(answer);
       caller.answered(answer);
     },
+    ...(caller.redirected !== undefined && {
+      redirected(status, location, measured) {
+        shown.ended({ outcome: 'ok' });
+        caller.redirected?.(status, location, measured);
+      },
+    }),
   });
   exchange.readers = [shown];
   return exchange;
