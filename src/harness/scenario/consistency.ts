@@ -1,6 +1,7 @@
 // Checks options against each other. Each is valid by itself.
 
 import { formatDuration } from '../../runtime/duration.ts';
+import { clientsProblems } from '../workloads/clients/options.ts';
 import { executorOf } from '../workloads/executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import { faultProblems } from '../faults/fault-options.ts';
@@ -29,6 +30,7 @@ export function consistencyProblems(scenario: ScenarioData): string[] {
     ...loads.flatMap(([name, load]) => loadProblems(name, load)),
     ...sharedProblems(loads),
     ...loads.flatMap(([name, { workload }]) => workloadProblems(`loads.${name}.workload`, workload, scenario)),
+    ...clientsProblems(scenario.clients),
     ...dataProblems(scenario),
     ...warmupProblems(scenario),
     ...scenario.faults.flatMap((fault, at) => [

@@ -51,7 +51,9 @@ export class PinnedHttp extends SharedHttp {
   }
 
   override connectionsTo(origin: string): HttpConnections {
-    this.#pin.isUsed ||= origin === URL.parse(`http://${this.#pin.address}`)?.origin;
+    // With `socketPath`, every request goes to that socket, whichever member its URL names.
+    if (this.transport.options.socketPath === undefined)
+      this.#pin.isUsed ||= origin === URL.parse(`http://${this.#pin.address}`)?.origin;
     return super.connectionsTo(origin);
   }
 }

@@ -70,7 +70,7 @@ export class Hop implements Caller, AnswerReader {
     const context = { clock, check: undefined, maxAnswerBytes: options.maxAnswerBytes, loop: tracer?.loop };
     this.#exchange = new ReadExchange(
       context,
-      shared.deadlinesOf(options.timeout.ms),
+      shared.transport.deadlinesFor(options.timeout.ms),
       shared.connectionsTo(origin),
       outgoing,
       this,

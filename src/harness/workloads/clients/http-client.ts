@@ -188,10 +188,11 @@ export class ClientHttp implements FlowHttp {
     if (body === undefined && expect === undefined) return this.#shared.plainRequest(method, url, headers);
     return new Outgoing({
       method,
+      expectStatus: expect === undefined ? undefined : ([expect].flat().flatMap(statusesOf) as number[]),
+      transport: this.#shared.transport.options,
       origin: url.origin,
       path: url.pathname + url.search,
       headers,
-      expectStatus: expect === undefined ? undefined : ([expect].flat().flatMap(statusesOf) as number[]),
       body: body === undefined ? null : sentBody(body),
     });
   }

@@ -3,6 +3,7 @@
 import type { Duration } from '../../../runtime/duration.ts';
 import type { Released } from '../../result/options/released.ts';
 import type { GrpcMessage } from '../grpc/inputs.ts';
+import type { HttpTransportOptions } from '../http/transport-options.ts';
 import type { TlsOptions } from '../inputs.ts';
 
 type Status = number | '2xx' | '3xx' | '4xx' | '5xx';
@@ -157,7 +158,7 @@ export interface GrpcClient {
   readonly call: (method: string, request?: GrpcMessage | readonly GrpcMessage[], options?: CallOptions) => Promise<any>;
 }
 
-export interface HttpClientOptions {
+export interface HttpClientOptions extends HttpTransportOptions {
   /** Stands before every path, such as 'https://shop.example/api'. Default: the system's servers. */
   readonly baseUrl?: string;
   /** Headers of every request. */
@@ -169,10 +170,6 @@ export interface HttpClientOptions {
    * client of a checked workload.
    */
   readonly cookies?: boolean;
-  /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */
-  readonly http2?: boolean;
-  /** Certificates for https. */
-  readonly tls?: TlsOptions;
 }
 
 export interface GrpcClientOptions {

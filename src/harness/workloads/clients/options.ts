@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { duration, matching, options, text, trueOrFalse } from '../../result/options/options.ts';
+import { httpTransportOptions, httpTransportProblems, type ValidHttpTransport } from '../http/transport-options.ts';
 import { pemFiles, tlsAt, tlsOptions, type ValidTls } from '../tls-options.ts';
 
 const texts = z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({});
@@ -14,8 +15,7 @@ const http = options({
   headers: texts,
   timeout,
   cookies: trueOrFalse().optional(),
-  http2: trueOrFalse().default(false),
-  tls: tlsOptions.optional(),
+  ...httpTransportOptions,
 }).transform(({ timeout: timeoutMs, ...same }) => ({ ...same, timeoutMs }));
 
 const grpc = options({
@@ -37,11 +37,11 @@ interface ValidClient {
   readonly tls?: ValidTls | undefined;
 }
 
-export interface ValidHttpClient extends ValidClient {
+export interface ValidHttpClient extends ValidHttpTransport {
+  readonly timeoutMs: number | undefined;
   readonly baseUrl?: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly cookies?: boolean | undefined;
-  readonly http2: boolean;
 }
 
 export interface ValidGrpcClient extends ValidClient {
@@ -53,6 +53,11 @@ export interface ValidGrpcClient extends ValidClient {
 export interface ValidClients {
   readonly http?: ValidHttpClient | undefined;
   readonly grpc?: ValidGrpcClient | undefined;
+}
+
+/** Reports options of `clients` that exclude each other. */
+export function clientsProblems({ http }: ValidClients = {}): string[] {
+  return http === undefined ? [] : httpTransportProblems('clients.http', http);
 }
 
 /** The files that `clients` names, for generators on other machines. */

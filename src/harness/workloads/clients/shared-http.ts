@@ -1,16 +1,14 @@
 // The HTTP connections that all clients of a generator share, and where their paths lead.
 
-import { Deadlines } from '../../../runtime/deadlines.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { addressBook, inTurn, servicesOf } from '../addresses.ts';
 import type { SharedContext } from '../driver.ts';
-import { HttpConnections } from '../http/connections.ts';
+import type { HttpConnections } from '../http/connections.ts';
 import { Outgoing } from '../http/outgoing.ts';
-import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
+import { HttpTransport } from '../http/transport.ts';
 import { unsendable } from './request-error.ts';
 
-/** Users may compute a timeout for each request. */
-const MAX_TIMEOUTS = 100;
+/** Size of the cache of parsed URLs. */
 const MAX_URLS = 1_000;
 
 /** For `DriverContext.shared`. @throws ScenarioError */
@@ -18,9 +16,7 @@ export const sharedHttp = (context: SharedContext): SharedHttp => new SharedHttp
 
 export class SharedHttp {
   readonly context: SharedContext;
-  readonly #tls: TlsClientOptions | undefined;
-  readonly #deadlines = new Map<number, Deadlines>();
-  readonly #origins = new Map<string, HttpConnections>();
+  readonly transport: HttpTransport;
   readonly #nextBase: (() => string) | undefined;
   readonly #address: (service: string) => string;
   /** By origin of a member: that of the first member of its service. */
@@ -32,11 +28,11 @@ export class SharedHttp {
   >();
 
   constructor(context: SharedContext) {
-    const { baseUrl, tls } = context.clients?.http ?? {};
+    const baseUrl = context.clients?.http?.baseUrl;
     const bases =
       baseUrl === undefined ? context.httpEndpoints.map((endpoint) => `http://${endpoint}`) : [baseUrl.replace(/\/+$/, '')];
     this.context = context;
-    this.#tls = tls && tlsOptionsAt('clients.http.tls', tls);
+    this.transport = new HttpTransport('clients.http', context.clients?.http ?? {}, context.clock);
     this.#nextBase = bases.length === 0 ? undefined : inTurn(bases);
     this.#address = addressBook(servicesOf(context));
     for (const members of [context.httpEndpoints, ...Object.values(servicesOf(context))]) {
@@ -67,7 +63,15 @@ export class SharedHttp {
     const last = this.#lastRequests.get(url);
     if (last?.outgoing.method === method && areEqual(last.headers, headers)) return last.outgoing;
     const { origin, pathname, search } = url;
-    const outgoing = new Outgoing({ method, origin, path: pathname + search, headers, expectStatus: undefined, body: null });
+    const outgoing = new Outgoing({
+      method,
+      expectStatus: undefined,
+      transport: this.transport.options,
+      origin,
+      path: pathname + search,
+      headers,
+      body: null,
+    });
     this.#lastRequests.set(url, { outgoing, headers });
     return outgoing;
   }
@@ -86,36 +90,13 @@ export class SharedHttp {
     return this.#sites.get(origin) ?? origin;
   }
 
+  /** Every request calls this, so a subclass can see where requests go. */
   connectionsTo(origin: string): HttpConnections {
-    let connections = this.#origins.get(origin);
-    if (connections === undefined) {
-      const { clock, clients } = this.context;
-      const options = {
-        origin,
-        clock,
-        http2: clients?.http?.http2 ?? false,
-        tls: this.#tls,
-        socketPath: undefined,
-        most: undefined,
-      };
-      this.#origins.set(origin, (connections = new HttpConnections(options)));
-    }
-    return connections;
-  }
-
-  deadlinesOf(timeoutMs: number): Deadlines {
-    let deadlines = this.#deadlines.get(timeoutMs);
-    if (deadlines === undefined) {
-      // Those that are forgotten still end their requests.
-      if (this.#deadlines.size === MAX_TIMEOUTS) this.#deadlines.clear();
-      this.#deadlines.set(timeoutMs, (deadlines = new Deadlines(this.context.clock, timeoutMs)));
-    }
-    return deadlines;
+    return this.transport.connectionsTo(origin);
   }
 
   close(): void {
-    for (const connections of this.#origins.values()) connections.close();
-    for (const deadlines of this.#deadlines.values()) deadlines.close();
+    this.transport.close();
   }
 }
 

@@ -4,7 +4,7 @@
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
-import { Deadlines } from '../../../runtime/deadlines.ts';
+import type { Deadlines } from '../../../runtime/deadlines.ts';
 import type { NumberedAction } from '../action.ts';
 import { inTurn } from '../addresses.ts';
 import type { Caller, Driver, DriverContext, Invoke, Saturate } from '../driver.ts';
@@ -16,13 +16,13 @@ import { onlyReads, type ValidHttp } from './options.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from './answer-limits.ts';
 import { CANCELLED, unanswered } from './answer.ts';
 import { httpCheck, isThenable } from './check.ts';
-import { HttpConnections, type HttpConnectionsOptions } from './connections.ts';
+import type { HttpConnections } from './connections.ts';
 import { type ExchangeContext, HttpExchange } from './exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './outgoing.ts';
 import { shownExchange } from './read-exchange.ts';
 import { Redirects, type StartExchange } from './redirects.ts';
 import { urlsOf } from './request.ts';
-import { tlsOptionsOf } from '../tls.ts';
+import { HttpTransport } from './transport.ts';
 
 interface Destination {
   readonly url: URL;
@@ -43,29 +43,24 @@ export class HttpDriver implements Driver<NumberedAction> {
   readonly #transcript: DriverContext['transcript'];
   readonly #timeoutMs: number;
   readonly #context: ExchangeContext;
-  /** By origin. */
-  readonly #connections = new Map<string, HttpConnections>();
-  readonly #connectionOptions: Omit<HttpConnectionsOptions, 'origin'>;
+  readonly #transport: HttpTransport;
   readonly #next: () => Destination;
-  /** By timeout in milliseconds. */
-  readonly #deadlines = new Map<number, Deadlines>();
   readonly #signals = new WeakSet<AbortSignal>();
 
   /** @throws ScenarioError */
   constructor(workload: ValidHttp, context: DriverContext, own: HttpWorkload | undefined) {
     const { load: name, timeoutMs, clock, tracer } = context;
-    const { http2 = false, socketPath, hosts, proxy, connections: most, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
-    const tls = workload.tls && tlsOptionsOf(name, workload.tls);
+    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
+    this.#transport = new HttpTransport(`loads.${name}.workload`, workload, clock);
     this.#workload = workload;
     this.#make = own?.request;
     this.#users = context.users;
     this.#transcript = context.transcript;
     this.#timeoutMs = workload.timeoutMs ?? timeoutMs;
     this.#context = { clock, check: own?.check && httpCheck(own.check), maxAnswerBytes, loop: tracer?.loop };
-    this.#connectionOptions = { clock, http2, tls, socketPath, hosts, proxy, most };
     const destinations = urlsOf(workload, context).map((url) => ({
       url,
-      connections: this.#connectionsTo(url.origin),
+      connections: this.#transport.connectionsTo(url.origin),
       request: fixedRequest(workload, url),
     }));
     this.#next = inTurn(destinations);
@@ -111,7 +106,7 @@ export class HttpDriver implements Driver<NumberedAction> {
       return;
     }
     this.#watch(caller.signal);
-    const deadlines = this.#deadlinesOf(timeoutMs);
+    const deadlines = this.#transport.deadlinesFor(timeoutMs);
     if (this.#workload.followRedirects === true) new Redirects(outgoing, caller, deadlines, this.#starter(deadlines)).start();
     else this.#exchangeOf(deadlines, connections, outgoing, caller).start();
   }
@@ -123,30 +118,16 @@ export class HttpDriver implements Driver<NumberedAction> {
 
   #starter(deadlines: Deadlines): StartExchange {
     return (outgoing, caller) => {
-      if (!this.#connections.has(outgoing.origin) && this.#connections.size >= MAX_ORIGINS)
+      if (!this.#transport.hasOrigin(outgoing.origin) && this.#transport.originCount >= MAX_ORIGINS)
         throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers`);
-      const exchange = this.#exchangeOf(deadlines, this.#connectionsTo(outgoing.origin), outgoing, caller);
+      const exchange = this.#exchangeOf(deadlines, this.#transport.connectionsTo(outgoing.origin), outgoing, caller);
       exchange.start();
       return exchange;
     };
   }
 
-  #connectionsTo(origin: string): HttpConnections {
-    let connections = this.#connections.get(origin);
-    if (connections === undefined)
-      this.#connections.set(origin, (connections = new HttpConnections({ ...this.#connectionOptions, origin })));
-    return connections;
-  }
-
   close(): void {
-    for (const connections of this.#connections.values()) connections.close();
-    for (const deadlines of this.#deadlines.values()) deadlines.close();
-  }
-
-  #deadlinesOf(timeoutMs: number): Deadlines {
-    let deadlines = this.#deadlines.get(timeoutMs);
-    if (deadlines === undefined) this.#deadlines.set(timeoutMs, (deadlines = new Deadlines(this.#context.clock, timeoutMs)));
-    return deadlines;
+    this.#transport.close();
   }
 
   /** Adds one listener for all requests with the same signal. */
@@ -154,8 +135,8 @@ export class HttpDriver implements Driver<NumberedAction> {
     if (this.#signals.has(signal)) return;
     this.#signals.add(signal);
     const cancel = () => {
-      const underWay = [...this.#deadlines.values()].flatMap((deadlines) => deadlines.members());
-      for (const exchange of underWay) if (exchange instanceof HttpExchange && exchange.signal === signal) exchange.cancel();
+      for (const exchange of this.#transport.listPending())
+        if (exchange instanceof HttpExchange && exchange.signal === signal) exchange.cancel();
     };
     signal.addEventListener('abort', cancel, { once: true });
   }

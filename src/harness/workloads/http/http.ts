@@ -10,6 +10,7 @@ import { httpErrorCodes } from './error-codes.ts';
 import type { HttpWorkload } from './inputs.ts';
 import { http as schema, METHODS, onlyReads, type ValidHttp, validHttp } from './options.ts';
 import { httpSpan } from './span.ts';
+import { httpTransportProblems } from './transport-options.ts';
 
 export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp, NumberedAction> = {
   describes: 'workload',
@@ -19,7 +20,8 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
   valid: validHttp,
   operationNames: ({ method, isMade }) => (isMade === true ? [...new Set([...METHODS, method])] : [method]),
   hasFunctions: ({ isMade, isChecked }) => isMade === true || isChecked === true,
-  problems(path, { url, headers, service, proxy, socketPath }, { httpEndpoints, services }) {
+  problems(path, workload, { httpEndpoints, services }) {
+    const { url, headers, service } = workload;
     const problems = Object.entries(headers).flatMap(([name, value]) => {
       if (/^(content-length|transfer-encoding)$/i.test(name))
         return [`${path}.headers must not have '${name}': it follows from the body`];
@@ -37,8 +39,7 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
       problems.push(
         `${path}.url must be a whole URL, not the path '${shownUrl(url)}', or the system have HTTP servers: external({ httpEndpoints: ['host:port'] }), or --http-endpoint host:port`,
       );
-    if (proxy !== undefined && socketPath !== undefined) problems.push(`${path} must not have both proxy and socketPath`);
-    return [...problems, ...serviceProblems(path, service, services)];
+    return [...problems, ...httpTransportProblems(path, workload), ...serviceProblems(path, service, services)];
   },
   files: { paths: ({ tls }) => pemFiles(tls), moved: (workload, place) => ({ ...workload, tls: tlsAt(workload.tls, place) }) },
   secretOptions: ['body'],

@@ -1,5 +1,6 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { IterationContext, TlsOptions } from '../inputs.ts';
+import type { IterationContext } from '../inputs.ts';
+import type { HttpTransportOptions } from './transport-options.ts';
 
 /** One request. Omitted fields come from the workload. Headers are added to the workload's. */
 export interface HttpRequest {
@@ -37,7 +38,7 @@ export interface HttpAnswer {
  * Requests are sent once. Only a GET or HEAD is repeated, once, if the server closed an idle
  * connection before the request arrived.
  */
-export interface HttpWorkload {
+export interface HttpWorkload extends HttpTransportOptions {
   readonly kind: 'http';
   /** A path on the system's HTTP servers ('/query'), or a whole URL. */
   readonly url: string;
@@ -68,19 +69,4 @@ export interface HttpWorkload {
   readonly maxAnswerBytes?: number;
   /** Time limit of a request. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;
-  /**
-   * Maximum connections from each generator to each endpoint. Requests wait for one. Default: one
-   * for each running request, or with HTTP/2 for every 100, or as few as the server allows.
-   */
-  readonly connections?: number;
-  /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */
-  readonly http2?: boolean;
-  /** Certificates for https. */
-  readonly tls?: TlsOptions;
-  /** Path of a unix socket to connect to. The URL is then only for the request. */
-  readonly socketPath?: string;
-  /** IP addresses to use instead of DNS, by 'host:port' or 'host'. Certificates must still fit the host. */
-  readonly hosts?: Readonly<Record<string, string>>;
-  /** URL of an HTTP proxy, with name and password if it needs them. HTTPS and HTTP/2 use a tunnel. */
-  readonly proxy?: string;
 }

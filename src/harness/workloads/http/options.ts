@@ -1,9 +1,8 @@
-import { isIP } from 'node:net';
 import { z } from 'zod';
 import { type HttpBody, httpBodyOf, isStream } from './body.ts';
-import { aFunction, integer, matching, options, text, trueOrFalse } from '../../result/options/options.ts';
+import { aFunction, integer, matching, options, trueOrFalse } from '../../result/options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
-import { tlsOptions, type ValidTls } from '../tls-options.ts';
+import { httpTransportOptions, type ValidHttpTransport } from './transport-options.ts';
 
 /** The usual ones. */
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const;
@@ -37,8 +36,6 @@ export function statusesOf(given: unknown): unknown[] {
   return hundreds === undefined ? [given] : Array.from({ length: 100 }, (_, at) => Number(hundreds) * 100 + at);
 }
 
-const AN_ADDRESS = 'must be an IP address';
-
 export const http = options({
   kind: z.literal('http'),
   url: matching(/^(\/|https?:\/\/)/, "a path such as '/query' or a URL that begins with http:// or https://").refine(
@@ -57,23 +54,11 @@ export const http = options({
     .optional(),
   ...requestOptions,
   maxAnswerBytes,
-  http2: trueOrFalse().default(false),
-  tls: tlsOptions.optional(),
-  socketPath: text('the path of a unix socket').optional(),
   followRedirects: trueOrFalse().default(false),
-  hosts: z
-    .record(
-      z.string(),
-      z.string(AN_ADDRESS).refine((address) => isIP(address) !== 0, AN_ADDRESS),
-      'must be an object of IP addresses',
-    )
-    .optional(),
-  proxy: matching(/^http:\/\//, "the URL of an HTTP proxy such as 'http://127.0.0.1:3128'")
-    .refine((url) => URL.canParse(url), 'must be a URL')
-    .optional(),
+  ...httpTransportOptions,
 });
 
-export interface ValidHttp {
+export interface ValidHttp extends ValidHttpTransport {
   readonly kind: 'http';
   readonly url: string;
   /** Undefined for the system's HTTP servers. */
@@ -89,17 +74,9 @@ export interface ValidHttp {
   readonly isChecked?: boolean | undefined;
   /** Undefined to use the scenario's timeout. */
   readonly timeoutMs?: number | undefined;
-  /** Maximum connections per endpoint. Undefined for as many as needed. */
-  readonly connections?: number | undefined;
   /** Limit for a body that the check receives. Undefined for the default. */
   readonly maxAnswerBytes?: number | undefined;
-  readonly http2?: boolean | undefined;
-  readonly tls?: ValidTls | undefined;
-  /** Path of a unix socket to connect to instead of the URL's host. */
-  readonly socketPath?: string | undefined;
   readonly followRedirects?: boolean | undefined;
-  readonly hosts?: Readonly<Record<string, string>> | undefined;
-  readonly proxy?: string | undefined;
 }
 
 /** Leaves functions out. Their callers load the scenario's module. */

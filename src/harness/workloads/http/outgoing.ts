@@ -11,9 +11,12 @@ import { type RequestParts, type RequestText, requestTextOf } from './http1/requ
 import { proxyHeaders } from './proxy.ts';
 import { redirectOf } from './redirect-rules.ts';
 import { bytesOf } from './request.ts';
+import type { ValidHttpTransport } from './transport-options.ts';
 import { withUserAgent } from './user-agent.ts';
 
-type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus' | 'proxy' | 'http2'> & {
+type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus'> & {
+  /** The options of the transport that will send the request, because a proxy changes its form. */
+  readonly transport: ValidHttpTransport;
   readonly origin: string;
   readonly path: string;
   readonly body: RequestParts['body'] | undefined;
@@ -33,9 +36,10 @@ export class Outgoing {
   #secrets: readonly string[] | undefined = undefined;
 
   constructor(given: Parts) {
-    const { method, expectStatus, origin, path, headers, proxy, body = null } = given;
+    const { method, expectStatus, origin, path, headers, body = null } = given;
+    const { proxy, http2 } = given.transport;
     // Without a tunnel, a proxy gets the whole URL (RFC 9112, section 3.2.2).
-    const isToProxy = proxy !== undefined && given.http2 !== true && origin.startsWith('http:');
+    const isToProxy = proxy !== undefined && http2 !== true && origin.startsWith('http:');
     this.#given = given;
     this.method = method;
     this.expectStatus = expectStatus;
@@ -90,7 +94,9 @@ export class Outgoing {
 }
 
 export function fixedRequest(workload: ValidHttp, url: URL): Outgoing {
-  return new Outgoing({ ...workload, origin: url.origin, path: url.pathname + url.search, body: bytesOf(workload.body) });
+  const { method, headers, expectStatus, body } = workload;
+  const path = url.pathname + url.search;
+  return new Outgoing({ method, expectStatus, transport: workload, origin: url.origin, path, headers, body: bytesOf(body) });
 }
 
 const PARTS = ['path', 'method', 'headers', 'body'] satisfies (keyof HttpRequest)[];
@@ -118,8 +124,7 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
   return new Outgoing({
     method,
     expectStatus: workload.expectStatus,
-    proxy: workload.proxy,
-    http2: workload.http2,
+    transport: workload,
     origin: url.origin,
     path: path === undefined ? url.pathname + url.search : encodedPath(path),
     headers: length === undefined ? all : withHeaders(length, all),

@@ -1,0 +1,78 @@
+// The options that say how to connect to an HTTP server. The `http` workload and `clients.http` share them.
+
+import { isIP } from 'node:net';
+import { z } from 'zod';
+import { HIDDEN } from '../../../runtime/secrets.ts';
+import { text, trueOrFalse } from '../../result/options/options.ts';
+import type { TlsOptions } from '../inputs.ts';
+import { requestOptions } from '../request-options.ts';
+import { tlsOptions, type ValidTls } from '../tls-options.ts';
+
+export interface HttpTransportOptions {
+  /**
+   * Maximum connections from each generator to each endpoint. Requests wait for one. Default: one
+   * for each running request, or with HTTP/2 for every 100, or as few as the server allows.
+   */
+  readonly connections?: number;
+  /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */
+  readonly http2?: boolean;
+  /** Certificates for https. */
+  readonly tls?: TlsOptions;
+  /** Path of a unix socket to connect to, whatever host a URL names. Cannot be combined with `proxy`. */
+  readonly socketPath?: string;
+  /** IP addresses to use instead of DNS, by 'host:port' or 'host'. Certificates must still fit the host. */
+  readonly hosts?: Readonly<Record<string, string>>;
+  /** URL of an HTTP proxy, with name and password if it needs them. HTTPS and HTTP/2 use a tunnel. */
+  readonly proxy?: string;
+}
+
+/** `HttpTransportOptions` after validation. */
+export interface ValidHttpTransport {
+  readonly connections?: number | undefined;
+  readonly http2?: boolean | undefined;
+  readonly tls?: ValidTls | undefined;
+  readonly socketPath?: string | undefined;
+  readonly hosts?: Readonly<Record<string, string>> | undefined;
+  readonly proxy?: string | undefined;
+}
+
+const MUST_BE_ADDRESS = 'must be an IP address';
+const MUST_BE_PROXY = "must be the URL of an HTTP proxy such as 'http://127.0.0.1:3128'";
+
+// Messages that begin with 'must' quote the value, which for a URL object would show its password.
+const proxyText = z.string({
+  error: ({ input }) => (input instanceof URL ? 'has to be text: pass the href of the URL object' : MUST_BE_PROXY),
+});
+
+const proxy = proxyText.check(({ value, issues }) => {
+  const message = findProxyProblem(value);
+  // The message quotes `input`. In a malformed URL, anything before the last '@' may be a password.
+  if (message !== undefined) issues.push({ code: 'custom', message, input: value.replace(/^(\w+:\/\/)?.*@/s, `$1${HIDDEN}@`) });
+});
+
+function findProxyProblem(url: string): string | undefined {
+  if (!url.startsWith('http://')) return MUST_BE_PROXY;
+  // These characters end the host, so the password would be stored as a path or query, where nothing hides it.
+  if (/[/?#].*@/s.test(url.slice('http://'.length))) return "must have '/', '?' and '#' percent-encoded in its name and password";
+  return URL.canParse(url) ? undefined : 'must be a URL';
+}
+
+export const httpTransportOptions = {
+  connections: requestOptions.connections,
+  http2: trueOrFalse().default(false),
+  tls: tlsOptions.optional(),
+  socketPath: text('the path of a unix socket').optional(),
+  hosts: z
+    .record(
+      z.string(),
+      z.string(MUST_BE_ADDRESS).refine((address) => isIP(address) !== 0, MUST_BE_ADDRESS),
+      'must be an object of IP addresses',
+    )
+    .optional(),
+  proxy: proxy.optional(),
+};
+
+/** Reports options that exclude each other. @param path names the options in messages, such as 'clients.http' */
+export function httpTransportProblems(path: string, { proxy, socketPath }: ValidHttpTransport): string[] {
+  return proxy !== undefined && socketPath !== undefined ? [`${path} must not have both proxy and socketPath`] : [];
+}

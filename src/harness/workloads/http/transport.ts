@@ -1,0 +1,71 @@
+// The connections and timers through which HTTP requests are sent. Each `http` workload has one
+// transport, and the clients of a generator's flows and checked workloads share another.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import { Deadlines, type Timed } from '../../../runtime/deadlines.ts';
+import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
+import { HttpConnections } from './connections.ts';
+import type { ValidHttpTransport } from './transport-options.ts';
+
+/** Limit on the number of different timeouts that are remembered, because users may compute one for each request. */
+const MAX_TIMEOUTS = 100;
+
+/** Connects on demand. */
+export class HttpTransport {
+  readonly options: ValidHttpTransport;
+  readonly #clock: Clock;
+  readonly #tls: TlsClientOptions | undefined;
+  readonly #connectionsByOrigin = new Map<string, HttpConnections>();
+  readonly #deadlinesByTimeoutMs = new Map<number, Deadlines>();
+
+  /**
+   * @param path names the options in messages, such as 'clients.http'
+   * @throws ScenarioError if the TLS files cannot be read
+   */
+  constructor(path: string, options: ValidHttpTransport, clock: Clock) {
+    this.options = options;
+    this.#clock = clock;
+    this.#tls = options.tls && tlsOptionsAt(`${path}.tls`, options.tls);
+  }
+
+  /** Number of origins that `connectionsTo` has been called with. */
+  get originCount(): number {
+    return this.#connectionsByOrigin.size;
+  }
+
+  hasOrigin(origin: string): boolean {
+    return this.#connectionsByOrigin.has(origin);
+  }
+
+  connectionsTo(origin: string): HttpConnections {
+    let connections = this.#connectionsByOrigin.get(origin);
+    if (connections === undefined) {
+      const { http2 = false, socketPath, hosts, proxy, connections: most } = this.options;
+      connections = new HttpConnections({ origin, clock: this.#clock, http2, tls: this.#tls, socketPath, hosts, proxy, most });
+      this.#connectionsByOrigin.set(origin, connections);
+    }
+    return connections;
+  }
+
+  /** Returns the list that times out all requests with this timeout, with a single timer. */
+  deadlinesFor(timeoutMs: number): Deadlines {
+    let deadlines = this.#deadlinesByTimeoutMs.get(timeoutMs);
+    if (deadlines === undefined) {
+      // A list that is forgotten here keeps its timer, so its requests still time out.
+      if (this.#deadlinesByTimeoutMs.size === MAX_TIMEOUTS) this.#deadlinesByTimeoutMs.clear();
+      deadlines = new Deadlines(this.#clock, timeoutMs);
+      this.#deadlinesByTimeoutMs.set(timeoutMs, deadlines);
+    }
+    return deadlines;
+  }
+
+  /** Returns the requests that have neither ended nor timed out. */
+  listPending(): Timed[] {
+    return [...this.#deadlinesByTimeoutMs.values()].flatMap((deadlines) => deadlines.members());
+  }
+
+  close(): void {
+    for (const connections of this.#connectionsByOrigin.values()) connections.close();
+    for (const deadlines of this.#deadlinesByTimeoutMs.values()) deadlines.close();
+  }
+}
