@@ -5,11 +5,10 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
 import type { Caller } from '../driver.ts';
 import { AnswerTooLarge, KeptBody } from '../http/answer-limits.ts';
-import { DEADLINE_EXCEEDED, INVALID_RESPONSE, isExpected, unanswered } from '../http/answer.ts';
+import { DEADLINE_EXCEEDED, findRedirect, INVALID_RESPONSE, isExpected, unanswered } from '../http/answer.ts';
 import { decompressed } from '../http/decoding.ts';
 import type { Outgoing } from '../http/outgoing.ts';
 import { type AnswerReader, type Headers, ReadExchange, ShownAnswer } from '../http/read-exchange.ts';
-import { REDIRECTS } from '../http/redirect-rules.ts';
 import { httpSpan } from '../http/span.ts';
 import type { Answer } from '../operation.ts';
 import { adviseOnTimeout, type RequestTimeout } from './client-use.ts';
@@ -36,6 +35,7 @@ export interface HopOptions {
 export class Hop implements Caller, AnswerReader {
   readonly signal: AbortSignal = NEVER;
   readonly traceparent: string | undefined;
+  readonly outgoing: Outgoing;
   /** Never rejects. A redirect that is followed counts as ok. */
   readonly answer: Promise<Answer>;
   /** 0 until an answer has begun. */
@@ -47,7 +47,6 @@ export class Hop implements Caller, AnswerReader {
   /** Reading of the clock when the answer had ended. */
   endMs = 0;
   readonly #shared: SharedHttp;
-  readonly #outgoing: Outgoing;
   readonly #options: HopOptions;
   readonly #exchange: ReadExchange;
   readonly #trace: RequestTrace | undefined;
@@ -61,7 +60,7 @@ export class Hop implements Caller, AnswerReader {
   constructor(shared: SharedHttp, origin: string, outgoing: Outgoing, options: HopOptions) {
     const { clock, tracer, transcript } = shared.context;
     this.#shared = shared;
-    this.#outgoing = outgoing;
+    this.outgoing = outgoing;
     this.#options = options;
     this.answer = new Promise((resolve) => (this.#resolve = resolve));
     this.#trace = RequestTrace.begin(tracer, httpSpan, options.name);
@@ -87,10 +86,10 @@ export class Hop implements Caller, AnswerReader {
     const { follows, stream, maxAnswerBytes } = this.#options;
     this.status = status;
     this.headers = headers;
-    if (!isExpected(this.#outgoing, status)) {
-      if (follows && REDIRECTS.has(status)) this.location = [headers['location']].flat()[0];
+    if (!isExpected(this.outgoing, status)) {
+      if (follows) this.location = findRedirect(this.outgoing, status, headers);
     } else if (stream === undefined) this.#kept = new KeptBody(maxAnswerBytes);
-    else (this.#stream = stream).began(headers, hasContent(this.#outgoing.method, status));
+    else (this.#stream = stream).began(headers, hasContent(this.outgoing.method, status));
   }
 
   received(piece: Buffer): void {
@@ -129,7 +128,7 @@ export class Hop implements Caller, AnswerReader {
       return answer;
     } catch (error) {
       return unanswered(
-        this.#outgoing,
+        this.outgoing,
         error instanceof AnswerTooLarge ? error.code : INVALID_RESPONSE,
         true,
         errorMessage(error),
@@ -140,10 +139,10 @@ export class Hop implements Caller, AnswerReader {
   #ofStream(stream: EventStream, answer: Answer): Answer {
     if (stream.end(answer.outcome === 'ok')) return { outcome: 'ok' };
     if (stream.problem !== undefined && stream.thrown === undefined)
-      return unanswered(this.#outgoing, stream.problem.code, true, stream.problem.message);
+      return unanswered(this.outgoing, stream.problem.code, true, stream.problem.message);
     return stream.thrown === undefined
       ? answer
-      : unanswered(this.#outgoing, 'CHECK_FAILED', true, errorMessage(stream.thrown.error));
+      : unanswered(this.outgoing, 'CHECK_FAILED', true, errorMessage(stream.thrown.error));
   }
 }
 

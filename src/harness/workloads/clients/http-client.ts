@@ -1,16 +1,14 @@
 // The `http` of one virtual user: requests with promises, on the engine of the http workload.
 
-import { errorMessage } from '../../../runtime/error-message.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { markSource } from '../error-sources.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
 import { textOf } from '../http/decoding.ts';
-import { REDIRECT_FAILED } from '../http/error-codes.ts';
 import { statusesOf } from '../http/options.ts';
 import { Outgoing, sentBody } from '../http/outgoing.ts';
-import { MAX_REDIRECTS, redirectOf, sumOf } from '../http/redirect-rules.ts';
-import type { Exchange } from '../operation.ts';
+import { RedirectChain, type RequestTarget } from '../http/redirect-chain.ts';
+import { isContentHeader, MAX_REDIRECTS } from '../http/redirect-rules.ts';
 import type { ClientUse } from './client-use.ts';
 import { UserCookies } from './cookies.ts';
 import { EventStream, FORMATS } from './event-stream.ts';
@@ -39,18 +37,8 @@ const OF_STREAMS: ReadonlySet<string> = new Set([...OF_REQUESTS, 'method', 'form
 const STREAM_TIMEOUT_MS = 120_000;
 const NO_OPTIONS: RequestOptions = {};
 
-/** What the next hop asks for. */
-interface Target {
-  readonly method: string;
-  readonly url: URL;
-  readonly hasBody: boolean;
-  /** Whether a redirect has led to another site, which must not get the user's credentials. */
-  readonly isForeign: boolean;
-}
-
 interface Received {
   readonly hop: Hop;
-  readonly url: string;
   readonly stream: EventStream | undefined;
 }
 
@@ -106,9 +94,8 @@ export class ClientHttp implements FlowHttp {
     const stream = times && new EventStream(options, times, maxAnswerBytes);
     const hopOptions = { name, timeout, maxAnswerBytes, follows: redirects > 0, stream };
     const startMs = clock.now();
-    let earlier: Exchange | undefined;
-    let hasWritten = false;
-    for (let followed = 0; ; followed++) {
+    let chain: RedirectChain | undefined;
+    for (;;) {
       if (use.isCancelled) throw unsent('nobody waits for this operation any more', CANCELLED);
       const { origin, pathname } = target.url;
       const headers = this.#headersOf(target, options, isStream);
@@ -120,23 +107,21 @@ export class ClientHttp implements FlowHttp {
       use.underWay.delete(hop);
       const cookies = hop.headers['set-cookie'];
       if (cookies !== undefined && (clients?.http?.cookies ?? use.isFlow)) this.#jar.receive(cookies, site + pathname);
-      if (earlier !== undefined) answer = { ...answer, exchange: sumOf(earlier, answer.exchange ?? {}) };
-      if (hop.location !== undefined) {
-        // Only 307 and 308 say that the server has not acted.
-        hasWritten ||= target.method !== 'GET' && target.method !== 'HEAD' && hop.status < 307;
-        earlier = answer.exchange;
+      if (hop.location === undefined) answer = chain?.finish(answer) ?? answer;
+      else {
+        const { canResendBody } = outgoing;
+        chain ??= new RedirectChain(target, { maxRedirects: redirects, canResendBody, isSameSite: this.#shared.isSameSite });
         try {
-          if (followed >= redirects) throw new Error(`there were more than ${redirects} redirects`);
-          target = this.#redirected(target, hop.status, hop.location);
+          target = chain.follow(hop.status, hop.location, answer.exchange ?? {});
           continue;
         } catch (error) {
-          answer = { ...answer, outcome: 'fail', code: REDIRECT_FAILED, message: errorMessage(error) };
+          answer = chain.fail(error);
         }
       }
-      if (answer.outcome === 'fail' && hasWritten) answer = { ...answer, outcome: 'info' };
-      use.mayHaveWritten ||= hasWritten || answer.outcome === 'info' || (answer.outcome === 'ok' && target.method !== 'GET');
+      use.mayHaveWritten ||=
+        chain?.mayHaveWritten === true || answer.outcome === 'info' || (answer.outcome === 'ok' && target.method !== 'GET');
       if (name !== undefined && use.load !== undefined) measures?.request(use.load, name, startMs, hop.endMs, answer);
-      if (answer.outcome === 'ok') return reply({ hop, url: outgoing.line.url, stream });
+      if (answer.outcome === 'ok') return reply({ hop, stream });
       const error =
         stream?.thrown?.error ??
         new RequestError('Http', `${method} ${shownUrl(typeof given === 'string' ? given : outgoing.line.url)}`, answer);
@@ -144,7 +129,7 @@ export class ClientHttp implements FlowHttp {
     }
   }
 
-  #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): Target {
+  #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): RequestTarget {
     // Clients of checked workloads could always pass objects with further fields.
     if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? OF_STREAMS : OF_REQUESTS);
     if (options.format !== undefined && !FORMATS.includes(options.format))
@@ -152,10 +137,10 @@ export class ClientHttp implements FlowHttp {
     if (!/^[A-Za-z-]+$/.test(method)) throw unsendable(`a request has a method such as 'GET', not '${shownUrl(method)}'`);
     let url = this.#shared.urlOf(given, options.service);
     if (options.query !== undefined) addQuery((url = new URL(url)), options.query);
-    return { method: method.toUpperCase(), url, hasBody: true, isForeign: false };
+    return { method: method.toUpperCase(), url, keepsBody: true, isForeign: false };
   }
 
-  #headersOf({ url, isForeign, hasBody }: Target, options: RequestOptions, isStream: boolean): Record<string, string> {
+  #headersOf({ url, isForeign, keepsBody }: RequestTarget, options: RequestOptions, isStream: boolean): Record<string, string> {
     const headers: Record<string, string> = {};
     if (!isForeign) {
       addHeaders(headers, this.#shared.context.clients?.http?.headers);
@@ -164,9 +149,9 @@ export class ClientHttp implements FlowHttp {
     // A server that compresses holds events back.
     if (isStream) addHeaders(headers, { 'accept-encoding': undefined, accept: 'text/event-stream, */*' });
     if (!isForeign) addHeaders(headers, options.headers);
-    else if (hasBody)
-      addHeaders(headers, Object.fromEntries(Object.entries(options.headers ?? {}).filter(([name]) => /^content-/i.test(name))));
-    if (!hasBody) addHeaders(headers, { 'content-type': undefined, 'content-length': undefined });
+    else if (keepsBody)
+      addHeaders(headers, Object.fromEntries(Object.entries(options.headers ?? {}).filter(([name]) => isContentHeader(name))));
+    if (!keepsBody) for (const name of Object.keys(headers).filter(isContentHeader)) delete headers[name];
     if (url.username !== '')
       headers['authorization'] ??=
         `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`;
@@ -174,12 +159,12 @@ export class ClientHttp implements FlowHttp {
   }
 
   #outgoingOf(
-    { method, url, hasBody }: Target,
+    { method, url, keepsBody }: RequestTarget,
     options: RequestOptions,
     headers: Record<string, string>,
     cookies: string,
   ): Outgoing {
-    const body = hasBody ? bodyOf(options) : undefined;
+    const body = keepsBody ? bodyOf(options) : undefined;
     const { expect } = options;
     if (body?.type !== undefined) headers['content-type'] ??= body.type;
     // Without a length, a stream is sent in chunks, which WSGI servers and others do not read.
@@ -197,18 +182,6 @@ export class ClientHttp implements FlowHttp {
     });
   }
 
-  /** Changes the method as browsers do. Throws an Error if the location is no URL of HTTP. */
-  #redirected({ method, url, hasBody, isForeign }: Target, status: number, location: string): Target {
-    const { url: next, becomesGet } = redirectOf(method, url.href, status, location);
-    const isUpgrade = next.protocol === 'https:' && next.host === url.host;
-    return {
-      method: becomesGet ? 'GET' : method,
-      url: next,
-      hasBody: hasBody && !becomesGet,
-      isForeign: isForeign || (!isUpgrade && this.#shared.siteOf(next.origin) !== this.#shared.siteOf(url.origin)),
-    };
-  }
-
   /** Cookies go by the header Host, if the user has set one. */
   #siteOf(origin: string, host: string | undefined): string {
     return host === undefined ? this.#shared.siteOf(origin) : `${origin.slice(0, origin.indexOf('//'))}//${host}`;
@@ -216,23 +189,23 @@ export class ClientHttp implements FlowHttp {
 
   #cookieUrl(given: string): string {
     const url = this.#shared.urlOf(given);
-    const { host } = this.#headersOf({ method: 'GET', url, hasBody: false, isForeign: false }, NO_OPTIONS, false);
+    const { host } = this.#headersOf({ method: 'GET', url, keepsBody: false, isForeign: false }, NO_OPTIONS, false);
     return this.#siteOf(url.origin, host) + url.pathname;
   }
 }
 
-function replyOf({ hop: { status, headers, body }, url }: Received): FlowReply {
+function replyOf({ hop: { status, headers, body, outgoing } }: Received): FlowReply {
   return {
     status,
     // Equal answers share one object.
     headers: { ...headers },
-    url,
+    url: outgoing.line.url,
     body,
     text: () => textOf(body, headers),
     json: () => (body.length === 0 ? undefined : (JSON.parse(textOf(body, headers)) as unknown)),
   };
 }
 
-function streamReplyOf({ hop: { status, headers }, url, stream }: Received): StreamReply {
-  return { status, headers: { ...headers }, url, events: stream?.kept ?? [] };
+function streamReplyOf({ hop: { status, headers, outgoing }, stream }: Received): StreamReply {
+  return { status, headers: { ...headers }, url: outgoing.line.url, events: stream?.kept ?? [] };
 }

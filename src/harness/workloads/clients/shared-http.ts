@@ -90,6 +90,10 @@ export class SharedHttp {
     return this.#sites.get(origin) ?? origin;
   }
 
+  /** Whether a redirect may take the user's headers along: within a site, or from http to https on the same host. */
+  readonly isSameSite = (from: URL, to: URL): boolean =>
+    (to.protocol === 'https:' && to.host === from.host) || this.siteOf(to.origin) === this.siteOf(from.origin);
+
   /** Every request calls this, so a subclass can see where requests go. */
   connectionsTo(origin: string): HttpConnections {
     return this.transport.connectionsTo(origin);

@@ -26,7 +26,7 @@ export const INVALID_RESPONSE = 'invalid-response';
  */
 export function answered(request: JudgedRequest, status: number, explanation?: Buffer, headers?: HttpAnswer['headers']): Answer {
   if (isExpected(request, status)) return { outcome: 'ok' };
-  const [location] = REDIRECTS.has(status) ? [headers?.['location']].flat() : [];
+  const location = headers && findRedirect(request, status, headers);
   const message =
     location === undefined
       ? explanation && readable(request, explanation, headers ?? {})
@@ -36,6 +36,11 @@ export function answered(request: JudgedRequest, status: number, explanation?: B
 
 export function isExpected({ expectStatus }: JudgedRequest, status: number): boolean {
   return expectStatus === undefined ? status >= 200 && status <= 299 : expectStatus.includes(status);
+}
+
+/** Returns the Location of a redirect whose status the request does not expect. Undefined for other responses. */
+export function findRedirect(request: JudgedRequest, status: number, headers: HttpAnswer['headers']): string | undefined {
+  return REDIRECTS.has(status) && !isExpected(request, status) ? [headers['location']].flat()[0] : undefined;
 }
 
 /** How much of an error's body is kept for its message, and how large that may become. */

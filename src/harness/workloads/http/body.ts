@@ -4,7 +4,7 @@ import { isPlainJson } from '../plain-json.ts';
 export interface HttpBody {
   /** Default for the header content-type. Undefined for none. */
   readonly type: string | undefined;
-  /** An iterable is sent in pieces, and only once. */
+  /** An iterable is sent in pieces, and only once unless it is a `BlobContent`. */
   readonly content: string | Uint8Array | AsyncIterable<Uint8Array>;
   /** Bytes of an iterable, if they are known before it is read. */
   readonly length?: number | undefined;
@@ -23,7 +23,7 @@ export function httpBodyOf(value: unknown): HttpBody | undefined {
   if (value instanceof URLSearchParams)
     return { type: 'application/x-www-form-urlencoded;charset=UTF-8', content: value.toString() };
   if (value instanceof FormData) return formBody(value);
-  if (value instanceof Blob) return { type: value.type || undefined, content: piecesOf([value]), length: value.size };
+  if (value instanceof Blob) return { type: value.type || undefined, content: new BlobContent([value]), length: value.size };
   if (value instanceof ReadStream) return { type: undefined, content: value, length: lengthOfFile(value) };
   if (isIterable(value)) return { type: undefined, content: value };
   return isPlainJson(value) ? { type: 'application/json', content: JSON.stringify(value) } : undefined;
@@ -68,13 +68,22 @@ function formBody(form: FormData): HttpBody {
   const type = `multipart/form-data; boundary=${boundary}`;
   if (pieces.every((piece) => typeof piece === 'string')) return { type, content: pieces.join('') };
   const length = pieces.reduce((sum, piece) => sum + (typeof piece === 'string' ? Buffer.byteLength(piece) : piece.size), 0);
-  return { type, content: piecesOf(pieces), length };
+  return { type, content: new BlobContent(pieces), length };
 }
 
 function escaped(name: string): string {
   return name.replaceAll('\n', '%0A').replaceAll('\r', '%0D').replaceAll('"', '%22');
 }
 
-async function* piecesOf(pieces: readonly (string | Blob)[]): AsyncGenerator<Uint8Array> {
-  for (const piece of pieces) yield* typeof piece === 'string' ? [Buffer.from(piece)] : piece.stream();
+/** Texts and blobs in sequence. Unlike a stream, they can be read again after a redirect. */
+export class BlobContent implements AsyncIterable<Uint8Array> {
+  readonly #pieces: readonly (string | Blob)[];
+
+  constructor(pieces: readonly (string | Blob)[]) {
+    this.#pieces = pieces;
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
+    for (const piece of this.#pieces) yield* typeof piece === 'string' ? [Buffer.from(piece)] : piece.stream();
+  }
 }

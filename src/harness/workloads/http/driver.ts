@@ -20,7 +20,7 @@ import type { HttpConnections } from './connections.ts';
 import { type ExchangeContext, HttpExchange } from './exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './outgoing.ts';
 import { shownExchange } from './read-exchange.ts';
-import { Redirects, type StartExchange } from './redirects.ts';
+import { RedirectedOperation, type StartExchange } from './redirected-operation.ts';
 import { urlsOf } from './request.ts';
 import { HttpTransport } from './transport.ts';
 
@@ -107,7 +107,8 @@ export class HttpDriver implements Driver<NumberedAction> {
     }
     this.#watch(caller.signal);
     const deadlines = this.#transport.deadlinesFor(timeoutMs);
-    if (this.#workload.followRedirects === true) new Redirects(outgoing, caller, deadlines, this.#starter(deadlines)).start();
+    if (this.#workload.followRedirects === true)
+      new RedirectedOperation(outgoing, caller, deadlines, this.#startExchange).start();
     else this.#exchangeOf(deadlines, connections, outgoing, caller).start();
   }
 
@@ -116,15 +117,13 @@ export class HttpDriver implements Driver<NumberedAction> {
     return shownExchange(this.#transcript, this.#context, deadlines, connections, outgoing, caller);
   }
 
-  #starter(deadlines: Deadlines): StartExchange {
-    return (outgoing, caller) => {
-      if (!this.#transport.hasOrigin(outgoing.origin) && this.#transport.originCount >= MAX_ORIGINS)
-        throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers`);
-      const exchange = this.#exchangeOf(deadlines, this.#transport.connectionsTo(outgoing.origin), outgoing, caller);
-      exchange.start();
-      return exchange;
-    };
-  }
+  readonly #startExchange: StartExchange = (outgoing, caller, deadlines) => {
+    if (!this.#transport.hasOrigin(outgoing.origin) && this.#transport.originCount >= MAX_ORIGINS)
+      throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers`);
+    const exchange = this.#exchangeOf(deadlines, this.#transport.connectionsTo(outgoing.origin), outgoing, caller);
+    exchange.start();
+    return exchange;
+  };
 
   close(): void {
     this.#transport.close();

@@ -4,9 +4,7 @@ import type { CodeQuestion, ErrorCodes } from '../workload-kind.ts';
 import { ANSWER_TOO_LARGE } from './answer-limits.ts';
 import { answered, CANCELLED, DEADLINE_EXCEEDED, INVALID_RESPONSE } from './answer.ts';
 import type { ValidHttp } from './options.ts';
-
-/** There were too many redirects, or one could not be followed. */
-export const REDIRECT_FAILED = 'REDIRECT_FAILED';
+import { REDIRECT_FAILED } from './redirect-rules.ts';
 
 const OF_HTTP = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
 /** Codes of Node, its resolver, undici and OpenSSL's certificate checks, and names of errors. */

@@ -14,13 +14,13 @@ import type { HttpCheck } from './check.ts';
 import { decompressed } from './decoding.ts';
 import type { Controller, RequestHandler } from './http1/client.ts';
 import type { Outgoing } from './outgoing.ts';
-import { REDIRECTS } from './redirect-rules.ts';
 import {
   answered,
   CANCELLED,
   codeOf,
   DEADLINE_EXCEEDED,
   EXPLANATION_BYTES,
+  findRedirect,
   INVALID_RESPONSE,
   isExpected,
   messageOf,
@@ -130,8 +130,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
 
   onResponseStart(_controller: Controller, status: number, headers: HttpAnswer['headers']): void {
     this.#status = status;
-    if (this.#caller.redirected !== undefined && REDIRECTS.has(status) && !isExpected(this.#outgoing, status))
-      this.#location = [headers['location']].flat()[0];
+    if (this.#caller.redirected !== undefined) this.#location = findRedirect(this.#outgoing, status, headers);
     this.#serverTiming = headers['server-timing']?.toString();
     if (this.#context.check === undefined && status < 300) return;
     this.#headers = { ...headers };

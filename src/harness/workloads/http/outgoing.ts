@@ -4,12 +4,13 @@ import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
 import type { RequestLine } from '../operation.ts';
-import { type HttpBody, httpBodyOf, isStream } from './body.ts';
+import { BlobContent, type HttpBody, httpBodyOf, isStream } from './body.ts';
 import { isMethod, type ValidHttp, withHeaders, withType } from './options.ts';
 import type { HttpRequest } from './inputs.ts';
 import { type RequestParts, type RequestText, requestTextOf } from './http1/request-text.ts';
 import { proxyHeaders } from './proxy.ts';
-import { redirectOf } from './redirect-rules.ts';
+import type { RequestTarget } from './redirect-chain.ts';
+import { isContentHeader } from './redirect-rules.ts';
 import { bytesOf } from './request.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
 import { withUserAgent } from './user-agent.ts';
@@ -19,7 +20,7 @@ type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus'> & {
   readonly transport: ValidHttpTransport;
   readonly origin: string;
   readonly path: string;
-  readonly body: RequestParts['body'] | undefined;
+  readonly body: RequestParts['body'] | BlobContent | undefined;
 };
 
 /** Limits for the search for secrets, which every failed request makes. */
@@ -49,7 +50,7 @@ export class Outgoing {
       path: isToProxy ? origin + path : path,
       host: origin.slice(origin.indexOf('//') + 2),
       headers: withUserAgent(isToProxy ? { ...proxyHeaders(proxy), ...headers } : headers),
-      body,
+      body: body instanceof BlobContent ? Readable.from(body) : body,
     };
   }
 
@@ -62,17 +63,20 @@ export class Outgoing {
     return this.#given.origin;
   }
 
-  /** The request that follows a redirect. Throws an Error if there can be none. */
-  redirected(status: number, location: string): Outgoing {
-    const { method, headers, body, origin } = this.#given;
-    const { url, becomesGet } = redirectOf(method, this.line.url, status, location);
-    if (!becomesGet && body instanceof Readable)
-      throw new Error(`a redirect with ${status} asks for the body again, but it was a stream`);
+  /** False if the body is a stream, which is empty after it was sent. */
+  get canResendBody(): boolean {
+    return !(this.#given.body instanceof Readable);
+  }
+
+  /** Returns this request as it is sent after redirects. As with curl, another origin gets no credentials. */
+  redirectTo({ method, url, keepsBody, isForeign }: RequestTarget): Outgoing {
+    const { headers, body } = this.#given;
     const isDropped = (name: string): boolean =>
-      (becomesGet && /^content-/i.test(name)) || (url.origin !== origin && /^(authorization|cookie|host)$/i.test(name));
+      (!keepsBody && isContentHeader(name)) || (isForeign && /^(authorization|cookie|host)$/i.test(name));
     return new Outgoing({
       ...this.#given,
-      ...(becomesGet && { method: 'GET', body: null }),
+      method,
+      body: keepsBody ? body : null,
       origin: url.origin,
       path: url.pathname + url.search,
       headers: Object.fromEntries(Object.entries(headers).filter(([name]) => !isDropped(name))),
@@ -142,7 +146,8 @@ function encodedPath(path: string): string {
 /** Streams that were sent, and are empty now. */
 const spent = new WeakSet<AsyncIterable<Uint8Array>>();
 
-export function sentBody({ content }: HttpBody): Buffer | Readable {
+export function sentBody({ content }: HttpBody): Buffer | BlobContent | Readable {
+  if (content instanceof BlobContent) return content;
   if (!isStream(content)) return Buffer.from(content as string);
   if (spent.has(content)) throw new TypeError('request() returned a stream that was sent before: make one for each request');
   spent.add(content);

@@ -1,8 +1,12 @@
 // curl-options.test.ts compares the requests with curl's.
 
-import { expect, onTestFinished, test } from 'vitest';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
+import type { Answer } from '../operation.ts';
 import { driverOf } from '../testing/driver-of.ts';
+import { flowOf } from '../testing/flow-of.ts';
 import { httpServer, sendOnce } from '../testing/servers.ts';
 import { USER_AGENT } from './user-agent.ts';
 
@@ -70,4 +74,78 @@ test('all requests of an operation share one timeout', async () => {
   const answer = await driver.invoke({ operation: 'GET', iteration: 0, user: 0 }, new AbortController().signal);
   await driver.close();
   expect([answer.code, requests]).toEqual(['deadline-exceeded', 3]);
+});
+
+interface Request {
+  readonly method: string;
+  readonly headers?: Record<string, string>;
+  readonly body?: unknown;
+}
+
+const sendWithWorkload = (url: string, request: Request): Promise<Answer> =>
+  sendOnce({ kind: 'http', url, followRedirects: true, request: () => request });
+
+/** Returns the outcome that the flow has measured for its request. */
+async function sendWithFlow(url: string, { method, ...options }: Request): Promise<Answer | undefined> {
+  const { as, requests } = await flowOf(({ http }) => http.request(method, url, options));
+  await as();
+  return requests[0]?.answer;
+}
+
+describe.each([
+  ['the http workload', sendWithWorkload],
+  ['a flow', sendWithFlow],
+])('%s', (_, send) => {
+  /** The server responds with the statuses in turn. Each redirect leads back to the server. */
+  async function sendThrough(statuses: readonly number[], request: Request) {
+    const received: string[] = [];
+    const server = await httpServer((incoming, response) => {
+      void text(incoming).then((body) => {
+        const count = received.push([incoming.method, incoming.headers['content-language'], body].join(' ').trim());
+        response.writeHead(statuses[count - 1] ?? 500, { location: '/next' }).end();
+      });
+    });
+    onTestFinished(() => server.close());
+    return { ...(await send(`http://${server.address}/`, request)), received };
+  }
+
+  test.each([
+    ['POST', [303, 404], 'info'],
+    ['PUT', [302, 404], 'info'],
+    ['POST', [307, 404], 'fail'],
+    ['POST', [307, 302, 404], 'info'],
+    ['GET', [302, 404], 'fail'],
+    ['OPTIONS', [303, 404], 'fail'],
+  ])('%s with the statuses %j has the outcome %s', async (method, statuses, outcome) => {
+    expect(await sendThrough(statuses, { method })).toMatchObject({ outcome, code: 'HTTP_404' });
+  });
+
+  test('drops the headers of a body together with the body', async () => {
+    const { received } = await sendThrough([307, 303, 307, 200], {
+      method: 'POST',
+      headers: { 'Content-Language': 'de' },
+      body: 'a',
+    });
+    expect(received).toEqual(['POST de a', 'POST de a', 'GET', 'GET']);
+  });
+
+  test('sends a Blob and a form with a file again', async () => {
+    const form = new FormData();
+    form.set('photo', new File(['pixels'], 'a.png'));
+    for (const body of [new Blob(['pixels']), form]) {
+      const { outcome, received } = await sendThrough([308, 200], { method: 'PUT', body });
+      expect([outcome, ...received]).toEqual(['ok', expect.stringContaining('pixels'), received[0]]);
+    }
+  });
+
+  test('cannot send a stream again, but can go on without it', async () => {
+    const post = (...statuses: number[]) => sendThrough(statuses, { method: 'POST', body: Readable.from([Buffer.from('a')]) });
+    expect(await post(307)).toMatchObject({
+      outcome: 'fail',
+      code: 'REDIRECT_FAILED',
+      message: 'a redirect with 307 asks for the body again, but it was a stream',
+      exchange: { status: 307 },
+    });
+    expect(await post(303, 307, 200)).toMatchObject({ outcome: 'ok', received: ['POST  a', 'GET', 'GET'] });
+  });
 });

@@ -1,0 +1,104 @@
+// Decides where the redirects of one request lead, and what their common outcome is. It sends nothing:
+// the `http` workload sends with callbacks and one deadline for the whole chain, and the clients of
+// flows send with promises, cookies and a deadline for each request.
+
+import { errorMessage } from '../../../runtime/error-message.ts';
+import type { Answer, Exchange } from '../operation.ts';
+import { onlyReads } from './options.ts';
+import { becomesGet, REDIRECT_FAILED, resolveLocation } from './redirect-rules.ts';
+
+/** One request of a chain. */
+export interface RequestTarget {
+  readonly method: string;
+  readonly url: URL;
+  /** False after a redirect has turned the request into a GET. */
+  readonly keepsBody: boolean;
+  /** Whether any redirect so far has led to another site, which must not get the user's credentials. */
+  readonly isForeign: boolean;
+}
+
+export interface RedirectPolicy {
+  readonly maxRedirects: number;
+  /** False if the body is a stream, which can be sent only once. */
+  readonly canResendBody: boolean;
+  /** Whether credentials for `from` may be sent to `to`. */
+  isSameSite(from: URL, to: URL): boolean;
+}
+
+/** Create it at the first redirect, so that other requests do not pay for it. */
+export class RedirectChain {
+  readonly #policy: RedirectPolicy;
+  #target: RequestTarget;
+  #count = 0;
+  /** Total of the requests that were redirected. */
+  #exchange: Exchange | undefined = undefined;
+  /** Whether a request that was redirected may have changed something. */
+  #mayHaveWritten = false;
+
+  constructor(first: RequestTarget, policy: RedirectPolicy) {
+    this.#target = first;
+    this.#policy = policy;
+  }
+
+  /** The latest request of the chain. */
+  get target(): RequestTarget {
+    return this.#target;
+  }
+
+  /** Number of redirects that were followed. */
+  get count(): number {
+    return this.#count;
+  }
+
+  get mayHaveWritten(): boolean {
+    return this.#mayHaveWritten;
+  }
+
+  /**
+   * Records that the latest request was redirected, and returns the next one.
+   * @throws Error if the redirect cannot be followed; pass it to `fail`
+   */
+  follow(status: number, location: string, exchange: Exchange): RequestTarget {
+    const { method, url, keepsBody, isForeign } = this.#target;
+    const policy = this.#policy;
+    this.#exchange = addExchanges(this.#exchange, exchange);
+    // Servers respond with 301, 302 or 303 after a write too. Only 307 and 308 say that they have not acted.
+    this.#mayHaveWritten ||= !onlyReads(method) && status < 307;
+    if (this.#count >= policy.maxRedirects) throw new Error(`there were more than ${policy.maxRedirects} redirects`);
+    const next = resolveLocation(location, url);
+    const isGet = becomesGet(method, status);
+    if (keepsBody && !isGet && !policy.canResendBody)
+      throw new Error(`a redirect with ${status} asks for the body again, but it was a stream`);
+    this.#count++;
+    this.#target = {
+      method: isGet ? 'GET' : method,
+      url: next,
+      keepsBody: keepsBody && !isGet,
+      isForeign: isForeign || !policy.isSameSite(url, next),
+    };
+    return this.#target;
+  }
+
+  /** Returns the outcome of the whole chain. @param last the outcome of its last request */
+  finish(last: Answer): Answer {
+    const exchange = addExchanges(this.#exchange, last.exchange ?? {});
+    return last.outcome === 'fail' && this.#mayHaveWritten ? { ...last, outcome: 'info', exchange } : { ...last, exchange };
+  }
+
+  /** Returns the outcome of a chain whose last redirect could not be followed. */
+  fail(error: unknown): Answer {
+    const outcome = this.#mayHaveWritten ? 'info' : 'fail';
+    return { outcome, code: REDIRECT_FAILED, message: errorMessage(error), exchange: this.#exchange ?? {} };
+  }
+}
+
+const ADDED_FIELDS = ['waitMs', 'connectMs', 'tlsMs', 'bytesSent', 'bytesReceived', 'resent'] as const;
+
+/** The result has the request line of the first request, and the status and response times of the last. */
+function addExchanges(before: Exchange | undefined, last: Exchange): Exchange {
+  if (before === undefined) return last;
+  const totals = ADDED_FIELDS.flatMap((name) =>
+    before[name] === undefined ? [] : [[name, before[name] + (last[name] ?? 0)] as const],
+  );
+  return { ...last, ...Object.fromEntries(totals), line: before.line };
+}

@@ -1,0 +1,80 @@
+// One operation of an `http` workload with `followRedirects`. All its requests share one deadline.
+
+import { type Deadlines, Timed } from '../../../runtime/deadlines.ts';
+import type { Answer, Exchange, Redirected } from '../operation.ts';
+import { withoutIds } from '../clients/request-parts.ts';
+import type { Caller } from '../driver.ts';
+import { shownPlace } from './answer.ts';
+import type { HttpCaller, HttpExchange } from './exchange.ts';
+import type { Outgoing } from './outgoing.ts';
+import { RedirectChain } from './redirect-chain.ts';
+import { MAX_REDIRECTS } from './redirect-rules.ts';
+
+/** Starts a request. Throws an Error if it cannot. */
+export type StartExchange = (outgoing: Outgoing, caller: HttpCaller, deadlines: Deadlines) => HttpExchange;
+
+export class RedirectedOperation extends Timed implements HttpCaller {
+  readonly signal: AbortSignal;
+  readonly traceparent: string | undefined;
+  readonly #caller: Caller;
+  readonly #deadlines: Deadlines;
+  readonly #startExchange: StartExchange;
+  readonly #first: Outgoing;
+  #exchange: HttpExchange | undefined = undefined;
+  /** Undefined until the first redirect. */
+  #chain: RedirectChain | undefined = undefined;
+
+  constructor(outgoing: Outgoing, caller: Caller, deadlines: Deadlines, startExchange: StartExchange) {
+    super();
+    this.signal = caller.signal;
+    this.traceparent = caller.traceparent;
+    this.#caller = caller;
+    this.#deadlines = deadlines;
+    this.#startExchange = startExchange;
+    this.#first = outgoing;
+  }
+
+  start(): void {
+    this.#deadlines.add(this);
+    this.#exchange = this.#startExchange(this.#first, this, this.#deadlines);
+  }
+
+  redirected(status: number, location: string, exchange: Exchange): void {
+    const first = this.#first;
+    const chain = (this.#chain ??= new RedirectChain(
+      { method: first.method, url: new URL(first.line.url), keepsBody: true, isForeign: false },
+      { maxRedirects: MAX_REDIRECTS, canResendBody: first.canResendBody, isSameSite: isSameOrigin },
+    ));
+    try {
+      this.#exchange = this.#startExchange(first.redirectTo(chain.follow(status, location, exchange)), this, this.#deadlines);
+    } catch (error) {
+      this.#end(chain.fail(error));
+    }
+  }
+
+  answered(answer: Answer): void {
+    this.#end(this.#chain?.finish(answer) ?? answer);
+  }
+
+  timeIsUp(): void {
+    this.#exchange?.expire();
+  }
+
+  #end(answer: Answer): void {
+    this.#deadlines.remove(this);
+    const chain = this.#chain;
+    if (chain === undefined || chain.count === 0) this.#caller.answered(answer);
+    else this.#caller.answered({ ...answer, exchange: { ...answer.exchange, redirected: this.#describe(chain) } });
+  }
+
+  #describe({ count, target: { url: last } }: RedirectChain): Redirected {
+    const first = new URL(this.#first.line.url);
+    const origin = last.origin === first.origin ? '' : last.origin;
+    const endsWhereSent = origin === '' && last.pathname === first.pathname;
+    return { count, place: endsWhereSent ? undefined : shownPlace(this.#first, origin + withoutIds(last.pathname)) };
+  }
+}
+
+function isSameOrigin(from: URL, to: URL): boolean {
+  return from.origin === to.origin;
+}
