@@ -1,6 +1,7 @@
 // The body of `-F` and `--form-string`, read as curl reads them (multipart/form-data, RFC 7578).
 
 import { basename, extname } from 'node:path';
+import { encodeMultipart, type FormPart } from '../../harness/workloads/http/multipart.ts';
 import { UsageError } from '../command.ts';
 
 export interface FormField {
@@ -28,16 +29,13 @@ type Read = (path: string) => Promise<Buffer>;
 
 /** @throws UsageError */
 export async function formOf(fields: readonly FormField[], read: Read): Promise<{ body: Buffer; boundary: string }> {
-  const parts: Buffer[] = [];
+  const parts: FormPart<Buffer>[] = [];
   for (const field of fields) parts.push(await partOf(field, read));
-  // Not random, so that later runs are compared with this one.
-  let boundary = 'windtunnel-form-boundary';
-  for (let number = 1; parts.some((part) => part.includes(boundary)); number++) boundary = `windtunnel-form-${number}-boundary`;
-  const pieces = [...parts.flatMap((part) => [`--${boundary}\r\n`, part, '\r\n']), `--${boundary}--\r\n`];
+  const { boundary, pieces } = encodeMultipart(parts);
   return { body: Buffer.concat(pieces.map((piece) => Buffer.from(piece))), boundary };
 }
 
-async function partOf({ text, isLiteral }: FormField, read: Read): Promise<Buffer> {
+async function partOf({ text, isLiteral }: FormField, read: Read): Promise<FormPart<Buffer>> {
   const [, name, rest = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   // The text may be a secret.
   if (name === undefined) throw new UsageError('--form takes NAME=VALUE, NAME=@FILE or NAME=<FILE');
@@ -48,11 +46,7 @@ async function partOf({ text, isLiteral }: FormField, read: Read): Promise<Buffe
   const known = [filename, sign === '' ? undefined : value].map((each) => TYPES.get(extname(each ?? '').toLowerCase()));
   const guessed = known.find((each) => each !== undefined) ?? (sign === '@' ? 'application/octet-stream' : undefined);
   const type = given.type ?? (filename === undefined && guessed === 'text/plain' ? undefined : guessed);
-  const head = [
-    `Content-Disposition: form-data; name="${escaped(name)}"${filename === undefined ? '' : `; filename="${escaped(filename)}"`}`,
-    ...(type === undefined ? [] : [`Content-Type: ${type}`]),
-  ];
-  return Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), sign === '' ? Buffer.from(value) : await read(value)]);
+  return { name, filename, type, content: sign === '' ? value : await read(value) };
 }
 
 /** Text in double quotes, or up to the next ';'. */
@@ -80,8 +74,4 @@ function valueOf(
 
 function unquoted(word: string): string {
   return /^"(?:[^"\\]|\\.)*"$/s.test(word) ? word.slice(1, -1).replaceAll(/\\(["\\])/g, '$1') : word.trim();
-}
-
-function escaped(name: string): string {
-  return name.replaceAll('\n', '%0A').replaceAll('\r', '%0D').replaceAll('"', '%22');
 }

@@ -1,5 +1,7 @@
 import { ReadStream, statSync } from 'node:fs';
+import { sum } from '../../../runtime/sum.ts';
 import { isPlainJson } from '../plain-json.ts';
+import { encodeMultipart, type FormPart } from './multipart.ts';
 
 export interface HttpBody {
   /** Default for the header content-type. Undefined for none. */
@@ -51,28 +53,18 @@ function lengthOfFile(stream: ReadStream & { readonly start?: number; readonly e
   }
 }
 
-/** Encodes multipart/form-data (RFC 7578). Files are read while they are sent. */
+/** Encodes a form as browsers do. Files are read while they are sent. */
 function formBody(form: FormData): HttpBody {
-  const entries = [...form];
-  const texts = entries.flatMap(([, value]) => (typeof value === 'string' ? [value] : []));
-  // Not random, so that a seed reproduces requests. Extended if a field contains it.
-  let boundary = 'windtunnel-form-boundary';
-  while (texts.some((text) => text.includes(boundary))) boundary += '-x';
-  const pieces = entries.flatMap(([name, value]): (string | Blob)[] => {
-    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${escaped(name)}"`;
-    if (typeof value === 'string') return [`${head}\r\n\r\n${value.replace(/\r?\n|\r/g, '\r\n')}\r\n`];
-    const type = value.type || 'application/octet-stream';
-    return [`${head}; filename="${escaped(value.name)}"\r\nContent-Type: ${type}\r\n\r\n`, value, '\r\n'];
-  });
-  pieces.push(`--${boundary}--\r\n`);
+  const parts = [...form].map(([name, value]): FormPart<Blob> =>
+    typeof value === 'string'
+      ? { name, content: value.replace(/\r?\n|\r/g, '\r\n') }
+      : { name, filename: value.name, type: value.type || 'application/octet-stream', content: value },
+  );
+  const { boundary, pieces } = encodeMultipart(parts);
   const type = `multipart/form-data; boundary=${boundary}`;
   if (pieces.every((piece) => typeof piece === 'string')) return { type, content: pieces.join('') };
-  const length = pieces.reduce((sum, piece) => sum + (typeof piece === 'string' ? Buffer.byteLength(piece) : piece.size), 0);
+  const length = sum(pieces, (piece) => (typeof piece === 'string' ? Buffer.byteLength(piece) : piece.size));
   return { type, content: new BlobContent(pieces), length };
-}
-
-function escaped(name: string): string {
-  return name.replaceAll('\n', '%0A').replaceAll('\r', '%0D').replaceAll('"', '%22');
 }
 
 /** Texts and blobs in sequence. Unlike a stream, they can be read again after a redirect. */
