@@ -145,7 +145,7 @@ test.each<[unknown, string]>([
   [{ kind: 'grpc', proto: 'x', method: 'a.B/D', metadata: { a: 'ü' } }, "loads.a.workload.metadata['a'] must be printable ASCII"],
   [
     { kind: 'grpc', method: 'a.B/D', connection: 5 },
-    "loads.a.workload has no option 'connection'; did you mean 'connections'? There are kind, proto, importPaths, method, request, metadata, replies, service, check, timeout, connections, maxAnswerBytes, tls",
+    "loads.a.workload has no option 'connection'; did you mean 'connections'? There are kind, method, request, metadata, replies, service, check, timeout, connections, maxAnswerBytes, proto, importPaths, tls",
   ],
   [
     { kind: 'grpc', method: 'a.B/D', tls: { cafile: 'x' } },

@@ -1,13 +1,21 @@
 // The `grpc` of one virtual user: calls with promises, on the engine of the grpc workload.
 
+import { inspect } from 'node:util';
 import { CANCELLED } from '../http/answer.ts';
 import type { DriverContext } from '../driver.ts';
 import type { ClientUse } from './client-use.ts';
 import type { CallOptions, GrpcClient } from './inputs.ts';
-import { refuseUnknown, unsent } from './request-error.ts';
+import { refuseUnknown, unsendable, unsent } from './request-error.ts';
 import type { GrpcCalls } from './grpc-calls.ts';
 
-const OF_CALLS: ReadonlySet<string> = new Set<keyof CallOptions>(['name', 'metadata', 'service', 'replies', 'timeout']);
+const OF_CALLS: ReadonlySet<string> = new Set<keyof CallOptions>([
+  'name',
+  'metadata',
+  'service',
+  'replies',
+  'timeout',
+  'maxAnswerBytes',
+]);
 
 /** Connects the first time that it is called. */
 export type GrpcSource = () => Promise<GrpcCalls>;
@@ -30,6 +38,9 @@ export function grpcClient(source: GrpcSource, use: ClientUse): GrpcClient {
   let abort: AbortController | undefined;
   const call: GrpcClient['call'] = async (method, request = {}, options = {}) => {
     refuseUnknown(options, OF_CALLS);
+    const { maxAnswerBytes } = options;
+    if (maxAnswerBytes !== undefined && !(Number.isInteger(maxAnswerBytes) && maxAnswerBytes > 0))
+      throw unsendable(`maxAnswerBytes must be a whole number of bytes above 0, not ${inspect(maxAnswerBytes)}`);
     if (use.isCancelled) throw unsent('nobody waits for this operation any more', CANCELLED);
     const { signal } = (abort ??= new AbortController());
     const underWay = { cancel: () => abort?.abort() };

@@ -3,8 +3,8 @@
 import type { Duration } from '../../../runtime/duration.ts';
 import type { Released } from '../../result/options/released.ts';
 import type { GrpcMessage } from '../grpc/inputs.ts';
+import type { GrpcTransportOptions } from '../grpc/transport-options.ts';
 import type { HttpTransportOptions } from '../http/transport-options.ts';
-import type { TlsOptions } from '../inputs.ts';
 
 type Status = number | '2xx' | '3xx' | '4xx' | '5xx';
 type Method = 'get' | 'put' | 'post' | 'patch' | 'delete';
@@ -144,6 +144,8 @@ export interface CallOptions {
   readonly service?: string;
   /** Number of replies after which the call is cancelled and counts as ok, for endless streams. */
   readonly replies?: number;
+  /** Limit in bytes for one reply, also decompressed. Default 4 MiB. */
+  readonly maxAnswerBytes?: number;
   /** Time limit of the call. Default: that of `clients.grpc`. */
   readonly timeout?: Duration;
 }
@@ -172,17 +174,11 @@ export interface HttpClientOptions extends HttpTransportOptions {
   readonly cookies?: boolean;
 }
 
-export interface GrpcClientOptions {
-  /** Path of the .proto file, relative to the working directory. Default: server reflection. */
-  readonly proto?: string;
-  /** Folders for imported .proto files, before the file's own and the working directory. */
-  readonly importPaths?: readonly string[];
+export interface GrpcClientOptions extends GrpcTransportOptions {
   /** Metadata of every call. */
   readonly metadata?: Readonly<Record<string, string>>;
   /** Time limit of a call. Default: as for `clients.http`. */
   readonly timeout?: Duration;
-  /** Enables TLS. `true` trusts the default certificate authorities. Default false. */
-  readonly tls?: boolean | TlsOptions;
 }
 
 /** Options of the clients in flows, `setup`, `teardown` and checked workloads. */

@@ -1,9 +1,16 @@
 // The scenario's option `clients`.
 
 import { z } from 'zod';
-import { duration, matching, options, text, trueOrFalse } from '../../result/options/options.ts';
+import { duration, matching, options, trueOrFalse } from '../../result/options/options.ts';
+import {
+  grpcTransportOptions,
+  listGrpcFiles,
+  moveGrpcFiles,
+  normalizeTls,
+  type ValidGrpcTransport,
+} from '../grpc/transport-options.ts';
 import { httpTransportOptions, httpTransportProblems, type ValidHttpTransport } from '../http/transport-options.ts';
-import { pemFiles, tlsAt, tlsOptions, type ValidTls } from '../tls-options.ts';
+import { pemFiles, tlsAt } from '../tls-options.ts';
 
 const texts = z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({});
 const timeout = duration({ zero: 'refused' }).optional();
@@ -19,23 +26,12 @@ const http = options({
 }).transform(({ timeout: timeoutMs, ...same }) => ({ ...same, timeoutMs }));
 
 const grpc = options({
-  proto: text('the path of a .proto file').optional(),
-  importPaths: z.array(text('the path of a folder'), 'must be a list of folders').default([]),
   metadata: texts,
   timeout,
-  tls: z.union([z.boolean(), tlsOptions], "must be true, or an object such as { ca: 'ca.pem' }").default(false),
-}).transform(({ timeout: timeoutMs, tls, ...same }) => ({
-  ...same,
-  timeoutMs,
-  tls: tls === true ? { insecure: false } : tls === false ? undefined : tls,
-}));
+  ...grpcTransportOptions,
+}).transform(({ timeout: timeoutMs, tls, ...same }) => ({ ...same, timeoutMs, tls: normalizeTls(tls) }));
 
 export const clientsOptions = options({ http: http.optional(), grpc: grpc.optional() });
-
-interface ValidClient {
-  readonly timeoutMs: number | undefined;
-  readonly tls?: ValidTls | undefined;
-}
 
 export interface ValidHttpClient extends ValidHttpTransport {
   readonly timeoutMs: number | undefined;
@@ -44,9 +40,8 @@ export interface ValidHttpClient extends ValidHttpTransport {
   readonly cookies?: boolean | undefined;
 }
 
-export interface ValidGrpcClient extends ValidClient {
-  readonly proto?: string | undefined;
-  readonly importPaths: readonly string[];
+export interface ValidGrpcClient extends ValidGrpcTransport {
+  readonly timeoutMs: number | undefined;
   readonly metadata: Readonly<Record<string, string>>;
 }
 
@@ -64,18 +59,10 @@ export function clientsProblems({ http }: ValidClients = {}): string[] {
 export const clientFiles = {
   paths: async ({ http, grpc }: ValidClients): Promise<string[]> => [
     ...pemFiles(http?.tls),
-    ...pemFiles(grpc?.tls),
-    ...(grpc?.proto === undefined
-      ? []
-      : await (await import('../grpc/protobuf-files.ts')).protoFiles(grpc.proto, grpc.importPaths)),
+    ...(grpc === undefined ? [] : await listGrpcFiles(grpc)),
   ],
   moved: ({ http, grpc }: ValidClients, place: (path: string) => string): ValidClients => ({
     http: http && { ...http, tls: tlsAt(http.tls, place) },
-    grpc: grpc && {
-      ...grpc,
-      tls: tlsAt(grpc.tls, place),
-      // Imports are also looked up in the working directory.
-      ...(grpc.proto !== undefined && { proto: place(grpc.proto), importPaths: [...grpc.importPaths, process.cwd()].map(place) }),
-    },
+    grpc: grpc && moveGrpcFiles(grpc, place),
   }),
 };

@@ -1,8 +1,6 @@
 // Makes gRPC calls as operations. There are no retries, because they would distort the measurement.
 
 import type { OutgoingHttpHeaders } from 'node:http2';
-import { status as grpcStatus } from '@grpc/grpc-js';
-import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
@@ -14,19 +12,18 @@ import type { Caller, Driver, DriverContext, Invoke } from '../driver.ts';
 import type { Answer, RequestLine } from '../operation.ts';
 import { REQUEST_FAILED } from '../request-options.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
-import { encodeRequest, findMethod, protoServices } from './method.ts';
+import { encodeRequest, findMethod } from './method.ts';
 import { ScenarioError } from '../../result/options/options.ts';
-import { checkMessage, decodeMessage } from './protobuf-decode.ts';
-import type { Method, Services } from './protobuf-schema.ts';
+import type { Method } from './protobuf-schema.ts';
 import type { GrpcWorkload } from './inputs.ts';
 import type { ValidGrpc } from './options.ts';
-import { callGrpc, type GrpcResult } from './call.ts';
-import { GrpcChannel } from './channel.ts';
-import { FrameError, frameOf } from './frames.ts';
-import { describeService, listServices } from './reflection.ts';
+import { callGrpc } from './call.ts';
+import type { GrpcChannel } from './channel.ts';
+import { frameOf } from './frames.ts';
+import { Replies } from './replies.ts';
+import { createGrpcTransport, type DescribedServices, encodeMetadata, type GrpcTransport } from './transport.ts';
 import { complaintOf, isThenable } from '../http/check.ts';
 import { inTurn, serversOf } from '../addresses.ts';
-import { tlsOptionsOf } from '../tls.ts';
 
 interface Prepared {
   readonly clock: Clock;
@@ -43,23 +40,6 @@ interface Prepared {
   readonly check: GrpcWorkload['check'];
 }
 
-/** Limit for all replies of one call that are kept for its check, unless one may be larger. */
-const MAX_KEPT_BYTES = 16 << 20;
-/** What a reply takes in memory besides its bytes, so that empty ones count too. */
-const BYTES_PER_REPLY = 100;
-
-/** Statuses that mean that the server refused the call without side effects. */
-const REFUSALS: ReadonlySet<grpcStatus> = new Set([
-  grpcStatus.INVALID_ARGUMENT,
-  grpcStatus.NOT_FOUND,
-  grpcStatus.ALREADY_EXISTS,
-  grpcStatus.PERMISSION_DENIED,
-  grpcStatus.FAILED_PRECONDITION,
-  grpcStatus.OUT_OF_RANGE,
-  grpcStatus.UNIMPLEMENTED,
-  grpcStatus.UNAUTHENTICATED,
-]);
-
 /** Finds the method in the .proto file, or asks the servers. @throws ScenarioError */
 export async function connectGrpc(
   workload: ValidGrpc,
@@ -67,13 +47,11 @@ export async function connectGrpc(
   own: GrpcWorkload | undefined,
 ): Promise<Driver<NumberedAction>> {
   const { load, clock } = context;
-  const { connections, timeoutMs: usualMs = context.timeoutMs } = workload;
-  const tls = workload.tls && tlsOptionsOf(load, workload.tls);
-  const endpoints = serversOf(workload, context.endpoints, context.services);
-  const channels = endpoints.map((endpoint) => new GrpcChannel({ endpoint, tls, connections, clock }));
-  const close = () => channels.forEach((channel) => channel.close());
+  const { timeoutMs: usualMs = context.timeoutMs } = workload;
+  const transport = await createGrpcTransport(`loads.${load}.workload`, workload, clock);
+  const close = (): void => transport.close();
   try {
-    const prepared = await prepare(workload, own, channels, context);
+    const prepared = await prepare(workload, own, transport, context);
     const { headers } = prepared;
     const invoke: Invoke<NumberedAction> = (operation, signal, timeoutMs = usualMs) =>
       call(prepared, operation, traced(headers), signal, timeoutMs);
@@ -100,22 +78,19 @@ export async function connectGrpc(
 async function prepare(
   workload: ValidGrpc,
   own: GrpcWorkload | undefined,
-  channels: readonly GrpcChannel[],
-  { load, clock, users, tracer }: DriverContext,
+  transport: GrpcTransport,
+  { load, clock, users, tracer, endpoints, services: members }: DriverContext,
 ): Promise<Prepared> {
+  const channels = serversOf(workload, endpoints, members).map((endpoint) => transport.channelTo(endpoint));
   const [channel] = channels;
   if (channel === undefined) throw new ScenarioError([`loads.${load}.workload is for gRPC servers, but the system has none`]);
-  const { proto } = workload;
-  const [services, source] =
-    proto === undefined
-      ? [await servicesOfServer(load, workload, channel, clock), `the server at ${channel.endpoint}`]
-      : [await protoServices(load, { ...workload, proto }), proto];
-  const method = findMethod(load, workload, services, source);
+  const { services, source } = await describeServices(load, workload, transport, channel);
+  const method = findMethod(workload.method, services, source, `loads.${load}.workload.method`);
   return {
     tracer,
     workload,
     method,
-    headers: headersOf(workload),
+    headers: encodeMetadata(workload.metadata),
     clock,
     nextChannel: inTurn(channels),
     lines: new Map(channels.map((each) => [each, { method: workload.method, url: each.endpoint }])),
@@ -141,12 +116,14 @@ function framesOf(
   return () => frames;
 }
 
-async function servicesOfServer(load: string, { method }: ValidGrpc, channel: GrpcChannel, clock: Clock): Promise<Services> {
+async function describeServices(
+  load: string,
+  { method }: ValidGrpc,
+  transport: GrpcTransport,
+  channel: GrpcChannel,
+): Promise<DescribedServices> {
   try {
-    const [service = ''] = method.split('/');
-    const services = await describeService(channel, clock, service);
-    if (services.has(service)) return services;
-    return new Map((await listServices(channel, clock)).map((name) => [name, new Map()]));
+    return await transport.describe(method.slice(0, method.indexOf('/')), channel);
   } catch (error) {
     const reason = errorMessage(error);
     const advice = reason.includes('no connection')
@@ -156,13 +133,6 @@ async function servicesOfServer(load: string, { method }: ValidGrpc, channel: Gr
       cause: error,
     });
   }
-}
-
-export function headersOf({ metadata }: Pick<ValidGrpc, 'metadata'>): OutgoingHttpHeaders {
-  // gRPC sends binary values without base64 padding.
-  return Object.fromEntries(
-    Object.entries(metadata).map(([key, value]) => [key, key.endsWith('-bin') ? value.replace(/=+$/, '') : value]),
-  );
 }
 
 /** Adds the trace context, if any. */
@@ -195,8 +165,7 @@ async function call(
   } catch (error) {
     return { outcome: 'fail', code: REQUEST_FAILED, message: errorMessage(error) };
   }
-  const messages: Buffer[] = [];
-  let [replies, keptBytes] = [0, 0];
+  const replies = new Replies(method, workload, check === undefined ? 'count' : 'keep');
   const channel = nextChannel();
   const result = await callGrpc({
     channel,
@@ -206,60 +175,22 @@ async function call(
     headers,
     frames,
     maxMessageBytes: workload.maxAnswerBytes,
-    onMessage(message) {
-      checkMessage(message);
-      if (replies > 0 && !method.replyStream) throw new FrameError('the server sent several replies, but the method has one');
-      if (check !== undefined) {
-        keptBytes += message.length + BYTES_PER_REPLY;
-        const mostBytes = Math.max(MAX_KEPT_BYTES, (workload.maxAnswerBytes ?? 0) + BYTES_PER_REPLY);
-        if (keptBytes > mostBytes)
-          throw new FrameError(
-            `the replies for the check exceed ${Math.floor(mostBytes / 2 ** 20)} MiB; the option replies ends a call earlier`,
-            true,
-          );
-        messages.push(message);
-      }
-      return ++replies === workload.replies;
-    },
+    onMessage: (message) => replies.add(message),
     timeoutMs,
     signal,
   });
   if (tracer !== undefined) Object.assign(result.exchange, { line: lines.get(channel), loopMs: tracer.loop.look(tracer.now()) });
-  const judged = answerOf(result, replies, method);
+  const judged = replies.judge(result);
   const answer = pausedMs === 0 ? judged : { ...judged, pausedMs };
   if (check === undefined || answer.outcome !== 'ok') return answer;
-  const problem = await problemOf(check, method, messages);
+  const problem = await runCheck(check, replies);
   return problem === undefined ? answer : { ...answer, outcome: 'info', code: CHECK_FAILED, message: problem };
 }
 
-export function answerOf(
-  { code, message, isStated, wasSent, exchange }: GrpcResult,
-  replies: number,
-  { replyStream }: Method,
-): Answer {
-  if (code === grpcStatus.OK)
-    return replies === 0 && !replyStream
-      ? { outcome: 'info', code: 'INTERNAL', message: 'the server sent the status OK and no reply', exchange }
-      : { outcome: 'ok', exchange };
-  // A server that has replied has begun its work.
-  const isRefusal = !wasSent || (isStated === true && replies === 0 && REFUSALS.has(code));
-  return {
-    outcome: isRefusal ? 'fail' : 'info',
-    code: known(grpcStatus[code], 'a status'),
-    ...(message !== '' && { message }),
-    exchange,
-  };
-}
-
-/** The problem that the check finds in the replies, if any. */
-async function problemOf(
-  check: NonNullable<GrpcWorkload['check']>,
-  { reply, replyStream }: Method,
-  messages: readonly Buffer[],
-): Promise<string | undefined> {
+/** Returns the problem that the check finds in the replies, if any. */
+async function runCheck(check: NonNullable<GrpcWorkload['check']>, replies: Replies): Promise<string | undefined> {
   try {
-    const replies = messages.map((message) => decodeMessage(message, reply));
-    return complaintOf(await check(replyStream ? replies : replies[0]));
+    return complaintOf(await check(replies.decode()));
   } catch (error) {
     return errorMessage(error);
   }

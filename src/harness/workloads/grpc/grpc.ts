@@ -2,11 +2,11 @@ import type { z } from 'zod';
 import type { NumberedAction } from '../action.ts';
 import { countStrayErrors } from '../late-failures.ts';
 import { codesOfFunctions, serviceProblems } from '../request-options.ts';
-import { pemFiles, tlsAt } from '../tls-options.ts';
 import { numbered, type WorkloadKind } from '../workload-kind.ts';
 import type { GrpcWorkload } from './inputs.ts';
 import { grpc as schema, type ValidGrpc, validGrpc } from './options.ts';
 import { GRPC_STATUSES } from './status-names.ts';
+import { listGrpcFiles, moveGrpcFiles } from './transport-options.ts';
 
 export const grpc: WorkloadKind<GrpcWorkload, z.output<typeof schema>, ValidGrpc, NumberedAction> = {
   describes: 'workload',
@@ -37,18 +37,7 @@ export const grpc: WorkloadKind<GrpcWorkload, z.output<typeof schema>, ValidGrpc
     if (proto !== undefined) await (await import('./method.ts')).checkGrpcWorkload(load, { ...workload, proto });
   },
   needs: ({ proto }) => (proto === undefined ? [] : ['a .proto file']),
-  files: {
-    paths: async ({ proto, importPaths, tls }) => [
-      ...(proto === undefined ? [] : await (await import('./protobuf-files.ts')).protoFiles(proto, importPaths)),
-      ...pemFiles(tls),
-    ],
-    moved(workload, place) {
-      const { proto, importPaths, tls } = workload;
-      // Imports are also looked up in the working directory.
-      const protos = proto !== undefined && { proto: place(proto), importPaths: [...importPaths, process.cwd()].map(place) };
-      return { ...workload, tls: tlsAt(tls, place), ...protos };
-    },
-  },
+  files: { paths: listGrpcFiles, moved: moveGrpcFiles },
   secretOptions: ['request'],
   errorCodes: (workload) => ({ listed: [...GRPC_STATUSES.slice(1), ...codesOfFunctions(workload)] }),
   requestSpan: ({ exchange, error = 'OK' }) => ({

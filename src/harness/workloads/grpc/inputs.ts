@@ -1,5 +1,6 @@
 import type { Duration } from '../../../runtime/duration.ts';
-import type { IterationContext, TlsOptions } from '../inputs.ts';
+import type { IterationContext } from '../inputs.ts';
+import type { GrpcTransportOptions } from './transport-options.ts';
 
 /** A message as protobuf's JSON. */
 export type GrpcMessage = Readonly<Record<string, unknown>>;
@@ -23,12 +24,8 @@ type PromisedMessages = Promise<GrpcMessage | readonly GrpcMessage[]> & Readonly
  * broken connection, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL, ABORTED, RESOURCE_EXHAUSTED,
  * DATA_LOSS.
  */
-export interface GrpcWorkload {
+export interface GrpcWorkload extends GrpcTransportOptions {
   readonly kind: 'grpc';
-  /** Path of the .proto file, relative to the working directory. Default: server reflection. */
-  readonly proto?: string;
-  /** Folders for imported .proto files, before the file's own and the working directory. */
-  readonly importPaths?: readonly string[];
   /** 'package.Service/Method', unary or streaming. */
   readonly method: string;
   /** Service to call, such as 'api'. Its members take turns. Default: the last service. */
@@ -59,8 +56,4 @@ export interface GrpcWorkload {
   readonly maxAnswerBytes?: number;
   /** Time limit of a call. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;
-  /** Connections from each generator to each endpoint. Default: one, or as many as calls need. */
-  readonly connections?: number;
-  /** Enables TLS. `true` trusts the default certificate authorities. Default false. */
-  readonly tls?: boolean | TlsOptions;
 }

@@ -4,14 +4,15 @@ import { join } from 'node:path';
 import { loadSync } from '@grpc/proto-loader';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadScenarios } from '../../scenario/discover.ts';
-import { encodeRequest, findMethod, protoServices } from './method.ts';
+import { encodeRequest, findMethod, loadProtoServices } from './method.ts';
 import { ScenarioError } from '../../result/options/options.ts';
 
 const CALLS = join(import.meta.dirname, 'testing/calls.proto');
 
 async function loaded(request: unknown = {}, more: { readonly proto?: string; readonly method?: string } = {}) {
-  const workload = { proto: CALLS, method: 'windtunnel.test.Calls/Unary', importPaths: [], ...more };
-  const method = findMethod('a', workload, await protoServices('a', workload), workload.proto);
+  const workload = { proto: CALLS, method: 'windtunnel.test.Calls/Unary', ...more };
+  const services = await loadProtoServices('loads.a.workload', workload.proto, []);
+  const method = findMethod(workload.method, services, workload.proto, 'loads.a.workload.method');
   return encodeRequest('loads.a.workload.request', method, request);
 }
 
@@ -127,11 +128,11 @@ test('a stream of requests is a list, each checked', async () => {
 
 test('imported files are looked for in the folders of importPaths', async () => {
   writeFileSync(join(folder, 'needs-money.proto'), NEEDS_MONEY);
-  const workload = { proto: join(folder, 'needs-money.proto'), importPaths: [] };
-  await expect(protoServices('a', workload)).rejects.toThrow(
+  const proto = join(folder, 'needs-money.proto');
+  await expect(loadProtoServices('clients.grpc', proto, [])).rejects.toThrow(
     'money.proto; the folders of imported files can be given as importPaths',
   );
-  const services = await protoServices('a', { ...workload, importPaths: [join(import.meta.dirname, 'testing')] });
+  const services = await loadProtoServices('clients.grpc', proto, [join(import.meta.dirname, 'testing')]);
   expect([...services.keys()]).toEqual(['Bank']);
 });
 

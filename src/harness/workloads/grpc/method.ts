@@ -9,47 +9,50 @@ const MAX_LISTED_CHARACTERS = 2_000;
 
 /** Checks method and request against the .proto file. Throws ScenarioError, which names `load`. */
 export async function checkGrpcWorkload(load: string, workload: ValidGrpc & { readonly proto: string }): Promise<void> {
-  const method = findMethod(load, workload, await protoServices(load, workload), workload.proto);
-  if (workload.request !== undefined) encodeRequest(`loads.${load}.workload.request`, method, workload.request);
+  const path = `loads.${load}.workload`;
+  const services = await loadProtoServices(path, workload.proto, workload.importPaths);
+  const method = findMethod(workload.method, services, workload.proto, `${path}.method`);
+  if (workload.request !== undefined) encodeRequest(`${path}.request`, method, workload.request);
 }
 
-/** Returns the services of the workload's .proto file. Throws ScenarioError. */
-export async function protoServices(
-  load: string,
-  { proto, importPaths }: Pick<ValidGrpc, 'importPaths'> & { readonly proto: string },
-): Promise<Services> {
+/**
+ * Returns the services of a .proto file.
+ * @param path names the options in messages, such as 'clients.grpc'
+ * @throws ScenarioError
+ */
+export async function loadProtoServices(path: string, proto: string, importPaths: readonly string[]): Promise<Services> {
   try {
     return await readProto(proto, importPaths);
   } catch (error) {
     const { code, message, path: missing } = error as NodeJS.ErrnoException;
     const reason =
       code === 'ENOENT' ? `there is no file ${missing}; the folders of imported files can be given as importPaths` : message;
-    throw new ScenarioError([`loads.${load}.workload.proto: '${proto}' cannot be loaded: ${reason}`], { cause: error });
+    throw new ScenarioError([`${path}.proto: '${proto}' cannot be loaded: ${reason}`], { cause: error });
   }
 }
 
-/** Throws ScenarioError with the known names. `source` is the file or server, for messages. */
-export function findMethod(
-  load: string,
-  { method: wanted }: Pick<ValidGrpc, 'method'>,
-  services: Services,
-  source: string,
-): Method {
-  const path = `loads.${load}.workload.method`;
+/**
+ * Looks up 'package.Service/Method'.
+ * @param source the file or server that has described the services, for messages
+ * @param option path of the option that names the method, with which messages then begin
+ * @throws ScenarioError with the names that exist
+ */
+export function findMethod(wanted: string, services: Services, source: string, option?: string): Method {
+  const prefix = option === undefined ? '' : `${option}: `;
   const [serviceName = '', methodName = ''] = wanted.split('/');
   const service = services.get(serviceName);
   if (service === undefined) {
     const names = [...services.keys()];
     const there = names.length === 0 ? 'no service' : listOf(names);
     throw new ScenarioError([
-      `${path}: there is no service '${serviceName}' in ${source}; there is ${there}${didYouMean(serviceName, names)}`,
+      `${prefix}there is no service '${serviceName}' in ${source}; there is ${there}${didYouMean(serviceName, names)}`,
     ]);
   }
   const method = service.get(methodName);
   if (method !== undefined) return method;
   const names = [...service.keys()];
   throw new ScenarioError([
-    `${path}: ${serviceName} has no method '${methodName}'; it has ${listOf(names)}${didYouMean(methodName, names)}`,
+    `${prefix}${serviceName} has no method '${methodName}'; it has ${listOf(names)}${didYouMean(methodName, names)}`,
   ]);
 }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { aFunction, integer, matching, options, text } from '../../result/options/options.ts';
+import { aFunction, integer, matching, options } from '../../result/options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
-import { tlsOptions, type ValidTls } from '../tls-options.ts';
+import { grpcTransportOptions, normalizeTls, type ValidGrpcTransport } from './transport-options.ts';
 
 const MAX_REPLIES = 1_000_000_000;
 
@@ -9,8 +9,6 @@ const message = z.record(z.string(), z.unknown());
 
 export const grpc = options({
   kind: z.literal('grpc'),
-  proto: text('the path of a .proto file').optional(),
-  importPaths: z.array(text('the path of a folder'), 'must be a list of folders').default([]),
   method: matching(/^[\w.]+\/\w+$/, "a method such as 'package.Service/Method'"),
   request: z
     .union([message, z.array(message), aFunction()], 'must be an object, a list of objects, or a function that returns either')
@@ -19,14 +17,11 @@ export const grpc = options({
   replies: integer(1, MAX_REPLIES).optional(),
   ...requestOptions,
   maxAnswerBytes,
-  tls: z.union([z.boolean(), tlsOptions], "must be true, or an object such as { ca: 'ca.pem' }").default(false),
+  ...grpcTransportOptions,
 });
 
-export interface ValidGrpc {
+export interface ValidGrpc extends ValidGrpcTransport {
   readonly kind: 'grpc';
-  /** Undefined to ask the server. */
-  readonly proto?: string | undefined;
-  readonly importPaths: readonly string[];
   readonly method: string;
   /** Undefined for the system's gRPC servers. */
   readonly service?: string | undefined;
@@ -40,9 +35,6 @@ export interface ValidGrpc {
   readonly maxAnswerBytes?: number | undefined;
   /** Undefined to use the scenario's timeout. */
   readonly timeoutMs: number | undefined;
-  readonly connections?: number | undefined;
-  /** Undefined for no encryption. */
-  readonly tls: ValidTls | undefined;
 }
 
 /** Leaves functions out. Their callers load the scenario's module. */
@@ -52,7 +44,7 @@ export function validGrpc({ request, check, timeout, tls, ...same }: z.output<ty
     request: typeof request === 'function' ? undefined : (asData(request) as ValidGrpc['request']),
     isChecked: check !== undefined,
     timeoutMs: timeout,
-    tls: tls === true ? { insecure: false } : tls === false ? undefined : tls,
+    tls: normalizeTls(tls),
   };
 }
 

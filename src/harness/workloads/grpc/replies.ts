@@ -1,0 +1,92 @@
+// Receives the replies of one gRPC call within their limits, and decides the outcome of the call.
+
+import { status as grpcStatus } from '@grpc/grpc-js';
+import { known } from '../../../runtime/assert.ts';
+import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
+import type { Answer } from '../operation.ts';
+import type { GrpcResult } from './call.ts';
+import { FrameError } from './frames.ts';
+import { checkMessage, decodeMessage } from './protobuf-decode.ts';
+import type { Method } from './protobuf-schema.ts';
+
+/** Options that a `grpc` workload and a call in a flow both have. */
+export interface ReplyLimits {
+  /** Number of replies after which the call is cancelled and counts as ok. */
+  readonly replies?: number | undefined;
+  /** Limit for one reply. If it exceeds the limit for all kept replies, it raises that too. */
+  readonly maxAnswerBytes?: number | undefined;
+}
+
+/** Limit for all replies of one call that are kept in memory. It equals that for an HTTP body. */
+const MAX_KEPT_BYTES = DEFAULT_MAX_ANSWER_BYTES;
+/** Memory that a reply takes besides its own bytes, so that empty replies count too. */
+const OVERHEAD_BYTES = 100;
+
+/** Statuses that mean that the server refused the call without side effects. */
+const REFUSALS: ReadonlySet<grpcStatus> = new Set([
+  grpcStatus.INVALID_ARGUMENT,
+  grpcStatus.NOT_FOUND,
+  grpcStatus.ALREADY_EXISTS,
+  grpcStatus.PERMISSION_DENIED,
+  grpcStatus.FAILED_PRECONDITION,
+  grpcStatus.OUT_OF_RANGE,
+  grpcStatus.UNIMPLEMENTED,
+  grpcStatus.UNAUTHENTICATED,
+]);
+
+export class Replies {
+  readonly #method: Method;
+  readonly #limits: ReplyLimits;
+  /** Undefined if the replies are only counted. */
+  readonly #kept: Buffer[] | undefined;
+  #keptBytes = 0;
+  #count = 0;
+
+  /** @param mode 'keep' if `decode` will be called */
+  constructor(method: Method, limits: ReplyLimits, mode: 'keep' | 'count') {
+    this.#method = method;
+    this.#limits = limits;
+    this.#kept = mode === 'keep' ? [] : undefined;
+  }
+
+  /** Takes the next reply, and returns whether it is the last one that is wanted. @throws Error if it is refused */
+  add(message: Buffer): boolean {
+    checkMessage(message);
+    if (this.#count > 0 && !this.#method.replyStream)
+      throw new FrameError('the server sent several replies, but the method has one');
+    if (this.#kept !== undefined) {
+      const maxBytes = Math.max(MAX_KEPT_BYTES, (this.#limits.maxAnswerBytes ?? 0) + OVERHEAD_BYTES);
+      this.#keptBytes += message.length + OVERHEAD_BYTES;
+      if (this.#keptBytes > maxBytes)
+        throw new FrameError(
+          `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; the option replies ends a call earlier`,
+          true,
+        );
+      this.#kept.push(message);
+    }
+    return ++this.#count === this.#limits.replies;
+  }
+
+  /** Returns the outcome of the call that has ended with `result`. */
+  judge({ code, message, isStated, wasSent, exchange }: GrpcResult): Answer {
+    if (code === grpcStatus.OK)
+      return this.#count === 0 && !this.#method.replyStream
+        ? { outcome: 'info', code: 'INTERNAL', message: 'the server sent the status OK and no reply', exchange }
+        : { outcome: 'ok', exchange };
+    // A server that has replied has begun its work, whatever status follows.
+    const isRefusal = !wasSent || (isStated === true && this.#count === 0 && REFUSALS.has(code));
+    return {
+      outcome: isRefusal ? 'fail' : 'info',
+      code: known(grpcStatus[code], 'a status'),
+      ...(message !== '' && { message }),
+      exchange,
+    };
+  }
+
+  /** Returns the reply as protobuf's JSON, or the list of a stream's replies. @throws Error if one does not fit its type */
+  decode(): unknown {
+    const { reply, replyStream } = this.#method;
+    const replies = known(this.#kept, 'the replies were kept').map((message) => decodeMessage(message, reply));
+    return replyStream ? replies : replies[0];
+  }
+}
