@@ -1,3 +1,4 @@
+import { sum } from '../../runtime/sum.ts';
 import { executorOf } from '../workloads/executors/registry.ts';
 import { keepsData, type ValidLoad } from './valid-scenario.ts';
 
@@ -14,7 +15,7 @@ const MAX_DEFAULT_GENERATORS = 8;
  */
 export function defaultGenerators(loads: readonly ValidLoad[], cores: number): number {
   if (loads.some(({ workload }) => keepsData(workload))) return 1;
-  const useful = loads.reduce((sum, load) => sum + usefulFor(load), 0);
+  const useful = sum(loads, usefulFor);
   return Math.max(1, Math.min(MAX_DEFAULT_GENERATORS, Math.floor((cores - 1) / 2), Math.floor(useful)));
 }
 

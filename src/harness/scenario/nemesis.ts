@@ -1,5 +1,6 @@
 import { known } from '../../runtime/assert.ts';
 import { Random } from '../../runtime/random.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import type { PlannedFault } from '../faults/schedule.ts';
 import { harmsSyncedData, isBearable } from '../faults/together.ts';
@@ -64,7 +65,7 @@ function within({ shortestMs, longestMs }: ValidRange, random: Random): number {
 
 /** Chooses an item by weight. Uses one random number even if there is no item. */
 export function weighted<T extends { readonly weight: number }>(items: readonly T[], random: Random): T | undefined {
-  let rest = random.float() * items.reduce((sum, { weight }) => sum + weight, 0);
+  let rest = random.float() * sum(items, ({ weight }) => weight);
   if (items.length === 0) return undefined;
   return items.find(({ weight }) => (rest -= weight) < 0) ?? known(items.at(-1), 'there is at least one');
 }

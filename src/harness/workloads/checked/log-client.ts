@@ -2,6 +2,7 @@
 
 import { inspect } from 'node:util';
 import { systemClock } from '../../../runtime/clock.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import { highestOffset, isOffset, type Offset } from '../../history/offsets.ts';
 import { numberFrom } from './checked-workload.ts';
 
@@ -133,10 +134,8 @@ class Watch {
   }
 
   async #nextWithin(ms: number): Promise<IteratorResult<LogRecord> | undefined> {
-    const late = Promise.withResolvers<undefined>();
-    const cancel = systemClock.schedule(ms, () => late.resolve(undefined));
-    // The race also handles a rejection that comes after it, which the next call then sees.
-    const result = await Promise.race([(this.#next ??= this.#iterator.next()), late.promise]).finally(cancel);
+    // After a timeout the promise is kept, so the next call gets its record or its error.
+    const result = await withTimeout(systemClock, ms, (this.#next ??= this.#iterator.next()), () => undefined);
     if (result !== undefined) this.#next = undefined;
     return result;
   }

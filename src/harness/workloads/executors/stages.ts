@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { duration, options } from '../../result/options/options.ts';
 
 /** Part of a ramp: a straight line from the previous target to this one. */
@@ -34,7 +35,7 @@ export function stages(target: z.ZodNumber, example: number) {
 
 export function rampOf(input: readonly { readonly target: number; readonly duration: number }[]): Ramp {
   const all = input.map(({ target, duration: durationMs }): ValidStage => ({ target, durationMs }));
-  return { stages: all, durationMs: all.reduce((sum, { durationMs }) => sum + durationMs, 0) };
+  return { stages: all, durationMs: sum(all, ({ durationMs }) => durationMs) };
 }
 
 /** Returns the load with all stages stretched in proportion. */

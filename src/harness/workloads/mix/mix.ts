@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { known } from '../../../runtime/assert.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { Kinds, options, positive } from '../../result/options/options.ts';
 import type { NumberedAction } from '../action.ts';
 import { userFunction } from '../function/function.ts';
@@ -88,7 +89,7 @@ export const mix: WorkloadKind<MixWorkload, z.output<typeof schema>, ValidMix, N
       const { isRead = false } = kind.plan(workload, context).next(0) as NumberedAction;
       return { name, weight, isRead };
     });
-    const total = choices.reduce((sum, { weight }) => sum + weight, 0);
+    const total = sum(choices, ({ weight }) => weight);
     let taken = 0;
     return {
       next(user) {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { known } from '../../../runtime/assert.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { options, positive, text } from '../../result/options/options.ts';
 import type { PlainAction } from '../action.ts';
 import type { ErrorCodes, WorkloadKind } from '../workload-kind.ts';
@@ -56,7 +57,7 @@ export const sql: WorkloadKind<SqlWorkload, z.output<typeof schema>, ValidSql, S
   errorCodes: sqlErrorCodes,
   requestSpan: undefined,
   plan({ statements }, { random, freshValue }) {
-    const total = statements.reduce((sum, { weight }) => sum + weight, 0);
+    const total = sum(statements, ({ weight }) => weight);
     const pick = (): Required<SqlStatement> => {
       let draw = random.float() * total;
       return statements.find(({ weight }) => (draw -= weight) < 0) ?? known(statements.at(-1), 'a statement');

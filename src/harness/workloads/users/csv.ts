@@ -3,6 +3,7 @@
 // because rows hold passwords.
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import { numberOf } from './csv-number.ts';
 import { type Dialect, QuoteError, RecordReader } from './csv-records.ts';
 import { allocateIndex, nextLine } from './file-text.ts';
@@ -207,7 +208,7 @@ function widthProblem(line: number, cells: readonly string[], needed: number, de
       ? 'complete the line, or remove it if it is a note'
       : `put a value with ${JSON.stringify(delimiter)} in quotation marks, or name the line of the header with headerLine`;
   return new Error(
-    `line ${line} has ${found} ${found === 1 ? 'value' : 'values'}, but there ${needed === 1 ? 'is 1 column' : `are ${needed} columns`}: ${advice}`,
+    `line ${line} has ${plural(found, 'value')}, but there ${needed === 1 ? 'is' : 'are'} ${plural(needed, 'column')}: ${advice}`,
   );
 }
 

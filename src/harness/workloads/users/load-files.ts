@@ -4,6 +4,7 @@ import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } fro
 import { basename, extname, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { ScenarioError } from '../../result/options/options.ts';
 import { sharedBytes } from './file-text.ts';
 import type { RowOptions, ValidDataFile, ValidLoadFiles } from './options.ts';
@@ -125,7 +126,7 @@ export function rowProblems(load: string, tables: readonly Table[], users: numbe
     const needed = per === 'user' ? users : (iterations ?? 0);
     if (order !== 'once' || rows.length >= needed) return [];
     return [
-      `loads.${load}.data.${name}: ${file} has ${rows.length} ${rows.length === 1 ? 'row' : 'rows'}, but the load has ${needed} ${per}s that need one each: add rows, or write order: 'in-turn' to use them again`,
+      `loads.${load}.data.${name}: ${file} has ${plural(rows.length, 'row')}, but the load has ${formatCount(needed)} ${per}s that need one each: add rows, or write order: 'in-turn' to use them again`,
     ];
   });
 }
