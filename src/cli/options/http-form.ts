@@ -25,17 +25,17 @@ const TYPES: ReadonlyMap<string, string> = new Map([
   ['.xml', 'application/xml'],
 ]);
 
-type Read = (path: string) => Promise<Buffer>;
+type FormFileReader = (path: string) => Promise<Buffer>;
 
 /** @throws UsageError */
-export async function formOf(fields: readonly FormField[], read: Read): Promise<{ body: Buffer; boundary: string }> {
+export async function formOf(fields: readonly FormField[], read: FormFileReader): Promise<{ body: Buffer; boundary: string }> {
   const parts: FormPart<Buffer>[] = [];
   for (const field of fields) parts.push(await partOf(field, read));
   const { boundary, pieces } = encodeMultipart(parts);
   return { body: Buffer.concat(pieces.map((piece) => Buffer.from(piece))), boundary };
 }
 
-async function partOf({ text, isLiteral }: FormField, read: Read): Promise<FormPart<Buffer>> {
+async function partOf({ text, isLiteral }: FormField, read: FormFileReader): Promise<FormPart<Buffer>> {
   const [, name, rest = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   // The text may be a secret.
   if (name === undefined) throw new UsageError('--form takes NAME=VALUE, NAME=@FILE or NAME=<FILE');

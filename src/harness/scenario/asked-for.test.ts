@@ -40,8 +40,8 @@ test.each<[string, ExternalOptions, object, object, boolean, string[]]>([
 test.runIf(onLinux('knowing a node by its command line'))('a node of this machine is known by its command line', async () => {
   const program =
     "const server = require('node:net').createServer().listen(0, '127.0.0.1', () => console.log(`${server.address().port}`))";
-  const listen = async (...words: string[]): Promise<string> => {
-    const child: ChildProcess = spawn(process.execPath, ['--eval', program, ...words]);
+  const listen = async (...args: string[]): Promise<string> => {
+    const child: ChildProcess = spawn(process.execPath, ['--eval', program, ...args]);
     onTestFinished(() => void child.kill());
     return `127.0.0.1:${Number(await once(child.stdout as Readable, 'data'))}`;
   };

@@ -15,19 +15,19 @@ type Described = Error & { readonly code?: unknown; readonly maybeApplied?: unkn
 
 /** Counts the operation as possibly applied, unless the error denies it. A hint ends the message. */
 export function failureOf(thrown: unknown, hint?: string): Failure {
-  if (!(thrown instanceof Error)) return { outcome: 'info', code: 'Error', message: cut(textOf(thrown), 'message') };
+  if (!(thrown instanceof Error)) return { outcome: 'info', code: 'Error', message: cut(formatThrown(thrown), 'message') };
   const { code, maybeApplied, name, message, cause } = thrown as Described;
   // The message of fetch is always 'fetch failed'. The reason is in the cause.
   const reason =
     cause instanceof Error ? [cause.message || (cause as Described).code].filter((text) => typeof text === 'string') : [];
   return {
     outcome: maybeApplied === false ? 'fail' : 'info',
-    code: cut(typeof code === 'string' ? code : textOf(name), 'code'),
-    message: cut([textOf(message), ...reason].join(': ') + (hint === undefined ? '' : `; ${hint}`), 'message'),
+    code: cut(typeof code === 'string' ? code : formatThrown(name), 'code'),
+    message: cut([formatThrown(message), ...reason].join(': ') + (hint === undefined ? '' : `; ${hint}`), 'message'),
   };
 }
 
-function textOf(value: unknown): string {
+function formatThrown(value: unknown): string {
   return typeof value === 'string' ? value : inspect(value);
 }
 

@@ -111,7 +111,7 @@ class EtcdStore {
   /** Each call may take until the deadline. */
   #store(limits: Limits): KeyValueStore {
     return {
-      get: async (key) => textOf(await this.#read(this.#key(key), limits)),
+      get: async (key) => decodeValueIfFound(await this.#read(this.#key(key), limits)),
       put: (key, value) => this.#put(this.#key(key), value, limits),
       replace: (key, from, to) => {
         const holds: Compare = { key: this.#key(key), result: 'EQUAL', target: 'VALUE', value: Buffer.from(from) };
@@ -131,7 +131,7 @@ class EtcdStore {
   async #change(keys: readonly Uint8Array[], decide: Parameters<KeyValueStore['change']>[1], limits: Limits): Promise<boolean> {
     for (const delayMs of backoffDelays(BACKOFF, this.#random)) {
       const found = await this.#readTogether(keys, limits);
-      const decided = decide(found.map(textOf));
+      const decided = decide(found.map(decodeValueIfFound));
       if (decided === undefined) return false;
       const same = keys.map((key, at) => unchanged(key, found[at]?.modRevision));
       const writes = keys.flatMap((key, at): [Uint8Array, Uint8Array][] => {
@@ -245,7 +245,7 @@ function valueOf({ value = Buffer.of() }: KeyValue): string {
   return Buffer.from(value).toString();
 }
 
-function textOf(found: KeyValue | undefined): string | undefined {
+function decodeValueIfFound(found: KeyValue | undefined): string | undefined {
   return found && valueOf(found);
 }
 

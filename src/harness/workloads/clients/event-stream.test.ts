@@ -126,8 +126,8 @@ test.each<[status: number, body: string, options: StreamOptions, answer: object]
   },
 );
 
-function eventsOf(type: string, body: string, bytesAtOnce: number, mostBytes = 10_000) {
-  const stream = new EventStream({}, new StreamTimes(undefined, undefined, '', systemClock), mostBytes);
+function eventsOf(type: string, body: string, bytesAtOnce: number, maxBytes = 10_000) {
+  const stream = new EventStream({}, new StreamTimes(undefined, undefined, '', systemClock), maxBytes);
   const bytes = Buffer.from(body);
   stream.began({ 'content-type': type });
   try {

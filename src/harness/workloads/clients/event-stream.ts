@@ -39,7 +39,7 @@ export class EventStream {
   readonly #options: StreamOptions;
   readonly #onEvent: StreamOptions['onEvent'];
   readonly #times: StreamTimes;
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
   readonly #room: AnswerRoom;
   readonly #decoder = new TextDecoder();
   #feed: (text: string) => void = () => {};
@@ -50,13 +50,13 @@ export class EventStream {
   #rest = '';
   #firstLine: string | undefined;
 
-  constructor(options: StreamOptions, times: StreamTimes, mostBytes: number) {
+  constructor(options: StreamOptions, times: StreamTimes, maxBytes: number) {
     this.#options = options;
     // The connection would call it in the context of the iteration that opened the connection.
     this.#onEvent = typeof options.onEvent === 'function' ? AsyncLocalStorage.bind(options.onEvent) : options.onEvent;
     this.#times = times;
-    this.#mostBytes = mostBytes;
-    this.#room = new AnswerRoom(mostBytes);
+    this.#maxBytes = maxBytes;
+    this.#room = new AnswerRoom(maxBytes);
   }
 
   /** @param needsEvents false for a response that is no stream by its status or method */
@@ -110,11 +110,11 @@ export class EventStream {
       if (!isDone) this.#emit(data, event, id);
     };
     const parser = createParser({
-      maxBufferSize: this.#mostBytes,
+      maxBufferSize: this.#maxBytes,
       onEvent: (message) => receive(message),
       // Browsers ignore unknown fields too.
       onError: ({ type }) => {
-        if (type === 'max-buffer-size-exceeded') throw new AnswerTooLarge('an event has', this.#mostBytes);
+        if (type === 'max-buffer-size-exceeded') throw new AnswerTooLarge('an event has', this.#maxBytes);
       },
     });
     let tail = '';
@@ -152,7 +152,7 @@ export class EventStream {
     this.#rest = lines.pop() as string;
     this.#firstLine ??= lines.find((line) => line.trim() !== '');
     for (const line of lines) if (line.trim() !== '') this.#emit(line.endsWith('\r') ? line.slice(0, -1) : line);
-    if (this.#rest.length > this.#mostBytes) throw new AnswerTooLarge('a line has', this.#mostBytes);
+    if (this.#rest.length > this.#maxBytes) throw new AnswerTooLarge('a line has', this.#maxBytes);
   }
 
   #emit(data: string, event = 'message', id?: string): void {

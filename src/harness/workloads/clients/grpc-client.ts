@@ -8,7 +8,7 @@ import type { CallOptions, GrpcClient } from './inputs.ts';
 import { refuseUnknown, unsendable, unsent } from './request-error.ts';
 import type { GrpcCalls } from './grpc-calls.ts';
 
-const OF_CALLS: ReadonlySet<string> = new Set<keyof CallOptions>([
+const CALL_OPTIONS: ReadonlySet<string> = new Set<keyof CallOptions>([
   'name',
   'metadata',
   'service',
@@ -37,7 +37,7 @@ export function grpcClient(source: GrpcSource, use: ClientUse): GrpcClient {
   // One signal serves all calls of the user, because making one takes microseconds.
   let abort: AbortController | undefined;
   const call: GrpcClient['call'] = async (method, request = {}, options = {}) => {
-    refuseUnknown(options, OF_CALLS);
+    refuseUnknown(options, CALL_OPTIONS);
     const { maxAnswerBytes } = options;
     if (maxAnswerBytes !== undefined && !(Number.isInteger(maxAnswerBytes) && maxAnswerBytes > 0))
       throw unsendable(`maxAnswerBytes must be a whole number of bytes above 0, not ${inspect(maxAnswerBytes)}`);

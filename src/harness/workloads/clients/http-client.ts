@@ -4,7 +4,7 @@ import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { markSource } from '../error-sources.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
-import { textOf } from '../http/decoding.ts';
+import { decodeBodyText } from '../http/decoding.ts';
 import { statusesOf } from '../http/options.ts';
 import { Outgoing, sentBody } from '../http/outgoing.ts';
 import { RedirectChain, type RequestTarget } from '../http/redirect-chain.ts';
@@ -19,7 +19,7 @@ import { addHeaders, addQuery, bodyOf, defaultName } from './request-parts.ts';
 import type { SharedHttp } from './shared-http.ts';
 import { StreamTimes } from './stream-times.ts';
 
-const OF_REQUESTS: ReadonlySet<string> = new Set<keyof RequestOptions>([
+const REQUEST_OPTIONS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'name',
   'query',
   'json',
@@ -32,7 +32,7 @@ const OF_REQUESTS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'service',
   'maxAnswerBytes',
 ]);
-const OF_STREAMS: ReadonlySet<string> = new Set([...OF_REQUESTS, 'method', 'format', 'events', 'onEvent', 'allowEmpty']);
+const STREAM_OPTIONS: ReadonlySet<string> = new Set([...REQUEST_OPTIONS, 'method', 'format', 'events', 'onEvent', 'allowEmpty']);
 
 const STREAM_TIMEOUT_MS = 120_000;
 const NO_OPTIONS: RequestOptions = {};
@@ -131,7 +131,7 @@ export class ClientHttp implements FlowHttp {
 
   #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): RequestTarget {
     // Clients of checked workloads could always pass objects with further fields.
-    if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? OF_STREAMS : OF_REQUESTS);
+    if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
     if (options.format !== undefined && !FORMATS.includes(options.format))
       throw unsendable(`the format of a stream is one of ${FORMATS.join(', ')}, not '${options.format}'`);
     if (!/^[A-Za-z-]+$/.test(method)) throw unsendable(`a request has a method such as 'GET', not '${shownUrl(method)}'`);
@@ -201,8 +201,8 @@ function replyOf({ hop: { status, headers, body, outgoing } }: Received): FlowRe
     headers: { ...headers },
     url: outgoing.line.url,
     body,
-    text: () => textOf(body, headers),
-    json: () => (body.length === 0 ? undefined : (JSON.parse(textOf(body, headers)) as unknown)),
+    text: () => decodeBodyText(body, headers),
+    json: () => (body.length === 0 ? undefined : (JSON.parse(decodeBodyText(body, headers)) as unknown)),
   };
 }
 

@@ -22,7 +22,7 @@ import type { GrpcChannel } from './channel.ts';
 import { frameOf } from './frames.ts';
 import { Replies } from './replies.ts';
 import { createGrpcTransport, type DescribedServices, encodeMetadata, type GrpcTransport } from './transport.ts';
-import { complaintOf, isThenable } from '../http/check.ts';
+import { findCheckProblem, isThenable } from '../http/check.ts';
 import { inTurn, serversOf } from '../addresses.ts';
 
 interface Prepared {
@@ -190,7 +190,7 @@ async function call(
 /** Returns the problem that the check finds in the replies, if any. */
 async function runCheck(check: NonNullable<GrpcWorkload['check']>, replies: Replies): Promise<string | undefined> {
   try {
-    return complaintOf(await check(replies.decode()));
+    return findCheckProblem(await check(replies.decode()));
   } catch (error) {
     return errorMessage(error);
   }

@@ -34,10 +34,10 @@ export class FrameReader {
   #pieces: Buffer[] = [];
   #bytes = 0;
   #wantedBytes = PREFIX_BYTES;
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
 
-  constructor(mostBytes = DEFAULT_MAX_MESSAGE_BYTES) {
-    this.#mostBytes = mostBytes;
+  constructor(maxBytes = DEFAULT_MAX_MESSAGE_BYTES) {
+    this.#maxBytes = maxBytes;
   }
 
   get isWithinMessage(): boolean {
@@ -56,32 +56,32 @@ export class FrameReader {
     let rest = this.#pieces.length === 1 ? chunk : Buffer.concat(this.#pieces);
     for (this.#wantedBytes = PREFIX_BYTES; rest.length >= PREFIX_BYTES; this.#wantedBytes = PREFIX_BYTES) {
       const [flag, length] = [rest[0] as number, rest.readUInt32BE(1)];
-      if (length > this.#mostBytes) throw tooLarge(`of ${length} bytes`, this.#mostBytes);
+      if (length > this.#maxBytes) throw tooLarge(`of ${length} bytes`, this.#maxBytes);
       if (flag > 1) throw new FrameError(`the server sent a message that begins with ${flag}, not with 0 or 1`);
       this.#wantedBytes += length;
       if (rest.length < this.#wantedBytes) break;
       const message = rest.subarray(PREFIX_BYTES, this.#wantedBytes);
       rest = rest.subarray(this.#wantedBytes);
-      yield flag === 0 ? message : decompressed(message, encoding, this.#mostBytes);
+      yield flag === 0 ? message : decompressed(message, encoding, this.#maxBytes);
     }
     this.#pieces = rest.length === 0 ? [] : [rest];
     this.#bytes = rest.length;
   }
 }
 
-function decompressed(message: Buffer, encoding: string, mostBytes: number): Buffer {
-  const limit = { maxOutputLength: mostBytes };
+function decompressed(message: Buffer, encoding: string, maxBytes: number): Buffer {
+  const limit = { maxOutputLength: maxBytes };
   try {
     if (encoding === 'gzip') return gunzipSync(message, limit);
     if (encoding === 'deflate') return inflateSync(message, limit);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
-      throw tooLarge('that is larger when decompressed', mostBytes);
+      throw tooLarge('that is larger when decompressed', maxBytes);
     throw new FrameError(`the server sent a message that is not valid ${encoding}`);
   }
   throw new FrameError(`the server sent a message compressed with '${encoding.slice(0, 100)}', which was not offered`);
 }
 
-function tooLarge(what: string, mostBytes: number): FrameError {
-  return new FrameError(`the server sent a message ${what}; at most ${mostBytes} are read (maxAnswerBytes raises that)`, true);
+function tooLarge(what: string, maxBytes: number): FrameError {
+  return new FrameError(`the server sent a message ${what}; at most ${maxBytes} are read (maxAnswerBytes raises that)`, true);
 }

@@ -37,8 +37,8 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function start(program: string, ...words: string[]): ChildProcess {
-  const child = spawn(program, words, { stdio: 'ignore' });
+function start(program: string, ...args: string[]): ChildProcess {
+  const child = spawn(program, args, { stdio: 'ignore' });
   const exited = once(child, 'exit');
   cleanups.push(() => child.kill('SIGKILL') && exited);
   return child;
@@ -46,9 +46,9 @@ function start(program: string, ...words: string[]): ChildProcess {
 
 /** @returns a call, and a promise that resolves when grpcurl is about to send it */
 function grpcurl(address: string, method: string, seconds = 20): { code: Promise<string>; sending: Promise<unknown> } {
-  const words = ['-v', '-plaintext', '-max-time', `${seconds}`, '-import-path', folder, '-proto', 'etcd.proto', address, method];
+  const args = ['-v', '-plaintext', '-max-time', `${seconds}`, '-import-path', folder, '-proto', 'etcd.proto', address, method];
   const [code, sending] = [Promise.withResolvers<string>(), Promise.withResolvers<void>()];
-  const { stdout } = execFile('grpcurl', words, (error, _, stderr) => {
+  const { stdout } = execFile('grpcurl', args, (error, _, stderr) => {
     const name = /(?:Code:|code =) (\w+)/.exec(stderr)?.[1]?.replace('Canceled', 'Cancelled');
     code.resolve(error === null ? 'OK' : (name?.replaceAll(/(?<=.)(?=[A-Z])/g, '_').toUpperCase() ?? stderr));
   });

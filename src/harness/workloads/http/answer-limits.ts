@@ -16,29 +16,29 @@ export class AnswerTooLarge extends Error {
   readonly code = ANSWER_TOO_LARGE;
 
   /** @param what the words before the size, such as 'the body has' */
-  constructor(what: string, mostBytes: number) {
-    const size = mostBytes % 2 ** 20 === 0 ? `${mostBytes / 2 ** 20} MiB` : `${mostBytes} bytes`;
+  constructor(what: string, maxBytes: number) {
+    const size = maxBytes % 2 ** 20 === 0 ? `${maxBytes / 2 ** 20} MiB` : `${maxBytes} bytes`;
     super(`${what} more than ${size} (maxAnswerBytes raises the limit)`);
   }
 }
 
 /** Counts the bytes of one answer. */
 export class AnswerRoom {
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
   #bytes = 0;
 
-  constructor(mostBytes: number) {
-    this.#mostBytes = mostBytes;
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   get leftBytes(): number {
-    return this.#mostBytes - this.#bytes;
+    return this.#maxBytes - this.#bytes;
   }
 
   /** @throws AnswerTooLarge */
   take(bytes: number): void {
-    const togetherBytes = TOGETHER * Math.max(this.#mostBytes, DEFAULT_MAX_ANSWER_BYTES);
-    if (this.#bytes + bytes > this.#mostBytes) throw new AnswerTooLarge('the body has', this.#mostBytes);
+    const togetherBytes = TOGETHER * Math.max(this.#maxBytes, DEFAULT_MAX_ANSWER_BYTES);
+    if (this.#bytes + bytes > this.#maxBytes) throw new AnswerTooLarge('the body has', this.#maxBytes);
     if (this.#bytes + bytes > SMALL_BYTES && heldBytes + bytes > togetherBytes)
       throw new AnswerTooLarge('the bodies of all answers under way have', togetherBytes);
     this.#bytes += bytes;
@@ -61,8 +61,8 @@ export class KeptBody {
   /** Number of pieces at the start that are joined groups. */
   #groups = 0;
 
-  constructor(mostBytes: number) {
-    this.#room = new AnswerRoom(mostBytes);
+  constructor(maxBytes: number) {
+    this.#room = new AnswerRoom(maxBytes);
   }
 
   /** Adds as much of the piece as the limit allows. For limits that are small. */

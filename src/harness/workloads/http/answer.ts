@@ -5,7 +5,7 @@ import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { Answer } from '../operation.ts';
 import type { ValidHttp } from './options.ts';
 import type { HttpAnswer } from './inputs.ts';
-import { decompressed, textOf } from './decoding.ts';
+import { decompressed, decodeBodyText } from './decoding.ts';
 import { REDIRECTS } from './redirect-rules.ts';
 import { plainMessage } from '../tls.ts';
 
@@ -31,7 +31,11 @@ export function answered(request: JudgedRequest, status: number, explanation?: B
     location === undefined
       ? explanation && readable(request, explanation, headers ?? {})
       : `redirects to ${shownPlace(request, location) || 'the same path'}`;
-  return { outcome: outcomeOf(request, saysNothing(status)), code: `HTTP_${status}`, ...(message !== undefined && { message }) };
+  return {
+    outcome: outcomeOf(request, mayHaveProcessed(status)),
+    code: `HTTP_${status}`,
+    ...(message !== undefined && { message }),
+  };
 }
 
 export function isExpected({ expectStatus }: JudgedRequest, status: number): boolean {
@@ -68,7 +72,10 @@ function readable(request: JudgedRequest, beginning: Buffer, headers: HttpAnswer
     // The status says enough.
     return undefined;
   }
-  const text = hideSecrets(textOf(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4), request.secrets)
+  const text = hideSecrets(
+    decodeBodyText(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4),
+    request.secrets,
+  )
     .replaceAll(/\s+/g, ' ')
     .trim()
     .slice(0, LONGEST_MESSAGE);
@@ -115,6 +122,6 @@ function outcomeOf({ method }: JudgedRequest, maybeApplied: boolean): 'fail' | '
  * implemented), 503 (unavailable) and 505 (wrong version) mean that it was not. Any other 5xx means
  * that a server failed on the way (RFC 9110, section 15.6).
  */
-function saysNothing(status: number): boolean {
+function mayHaveProcessed(status: number): boolean {
   return status >= 500 && status !== 501 && status !== 503 && status !== 505;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { complaintOf } from './check.ts';
+import { findCheckProblem } from './check.ts';
 
 test.each([
   [{ 'no errors': false, 'has data': true, paid: false }, "the check returned false for 'no errors', 'paid'"],
@@ -12,5 +12,5 @@ test.each([
   [new Date(0), undefined],
   [true, undefined],
 ])('conditions that a check returns together do not count as true: %#', (verdict, problem) => {
-  expect(complaintOf(verdict)).toBe(problem);
+  expect(findCheckProblem(verdict)).toBe(problem);
 });

@@ -6,7 +6,7 @@ import type { Answer } from '../operation.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import type { HttpWorkload } from './inputs.ts';
 import { type JudgedRequest, unanswered } from './answer.ts';
-import { textOf } from './decoding.ts';
+import { decodeBodyText } from './decoding.ts';
 
 export interface ReceivedAnswer {
   readonly status: number;
@@ -25,9 +25,9 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
     // The request was processed, even if its answer is wrong.
     const wrong = (message: string) => done(unanswered(request, CHECK_FAILED, true, message));
     const judge = (verdict: unknown) => {
-      const complaint = complaintOf(verdict);
-      if (complaint === undefined) done({ outcome: 'ok' });
-      else wrong(complaint);
+      const problem = findCheckProblem(verdict);
+      if (problem === undefined) done({ outcome: 'ok' });
+      else wrong(problem);
     };
     const threw = (error: unknown) => {
       // A check that decompresses the body itself needs it as it was sent.
@@ -36,7 +36,7 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
       else wrong(errorMessage(error));
     };
     try {
-      const verdict = check({ status, headers, body, json: () => JSON.parse(textOf(body, headers)) as unknown });
+      const verdict = check({ status, headers, body, json: () => JSON.parse(decodeBodyText(body, headers)) as unknown });
       if (isThenable(verdict)) Promise.resolve(verdict).then(judge, threw);
       else judge(verdict);
     } catch (error) {
@@ -55,7 +55,7 @@ function isOfZlib(error: unknown): boolean {
  * The problem that a check reports, if any. Returned errors count like thrown ones. Everything that
  * JavaScript takes for "no" is a problem, except undefined: a check that only asserts returns that.
  */
-export function complaintOf(verdict: unknown): string | undefined {
+export function findCheckProblem(verdict: unknown): string | undefined {
   if (verdict === undefined) return undefined;
   if (!verdict) return `the check returned ${inspect(verdict)}`;
   return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : judgeConditions(verdict);

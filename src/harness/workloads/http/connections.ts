@@ -17,7 +17,7 @@ export interface HttpConnectionOptions extends ConnectorOptions {
 
 export interface HttpConnectionsOptions extends HttpConnectionOptions {
   /** Limit for the number of connections, >= 1. Undefined: no limit. */
-  readonly most: number | undefined;
+  readonly maxConnections: number | undefined;
 }
 
 export interface Waiting {
@@ -26,14 +26,14 @@ export interface Waiting {
 }
 
 /** Most requests at a time on an HTTP/2 connection. Its server may allow fewer. */
-const STREAMS = 100;
+const MAX_STREAMS = 100;
 
 /**
  * Limit on concurrent connection attempts. When a server stalls, hundreds of requests find no
  * free connection. That many new connections would overflow its queue, take a second each, and keep
  * it slow. Connections that become free serve most of these requests sooner.
  */
-const MAX_AT_A_TIME = 32;
+const MAX_CONNECTING = 32;
 
 /** Makes connections on demand, up to the limits. Beyond them, requests wait in order. */
 export class HttpConnections {
@@ -97,7 +97,7 @@ export class HttpConnections {
 
   get #mayMake(): boolean {
     if (this.#options.http2 && this.#streams === undefined) return this.#all.size === 0;
-    return this.#all.size < (this.#options.most ?? Infinity) && this.#connecting.size < MAX_AT_A_TIME;
+    return this.#all.size < (this.#options.maxConnections ?? Infinity) && this.#connecting.size < MAX_CONNECTING;
   }
 
   /** The connection has been made, or has failed. */
@@ -110,7 +110,7 @@ export class HttpConnections {
     onMade: (connection) => this.#made(connection),
     onStreamLimit: (connection, streams) => {
       // Requests to a server that cannot be reached should fail together, not one after another.
-      const room = streams === undefined ? (this.#streams ?? STREAMS) : Math.max(1, Math.min(STREAMS, streams));
+      const room = streams === undefined ? (this.#streams ?? MAX_STREAMS) : Math.max(1, Math.min(MAX_STREAMS, streams));
       if (streams !== undefined) this.#streams = room;
       this.#resize(connection, room);
       this.#made(connection);
@@ -128,8 +128,8 @@ export class HttpConnections {
 
   /** With HTTP/2, makes all connections at once, so that requests are spread over them. */
   #make(): HttpConnection {
-    const { http2, most = 1 } = this.#options;
-    const count = http2 ? Math.max(1, most - this.#all.size) : 1;
+    const { http2, maxConnections = 1 } = this.#options;
+    const count = http2 ? Math.max(1, maxConnections - this.#all.size) : 1;
     const made = Array.from({ length: count }, () => new HttpConnection(this.#options, this.idleCloses, this.#events));
     // More streams than the server allows would be refused, and nginx then closes the connection.
     const room = this.#streams ?? 1;
@@ -188,7 +188,7 @@ export class HttpConnection {
     this.#client = new Client(origin, {
       connect: connector(),
       allowH2: true,
-      h2Options: { maxConcurrentStreams: STREAMS },
+      h2Options: { maxConcurrentStreams: MAX_STREAMS },
       // Operations have their own deadlines.
       headersTimeout: 0,
       bodyTimeout: 0,

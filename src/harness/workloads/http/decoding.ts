@@ -40,7 +40,7 @@ function inflate(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
  * @param part 'beginning' if the body may have been cut
  * @throws AnswerTooLarge, or an Error if the body is not what the header says
  */
-export function decompressed(body: Buffer, headers: Headers, mostBytes: number, part: 'whole' | 'beginning'): Buffer {
+export function decompressed(body: Buffer, headers: Headers, maxBytes: number, part: 'whole' | 'beginning'): Buffer {
   const given = headers['content-encoding'];
   if (given === undefined || body.length === 0) return body;
   const names = String(given).toLowerCase().split(',');
@@ -49,17 +49,17 @@ export function decompressed(body: Buffer, headers: Headers, mostBytes: number, 
     const coding = CODINGS.get(name.trim());
     if (coding === undefined) return bytes;
     try {
-      return coding.decode(bytes, { maxOutputLength: mostBytes, ...(part === 'beginning' && { finishFlush: coding.flush }) });
+      return coding.decode(bytes, { maxOutputLength: maxBytes, ...(part === 'beginning' && { finishFlush: coding.flush }) });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
-        throw new AnswerTooLarge('the decompressed body has', mostBytes);
+        throw new AnswerTooLarge('the decompressed body has', maxBytes);
       throw new Error(`the body is not valid ${name.trim()}: ${errorMessage(error)}`, { cause: error });
     }
   }, body);
 }
 
 /** The text of a body, without a byte order mark. The mark counts more than the charset. */
-export function textOf(body: Buffer, headers: Headers): string {
+export function decodeBodyText(body: Buffer, headers: Headers): string {
   const charset = /;\s*charset="?([\w.:-]+)/i.exec(String(headers['content-type']))?.[1];
   if (charset === undefined || encodingOf(body) !== 'utf-8') return decodeSavedText(body);
   // Servers often label UTF-8 as Latin-1, whereas real Latin-1 is hardly ever valid UTF-8.

@@ -6,21 +6,21 @@ import { answered, CANCELLED, DEADLINE_EXCEEDED, INVALID_RESPONSE } from './answ
 import type { ValidHttp } from './options.ts';
 import { REDIRECT_FAILED } from './redirect-rules.ts';
 
-const OF_HTTP = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
+const HTTP_CODES = [DEADLINE_EXCEEDED, CANCELLED, INVALID_RESPONSE, ANSWER_TOO_LARGE, 'NO_HTTP2', 'ECONNREFUSED', 'ECONNRESET'];
 /** Codes of Node, its resolver, undici and OpenSSL's certificate checks, and names of errors. */
-const OF_LIBRARIES =
+const LIBRARY_CODES =
   /^(ERR_|UND_ERR_|EAI_|UNABLE_TO_|INVALID_(CA|PURPOSE)$|ENOTFOUND$|HOSTNAME_MISMATCH$|PATH_LENGTH_EXCEEDED$)|(^|_)(CERT|CRL)(_|$)|Error$/;
 
 export function httpErrorCodes(workload: ValidHttp, { outcome }: CodeQuestion): ErrorCodes {
   return {
     listed: [
-      ...OF_HTTP,
+      ...HTTP_CODES,
       ...codesOfFunctions(workload),
       ...(workload.followRedirects === true ? [REDIRECT_FAILED] : []),
       ...(workload.proxy === undefined ? [] : ['PROXY_REFUSED']),
     ],
     unlisted: [...errorStatuses(workload, outcome), ...Object.keys(constants.errno)],
-    pattern: OF_LIBRARIES,
+    pattern: LIBRARY_CODES,
     others: 'those of the operating system and TLS, and statuses that are not expected, such as 503 or 5xx',
   };
 }

@@ -193,9 +193,9 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
    */
   #mayBeSentAgain(code: string, nowMs: number): boolean {
     const { method } = this.#outgoing;
-    const onlyLooks = method === 'GET' || method === 'HEAD';
+    const isRead = method === 'GET' || method === 'HEAD';
     const isFirst = this.#closed === undefined && this.#controller !== undefined;
-    if (!onlyLooks || !isFirst || this.#firstByteMs !== undefined || !CLOSED.has(code)) return false;
+    if (!isRead || !isFirst || this.#firstByteMs !== undefined || !CLOSED.has(code)) return false;
     return this.#connections.idleCloses.wasIdle(this.#idleMs, this.#sentAgainMs, nowMs);
   }
 

@@ -5,7 +5,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { Transcript } from '../measures.ts';
 import type { Answer } from '../operation.ts';
 import { KeptBody } from './answer-limits.ts';
-import { decompressed, textOf } from './decoding.ts';
+import { decompressed, decodeBodyText } from './decoding.ts';
 import { HttpExchange } from './exchange.ts';
 import type { Controller } from './http1/client.ts';
 import type { HttpAnswer } from './inputs.ts';
@@ -89,7 +89,7 @@ export class ShownAnswer implements AnswerReader {
         headers: Object.entries(this.#headers).flatMap(([name, values = []]) =>
           [values].flat().map((value) => [name, value] as const),
         ),
-        body: textOf(decoded, this.#headers),
+        body: decodeBodyText(decoded, this.#headers),
       },
       durationMs: this.#clock.now() - this.#startMs,
     });

@@ -40,8 +40,17 @@ export class HttpTransport {
   connectionsTo(origin: string): HttpConnections {
     let connections = this.#connectionsByOrigin.get(origin);
     if (connections === undefined) {
-      const { http2 = false, socketPath, hosts, proxy, connections: most } = this.options;
-      connections = new HttpConnections({ origin, clock: this.#clock, http2, tls: this.#tls, socketPath, hosts, proxy, most });
+      const { http2 = false, socketPath, hosts, proxy, connections: maxConnections } = this.options;
+      connections = new HttpConnections({
+        origin,
+        clock: this.#clock,
+        http2,
+        tls: this.#tls,
+        socketPath,
+        hosts,
+        proxy,
+        maxConnections,
+      });
       this.#connectionsByOrigin.set(origin, connections);
     }
     return connections;
