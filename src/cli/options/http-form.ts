@@ -1,4 +1,4 @@
-// The body of `-F` and `--form-string`, read as curl reads them (multipart/form-data, RFC 7578).
+// Builds the multipart body of `-F` and `--form-string`, whose values are parsed as curl parses them.
 
 import { basename, extname } from 'node:path';
 import { encodeMultipart, type FormPart } from '../../harness/workloads/http/multipart.ts';
@@ -7,11 +7,11 @@ import { UsageError } from '../command.ts';
 export interface FormField {
   /** Such as 'photo=@tea.png;type=image/png'. */
   readonly text: string;
-  /** Whether '@', '<' and ';' in its value mean nothing. */
+  /** Whether '@', '<' and ';' in the value are ordinary characters, as with --form-string. */
   readonly isLiteral: boolean;
 }
 
-/** The endings that curl knows. */
+/** Content types by file extension, the same as curl's. */
 const TYPES: ReadonlyMap<string, string> = new Map([
   ['.gif', 'image/gif'],
   ['.jpg', 'image/jpeg'],
@@ -37,7 +37,7 @@ export async function formOf(fields: readonly FormField[], read: FormFileReader)
 
 async function partOf({ text, isLiteral }: FormField, read: FormFileReader): Promise<FormPart<Buffer>> {
   const [, name, rest = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
-  // The text may be a secret.
+  // The message does not quote the text, because it may be a secret.
   if (name === undefined) throw new UsageError('--form takes NAME=VALUE, NAME=@FILE or NAME=<FILE');
   const { sign, value, ...given } = isLiteral
     ? { sign: '', value: rest, type: undefined, filename: undefined }
@@ -49,7 +49,7 @@ async function partOf({ text, isLiteral }: FormField, read: FormFileReader): Pro
   return { name, filename, type, content: sign === '' ? value : await read(value) };
 }
 
-/** Text in double quotes, or up to the next ';'. */
+/** Matches text in double quotes, or up to the next ';'. */
 const WORD = String.raw`\s*("(?:[^"\\]|\\.)*"(?=\s*(?:;|$))|[^;]*)\s*`;
 
 function valueOf(
@@ -61,7 +61,7 @@ function valueOf(
   for (const [all, key, word = ''] of text.slice(whole.length).matchAll(new RegExp(`;\\s*(?:(type|filename)=)?${WORD}`, 'gis'))) {
     if (key?.toLowerCase() === 'filename') filename = unquoted(word);
     else if (key !== undefined) type = word.trim();
-    // A parameter of the type, such as its charset.
+    // Anything else after `type=` is a parameter of that type, such as its charset.
     else if (type !== undefined && !/^(headers|encoder)=/i.test(word)) type += all;
     else
       throw new UsageError(

@@ -1,4 +1,4 @@
-// Checks options against each other. Each is valid by itself.
+// Checks a scenario's options against each other, after the schema has checked each one by itself.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import { clientsProblems } from '../workloads/clients/options.ts';
@@ -19,7 +19,7 @@ import { isFlow, operationNames, type ScenarioData, type ValidLoad } from './val
 import { type ValidCheckedWorkload, type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 import { isFaultMetric } from './thresholds.ts';
 
-/** A run keeps some data for every second and millisecond, which must stay small. */
+/** Limits a run's length, because it keeps some data for every second and millisecond. */
 const MAX_DURATION_MS = 24 * 3_600_000;
 
 /** Returns all problems, with the paths of their options. */
@@ -65,7 +65,7 @@ function executorProblems(path: string, load: ValidLoad): string[] {
   return [`${path}.workload must be of kind ${known}: ${executor.kind} cannot send '${workload}'`];
 }
 
-/** Loads of a checked kind share their objects, so they must agree on what these are like. */
+/** Loads of a checked kind share their data, such as a bank's accounts, so they must agree on its options. */
 function sharedProblems(loads: readonly (readonly [string, ValidLoad])[]): string[] {
   return loads.flatMap(([name, { workload }], at) => {
     const earlier = loads.slice(0, at).find(([, other]) => other.workload.kind === workload.kind);
@@ -107,7 +107,7 @@ function timeProblems(fault: ValidFault, path: string, scenario: ScenarioData): 
   return problems;
 }
 
-/** Problems apart from times. `systemProblems` reports faults that the system cannot have. */
+/** Returns the problems of a fault that do not concern its times. `systemProblems` reports faults that the system cannot have. */
 function untimedProblems(fault: UntimedFault, path: string, { system }: ScenarioData): string[] {
   if (impossibleOn(system, fault.kind) !== undefined) return [];
   const { members, network } = factsOf(system);
@@ -135,7 +135,7 @@ function secondWipeProblems({ faults, nemesis }: ScenarioData): string[] {
   return [...others, ...drawn].map((path) => `${path} must not be a second wipe: a system survives one loss at a time`);
 }
 
-/** Minimum interval between faults. With more faults, nobody could follow a day-long run. */
+/** Minimum interval between faults. With a shorter one, the report of a day-long run would be unreadable. */
 const SHORTEST_EVERY_MS = 1_000;
 
 function nemesisProblems(scenario: ScenarioData): string[] {

@@ -18,7 +18,7 @@ export function faultsOf(scenario: Planned, seed: number): PlannedFault[] {
   ];
 }
 
-/** Period in which the nemesis may inject faults. */
+/** Returns the period in which the nemesis may inject faults. */
 export function hoursOf(
   nemesis: ValidNemesis,
   { warmupMs, recoveryMs, totalDurationMs }: Omit<Planned, 'faults' | 'nemesis'>,

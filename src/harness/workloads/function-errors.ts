@@ -36,7 +36,7 @@ export function isDefinite(thrown: unknown): boolean {
   return thrown instanceof Error && (thrown as Described).maybeApplied === false;
 }
 
-/** Maximum stack traces kept. Further errors are similar, or have a unique message each time. */
+/** Limit on the stack traces that are kept, because an error may have a different message each time. */
 const MAX_STACKS = 100;
 const MAX_FRAMES = 8;
 
@@ -53,17 +53,17 @@ export class StackTraces {
   }
 }
 
-/** Our own code, as a path and as a URL. */
+/** The folder of the harness, as a path and as a URL. */
 const OURS = [fileURLToPath(new URL('../../', import.meta.url)), new URL('../../', import.meta.url).href];
 const INTERNAL = ['node:', '/node_modules/@opentelemetry/', '(<anonymous>)', '(index '];
 
-/** Our tests and their scenarios stand for users' code. */
+/** Whether a frame belongs to Node or the harness. The harness's tests and test helpers count as users' code. */
 function isInternal(frame: string): boolean {
   const [ours] = OURS.flatMap((folder) => frame.split(folder).slice(1));
   return ours === undefined ? INTERNAL.some((part) => frame.includes(part)) : !/\.test\.ts\b|\btesting\//.test(ours);
 }
 
-/** The frames of the user's own code. */
+/** Returns the frames of the user's own code. */
 export function stackOf({ stack = '' }: Error): string | undefined {
   const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
   const own = frames.filter((frame) => !isInternal(frame));
@@ -73,7 +73,7 @@ export function stackOf({ stack = '' }: Error): string | undefined {
   return shown.length === 0 ? undefined : shown.join('\n');
 }
 
-/** Frames of modules have URLs. Those of CommonJS and source maps have paths. */
+/** Makes a frame's file relative. Frames of ES modules have URLs, and those of CommonJS and source maps have paths. */
 function shortPlace(place: string): string {
   return relative(process.cwd(), place.startsWith('file:') ? fileURLToPath(place) : place);
 }

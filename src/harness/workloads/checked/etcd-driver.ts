@@ -24,7 +24,7 @@ import { placesOf } from './members.ts';
 
 /** Time for the cluster to become ready before the load. */
 const SETUP_TIMEOUT_MS = 30_000;
-/** Keys for each page of a final read. An answer of this size is far below the limit. */
+/** Keys for each page of a final read. A response of this size is far below the limit. */
 const PAGE = 10_000;
 const BACKOFF = { baseMs: 20, capMs: 200 };
 
@@ -70,7 +70,7 @@ class EtcdStore {
     await this.#call(true, this.#setupLimits(), (endpoint, options) => endpoint.range({ key: this.#key('') }, options));
   }
 
-  /** Creates what a workload needs. Safe in parallel. @throws EtcdError */
+  /** Creates the keys that a workload needs. Several callers may do so at the same time. @throws EtcdError */
   async prepare<Valid>({ etcd, preparations }: CheckedParts<Valid>, workload: Valid): Promise<void> {
     const client = etcd?.(this.#store(this.#setupLimits()));
     for (const prepare of Object.values(preparations)) await prepare(client, workload, String);
@@ -108,7 +108,7 @@ class EtcdStore {
     for (const endpoint of this.#endpoints) endpoint.close();
   }
 
-  /** Each call may take until the deadline. */
+  /** Returns a store whose calls all end by the deadline of `limits`. */
   #store(limits: Limits): KeyValueStore {
     return {
       get: async (key) => decodeValueIfFound(await this.#read(this.#key(key), limits)),
@@ -212,7 +212,7 @@ class EtcdStore {
     }
   }
 
-  /** False at once if the pause would pass the deadline, or when `signal` is aborted. */
+  /** Waits before a retry. Resolves with false at once if the pause would pass the deadline, or when `signal` is aborted. */
   async #pause(delayMs: number, { deadlineMs, signal }: Limits): Promise<boolean> {
     if (this.#clock.now() + delayMs >= deadlineMs) return false;
     return sleep(this.#clock, delayMs, signal).then(
@@ -221,7 +221,7 @@ class EtcdStore {
     );
   }
 
-  /** Prefers connected endpoints. */
+  /** Returns the next endpoint in turn, and prefers those that are connected. */
   #next(): EtcdEndpoint {
     const all = this.#endpoints;
     const inTurn = all.map((_, at) => known(all[(this.#turn + at) % all.length], 'an endpoint'));
@@ -249,7 +249,7 @@ function decodeValueIfFound(found: KeyValue | undefined): string | undefined {
   return found && valueOf(found);
 }
 
-/** The first key after all that begin with the prefix. */
+/** Returns the first key that sorts after all keys with this prefix. */
 function endOf(prefix: Uint8Array): Uint8Array {
   const end = Buffer.from(prefix);
   end[end.length - 1] = known(end.at(-1), 'a prefix is not empty') + 1;

@@ -28,17 +28,17 @@ export interface LogClient {
   watch?(key: string, after: number | string | undefined, signal: AbortSignal): AsyncIterable<LogRecord>;
 }
 
-/** As the history has them. */
+/** Records in the form in which the history stores them. */
 export type Records = (readonly [offset: Offset, value: unknown])[];
 
 /** How long an operation of the load waits for the first record of a watch. */
 const WAIT_MS = 50;
 const SILENCE_MS = 1_000;
 const MAX_AT_ONCE = 1_000;
-/** More would not fit into one line of the history. */
+/** Limit on the records of a final read, because they must fit into one line of the history. */
 const MAX_IN_A_LOG = 1_000_000;
 
-/** @param demand begins the message of the TypeError for anything else */
+/** Converts a value to an offset. @param demand the start of the TypeError's message if the value is no offset */
 export function offsetFrom(given: unknown, demand: string): Offset {
   const isDigits = typeof given === 'bigint' || (typeof given === 'string' && /^\d+$/.test(given));
   const offset = !isDigits ? given : Number.isSafeInteger(Number(given)) ? Number(given) : String(given);
@@ -110,12 +110,12 @@ class Watch {
     this.#after = after;
   }
 
-  /** Whether it is open, and goes on after this offset. */
+  /** Whether the watch is open, and continues after this offset. */
   isAt(after: Offset | null): boolean {
     return !this.#abort.signal.aborted && this.#after === after;
   }
 
-  /** Returns what has come, and waits only for the first record. Closes the watch if it rejects. */
+  /** Returns the records that have arrived, and waits only for the first. An error closes the watch. */
   async take(waitMs: number): Promise<Records> {
     const records: Records = [];
     try {

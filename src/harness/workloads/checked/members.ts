@@ -32,9 +32,9 @@ export function placesOf(services: Readonly<Record<string, readonly string[]>>, 
   });
 }
 
-/** The one member that some clients talk to. */
+/** The member to which the clients of a final read are pinned. */
 export interface Pin extends Place {
-  /** Whether a client has asked for it, or sent it a request. If not, its answers are nobody's. */
+  /** Whether a client has asked for this member or sent it a request. If not, its reads say nothing about the member. */
   isUsed: boolean;
 }
 
@@ -58,7 +58,7 @@ export class PinnedHttp extends SharedHttp {
   }
 }
 
-/** Returns a context whose `address` gives the member. Its `http` must already lead there. */
+/** Returns a context whose `address` gives the member. The `http` of `context` must already be a PinnedHttp. */
 export function pinnedTo(pin: Pin, context: ClientContext): ClientContext {
   const last = Object.keys(context.addresses).at(-1);
   return {

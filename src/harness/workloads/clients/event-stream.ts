@@ -1,4 +1,4 @@
-// Cuts a streamed answer into events.
+// Splits a streamed response into events.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
@@ -11,9 +11,9 @@ import type { StreamTimes } from './stream-times.ts';
 
 /** The last event of OpenAI's interface, and of those that copy it. It carries no content. */
 const DONE = '[DONE]';
-/** What a kept event takes in memory besides its data, so that empty ones count too. */
+/** Memory that a kept event takes besides its data, so that empty events count too. */
 const BYTES_PER_EVENT = 100;
-/** Characters that show whether a stream ended inside the name of a field. */
+/** Number of final characters that show whether a stream ended inside the name of a field. */
 const TAIL_LENGTH = '\nevent'.length;
 
 /** Error code of a stream that ended without any event. */
@@ -30,9 +30,9 @@ export const FORMATS: readonly unknown[] = ['sse', 'lines', 'pieces'] satisfies 
 
 export class EventStream {
   readonly kept: StreamEvent[] = [];
-  /** Whether the user has had enough. The connection is closed then, and that is no failure. */
+  /** Whether `events` or `onEvent` has stopped the stream. The connection is then closed, which is not a failure. */
   isStopped = false;
-  /** What `onEvent` has thrown. */
+  /** The error that `onEvent` has thrown, if any. */
   thrown: { readonly error: unknown } | undefined;
   /** Set by `end` if the response was complete, but its events were not. */
   problem: StreamProblem | undefined;
@@ -43,7 +43,7 @@ export class EventStream {
   readonly #room: AnswerRoom;
   readonly #decoder = new TextDecoder();
   #feed: (text: string) => void = () => {};
-  /** Handles the end of a complete response. Returns what is missing, if that came inside an event. */
+  /** Handles the end of a complete response. Returns a message if the response ended inside an event. */
   #finish: () => string | undefined = () => undefined;
   #needsEvents = true;
   /** Beginning of a line whose end has not arrived. */
@@ -52,14 +52,14 @@ export class EventStream {
 
   constructor(options: StreamOptions, times: StreamTimes, maxBytes: number) {
     this.#options = options;
-    // The connection would call it in the context of the iteration that opened the connection.
+    // Unbound, `onEvent` would run in the async context of the iteration that opened the connection.
     this.#onEvent = typeof options.onEvent === 'function' ? AsyncLocalStorage.bind(options.onEvent) : options.onEvent;
     this.#times = times;
     this.#maxBytes = maxBytes;
     this.#room = new AnswerRoom(maxBytes);
   }
 
-  /** @param needsEvents false for a response that is no stream by its status or method */
+  /** @param needsEvents false if the status or the method rules out a stream, as 204 and HEAD do */
   began(headers: Headers, needsEvents = true): void {
     this.#needsEvents = needsEvents;
     const coding = /gzip|deflate|br|zstd/i.exec(String(headers['content-encoding']))?.[0];
@@ -76,14 +76,14 @@ export class EventStream {
     } else this.#feed = (text) => void (text !== '' && this.#emit(text));
   }
 
-  /** Throws to end the request. */
+  /** Takes the next piece of the body. Throws if the request must end. */
   received(piece: Buffer): void {
     this.#times.arrived();
     this.#feed(this.#decoder.decode(piece, { stream: true }));
     if (this.isStopped || this.thrown !== undefined) throw new Error('the stream is no longer read');
   }
 
-  /** Call it when the answer has ended, however it did. Returns whether all went well. */
+  /** Must be called when the response has ended, also after a failure. Returns whether the stream counts as ok. */
   end(isWhole: boolean): boolean {
     try {
       if (isWhole && !this.isStopped) this.problem = this.#findProblem(this.#finish());

@@ -1,4 +1,4 @@
-// The gRPC channels and methods that all clients of a generator share.
+// Makes and measures the gRPC calls of flows. All clients of a generator share one transport and one cache of methods.
 
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
@@ -27,7 +27,7 @@ interface CallUse {
   readonly signal: AbortSignal;
 }
 
-/** For `DriverContext.shared`. @throws ScenarioError */
+/** Pass this factory to `DriverContext.shared`. @throws ScenarioError */
 export async function connectCalls(context: SharedContext): Promise<GrpcCalls> {
   const options = context.clients?.grpc ?? { importPaths: [] };
   return new GrpcCalls(context, await createGrpcTransport('clients.grpc', options, context.clock));
@@ -113,7 +113,7 @@ export class GrpcCalls {
     return this.#transport.channelTo(endpoint);
   }
 
-  /** After a failure, the next call asks again. */
+  /** Looks a method up once. After a failure, the next call tries again. */
   #methodOf(path: string, channel: GrpcChannel): Promise<Method> {
     let method = this.#methods.get(path);
     if (method === undefined) {

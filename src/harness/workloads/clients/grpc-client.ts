@@ -1,4 +1,4 @@
-// The `grpc` of one virtual user: calls with promises, on the engine of the grpc workload.
+// The `grpc` client of one virtual user. It checks the options of a call, and can cancel the user's calls.
 
 import { inspect } from 'node:util';
 import { CANCELLED } from '../http/answer.ts';
@@ -17,7 +17,7 @@ const CALL_OPTIONS: ReadonlySet<string> = new Set<keyof CallOptions>([
   'maxAnswerBytes',
 ]);
 
-/** Connects the first time that it is called. */
+/** Returns the generator's GrpcCalls, and loads gRPC on the first call. */
 export type GrpcSource = () => Promise<GrpcCalls>;
 
 /**

@@ -1,4 +1,4 @@
-// One request of the HTTP client and its answer. A redirect leads to another hop.
+// One request of the HTTP client and its response. A redirect leads to another hop.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -16,14 +16,14 @@ import type { EventStream } from './event-stream.ts';
 import { RequestTrace } from './request-trace.ts';
 import type { SharedHttp } from './shared-http.ts';
 
-/** A part of a compressed body cannot be decompressed. */
+/** The body of this status is not decompressed, because it is only a range of the compressed bytes. */
 const PARTIAL_CONTENT = 206;
 const EMPTY = Buffer.alloc(0);
-/** The client cancels its hops itself. */
+/** A signal that never aborts, because the client calls `cancel` instead. */
 const NEVER = new AbortController().signal;
 
 export interface HopOptions {
-  /** Name of its span. Default: its method. */
+  /** Name of the request's span. Default: the method. */
   readonly name: string | undefined;
   readonly timeout: RequestTimeout;
   readonly maxAnswerBytes: number;
@@ -38,13 +38,13 @@ export class Hop implements Caller, AnswerReader {
   readonly outgoing: Outgoing;
   /** Never rejects. A redirect that is followed counts as ok. */
   readonly answer: Promise<Answer>;
-  /** 0 until an answer has begun. */
+  /** The HTTP status, or 0 until the response has begun. */
   status = 0;
   headers: Headers = {};
   body: Buffer = EMPTY;
   /** Where a redirect leads, if it is to be followed. */
   location: string | undefined = undefined;
-  /** Reading of the clock when the answer had ended. */
+  /** Time by `Clock.now` at which the request ended. */
   endMs = 0;
   readonly #shared: SharedHttp;
   readonly #options: HopOptions;

@@ -1,4 +1,4 @@
-// The `http` of one virtual user: requests with promises, on the engine of the http workload.
+// The `http` client of one virtual user. It returns promises, keeps cookies, and sends through an HttpTransport.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { markSource } from '../error-sources.ts';
@@ -130,7 +130,7 @@ export class ClientHttp implements FlowHttp {
   }
 
   #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): RequestTarget {
-    // Clients of checked workloads could always pass objects with further fields.
+    // Only flows refuse unknown options, because releases have accepted them from clients of checked workloads.
     if (options !== NO_OPTIONS && this.#use.isFlow) refuseUnknown(options, isStream ? STREAM_OPTIONS : REQUEST_OPTIONS);
     if (options.format !== undefined && !FORMATS.includes(options.format))
       throw unsendable(`the format of a stream is one of ${FORMATS.join(', ')}, not '${options.format}'`);
@@ -146,7 +146,7 @@ export class ClientHttp implements FlowHttp {
       addHeaders(headers, this.#shared.context.clients?.http?.headers);
       addHeaders(headers, this.headers);
     }
-    // A server that compresses holds events back.
+    // Streams ask for no compression, because a server that compresses holds events back.
     if (isStream) addHeaders(headers, { 'accept-encoding': undefined, accept: 'text/event-stream, */*' });
     if (!isForeign) addHeaders(headers, options.headers);
     else if (keepsBody)
@@ -182,7 +182,7 @@ export class ClientHttp implements FlowHttp {
     });
   }
 
-  /** Cookies go by the header Host, if the user has set one. */
+  /** Returns the site that cookies belong to. A Host header that the user has set takes precedence. */
   #siteOf(origin: string, host: string | undefined): string {
     return host === undefined ? this.#shared.siteOf(origin) : `${origin.slice(0, origin.indexOf('//'))}//${host}`;
   }
@@ -197,7 +197,7 @@ export class ClientHttp implements FlowHttp {
 function replyOf({ hop: { status, headers, body, outgoing } }: Received): FlowReply {
   return {
     status,
-    // Equal answers share one object.
+    // The headers are copied, because equal responses share one object.
     headers: { ...headers },
     url: outgoing.line.url,
     body,

@@ -1,4 +1,4 @@
-// The HTTP connections that all clients of a generator share, and where their paths lead.
+// The state that all HTTP clients of a generator share: the transport, and the servers that paths go to.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { addressBook, inTurn, servicesOf } from '../addresses.ts';
@@ -11,7 +11,7 @@ import { unsendable } from './request-error.ts';
 /** Size of the cache of parsed URLs. */
 const MAX_URLS = 1_000;
 
-/** For `DriverContext.shared`. @throws ScenarioError */
+/** Pass this factory to `DriverContext.shared`. @throws ScenarioError */
 export const sharedHttp = (context: SharedContext): SharedHttp => new SharedHttp(context);
 
 export class SharedHttp {
@@ -19,7 +19,7 @@ export class SharedHttp {
   readonly transport: HttpTransport;
   readonly #nextBase: (() => string) | undefined;
   readonly #address: (service: string) => string;
-  /** By origin of a member: that of the first member of its service. */
+  /** Maps the origin of each member to that of the first member of its service. */
   readonly #sites = new Map<string, string>();
   readonly #urls = new Map<string, URL | null>();
   readonly #lastRequests = new WeakMap<
@@ -41,7 +41,7 @@ export class SharedHttp {
     }
   }
 
-  /** Others get the same object, so copy it before you change it. */
+  /** Resolves a path or a whole URL. The result is cached and shared, so copy it before you change it. */
   urlOf(url: string, service?: string): URL {
     if (typeof url !== 'string') return this.urlOf(String(url), service);
     if (!url.startsWith('/')) {
@@ -58,7 +58,7 @@ export class SharedHttp {
     );
   }
 
-  /** A request without a body. One that equals the last to this URL is not put together again. */
+  /** Returns a request without a body. The last request to this URL is reused if method and headers are equal. */
   plainRequest(method: string, url: URL, headers: Readonly<Record<string, string>>): Outgoing {
     const last = this.#lastRequests.get(url);
     if (last?.outgoing.method === method && areEqual(last.headers, headers)) return last.outgoing;
@@ -85,7 +85,7 @@ export class SharedHttp {
     return url;
   }
 
-  /** The origin that cookies belong to. Members of a service are one site, as behind a balancer. */
+  /** Returns the origin that cookies belong to. All members of a service are one site, as behind a load balancer. */
   siteOf(origin: string): string {
     return this.#sites.get(origin) ?? origin;
   }

@@ -27,13 +27,13 @@ import { inTurn, serversOf } from '../addresses.ts';
 
 interface Prepared {
   readonly clock: Clock;
-  /** Undefined: nothing is traced. */
+  /** Undefined if nothing is traced. */
   readonly tracer: Tracer | undefined;
   readonly workload: ValidGrpc;
   readonly method: Method;
   readonly headers: OutgoingHttpHeaders;
   readonly nextChannel: () => GrpcChannel;
-  /** Calls share these, so that each is sent to the counting thread only once. */
+  /** All calls on a channel share one RequestLine, so that it is sent to the main thread only once. */
   readonly lines: ReadonlyMap<GrpcChannel, RequestLine>;
   /** @throws ScenarioError if a function returned an invalid request */
   readonly framesOf: (operation: NumberedAction) => readonly Buffer[] | PromiseLike<readonly Buffer[]>;
@@ -55,7 +55,7 @@ export async function connectGrpc(
     const { headers } = prepared;
     const invoke: Invoke<NumberedAction> = (operation, signal, timeoutMs = usualMs) =>
       call(prepared, operation, traced(headers), signal, timeoutMs);
-    // Only a scenario's functions need the current context, which makes every event of a stream slower.
+    // Only a scenario's functions need the async context of `invoke`. `send` avoids it, because it slows every stream event.
     if (typeof own?.request === 'function' || own?.check !== undefined) return { invoke, close };
     const send = (operation: NumberedAction, caller: Caller): void => {
       const { signal, traceparent } = caller;
@@ -158,7 +158,7 @@ async function call(
   try {
     frames = framesOf(operation);
     if ('then' in frames) {
-      // The wait for a request, such as for its token, is not the server's time.
+      // The wait for an async `request()`, such as for a token, is not the server's time.
       frames = await frames;
       beganMs += pausedMs = clock.now() - beganMs;
     }

@@ -5,7 +5,7 @@ import { gunzipSync, inflateSync } from 'node:zlib';
 
 const PREFIX_BYTES = 5;
 
-/** Limit for a message, compressed or not. The default of gRPC's own clients. */
+/** Limit for a message, compressed or not. gRPC's own clients have the same default. */
 export const DEFAULT_MAX_MESSAGE_BYTES = 4 << 20;
 
 export class FrameError extends Error {
@@ -30,7 +30,7 @@ export function frameOf(message: Uint8Array): Buffer {
 
 /** Finds the messages of one stream, however the network split them. */
 export class FrameReader {
-  /** Chunks of a message that is not complete. Joined only once, because there may be many. */
+  /** Chunks of a message that is not complete. They are joined only once, because there may be many. */
   #pieces: Buffer[] = [];
   #bytes = 0;
   #wantedBytes = PREFIX_BYTES;
@@ -46,7 +46,7 @@ export class FrameReader {
 
   /**
    * Yields the messages that `chunk` completes, decompressed one at a time.
-   * @param encoding the header grpc-encoding of the answer
+   * @param encoding the header grpc-encoding of the response
    * @throws FrameError
    */
   *read(chunk: Buffer, encoding: string): Generator<Buffer> {

@@ -56,7 +56,7 @@ export function findMethod(wanted: string, services: Services, source: string, o
   ]);
 }
 
-/** A server may name any number of services and methods. */
+/** Joins names, and cuts the list, because a server may have any number of services and methods. */
 function listOf(names: readonly string[]): string {
   const list = names.join(', ');
   return list.length <= MAX_LISTED_CHARACTERS ? list : `${list.slice(0, MAX_LISTED_CHARACTERS)}... (${names.length} in all)`;

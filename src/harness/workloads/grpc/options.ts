@@ -37,7 +37,7 @@ export interface ValidGrpc extends ValidGrpcTransport {
   readonly timeoutMs: number | undefined;
 }
 
-/** Leaves functions out. Their callers load the scenario's module. */
+/** Returns plain data that can be sent to a generator. The generator gets the functions by loading the scenario's module. */
 export function validGrpc({ request, check, timeout, tls, ...same }: z.output<typeof grpc>): ValidGrpc {
   return {
     ...same,

@@ -1,28 +1,28 @@
-// Limits the memory that the bodies of answers take while they arrive and are judged.
+// Limits the memory that the bodies of responses take while they arrive and are judged.
 
 export const ANSWER_TOO_LARGE = 'ANSWER_TOO_LARGE';
 export const DEFAULT_MAX_ANSWER_BYTES = 32 * 2 ** 20;
 
-/** All answers under way in a thread may take this many times the limit of one. */
+/** All responses that a thread is receiving may together take this many times the limit of one. */
 const TOGETHER = 8;
-/** An answer up to this size never fails because of others. */
+/** A response up to this size is exempt from the limit for all responses together. */
 const SMALL_BYTES = 64 * 2 ** 10;
 
-/** Bytes that the answers under way in this thread hold. */
+/** Bytes held by all responses that this thread is receiving or checking. */
 let heldBytes = 0;
 
 export class AnswerTooLarge extends Error {
   override readonly name = 'AnswerTooLarge';
   readonly code = ANSWER_TOO_LARGE;
 
-  /** @param what the words before the size, such as 'the body has' */
+  /** @param what the start of the message, before the size, such as 'the body has' */
   constructor(what: string, maxBytes: number) {
     const size = maxBytes % 2 ** 20 === 0 ? `${maxBytes / 2 ** 20} MiB` : `${maxBytes} bytes`;
     super(`${what} more than ${size} (maxAnswerBytes raises the limit)`);
   }
 }
 
-/** Counts the bytes of one answer. */
+/** Counts the bytes of one response towards its own limit and that of the thread. */
 export class AnswerRoom {
   readonly #maxBytes: number;
   #bytes = 0;
@@ -45,7 +45,7 @@ export class AnswerRoom {
     heldBytes += bytes;
   }
 
-  /** Call it when the answer has ended, however it did. */
+  /** Must be called when the response has ended, also after a failure. */
   release(): void {
     heldBytes -= this.#bytes;
     this.#bytes = 0;
@@ -65,12 +65,12 @@ export class KeptBody {
     this.#room = new AnswerRoom(maxBytes);
   }
 
-  /** Adds as much of the piece as the limit allows. For limits that are small. */
+  /** Adds as much of the piece as the limit allows. Throws only if the limit is above SMALL_BYTES. */
   addBeginning(piece: Buffer): void {
     if (this.#room.leftBytes > 0) this.add(piece.subarray(0, this.#room.leftBytes));
   }
 
-  /** Keeps a copy, because connections reuse their bytes. @throws AnswerTooLarge */
+  /** Keeps a copy, because connections reuse their read buffer. @throws AnswerTooLarge */
   add(piece: Buffer): void {
     this.#room.take(piece.length);
     if (this.#pieces.push(Buffer.from(piece)) - this.#groups === GROUP)
@@ -81,7 +81,7 @@ export class KeptBody {
     return Buffer.concat(this.#pieces);
   }
 
-  /** Call it when the answer has ended, however it did. */
+  /** Must be called when the response has ended, also after a failure. */
   release(): void {
     this.#room.release();
     this.#pieces = [];

@@ -1,4 +1,4 @@
-// Translates the result of an HTTP request into a Jepsen outcome, for every engine.
+// Translates the result of an HTTP request into a Jepsen outcome, for our own client and for autocannon.
 
 import { maxHeaderSize } from 'node:http';
 import { hideSecrets } from '../../../runtime/secrets.ts';
@@ -14,15 +14,15 @@ export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'> & {
   readonly secrets?: readonly string[];
 };
 
-/** Codes for unanswered requests, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
+/** Codes for requests without a response, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
 export const DEADLINE_EXCEEDED = 'deadline-exceeded';
 export const CANCELLED = 'cancelled';
 /** The received bytes are not HTTP. */
 export const INVALID_RESPONSE = 'invalid-response';
 
 /**
- * Judges a complete answer. An unexpected one gets a code such as HTTP_503.
- * @param explanation beginning of its body, which becomes the message if it is text
+ * Judges a complete response. An unexpected status gets a code such as HTTP_503.
+ * @param explanation beginning of the body, which becomes the message if it is text
  */
 export function answered(request: JudgedRequest, status: number, explanation?: Buffer, headers?: HttpAnswer['headers']): Answer {
   if (isExpected(request, status)) return { outcome: 'ok' };
@@ -47,14 +47,14 @@ export function findRedirect(request: JudgedRequest, status: number, headers: Ht
   return REDIRECTS.has(status) && !isExpected(request, status) ? [headers['location']].flat()[0] : undefined;
 }
 
-/** How much of an error's body is kept for its message, and how large that may become. */
+/** Bytes of an error's body that are kept for the message, before and after decompression. */
 export const EXPLANATION_BYTES = 16 * 2 ** 10;
 const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
 
-/** In characters. */
+/** Limit in characters for a message or a location that is quoted from a response. */
 const LONGEST_MESSAGE = 200;
 
-/** Leaves out the user, the query and parameters such as ';jsessionid=', which may be secret. */
+/** Returns a location without the user, the query and parameters such as ';jsessionid=', which may be secret. */
 export function shownPlace({ secrets }: JudgedRequest, location: string): string {
   const place = location
     .replace(/[?#].*/s, '')
@@ -63,13 +63,13 @@ export function shownPlace({ secrets }: JudgedRequest, location: string): string
   return hideSecrets(place, secrets).slice(0, LONGEST_MESSAGE);
 }
 
-/** Beginning of a body on one line. Undefined for HTML and binary data. */
+/** Returns the beginning of a body on one line. Undefined for HTML and binary data. */
 function readable(request: JudgedRequest, beginning: Buffer, headers: HttpAnswer['headers']): string | undefined {
   let body: Buffer;
   try {
     body = decompressed(beginning, headers, DECOMPRESSED_EXPLANATION_BYTES, 'beginning');
   } catch {
-    // The status says enough.
+    // The body cannot be decompressed, so the failure is reported with its status alone.
     return undefined;
   }
   const text = hideSecrets(
@@ -82,7 +82,7 @@ function readable(request: JudgedRequest, beginning: Buffer, headers: HttpAnswer
   return text === '' || text.startsWith('<') || /[\p{Cc}\uFFFD]/u.test(text) ? undefined : text;
 }
 
-/** @param sent whether the server may have seen the request */
+/** Returns the outcome of a request without a usable response. @param sent whether the server may have seen the request */
 export function unanswered(request: JudgedRequest, code: string, sent: boolean, message?: string): Answer {
   return {
     outcome: outcomeOf(request, sent),
@@ -91,7 +91,7 @@ export function unanswered(request: JudgedRequest, code: string, sent: boolean, 
   };
 }
 
-/** undici's codes for broken connections and for answers that are not HTTP. */
+/** undici's codes for broken connections and for responses that are not HTTP. */
 const CODES_OF_UNDICI: Readonly<Record<string, string>> = {
   UND_ERR_SOCKET: 'ECONNRESET',
   UND_ERR_RES_CONTENT_LENGTH_MISMATCH: 'ECONNRESET',
@@ -105,7 +105,7 @@ export function codeOf(error: Error & { readonly code?: unknown }): string {
   return code.startsWith('HPE_') ? INVALID_RESPONSE : (CODES_OF_UNDICI[code] ?? code);
 }
 
-/** Explains a missing or incomplete answer. @param status 0 if no answer had begun */
+/** Explains a missing or incomplete response. @param status 0 if no response had begun */
 export function messageOf(error: Error & { readonly code?: unknown }, status: number): string {
   if (error.code === 'UND_ERR_HEADERS_OVERFLOW')
     return `the headers have more than ${maxHeaderSize} bytes (NODE_OPTIONS=--max-http-header-size=BYTES raises the limit)`;

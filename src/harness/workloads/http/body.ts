@@ -8,7 +8,7 @@ export interface HttpBody {
   readonly type: string | undefined;
   /** An iterable is sent in pieces, and only once unless it is a `BlobContent`. */
   readonly content: string | Uint8Array | AsyncIterable<Uint8Array>;
-  /** Bytes of an iterable, if they are known before it is read. */
+  /** Size of an iterable in bytes, if that is known before it is read. */
   readonly length?: number | undefined;
 }
 
@@ -39,7 +39,7 @@ function isIterable(value: unknown): value is AsyncIterable<Uint8Array> {
   return typeof value === 'object' && value !== null && Symbol.asyncIterator in value;
 }
 
-/** Undefined unless the stream will read a regular file, unchanged, from its own start. */
+/** Returns the bytes that a file stream will yield. Undefined if it has begun, decodes text, or reads no regular file. */
 function lengthOfFile(stream: ReadStream & { readonly start?: number; readonly end?: number }): number | undefined {
   const { path, start = 0, end = Infinity } = stream;
   if (stream.readableDidRead || stream.readableEncoding !== null) return undefined;

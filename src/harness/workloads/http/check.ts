@@ -1,4 +1,4 @@
-// Runs the scenario's own check of an answer.
+// Runs the scenario's own check of a response.
 
 import { inspect } from 'node:util';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -11,7 +11,7 @@ import { decodeBodyText } from './decoding.ts';
 export interface ReceivedAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** Decompressed. */
+  /** The body after decompression. */
   readonly body: Buffer;
   /** The body as it was sent, if that differs. */
   readonly compressed: Buffer | undefined;
@@ -22,7 +22,7 @@ export type HttpCheck = (request: JudgedRequest, received: ReceivedAnswer, done:
 export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck {
   const run: HttpCheck = (request, received, done) => {
     const { status, headers, body, compressed } = received;
-    // The request was processed, even if its answer is wrong.
+    // The request was processed, even if its response is wrong.
     const wrong = (message: string) => done(unanswered(request, CHECK_FAILED, true, message));
     const judge = (verdict: unknown) => {
       const problem = findCheckProblem(verdict);
@@ -52,8 +52,8 @@ function isOfZlib(error: unknown): boolean {
 }
 
 /**
- * The problem that a check reports, if any. Returned errors count like thrown ones. Everything that
- * JavaScript takes for "no" is a problem, except undefined: a check that only asserts returns that.
+ * Returns the problem that a check reports, if any. Returned errors count like thrown ones. Every
+ * falsy value is a problem, except undefined, which a check that only asserts returns.
  */
 export function findCheckProblem(verdict: unknown): string | undefined {
   if (verdict === undefined) return undefined;

@@ -1,5 +1,5 @@
-// The connections of a load to one HTTP server. Each gets no more requests than it can send at once.
-// So we know what each request waits for, and how long.
+// The pool of connections to one HTTP server. A connection gets no more requests than it can send at
+// once, so all waiting happens in the pool, where it is measured.
 
 import type { OnReadOpts, Socket } from 'node:net';
 import { type buildConnector, Client } from 'undici';
@@ -21,11 +21,11 @@ export interface HttpConnectionsOptions extends HttpConnectionOptions {
 }
 
 export interface Waiting {
-  /** Called once. The connection has room for this request until it is given back. */
+  /** Called once. The request occupies a slot of the connection until `giveBack` is called. */
   connected(connection: HttpConnection): void;
 }
 
-/** Most requests at a time on an HTTP/2 connection. Its server may allow fewer. */
+/** Limit on concurrent requests on an HTTP/2 connection. The server may allow fewer. */
 const MAX_STREAMS = 100;
 
 /**
@@ -44,7 +44,7 @@ export class HttpConnections {
   readonly #free: HttpConnection[] = [];
   readonly #waiting = new Set<Waiting>();
   readonly #connecting = new Set<HttpConnection>();
-  /** Requests at a time that the HTTP/2 server allows. Undefined until it has said so. */
+  /** Number of concurrent requests that the HTTP/2 server allows. Undefined until its settings have arrived. */
   #streams: number | undefined;
 
   constructor(options: HttpConnectionsOptions) {
@@ -54,7 +54,7 @@ export class HttpConnections {
   /** Calls `request.connected`, at once if there is room or a new connection is allowed. */
   take(request: Waiting): void {
     const { http2 } = this.#options;
-    // With HTTP/1.1, reuse the most recent, so that few connections stay busy and the rest idle.
+    // With HTTP/1.1, reuse the connection that was freed last, so that few connections stay busy and the rest idle.
     const free = http2 ? this.#free.shift() : this.#free.pop();
     if (free !== undefined) request.connected(free);
     else if (this.#mayMake) request.connected(this.#make());
@@ -73,7 +73,7 @@ export class HttpConnections {
 
   /**
    * Takes back a request whose connection is still being made. With HTTP/1.1 the connection is
-   * closed. With HTTP/2 the request must end itself when its turn comes.
+   * closed. With HTTP/2 the request must abort itself in `onRequestStart`.
    */
   withdraw(connection: HttpConnection): void {
     if (this.#options.http2) {
@@ -100,7 +100,7 @@ export class HttpConnections {
     return this.#all.size < (this.#options.maxConnections ?? Infinity) && this.#connecting.size < MAX_CONNECTING;
   }
 
-  /** The connection has been made, or has failed. */
+  /** Serves waiting requests after an attempt to connect has succeeded or failed. */
   #made(connection: HttpConnection): void {
     this.#connecting.delete(connection);
     while (this.#waiting.size > 0 && (this.#free.length > 0 || this.#mayMake)) this.take(this.#next() as Waiting);
@@ -144,13 +144,13 @@ export class HttpConnections {
   }
 }
 
-/** Servers close idle connections themselves. */
+/** Idle time after which undici closes a connection. It is long, so that the server decides. */
 const LONGEST_IDLE_MS = 600_000;
 
 interface ConnectionEvents {
   /** An attempt to connect has succeeded or failed. */
   readonly onMade: (connection: HttpConnection) => void;
-  /** An HTTP/2 server has said how many requests it allows. Undefined: it could not be reached. */
+  /** An HTTP/2 server has sent its limit on concurrent requests. `streams` is undefined if it could not be reached. */
   readonly onStreamLimit: (connection: HttpConnection, streams: number | undefined) => void;
 }
 
@@ -159,8 +159,9 @@ export class HttpConnection {
   /** Milliseconds it took to connect. Undefined once a request has reported it. */
   connectMs: number | undefined = undefined;
   tlsMs: number | undefined = undefined;
-  /** Requests that it may have at a time, and how many more it still has since that fell. */
+  /** Number of concurrent requests that this connection may have. */
   room = 1;
+  /** Number of running requests beyond `room`, after the server has lowered its limit. */
   excess = 0;
   readonly #client: Http1Client | Client;
   readonly #clock: Clock;
@@ -212,12 +213,12 @@ export class HttpConnection {
     this.#client.send(text, traceparent, handler);
   }
 
-  /** Call it when a request is sent. @returns ms for which the connection was idle; 0 if new */
+  /** Records that a request is sent. @returns milliseconds for which the connection was idle; 0 if it is new */
   began(nowMs: number): number {
     return this.#underWay++ > 0 ? 0 : nowMs - (this.#quietSinceMs ?? nowMs);
   }
 
-  /** Call it when a request was answered, broken off or given up. */
+  /** Records that a request has ended, with or without a response. */
   ended(nowMs: number): void {
     this.#underWay--;
     this.#quietSinceMs = nowMs;

@@ -1,4 +1,4 @@
-// Decodes the body of an answer: its compression (RFC 9110, section 8.4) and its charset.
+// Decodes the body of a response: its compression (RFC 9110, section 8.4) and its charset.
 
 import { isUtf8 } from 'node:buffer';
 import zlib from 'node:zlib';
@@ -11,7 +11,7 @@ type Headers = HttpAnswer['headers'];
 
 interface Coding {
   readonly decode: (bytes: Buffer, options: { readonly maxOutputLength: number; readonly finishFlush?: number }) => Buffer;
-  /** Makes `decode` accept the beginning of a body. */
+  /** Value of zlib's `finishFlush` with which `decode` accepts a truncated body. */
   readonly flush: number;
 }
 
@@ -58,7 +58,7 @@ export function decompressed(body: Buffer, headers: Headers, maxBytes: number, p
   }, body);
 }
 
-/** The text of a body, without a byte order mark. The mark counts more than the charset. */
+/** Returns the text of a body, without a byte order mark. The mark takes precedence over the charset. */
 export function decodeBodyText(body: Buffer, headers: Headers): string {
   const charset = /;\s*charset="?([\w.:-]+)/i.exec(String(headers['content-type']))?.[1];
   if (charset === undefined || encodingOf(body) !== 'utf-8') return decodeSavedText(body);

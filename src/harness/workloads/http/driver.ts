@@ -31,7 +31,7 @@ interface Destination {
   readonly request: Outgoing;
 }
 
-/** Limits the connections that a server can make us keep by redirects. */
+/** Limit on the origins that redirects may lead to, because each origin keeps its connections. */
 const MAX_ORIGINS = 100;
 
 /** Connections are made on demand. */
@@ -129,7 +129,7 @@ export class HttpDriver implements Driver<NumberedAction> {
     this.#transport.close();
   }
 
-  /** Adds one listener for all requests with the same signal. */
+  /** Cancels the requests of a signal when it aborts. One listener serves all of them. */
   #watch(signal: AbortSignal): void {
     if (this.#signals.has(signal)) return;
     this.#signals.add(signal);
@@ -142,14 +142,14 @@ export class HttpDriver implements Driver<NumberedAction> {
 }
 
 /**
- * The plan cannot know the method that `request()` will choose. It makes an object for each such
- * operation, and that object is recorded at the end, also if the operation is cut off.
+ * Renames an operation after the method that `request()` has chosen, which the plan cannot know. The
+ * plan makes an object for each such operation, and that object is recorded even if it is cut off.
  */
 function listUnder(method: string, operation: NumberedAction): void {
   Object.assign(operation, { operation: method, isRead: onlyReads(method) });
 }
 
-/** The wait for a request, such as for its token, is not the server's time. */
+/** Reports the wait for an async `request()`, such as for a token, as a pause, because it is not the server's time. */
 function afterPause(caller: Caller, pausedMs: number): Caller {
   return {
     signal: caller.signal,

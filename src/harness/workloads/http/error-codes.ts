@@ -25,7 +25,7 @@ export function httpErrorCodes(workload: ValidHttp, { outcome }: CodeQuestion): 
   };
 }
 
-/** Statuses that are errors with this outcome. A request that a function makes may have any. */
+/** Returns the codes of the statuses that fail with this outcome. If `request()` chooses the method, returns all. */
 function errorStatuses(workload: ValidHttp, wanted: string | undefined): string[] {
   const isError = (status: number) => {
     const { outcome } = answered(workload, status);

@@ -1,5 +1,5 @@
-// One HTTP request and its answer, called back by a connection. Loads make tens of thousands of these a
-// second, so none has a promise, closure or timer of its own.
+// One HTTP request and its response, called back by a connection. Loads make tens of thousands of
+// exchanges a second, so an exchange has no promise, closure or timer of its own.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -29,22 +29,22 @@ import {
 
 export interface ExchangeContext {
   readonly clock: Clock;
-  /** Load of this thread's event loop. Undefined: nothing is traced. */
+  /** Measures how busy this thread's event loop is. Undefined if nothing is traced. */
   readonly loop?: BusyLoop | undefined;
-  /** Judges answers with an expected status. Answers are kept in memory only for this. */
+  /** Judges responses with an expected status. Without a check, bodies are not kept in memory. */
   readonly check: HttpCheck | undefined;
   /** Limit for a body that `check` receives, as sent and decompressed. */
   readonly maxAnswerBytes: number;
 }
 
-/** Codes of a connection that the other side had closed. */
+/** Error codes that mean that the server had closed the connection. */
 const CLOSED: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
 
-/** A part of a compressed body cannot be decompressed. */
+/** The body of this status is not decompressed, because it is only a range of the compressed bytes. */
 const PARTIAL_CONTENT = 206;
 
 export interface HttpCaller extends Caller {
-  /** If it exists, it is called instead of `answered` for a redirect whose status is not expected. */
+  /** A caller that follows redirects gets this call instead of `answered`, unless the request expects the status. */
   redirected?(status: number, location: string, exchange: Exchange): void;
 }
 
@@ -57,7 +57,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   readonly #beganMs: number;
   #connection: HttpConnection | undefined = undefined;
   #controller: Controller | undefined = undefined;
-  /** When its first byte was sent. Undefined before. */
+  /** When the first byte of the request was sent. Undefined until then. */
   #sentMs: number | undefined = undefined;
   /** When the first byte of the last attempt was sent. */
   #sentAgainMs = 0;
@@ -162,7 +162,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
 
   #fail(latest: Error, nowMs: number): void {
     if (this.#isOver) return;
-    // If the server cannot be reached again, the first connection lost the request.
+    // If the second attempt could not even connect, report the error that ended the first one.
     const error = this.#controller === undefined ? (this.#closed ?? latest) : latest;
     const code = codeOf(error);
     if (this.#connection !== undefined && this.#mayBeSentAgain(code, nowMs)) {
@@ -176,7 +176,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     this.#giveUp(DEADLINE_EXCEEDED);
   }
 
-  /** Ends it before its own deadline, as if that had come. */
+  /** Ends the request with a timeout now, before its own deadline. */
   expire(): void {
     this.#deadlines.remove(this);
     if (!this.#isOver) this.timeIsUp();
@@ -238,7 +238,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
   #judge(check: HttpCheck, sent: Buffer, done: (answer: Answer) => void): void {
     const [status, headers] = [this.#status, this.#headers];
     const { maxAnswerBytes } = this.#context;
-    // A check that waits for something holds its body meanwhile.
+    // An async check holds the body while it waits, so the body counts towards the memory limit until then.
     const room = new AnswerRoom(maxAnswerBytes);
     let body = sent;
     try {
@@ -255,7 +255,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
     });
   }
 
-  /** Rethrows later. undici would mistake the error for a request failure and hide a bug. */
+  /** Reports the outcome. The caller's errors are rethrown later, because undici would take them for a failed request. */
   #tell(answer: Answer): void {
     try {
       this.#caller.answered(answer);

@@ -4,10 +4,10 @@ import { aFunction, integer, matching, options, trueOrFalse } from '../../result
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
 import { httpTransportOptions, type ValidHttpTransport } from './transport-options.ts';
 
-/** The usual ones. */
+/** The common methods. A request may have any other, except CONNECT. */
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
-/** CONNECT asks for a tunnel, and has no answer that ends. */
+/** CONNECT is refused, because it opens a tunnel, so its response never ends. */
 const METHOD = /^(?!CONNECT$)[A-Z][A-Z\d_-]{0,39}$/;
 
 export function isMethod(word: unknown): boolean {
@@ -79,7 +79,7 @@ export interface ValidHttp extends ValidHttpTransport {
   readonly followRedirects?: boolean | undefined;
 }
 
-/** Leaves functions out. Their callers load the scenario's module. */
+/** Returns plain data that can be sent to a generator. The generator gets the functions by loading the scenario's module. */
 export function validHttp(input: z.output<typeof http>): ValidHttp {
   const {
     kind,

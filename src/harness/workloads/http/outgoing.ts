@@ -83,7 +83,7 @@ export class Outgoing {
     });
   }
 
-  /** Only failed requests need them. */
+  /** The values of this request that a message must not repeat. Computed on demand, because only failures need them. */
   get secrets(): readonly string[] {
     if (this.#secrets !== undefined) return this.#secrets;
     const { path, headers, body } = this.#parts;
@@ -105,7 +105,7 @@ export function fixedRequest(workload: ValidHttp, url: URL): Outgoing {
 
 const PARTS = ['path', 'method', 'headers', 'body'] satisfies (keyof HttpRequest)[];
 
-/** The request that a scenario's function returned. Throws an error that explains what is wrong. */
+/** Builds the request that a scenario's `request()` has returned. @throws TypeError that explains what is wrong */
 export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgoing {
   if (typeof made !== 'object' || made === null)
     throw new TypeError(`request() must return an object such as { path: '/items/5' }, not ${String(made)}`);
@@ -153,7 +153,7 @@ export function sentBody({ content }: HttpBody): Buffer | BlobContent | Readable
   spent.add(content);
   const sent = Readable.from(content);
   if (content instanceof Readable) {
-    // Nothing reads it before there is a connection. An early error would end the process, and a
+    // Nothing reads the stream before there is a connection. An early error would end the process, and a
     // request that is never sent would leave its file open.
     content.on('error', () => {});
     sent.once('close', () => content.destroy());

@@ -1,4 +1,4 @@
-// An HTTP request whose caller reads the answer itself: to keep it, to stream it, or to show it.
+// An HTTP request whose caller reads the response itself: to keep it, to stream it, or to show it.
 
 import { attempt } from '../../../runtime/attempt.ts';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -14,14 +14,14 @@ import type { Outgoing } from './outgoing.ts';
 export type Headers = HttpAnswer['headers'];
 
 export interface AnswerReader {
-  /** Throwing ends the request with that error, in both. */
+  /** If this method or `received` throws, the request ends with that error. */
   began(status: number, headers: Headers): void;
   /** @param piece is valid only during the call */
   received(piece: Buffer): void;
 }
 
 export class ReadExchange extends HttpExchange {
-  /** Set them before `start`. */
+  /** The readers must be set before `start` is called. */
   readers: readonly AnswerReader[] = [];
 
   override onResponseStart(controller: Controller, status: number, headers: Headers): void {
@@ -46,7 +46,7 @@ export class ReadExchange extends HttpExchange {
 
 const SHOWN_BYTES = 64 * 2 ** 10;
 
-/** Collects a request and the beginning of its answer for a transcript. */
+/** Collects a request and the beginning of its response for a transcript. */
 export class ShownAnswer implements AnswerReader {
   readonly #transcript: Transcript;
   readonly #outgoing: Outgoing;

@@ -17,13 +17,13 @@ interface Line {
   readonly cells: readonly string[];
   /** Number of the line on which the record ends, from 1. */
   readonly line: number;
-  /** Offset of its first byte. */
+  /** Offset of the record's first byte. */
   readonly start: number;
 }
 
 /** How the records of a file become rows. */
 export interface CsvLayout extends Dialect {
-  /** '' for a column that is left out. */
+  /** Names of the columns, with '' for a column that is left out. */
   readonly names: readonly string[];
   /** Names of the columns whose values are numbers. */
   readonly numbers: readonly string[];
@@ -94,7 +94,7 @@ export function csvRowReader(bytes: Buffer, csv: CsvLayout, file: string): (star
   const { names, numbers, decimal, delimiter } = csv;
   const reader = new RecordReader(bytes, csv);
   const prototype = refusingUnknownColumns(file, names);
-  // A copy of this has its columns as own properties, even one named __proto__.
+  // Rows are copies of this object, so that every column is an own property, even one named __proto__.
   const empty: Record<string, unknown> = Object.fromEntries(names.filter((name) => name !== '').map((name) => [name, '']));
   return (start) => {
     reader.at = start;
@@ -114,7 +114,7 @@ function valueOf(cell: string): string {
   return cell.startsWith('=') ? cell.replace(/^="([^"]*)"$/, '$1') : cell;
 }
 
-/** The last line of a spreadsheet: a word such as 'Total', and nothing below columns of text. */
+/** Whether a line looks like a spreadsheet's total: its first value is a word such as 'Total', and some cell is empty. */
 function isTotal({ cells }: Line): boolean {
   return /^((grand |sub)?totale?|sum(me|a)?|gesamt)\s*:?$/i.test(cells.find(isFilled)?.trim() ?? '') && !cells.every(isFilled);
 }
@@ -123,7 +123,7 @@ function isFilled(cell: string): boolean {
   return cell.trim() !== '';
 }
 
-/** Leaves out records without any value. */
+/** Yields the records that have at least one value. */
 function* readLines(bytes: Buffer, dialect: Dialect, fromLine: number, toLine = Infinity): Generator<Line, undefined> {
   const reader = new RecordReader(bytes, dialect);
   let lastLine = 0;
@@ -165,7 +165,7 @@ function delimiterOf(bytes: Buffer, fromLine: number): string {
   return best.delimiter;
 }
 
-/** A title or a comment fills at most half of the columns. */
+/** Finds the header. A line before it is taken for a title or a comment if it fills at most half of the columns. */
 function headerAt(lines: readonly Line[]): number {
   const counts = lines.map(({ cells }) => cells.filter(isFilled).length);
   // The most frequent count, so that one record with a stray delimiter does not decide.
@@ -196,7 +196,7 @@ function checkNames(names: readonly string[], line: number, filledColumns: reado
     );
 }
 
-/** Later columns may be named after years. */
+/** Whether the first name is a number. Later names are not judged, because columns may be named after years. */
 function isNumeric(names: readonly string[]): boolean {
   return /^-?[\d.,]+$/.test(names.find((name) => name !== '') ?? '');
 }
@@ -212,7 +212,7 @@ function widthProblem(line: number, cells: readonly string[], needed: number, de
   );
 }
 
-/** A header may be written in capitals. */
+/** Finds the column with this name, or else the only one that differs from it in letter case. */
 function columnOf(name: string, names: readonly string[]): string | undefined {
   const alike = names.filter((each) => each.toLowerCase() === name.toLowerCase());
   return names.includes(name) ? name : alike.length === 1 ? alike[0] : undefined;

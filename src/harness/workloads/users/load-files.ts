@@ -10,10 +10,10 @@ import { sharedBytes } from './file-text.ts';
 import type { RowOptions, ValidDataFile, ValidLoadFiles } from './options.ts';
 import { type FileContent, type IndexedFile, openRows, readContent, type Rows } from './rows.ts';
 
-/** A run sends each file to every agent, in one message. */
+/** Limit for one file, because a run sends it to every agent in one message. */
 const MAX_BYTES = 48 * 2 ** 20;
 
-/** Servers judge an upload by its type. */
+/** Content types by file extension, because servers judge an upload by its type. */
 const TYPES: Readonly<Record<string, string>> = {
   '.csv': 'text/csv',
   '.gif': 'image/gif',
@@ -35,7 +35,7 @@ const TYPES: Readonly<Record<string, string>> = {
 
 export interface Table extends Pick<ValidDataFile, 'file' | 'order' | 'per'> {
   readonly name: string;
-  /** At least one. */
+  /** The rows of the file. There is at least one. */
   readonly rows: Rows;
 }
 
@@ -46,7 +46,7 @@ export interface LoadFiles {
 
 interface KnownFile {
   readonly path: string;
-  /** Changes when the file does. */
+  /** A value that changes when the file does. */
   readonly version: string;
   readonly content: IndexedFile;
 }
@@ -58,7 +58,7 @@ export const knownDataFiles =
 setEnvironmentData(INHERITED, knownDataFiles);
 
 /**
- * Threads that start later share the CSV and JSON Lines files that this has read.
+ * Reads a load's files. Threads that start later share the memory of its CSV and JSON Lines files.
  * @param folder of the scenario
  * @throws ScenarioError
  */
