@@ -1,5 +1,6 @@
 import { known } from '../../runtime/assert.ts';
 import { Random } from '../../runtime/random.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import type { PlannedFault } from '../faults/schedule.ts';
 import { harmsSyncedData, isBearable } from '../faults/together.ts';
@@ -17,7 +18,7 @@ export function faultsOf(scenario: Planned, seed: number): PlannedFault[] {
   ];
 }
 
-/** Period in which the nemesis may inject faults. */
+/** Returns the period in which the nemesis may inject faults. */
 export function hoursOf(
   nemesis: ValidNemesis,
   { warmupMs, recoveryMs, totalDurationMs }: Omit<Planned, 'faults' | 'nemesis'>,
@@ -64,7 +65,7 @@ function within({ shortestMs, longestMs }: ValidRange, random: Random): number {
 
 /** Chooses an item by weight. Uses one random number even if there is no item. */
 export function weighted<T extends { readonly weight: number }>(items: readonly T[], random: Random): T | undefined {
-  let rest = random.float() * items.reduce((sum, { weight }) => sum + weight, 0);
+  let rest = random.float() * sum(items, ({ weight }) => weight);
   if (items.length === 0) return undefined;
   return items.find(({ weight }) => (rest -= weight) < 0) ?? known(items.at(-1), 'there is at least one');
 }

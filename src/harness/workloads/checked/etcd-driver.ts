@@ -24,7 +24,7 @@ import { placesOf } from './members.ts';
 
 /** Time for the cluster to become ready before the load. */
 const SETUP_TIMEOUT_MS = 30_000;
-/** Keys for each page of a final read. An answer of this size is far below the limit. */
+/** Keys for each page of a final read. A response of this size is far below the limit. */
 const PAGE = 10_000;
 const BACKOFF = { baseMs: 20, capMs: 200 };
 
@@ -70,7 +70,7 @@ class EtcdStore {
     await this.#call(true, this.#setupLimits(), (endpoint, options) => endpoint.range({ key: this.#key('') }, options));
   }
 
-  /** Creates what a workload needs. Safe in parallel. @throws EtcdError */
+  /** Creates the keys that a workload needs. Several callers may do so at the same time. @throws EtcdError */
   async prepare<Valid>({ etcd, preparations }: CheckedParts<Valid>, workload: Valid): Promise<void> {
     const client = etcd?.(this.#store(this.#setupLimits()));
     for (const prepare of Object.values(preparations)) await prepare(client, workload, String);
@@ -108,10 +108,10 @@ class EtcdStore {
     for (const endpoint of this.#endpoints) endpoint.close();
   }
 
-  /** Each call may take until the deadline. */
+  /** Returns a store whose calls all end by the deadline of `limits`. */
   #store(limits: Limits): KeyValueStore {
     return {
-      get: async (key) => textOf(await this.#read(this.#key(key), limits)),
+      get: async (key) => decodeValueIfFound(await this.#read(this.#key(key), limits)),
       put: (key, value) => this.#put(this.#key(key), value, limits),
       replace: (key, from, to) => {
         const holds: Compare = { key: this.#key(key), result: 'EQUAL', target: 'VALUE', value: Buffer.from(from) };
@@ -131,7 +131,7 @@ class EtcdStore {
   async #change(keys: readonly Uint8Array[], decide: Parameters<KeyValueStore['change']>[1], limits: Limits): Promise<boolean> {
     for (const delayMs of backoffDelays(BACKOFF, this.#random)) {
       const found = await this.#readTogether(keys, limits);
-      const decided = decide(found.map(textOf));
+      const decided = decide(found.map(decodeValueIfFound));
       if (decided === undefined) return false;
       const same = keys.map((key, at) => unchanged(key, found[at]?.modRevision));
       const writes = keys.flatMap((key, at): [Uint8Array, Uint8Array][] => {
@@ -212,7 +212,7 @@ class EtcdStore {
     }
   }
 
-  /** False at once if the pause would pass the deadline, or when `signal` is aborted. */
+  /** Waits before a retry. Resolves with false at once if the pause would pass the deadline, or when `signal` is aborted. */
   async #pause(delayMs: number, { deadlineMs, signal }: Limits): Promise<boolean> {
     if (this.#clock.now() + delayMs >= deadlineMs) return false;
     return sleep(this.#clock, delayMs, signal).then(
@@ -221,7 +221,7 @@ class EtcdStore {
     );
   }
 
-  /** Prefers connected endpoints. */
+  /** Returns the next endpoint in turn, and prefers those that are connected. */
   #next(): EtcdEndpoint {
     const all = this.#endpoints;
     const inTurn = all.map((_, at) => known(all[(this.#turn + at) % all.length], 'an endpoint'));
@@ -245,11 +245,11 @@ function valueOf({ value = Buffer.of() }: KeyValue): string {
   return Buffer.from(value).toString();
 }
 
-function textOf(found: KeyValue | undefined): string | undefined {
+function decodeValueIfFound(found: KeyValue | undefined): string | undefined {
   return found && valueOf(found);
 }
 
-/** The first key after all that begin with the prefix. */
+/** Returns the first key that sorts after all keys with this prefix. */
 function endOf(prefix: Uint8Array): Uint8Array {
   const end = Buffer.from(prefix);
   end[end.length - 1] = known(end.at(-1), 'a prefix is not empty') + 1;

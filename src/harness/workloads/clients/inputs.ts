@@ -3,7 +3,8 @@
 import type { Duration } from '../../../runtime/duration.ts';
 import type { Released } from '../../result/options/released.ts';
 import type { GrpcMessage } from '../grpc/inputs.ts';
-import type { TlsOptions } from '../inputs.ts';
+import type { GrpcTransportOptions } from '../grpc/transport-options.ts';
+import type { HttpTransportOptions } from '../http/transport-options.ts';
 
 type Status = number | '2xx' | '3xx' | '4xx' | '5xx';
 type Method = 'get' | 'put' | 'post' | 'patch' | 'delete';
@@ -143,6 +144,8 @@ export interface CallOptions {
   readonly service?: string;
   /** Number of replies after which the call is cancelled and counts as ok, for endless streams. */
   readonly replies?: number;
+  /** Limit in bytes for one reply, also decompressed. Default 4 MiB. */
+  readonly maxAnswerBytes?: number;
   /** Time limit of the call. Default: that of `clients.grpc`. */
   readonly timeout?: Duration;
 }
@@ -157,7 +160,7 @@ export interface GrpcClient {
   readonly call: (method: string, request?: GrpcMessage | readonly GrpcMessage[], options?: CallOptions) => Promise<any>;
 }
 
-export interface HttpClientOptions {
+export interface HttpClientOptions extends HttpTransportOptions {
   /** Stands before every path, such as 'https://shop.example/api'. Default: the system's servers. */
   readonly baseUrl?: string;
   /** Headers of every request. */
@@ -169,23 +172,13 @@ export interface HttpClientOptions {
    * client of a checked workload.
    */
   readonly cookies?: boolean;
-  /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */
-  readonly http2?: boolean;
-  /** Certificates for https. */
-  readonly tls?: TlsOptions;
 }
 
-export interface GrpcClientOptions {
-  /** Path of the .proto file, relative to the working directory. Default: server reflection. */
-  readonly proto?: string;
-  /** Folders for imported .proto files, before the file's own and the working directory. */
-  readonly importPaths?: readonly string[];
+export interface GrpcClientOptions extends GrpcTransportOptions {
   /** Metadata of every call. */
   readonly metadata?: Readonly<Record<string, string>>;
   /** Time limit of a call. Default: as for `clients.http`. */
   readonly timeout?: Duration;
-  /** Enables TLS. `true` trusts the default certificate authorities. Default false. */
-  readonly tls?: boolean | TlsOptions;
 }
 
 /** Options of the clients in flows, `setup`, `teardown` and checked workloads. */

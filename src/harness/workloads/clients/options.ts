@@ -1,8 +1,16 @@
 // The scenario's option `clients`.
 
 import { z } from 'zod';
-import { duration, matching, options, text, trueOrFalse } from '../../result/options/options.ts';
-import { pemFiles, tlsAt, tlsOptions, type ValidTls } from '../tls-options.ts';
+import { duration, matching, options, trueOrFalse } from '../../result/options/options.ts';
+import {
+  grpcTransportOptions,
+  listGrpcFiles,
+  moveGrpcFiles,
+  normalizeTls,
+  type ValidGrpcTransport,
+} from '../grpc/transport-options.ts';
+import { httpTransportOptions, httpTransportProblems, type ValidHttpTransport } from '../http/transport-options.ts';
+import { pemFiles, tlsAt } from '../tls-options.ts';
 
 const texts = z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({});
 const timeout = duration({ zero: 'refused' }).optional();
@@ -14,39 +22,26 @@ const http = options({
   headers: texts,
   timeout,
   cookies: trueOrFalse().optional(),
-  http2: trueOrFalse().default(false),
-  tls: tlsOptions.optional(),
+  ...httpTransportOptions,
 }).transform(({ timeout: timeoutMs, ...same }) => ({ ...same, timeoutMs }));
 
 const grpc = options({
-  proto: text('the path of a .proto file').optional(),
-  importPaths: z.array(text('the path of a folder'), 'must be a list of folders').default([]),
   metadata: texts,
   timeout,
-  tls: z.union([z.boolean(), tlsOptions], "must be true, or an object such as { ca: 'ca.pem' }").default(false),
-}).transform(({ timeout: timeoutMs, tls, ...same }) => ({
-  ...same,
-  timeoutMs,
-  tls: tls === true ? { insecure: false } : tls === false ? undefined : tls,
-}));
+  ...grpcTransportOptions,
+}).transform(({ timeout: timeoutMs, tls, ...same }) => ({ ...same, timeoutMs, tls: normalizeTls(tls) }));
 
 export const clientsOptions = options({ http: http.optional(), grpc: grpc.optional() });
 
-interface ValidClient {
+export interface ValidHttpClient extends ValidHttpTransport {
   readonly timeoutMs: number | undefined;
-  readonly tls?: ValidTls | undefined;
-}
-
-export interface ValidHttpClient extends ValidClient {
   readonly baseUrl?: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly cookies?: boolean | undefined;
-  readonly http2: boolean;
 }
 
-export interface ValidGrpcClient extends ValidClient {
-  readonly proto?: string | undefined;
-  readonly importPaths: readonly string[];
+export interface ValidGrpcClient extends ValidGrpcTransport {
+  readonly timeoutMs: number | undefined;
   readonly metadata: Readonly<Record<string, string>>;
 }
 
@@ -55,22 +50,19 @@ export interface ValidClients {
   readonly grpc?: ValidGrpcClient | undefined;
 }
 
+/** Reports options of `clients` that exclude each other. */
+export function clientsProblems({ http }: ValidClients = {}): string[] {
+  return http === undefined ? [] : httpTransportProblems('clients.http', http);
+}
+
 /** The files that `clients` names, for generators on other machines. */
 export const clientFiles = {
   paths: async ({ http, grpc }: ValidClients): Promise<string[]> => [
     ...pemFiles(http?.tls),
-    ...pemFiles(grpc?.tls),
-    ...(grpc?.proto === undefined
-      ? []
-      : await (await import('../grpc/protobuf-files.ts')).protoFiles(grpc.proto, grpc.importPaths)),
+    ...(grpc === undefined ? [] : await listGrpcFiles(grpc)),
   ],
   moved: ({ http, grpc }: ValidClients, place: (path: string) => string): ValidClients => ({
     http: http && { ...http, tls: tlsAt(http.tls, place) },
-    grpc: grpc && {
-      ...grpc,
-      tls: tlsAt(grpc.tls, place),
-      // Imports are also looked up in the working directory.
-      ...(grpc.proto !== undefined && { proto: place(grpc.proto), importPaths: [...grpc.importPaths, process.cwd()].map(place) }),
-    },
+    grpc: grpc && moveGrpcFiles(grpc, place),
   }),
 };

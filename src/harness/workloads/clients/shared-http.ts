@@ -1,29 +1,25 @@
-// The HTTP connections that all clients of a generator share, and where their paths lead.
+// The state that all HTTP clients of a generator share: the transport, and the servers that paths go to.
 
-import { Deadlines } from '../../../runtime/deadlines.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { addressBook, inTurn, servicesOf } from '../addresses.ts';
 import type { SharedContext } from '../driver.ts';
-import { HttpConnections } from '../http/connections.ts';
+import type { HttpConnections } from '../http/connections.ts';
 import { Outgoing } from '../http/outgoing.ts';
-import { type TlsClientOptions, tlsOptionsAt } from '../tls.ts';
+import { HttpTransport } from '../http/transport.ts';
 import { unsendable } from './request-error.ts';
 
-/** Users may compute a timeout for each request. */
-const MAX_TIMEOUTS = 100;
+/** Size of the cache of parsed URLs. */
 const MAX_URLS = 1_000;
 
-/** For `DriverContext.shared`. @throws ScenarioError */
+/** Pass this factory to `DriverContext.shared`. @throws ScenarioError */
 export const sharedHttp = (context: SharedContext): SharedHttp => new SharedHttp(context);
 
 export class SharedHttp {
   readonly context: SharedContext;
-  readonly #tls: TlsClientOptions | undefined;
-  readonly #deadlines = new Map<number, Deadlines>();
-  readonly #origins = new Map<string, HttpConnections>();
+  readonly transport: HttpTransport;
   readonly #nextBase: (() => string) | undefined;
   readonly #address: (service: string) => string;
-  /** By origin of a member: that of the first member of its service. */
+  /** Maps the origin of each member to that of the first member of its service. */
   readonly #sites = new Map<string, string>();
   readonly #urls = new Map<string, URL | null>();
   readonly #lastRequests = new WeakMap<
@@ -32,11 +28,11 @@ export class SharedHttp {
   >();
 
   constructor(context: SharedContext) {
-    const { baseUrl, tls } = context.clients?.http ?? {};
+    const baseUrl = context.clients?.http?.baseUrl;
     const bases =
       baseUrl === undefined ? context.httpEndpoints.map((endpoint) => `http://${endpoint}`) : [baseUrl.replace(/\/+$/, '')];
     this.context = context;
-    this.#tls = tls && tlsOptionsAt('clients.http.tls', tls);
+    this.transport = new HttpTransport('clients.http', context.clients?.http ?? {}, context.clock);
     this.#nextBase = bases.length === 0 ? undefined : inTurn(bases);
     this.#address = addressBook(servicesOf(context));
     for (const members of [context.httpEndpoints, ...Object.values(servicesOf(context))]) {
@@ -45,7 +41,7 @@ export class SharedHttp {
     }
   }
 
-  /** Others get the same object, so copy it before you change it. */
+  /** Resolves a path or a whole URL. The result is cached and shared, so copy it before you change it. */
   urlOf(url: string, service?: string): URL {
     if (typeof url !== 'string') return this.urlOf(String(url), service);
     if (!url.startsWith('/')) {
@@ -62,12 +58,20 @@ export class SharedHttp {
     );
   }
 
-  /** A request without a body. One that equals the last to this URL is not put together again. */
+  /** Returns a request without a body. The last request to this URL is reused if method and headers are equal. */
   plainRequest(method: string, url: URL, headers: Readonly<Record<string, string>>): Outgoing {
     const last = this.#lastRequests.get(url);
     if (last?.outgoing.method === method && areEqual(last.headers, headers)) return last.outgoing;
     const { origin, pathname, search } = url;
-    const outgoing = new Outgoing({ method, origin, path: pathname + search, headers, expectStatus: undefined, body: null });
+    const outgoing = new Outgoing({
+      method,
+      expectStatus: undefined,
+      transport: this.transport.options,
+      origin,
+      path: pathname + search,
+      headers,
+      body: null,
+    });
     this.#lastRequests.set(url, { outgoing, headers });
     return outgoing;
   }
@@ -81,41 +85,22 @@ export class SharedHttp {
     return url;
   }
 
-  /** The origin that cookies belong to. Members of a service are one site, as behind a balancer. */
+  /** Returns the origin that cookies belong to. All members of a service are one site, as behind a load balancer. */
   siteOf(origin: string): string {
     return this.#sites.get(origin) ?? origin;
   }
 
-  connectionsTo(origin: string): HttpConnections {
-    let connections = this.#origins.get(origin);
-    if (connections === undefined) {
-      const { clock, clients } = this.context;
-      const options = {
-        origin,
-        clock,
-        http2: clients?.http?.http2 ?? false,
-        tls: this.#tls,
-        socketPath: undefined,
-        most: undefined,
-      };
-      this.#origins.set(origin, (connections = new HttpConnections(options)));
-    }
-    return connections;
-  }
+  /** Whether a redirect may take the user's headers along: within a site, or from http to https on the same host. */
+  readonly isSameSite = (from: URL, to: URL): boolean =>
+    (to.protocol === 'https:' && to.host === from.host) || this.siteOf(to.origin) === this.siteOf(from.origin);
 
-  deadlinesOf(timeoutMs: number): Deadlines {
-    let deadlines = this.#deadlines.get(timeoutMs);
-    if (deadlines === undefined) {
-      // Those that are forgotten still end their requests.
-      if (this.#deadlines.size === MAX_TIMEOUTS) this.#deadlines.clear();
-      this.#deadlines.set(timeoutMs, (deadlines = new Deadlines(this.context.clock, timeoutMs)));
-    }
-    return deadlines;
+  /** Every request calls this, so a subclass can see where requests go. */
+  connectionsTo(origin: string): HttpConnections {
+    return this.transport.connectionsTo(origin);
   }
 
   close(): void {
-    for (const connections of this.#origins.values()) connections.close();
-    for (const deadlines of this.#deadlines.values()) deadlines.close();
+    this.transport.close();
   }
 }
 

@@ -5,7 +5,7 @@ import { gunzipSync, inflateSync } from 'node:zlib';
 
 const PREFIX_BYTES = 5;
 
-/** Limit for a message, compressed or not. The default of gRPC's own clients. */
+/** Limit for a message, compressed or not. gRPC's own clients have the same default. */
 export const DEFAULT_MAX_MESSAGE_BYTES = 4 << 20;
 
 export class FrameError extends Error {
@@ -30,14 +30,14 @@ export function frameOf(message: Uint8Array): Buffer {
 
 /** Finds the messages of one stream, however the network split them. */
 export class FrameReader {
-  /** Chunks of a message that is not complete. Joined only once, because there may be many. */
+  /** Chunks of a message that is not complete. They are joined only once, because there may be many. */
   #pieces: Buffer[] = [];
   #bytes = 0;
   #wantedBytes = PREFIX_BYTES;
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
 
-  constructor(mostBytes = DEFAULT_MAX_MESSAGE_BYTES) {
-    this.#mostBytes = mostBytes;
+  constructor(maxBytes = DEFAULT_MAX_MESSAGE_BYTES) {
+    this.#maxBytes = maxBytes;
   }
 
   get isWithinMessage(): boolean {
@@ -46,7 +46,7 @@ export class FrameReader {
 
   /**
    * Yields the messages that `chunk` completes, decompressed one at a time.
-   * @param encoding the header grpc-encoding of the answer
+   * @param encoding the header grpc-encoding of the response
    * @throws FrameError
    */
   *read(chunk: Buffer, encoding: string): Generator<Buffer> {
@@ -56,32 +56,32 @@ export class FrameReader {
     let rest = this.#pieces.length === 1 ? chunk : Buffer.concat(this.#pieces);
     for (this.#wantedBytes = PREFIX_BYTES; rest.length >= PREFIX_BYTES; this.#wantedBytes = PREFIX_BYTES) {
       const [flag, length] = [rest[0] as number, rest.readUInt32BE(1)];
-      if (length > this.#mostBytes) throw tooLarge(`of ${length} bytes`, this.#mostBytes);
+      if (length > this.#maxBytes) throw tooLarge(`of ${length} bytes`, this.#maxBytes);
       if (flag > 1) throw new FrameError(`the server sent a message that begins with ${flag}, not with 0 or 1`);
       this.#wantedBytes += length;
       if (rest.length < this.#wantedBytes) break;
       const message = rest.subarray(PREFIX_BYTES, this.#wantedBytes);
       rest = rest.subarray(this.#wantedBytes);
-      yield flag === 0 ? message : decompressed(message, encoding, this.#mostBytes);
+      yield flag === 0 ? message : decompressed(message, encoding, this.#maxBytes);
     }
     this.#pieces = rest.length === 0 ? [] : [rest];
     this.#bytes = rest.length;
   }
 }
 
-function decompressed(message: Buffer, encoding: string, mostBytes: number): Buffer {
-  const limit = { maxOutputLength: mostBytes };
+function decompressed(message: Buffer, encoding: string, maxBytes: number): Buffer {
+  const limit = { maxOutputLength: maxBytes };
   try {
     if (encoding === 'gzip') return gunzipSync(message, limit);
     if (encoding === 'deflate') return inflateSync(message, limit);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
-      throw tooLarge('that is larger when decompressed', mostBytes);
+      throw tooLarge('that is larger when decompressed', maxBytes);
     throw new FrameError(`the server sent a message that is not valid ${encoding}`);
   }
   throw new FrameError(`the server sent a message compressed with '${encoding.slice(0, 100)}', which was not offered`);
 }
 
-function tooLarge(what: string, mostBytes: number): FrameError {
-  return new FrameError(`the server sent a message ${what}; at most ${mostBytes} are read (maxAnswerBytes raises that)`, true);
+function tooLarge(what: string, maxBytes: number): FrameError {
+  return new FrameError(`the server sent a message ${what}; at most ${maxBytes} are read (maxAnswerBytes raises that)`, true);
 }

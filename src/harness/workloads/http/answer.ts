@@ -1,11 +1,11 @@
-// Translates the result of an HTTP request into a Jepsen outcome, for every engine.
+// Translates the result of an HTTP request into a Jepsen outcome, for our own client and for autocannon.
 
 import { maxHeaderSize } from 'node:http';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { Answer } from '../operation.ts';
 import type { ValidHttp } from './options.ts';
 import type { HttpAnswer } from './inputs.ts';
-import { decompressed, textOf } from './decoding.ts';
+import { decompressed, decodeBodyText } from './decoding.ts';
 import { REDIRECTS } from './redirect-rules.ts';
 import { plainMessage } from '../tls.ts';
 
@@ -14,38 +14,47 @@ export type JudgedRequest = Pick<ValidHttp, 'method' | 'expectStatus'> & {
   readonly secrets?: readonly string[];
 };
 
-/** Codes for unanswered requests, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
+/** Codes for requests without a response, besides those of the OS (ECONNREFUSED, ECONNRESET, ...). */
 export const DEADLINE_EXCEEDED = 'deadline-exceeded';
 export const CANCELLED = 'cancelled';
 /** The received bytes are not HTTP. */
 export const INVALID_RESPONSE = 'invalid-response';
 
 /**
- * Judges a complete answer. An unexpected one gets a code such as HTTP_503.
- * @param explanation beginning of its body, which becomes the message if it is text
+ * Judges a complete response. An unexpected status gets a code such as HTTP_503.
+ * @param explanation beginning of the body, which becomes the message if it is text
  */
 export function answered(request: JudgedRequest, status: number, explanation?: Buffer, headers?: HttpAnswer['headers']): Answer {
   if (isExpected(request, status)) return { outcome: 'ok' };
-  const [location] = REDIRECTS.has(status) ? [headers?.['location']].flat() : [];
+  const location = headers && findRedirect(request, status, headers);
   const message =
     location === undefined
       ? explanation && readable(request, explanation, headers ?? {})
       : `redirects to ${shownPlace(request, location) || 'the same path'}`;
-  return { outcome: outcomeOf(request, saysNothing(status)), code: `HTTP_${status}`, ...(message !== undefined && { message }) };
+  return {
+    outcome: outcomeOf(request, mayHaveProcessed(status)),
+    code: `HTTP_${status}`,
+    ...(message !== undefined && { message }),
+  };
 }
 
 export function isExpected({ expectStatus }: JudgedRequest, status: number): boolean {
   return expectStatus === undefined ? status >= 200 && status <= 299 : expectStatus.includes(status);
 }
 
-/** How much of an error's body is kept for its message, and how large that may become. */
+/** Returns the Location of a redirect whose status the request does not expect. Undefined for other responses. */
+export function findRedirect(request: JudgedRequest, status: number, headers: HttpAnswer['headers']): string | undefined {
+  return REDIRECTS.has(status) && !isExpected(request, status) ? [headers['location']].flat()[0] : undefined;
+}
+
+/** Bytes of an error's body that are kept for the message, before and after decompression. */
 export const EXPLANATION_BYTES = 16 * 2 ** 10;
 const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
 
-/** In characters. */
+/** Limit in characters for a message or a location that is quoted from a response. */
 const LONGEST_MESSAGE = 200;
 
-/** Leaves out the user, the query and parameters such as ';jsessionid=', which may be secret. */
+/** Returns a location without the user, the query and parameters such as ';jsessionid=', which may be secret. */
 export function shownPlace({ secrets }: JudgedRequest, location: string): string {
   const place = location
     .replace(/[?#].*/s, '')
@@ -54,23 +63,26 @@ export function shownPlace({ secrets }: JudgedRequest, location: string): string
   return hideSecrets(place, secrets).slice(0, LONGEST_MESSAGE);
 }
 
-/** Beginning of a body on one line. Undefined for HTML and binary data. */
+/** Returns the beginning of a body on one line. Undefined for HTML and binary data. */
 function readable(request: JudgedRequest, beginning: Buffer, headers: HttpAnswer['headers']): string | undefined {
   let body: Buffer;
   try {
     body = decompressed(beginning, headers, DECOMPRESSED_EXPLANATION_BYTES, 'beginning');
   } catch {
-    // The status says enough.
+    // The body cannot be decompressed, so the failure is reported with its status alone.
     return undefined;
   }
-  const text = hideSecrets(textOf(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4), request.secrets)
+  const text = hideSecrets(
+    decodeBodyText(body.subarray(0, EXPLANATION_BYTES), headers).slice(0, LONGEST_MESSAGE * 4),
+    request.secrets,
+  )
     .replaceAll(/\s+/g, ' ')
     .trim()
     .slice(0, LONGEST_MESSAGE);
   return text === '' || text.startsWith('<') || /[\p{Cc}\uFFFD]/u.test(text) ? undefined : text;
 }
 
-/** @param sent whether the server may have seen the request */
+/** Returns the outcome of a request without a usable response. @param sent whether the server may have seen the request */
 export function unanswered(request: JudgedRequest, code: string, sent: boolean, message?: string): Answer {
   return {
     outcome: outcomeOf(request, sent),
@@ -79,7 +91,7 @@ export function unanswered(request: JudgedRequest, code: string, sent: boolean, 
   };
 }
 
-/** undici's codes for broken connections and for answers that are not HTTP. */
+/** undici's codes for broken connections and for responses that are not HTTP. */
 const CODES_OF_UNDICI: Readonly<Record<string, string>> = {
   UND_ERR_SOCKET: 'ECONNRESET',
   UND_ERR_RES_CONTENT_LENGTH_MISMATCH: 'ECONNRESET',
@@ -93,7 +105,7 @@ export function codeOf(error: Error & { readonly code?: unknown }): string {
   return code.startsWith('HPE_') ? INVALID_RESPONSE : (CODES_OF_UNDICI[code] ?? code);
 }
 
-/** Explains a missing or incomplete answer. @param status 0 if no answer had begun */
+/** Explains a missing or incomplete response. @param status 0 if no response had begun */
 export function messageOf(error: Error & { readonly code?: unknown }, status: number): string {
   if (error.code === 'UND_ERR_HEADERS_OVERFLOW')
     return `the headers have more than ${maxHeaderSize} bytes (NODE_OPTIONS=--max-http-header-size=BYTES raises the limit)`;
@@ -110,6 +122,6 @@ function outcomeOf({ method }: JudgedRequest, maybeApplied: boolean): 'fail' | '
  * implemented), 503 (unavailable) and 505 (wrong version) mean that it was not. Any other 5xx means
  * that a server failed on the way (RFC 9110, section 15.6).
  */
-function saysNothing(status: number): boolean {
+function mayHaveProcessed(status: number): boolean {
   return status >= 500 && status !== 501 && status !== 503 && status !== 505;
 }

@@ -1,12 +1,14 @@
 import { ReadStream, statSync } from 'node:fs';
+import { sum } from '../../../runtime/sum.ts';
 import { isPlainJson } from '../plain-json.ts';
+import { encodeMultipart, type FormPart } from './multipart.ts';
 
 export interface HttpBody {
   /** Default for the header content-type. Undefined for none. */
   readonly type: string | undefined;
-  /** An iterable is sent in pieces, and only once. */
+  /** An iterable is sent in pieces, and only once unless it is a `BlobContent`. */
   readonly content: string | Uint8Array | AsyncIterable<Uint8Array>;
-  /** Bytes of an iterable, if they are known before it is read. */
+  /** Size of an iterable in bytes, if that is known before it is read. */
   readonly length?: number | undefined;
 }
 
@@ -23,7 +25,7 @@ export function httpBodyOf(value: unknown): HttpBody | undefined {
   if (value instanceof URLSearchParams)
     return { type: 'application/x-www-form-urlencoded;charset=UTF-8', content: value.toString() };
   if (value instanceof FormData) return formBody(value);
-  if (value instanceof Blob) return { type: value.type || undefined, content: piecesOf([value]), length: value.size };
+  if (value instanceof Blob) return { type: value.type || undefined, content: new BlobContent([value]), length: value.size };
   if (value instanceof ReadStream) return { type: undefined, content: value, length: lengthOfFile(value) };
   if (isIterable(value)) return { type: undefined, content: value };
   return isPlainJson(value) ? { type: 'application/json', content: JSON.stringify(value) } : undefined;
@@ -37,7 +39,7 @@ function isIterable(value: unknown): value is AsyncIterable<Uint8Array> {
   return typeof value === 'object' && value !== null && Symbol.asyncIterator in value;
 }
 
-/** Undefined unless the stream will read a regular file, unchanged, from its own start. */
+/** Returns the bytes that a file stream will yield. Undefined if it has begun, decodes text, or reads no regular file. */
 function lengthOfFile(stream: ReadStream & { readonly start?: number; readonly end?: number }): number | undefined {
   const { path, start = 0, end = Infinity } = stream;
   if (stream.readableDidRead || stream.readableEncoding !== null) return undefined;
@@ -51,30 +53,29 @@ function lengthOfFile(stream: ReadStream & { readonly start?: number; readonly e
   }
 }
 
-/** Encodes multipart/form-data (RFC 7578). Files are read while they are sent. */
+/** Encodes a form as browsers do. Files are read while they are sent. */
 function formBody(form: FormData): HttpBody {
-  const entries = [...form];
-  const texts = entries.flatMap(([, value]) => (typeof value === 'string' ? [value] : []));
-  // Not random, so that a seed reproduces requests. Extended if a field contains it.
-  let boundary = 'windtunnel-form-boundary';
-  while (texts.some((text) => text.includes(boundary))) boundary += '-x';
-  const pieces = entries.flatMap(([name, value]): (string | Blob)[] => {
-    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${escaped(name)}"`;
-    if (typeof value === 'string') return [`${head}\r\n\r\n${value.replace(/\r?\n|\r/g, '\r\n')}\r\n`];
-    const type = value.type || 'application/octet-stream';
-    return [`${head}; filename="${escaped(value.name)}"\r\nContent-Type: ${type}\r\n\r\n`, value, '\r\n'];
-  });
-  pieces.push(`--${boundary}--\r\n`);
+  const parts = [...form].map(([name, value]): FormPart<Blob> =>
+    typeof value === 'string'
+      ? { name, content: value.replace(/\r?\n|\r/g, '\r\n') }
+      : { name, filename: value.name, type: value.type || 'application/octet-stream', content: value },
+  );
+  const { boundary, pieces } = encodeMultipart(parts);
   const type = `multipart/form-data; boundary=${boundary}`;
   if (pieces.every((piece) => typeof piece === 'string')) return { type, content: pieces.join('') };
-  const length = pieces.reduce((sum, piece) => sum + (typeof piece === 'string' ? Buffer.byteLength(piece) : piece.size), 0);
-  return { type, content: piecesOf(pieces), length };
+  const length = sum(pieces, (piece) => (typeof piece === 'string' ? Buffer.byteLength(piece) : piece.size));
+  return { type, content: new BlobContent(pieces), length };
 }
 
-function escaped(name: string): string {
-  return name.replaceAll('\n', '%0A').replaceAll('\r', '%0D').replaceAll('"', '%22');
-}
+/** Texts and blobs in sequence. Unlike a stream, they can be read again after a redirect. */
+export class BlobContent implements AsyncIterable<Uint8Array> {
+  readonly #pieces: readonly (string | Blob)[];
 
-async function* piecesOf(pieces: readonly (string | Blob)[]): AsyncGenerator<Uint8Array> {
-  for (const piece of pieces) yield* typeof piece === 'string' ? [Buffer.from(piece)] : piece.stream();
+  constructor(pieces: readonly (string | Blob)[]) {
+    this.#pieces = pieces;
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
+    for (const piece of this.#pieces) yield* typeof piece === 'string' ? [Buffer.from(piece)] : piece.stream();
+  }
 }

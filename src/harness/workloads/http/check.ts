@@ -1,4 +1,4 @@
-// Runs the scenario's own check of an answer.
+// Runs the scenario's own check of a response.
 
 import { inspect } from 'node:util';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -6,12 +6,12 @@ import type { Answer } from '../operation.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import type { HttpWorkload } from './inputs.ts';
 import { type JudgedRequest, unanswered } from './answer.ts';
-import { textOf } from './decoding.ts';
+import { decodeBodyText } from './decoding.ts';
 
 export interface ReceivedAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** Decompressed. */
+  /** The body after decompression. */
   readonly body: Buffer;
   /** The body as it was sent, if that differs. */
   readonly compressed: Buffer | undefined;
@@ -22,12 +22,12 @@ export type HttpCheck = (request: JudgedRequest, received: ReceivedAnswer, done:
 export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck {
   const run: HttpCheck = (request, received, done) => {
     const { status, headers, body, compressed } = received;
-    // The request was processed, even if its answer is wrong.
+    // The request was processed, even if its response is wrong.
     const wrong = (message: string) => done(unanswered(request, CHECK_FAILED, true, message));
     const judge = (verdict: unknown) => {
-      const complaint = complaintOf(verdict);
-      if (complaint === undefined) done({ outcome: 'ok' });
-      else wrong(complaint);
+      const problem = findCheckProblem(verdict);
+      if (problem === undefined) done({ outcome: 'ok' });
+      else wrong(problem);
     };
     const threw = (error: unknown) => {
       // A check that decompresses the body itself needs it as it was sent.
@@ -36,7 +36,7 @@ export function httpCheck(check: NonNullable<HttpWorkload['check']>): HttpCheck 
       else wrong(errorMessage(error));
     };
     try {
-      const verdict = check({ status, headers, body, json: () => JSON.parse(textOf(body, headers)) as unknown });
+      const verdict = check({ status, headers, body, json: () => JSON.parse(decodeBodyText(body, headers)) as unknown });
       if (isThenable(verdict)) Promise.resolve(verdict).then(judge, threw);
       else judge(verdict);
     } catch (error) {
@@ -52,10 +52,10 @@ function isOfZlib(error: unknown): boolean {
 }
 
 /**
- * The problem that a check reports, if any. Returned errors count like thrown ones. Everything that
- * JavaScript takes for "no" is a problem, except undefined: a check that only asserts returns that.
+ * Returns the problem that a check reports, if any. Returned errors count like thrown ones. Every
+ * falsy value is a problem, except undefined, which a check that only asserts returns.
  */
-export function complaintOf(verdict: unknown): string | undefined {
+export function findCheckProblem(verdict: unknown): string | undefined {
   if (verdict === undefined) return undefined;
   if (!verdict) return `the check returned ${inspect(verdict)}`;
   return typeof verdict === 'string' || verdict instanceof Error ? errorMessage(verdict) : judgeConditions(verdict);

@@ -4,7 +4,7 @@
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
-import { Deadlines } from '../../../runtime/deadlines.ts';
+import type { Deadlines } from '../../../runtime/deadlines.ts';
 import type { NumberedAction } from '../action.ts';
 import { inTurn } from '../addresses.ts';
 import type { Caller, Driver, DriverContext, Invoke, Saturate } from '../driver.ts';
@@ -16,13 +16,13 @@ import { onlyReads, type ValidHttp } from './options.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from './answer-limits.ts';
 import { CANCELLED, unanswered } from './answer.ts';
 import { httpCheck, isThenable } from './check.ts';
-import { HttpConnections, type HttpConnectionsOptions } from './connections.ts';
+import type { HttpConnections } from './connections.ts';
 import { type ExchangeContext, HttpExchange } from './exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './outgoing.ts';
 import { shownExchange } from './read-exchange.ts';
-import { Redirects, type StartExchange } from './redirects.ts';
+import { RedirectedOperation, type StartExchange } from './redirected-operation.ts';
 import { urlsOf } from './request.ts';
-import { tlsOptionsOf } from '../tls.ts';
+import { HttpTransport } from './transport.ts';
 
 interface Destination {
   readonly url: URL;
@@ -31,7 +31,7 @@ interface Destination {
   readonly request: Outgoing;
 }
 
-/** Limits the connections that a server can make us keep by redirects. */
+/** Limit on the origins that redirects may lead to, because each origin keeps its connections. */
 const MAX_ORIGINS = 100;
 
 /** Connections are made on demand. */
@@ -43,29 +43,24 @@ export class HttpDriver implements Driver<NumberedAction> {
   readonly #transcript: DriverContext['transcript'];
   readonly #timeoutMs: number;
   readonly #context: ExchangeContext;
-  /** By origin. */
-  readonly #connections = new Map<string, HttpConnections>();
-  readonly #connectionOptions: Omit<HttpConnectionsOptions, 'origin'>;
+  readonly #transport: HttpTransport;
   readonly #next: () => Destination;
-  /** By timeout in milliseconds. */
-  readonly #deadlines = new Map<number, Deadlines>();
   readonly #signals = new WeakSet<AbortSignal>();
 
   /** @throws ScenarioError */
   constructor(workload: ValidHttp, context: DriverContext, own: HttpWorkload | undefined) {
     const { load: name, timeoutMs, clock, tracer } = context;
-    const { http2 = false, socketPath, hosts, proxy, connections: most, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
-    const tls = workload.tls && tlsOptionsOf(name, workload.tls);
+    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
+    this.#transport = new HttpTransport(`loads.${name}.workload`, workload, clock);
     this.#workload = workload;
     this.#make = own?.request;
     this.#users = context.users;
     this.#transcript = context.transcript;
     this.#timeoutMs = workload.timeoutMs ?? timeoutMs;
     this.#context = { clock, check: own?.check && httpCheck(own.check), maxAnswerBytes, loop: tracer?.loop };
-    this.#connectionOptions = { clock, http2, tls, socketPath, hosts, proxy, most };
     const destinations = urlsOf(workload, context).map((url) => ({
       url,
-      connections: this.#connectionsTo(url.origin),
+      connections: this.#transport.connectionsTo(url.origin),
       request: fixedRequest(workload, url),
     }));
     this.#next = inTurn(destinations);
@@ -111,8 +106,9 @@ export class HttpDriver implements Driver<NumberedAction> {
       return;
     }
     this.#watch(caller.signal);
-    const deadlines = this.#deadlinesOf(timeoutMs);
-    if (this.#workload.followRedirects === true) new Redirects(outgoing, caller, deadlines, this.#starter(deadlines)).start();
+    const deadlines = this.#transport.deadlinesFor(timeoutMs);
+    if (this.#workload.followRedirects === true)
+      new RedirectedOperation(outgoing, caller, deadlines, this.#startExchange).start();
     else this.#exchangeOf(deadlines, connections, outgoing, caller).start();
   }
 
@@ -121,55 +117,39 @@ export class HttpDriver implements Driver<NumberedAction> {
     return shownExchange(this.#transcript, this.#context, deadlines, connections, outgoing, caller);
   }
 
-  #starter(deadlines: Deadlines): StartExchange {
-    return (outgoing, caller) => {
-      if (!this.#connections.has(outgoing.origin) && this.#connections.size >= MAX_ORIGINS)
-        throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers`);
-      const exchange = this.#exchangeOf(deadlines, this.#connectionsTo(outgoing.origin), outgoing, caller);
-      exchange.start();
-      return exchange;
-    };
-  }
-
-  #connectionsTo(origin: string): HttpConnections {
-    let connections = this.#connections.get(origin);
-    if (connections === undefined)
-      this.#connections.set(origin, (connections = new HttpConnections({ ...this.#connectionOptions, origin })));
-    return connections;
-  }
+  readonly #startExchange: StartExchange = (outgoing, caller, deadlines) => {
+    if (!this.#transport.hasOrigin(outgoing.origin) && this.#transport.originCount >= MAX_ORIGINS)
+      throw new Error(`redirects have led to more than ${MAX_ORIGINS} servers`);
+    const exchange = this.#exchangeOf(deadlines, this.#transport.connectionsTo(outgoing.origin), outgoing, caller);
+    exchange.start();
+    return exchange;
+  };
 
   close(): void {
-    for (const connections of this.#connections.values()) connections.close();
-    for (const deadlines of this.#deadlines.values()) deadlines.close();
+    this.#transport.close();
   }
 
-  #deadlinesOf(timeoutMs: number): Deadlines {
-    let deadlines = this.#deadlines.get(timeoutMs);
-    if (deadlines === undefined) this.#deadlines.set(timeoutMs, (deadlines = new Deadlines(this.#context.clock, timeoutMs)));
-    return deadlines;
-  }
-
-  /** Adds one listener for all requests with the same signal. */
+  /** Cancels the requests of a signal when it aborts. One listener serves all of them. */
   #watch(signal: AbortSignal): void {
     if (this.#signals.has(signal)) return;
     this.#signals.add(signal);
     const cancel = () => {
-      const underWay = [...this.#deadlines.values()].flatMap((deadlines) => deadlines.members());
-      for (const exchange of underWay) if (exchange instanceof HttpExchange && exchange.signal === signal) exchange.cancel();
+      for (const exchange of this.#transport.listPending())
+        if (exchange instanceof HttpExchange && exchange.signal === signal) exchange.cancel();
     };
     signal.addEventListener('abort', cancel, { once: true });
   }
 }
 
 /**
- * The plan cannot know the method that `request()` will choose. It makes an object for each such
- * operation, and that object is recorded at the end, also if the operation is cut off.
+ * Renames an operation after the method that `request()` has chosen, which the plan cannot know. The
+ * plan makes an object for each such operation, and that object is recorded even if it is cut off.
  */
 function listUnder(method: string, operation: NumberedAction): void {
   Object.assign(operation, { operation: method, isRead: onlyReads(method) });
 }
 
-/** The wait for a request, such as for its token, is not the server's time. */
+/** Reports the wait for an async `request()`, such as for a token, as a pause, because it is not the server's time. */
 function afterPause(caller: Caller, pausedMs: number): Caller {
   return {
     signal: caller.signal,

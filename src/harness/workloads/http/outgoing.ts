@@ -4,19 +4,23 @@ import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
 import type { RequestLine } from '../operation.ts';
-import { type HttpBody, httpBodyOf, isStream } from './body.ts';
+import { BlobContent, type HttpBody, httpBodyOf, isStream } from './body.ts';
 import { isMethod, type ValidHttp, withHeaders, withType } from './options.ts';
 import type { HttpRequest } from './inputs.ts';
 import { type RequestParts, type RequestText, requestTextOf } from './http1/request-text.ts';
 import { proxyHeaders } from './proxy.ts';
-import { redirectOf } from './redirect-rules.ts';
+import type { RequestTarget } from './redirect-chain.ts';
+import { isContentHeader } from './redirect-rules.ts';
 import { bytesOf } from './request.ts';
+import type { ValidHttpTransport } from './transport-options.ts';
 import { withUserAgent } from './user-agent.ts';
 
-type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus' | 'proxy' | 'http2'> & {
+type Parts = Pick<ValidHttp, 'method' | 'headers' | 'expectStatus'> & {
+  /** The options of the transport that will send the request, because a proxy changes its form. */
+  readonly transport: ValidHttpTransport;
   readonly origin: string;
   readonly path: string;
-  readonly body: RequestParts['body'] | undefined;
+  readonly body: RequestParts['body'] | BlobContent | undefined;
 };
 
 /** Limits for the search for secrets, which every failed request makes. */
@@ -33,9 +37,10 @@ export class Outgoing {
   #secrets: readonly string[] | undefined = undefined;
 
   constructor(given: Parts) {
-    const { method, expectStatus, origin, path, headers, proxy, body = null } = given;
+    const { method, expectStatus, origin, path, headers, body = null } = given;
+    const { proxy, http2 } = given.transport;
     // Without a tunnel, a proxy gets the whole URL (RFC 9112, section 3.2.2).
-    const isToProxy = proxy !== undefined && given.http2 !== true && origin.startsWith('http:');
+    const isToProxy = proxy !== undefined && http2 !== true && origin.startsWith('http:');
     this.#given = given;
     this.method = method;
     this.expectStatus = expectStatus;
@@ -45,7 +50,7 @@ export class Outgoing {
       path: isToProxy ? origin + path : path,
       host: origin.slice(origin.indexOf('//') + 2),
       headers: withUserAgent(isToProxy ? { ...proxyHeaders(proxy), ...headers } : headers),
-      body,
+      body: body instanceof BlobContent ? Readable.from(body) : body,
     };
   }
 
@@ -58,24 +63,27 @@ export class Outgoing {
     return this.#given.origin;
   }
 
-  /** The request that follows a redirect. Throws an Error if there can be none. */
-  redirected(status: number, location: string): Outgoing {
-    const { method, headers, body, origin } = this.#given;
-    const { url, becomesGet } = redirectOf(method, this.line.url, status, location);
-    if (!becomesGet && body instanceof Readable)
-      throw new Error(`a redirect with ${status} asks for the body again, but it was a stream`);
+  /** False if the body is a stream, which is empty after it was sent. */
+  get canResendBody(): boolean {
+    return !(this.#given.body instanceof Readable);
+  }
+
+  /** Returns this request as it is sent after redirects. As with curl, another origin gets no credentials. */
+  redirectTo({ method, url, keepsBody, isForeign }: RequestTarget): Outgoing {
+    const { headers, body } = this.#given;
     const isDropped = (name: string): boolean =>
-      (becomesGet && /^content-/i.test(name)) || (url.origin !== origin && /^(authorization|cookie|host)$/i.test(name));
+      (!keepsBody && isContentHeader(name)) || (isForeign && /^(authorization|cookie|host)$/i.test(name));
     return new Outgoing({
       ...this.#given,
-      ...(becomesGet && { method: 'GET', body: null }),
+      method,
+      body: keepsBody ? body : null,
       origin: url.origin,
       path: url.pathname + url.search,
       headers: Object.fromEntries(Object.entries(headers).filter(([name]) => !isDropped(name))),
     });
   }
 
-  /** Only failed requests need them. */
+  /** The values of this request that a message must not repeat. Computed on demand, because only failures need them. */
   get secrets(): readonly string[] {
     if (this.#secrets !== undefined) return this.#secrets;
     const { path, headers, body } = this.#parts;
@@ -90,12 +98,14 @@ export class Outgoing {
 }
 
 export function fixedRequest(workload: ValidHttp, url: URL): Outgoing {
-  return new Outgoing({ ...workload, origin: url.origin, path: url.pathname + url.search, body: bytesOf(workload.body) });
+  const { method, headers, expectStatus, body } = workload;
+  const path = url.pathname + url.search;
+  return new Outgoing({ method, expectStatus, transport: workload, origin: url.origin, path, headers, body: bytesOf(body) });
 }
 
 const PARTS = ['path', 'method', 'headers', 'body'] satisfies (keyof HttpRequest)[];
 
-/** The request that a scenario's function returned. Throws an error that explains what is wrong. */
+/** Builds the request that a scenario's `request()` has returned. @throws TypeError that explains what is wrong */
 export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgoing {
   if (typeof made !== 'object' || made === null)
     throw new TypeError(`request() must return an object such as { path: '/items/5' }, not ${String(made)}`);
@@ -118,8 +128,7 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
   return new Outgoing({
     method,
     expectStatus: workload.expectStatus,
-    proxy: workload.proxy,
-    http2: workload.http2,
+    transport: workload,
     origin: url.origin,
     path: path === undefined ? url.pathname + url.search : encodedPath(path),
     headers: length === undefined ? all : withHeaders(length, all),
@@ -137,13 +146,14 @@ function encodedPath(path: string): string {
 /** Streams that were sent, and are empty now. */
 const spent = new WeakSet<AsyncIterable<Uint8Array>>();
 
-export function sentBody({ content }: HttpBody): Buffer | Readable {
+export function sentBody({ content }: HttpBody): Buffer | BlobContent | Readable {
+  if (content instanceof BlobContent) return content;
   if (!isStream(content)) return Buffer.from(content as string);
   if (spent.has(content)) throw new TypeError('request() returned a stream that was sent before: make one for each request');
   spent.add(content);
   const sent = Readable.from(content);
   if (content instanceof Readable) {
-    // Nothing reads it before there is a connection. An early error would end the process, and a
+    // Nothing reads the stream before there is a connection. An early error would end the process, and a
     // request that is never sent would leave its file open.
     content.on('error', () => {});
     sent.once('close', () => content.destroy());

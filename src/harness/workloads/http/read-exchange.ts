@@ -1,11 +1,11 @@
-// An HTTP request whose caller reads the answer itself: to keep it, to stream it, or to show it.
+// An HTTP request whose caller reads the response itself: to keep it, to stream it, or to show it.
 
 import { attempt } from '../../../runtime/attempt.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Transcript } from '../measures.ts';
 import type { Answer } from '../operation.ts';
 import { KeptBody } from './answer-limits.ts';
-import { decompressed, textOf } from './decoding.ts';
+import { decompressed, decodeBodyText } from './decoding.ts';
 import { HttpExchange } from './exchange.ts';
 import type { Controller } from './http1/client.ts';
 import type { HttpAnswer } from './inputs.ts';
@@ -14,14 +14,14 @@ import type { Outgoing } from './outgoing.ts';
 export type Headers = HttpAnswer['headers'];
 
 export interface AnswerReader {
-  /** Throwing ends the request with that error, in both. */
+  /** If this method or `received` throws, the request ends with that error. */
   began(status: number, headers: Headers): void;
   /** @param piece is valid only during the call */
   received(piece: Buffer): void;
 }
 
 export class ReadExchange extends HttpExchange {
-  /** Set them before `start`. */
+  /** The readers must be set before `start` is called. */
   readers: readonly AnswerReader[] = [];
 
   override onResponseStart(controller: Controller, status: number, headers: Headers): void {
@@ -46,7 +46,7 @@ export class ReadExchange extends HttpExchange {
 
 const SHOWN_BYTES = 64 * 2 ** 10;
 
-/** Collects a request and the beginning of its answer for a transcript. */
+/** Collects a request and the beginning of its response for a transcript. */
 export class ShownAnswer implements AnswerReader {
   readonly #transcript: Transcript;
   readonly #outgoing: Outgoing;
@@ -89,7 +89,7 @@ export class ShownAnswer implements AnswerReader {
         headers: Object.entries(this.#headers).flatMap(([name, values = []]) =>
           [values].flat().map((value) => [name, value] as const),
         ),
-        body: textOf(decoded, this.#headers),
+        body: decodeBodyText(decoded, this.#headers),
       },
       durationMs: this.#clock.now() - this.#startMs,
     });
@@ -109,6 +109,12 @@ export function shownExchange(
       shown.ended(answer);
       caller.answered(answer);
     },
+    ...(caller.redirected !== undefined && {
+      redirected(status, location, measured) {
+        shown.ended({ outcome: 'ok' });
+        caller.redirected?.(status, location, measured);
+      },
+    }),
   });
   exchange.readers = [shown];
   return exchange;
