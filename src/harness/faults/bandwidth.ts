@@ -1,21 +1,22 @@
 import { directionKey } from '../systems/links/rule.ts';
 import { positive } from '../result/options/options.ts';
+import { PACKET_QUEUES } from '../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, throttledPackets } from './packet-evidence.ts';
 
-export const bandwidth = defineFault({
+export const bandwidth = defineNetworkFault({
   kind: 'bandwidth',
   summary: 'only `bytesPerSecond` pass in each direction',
   provenBy: 'what went through, and what had to wait for it',
   befalls: 'links',
-  needs: ['network'],
   impact: 'slower',
   options: {
     /** Bytes per second that pass in each direction, between the target and each other end, > 0. */
     bytesPerSecond: positive(),
   },
+  onPackets: { mechanisms: () => [PACKET_QUEUES] },
   hunted: { weight: 0.25, options: () => [{ bytesPerSecond: 2_000 }] },
   async begin({ options: { bytesPerSecond }, system, directions }) {
     const disturbance = await disturb(system.network, withRule(directions, { bytesPerSecond }));

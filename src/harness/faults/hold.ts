@@ -1,13 +1,14 @@
+import { PACKET_FILTER } from '../systems/network/packet-mechanisms.ts';
 import { beginBlockage } from './blockage.ts';
-import { defineFault } from './fault-kind.ts';
+import { defineNetworkFault } from './network-fault.ts';
 
-export const hold = defineFault({
+export const hold = defineNetworkFault({
   kind: 'hold',
   summary: 'nothing passes, connections stay, and afterwards everything arrives',
   provenBy: 'traffic before, none during it, and bytes that waited or packets that were dropped',
   befalls: 'links',
   links: 'all',
-  needs: ['network'],
+  onPackets: { mechanisms: () => [PACKET_FILTER] },
   hunted: { options: () => [{}, { links: 'clients' }] },
   begin: (context) =>
     beginBlockage(

@@ -1,9 +1,10 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { type Direction, directionKey } from '../systems/links/rule.ts';
 import { duration } from '../result/options/options.ts';
+import { PACKET_DELAY } from '../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
 import { count, type Evidence, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { applyInMembers, defineAlias, defineNetworkFault } from './network-fault.ts';
 import { delayedPackets, isOnPackets } from './packet-evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
@@ -16,12 +17,11 @@ const NOTHING_MEASURED: Evidence = {
   text: 'no delay was measured: when it began, the sides were down or had no network in common',
 };
 
-export const latency = defineFault({
+export const latency = defineNetworkFault({
   kind: 'latency',
   summary: 'everything takes `delay` longer on its way, and up to `jitter` more',
   provenBy: 'messages sent the same way before and during it',
   befalls: 'links',
-  needs: ['network'],
   impact: 'slower',
   options: {
     /** Time that is added in each direction, > 0. */
@@ -29,6 +29,7 @@ export const latency = defineFault({
     /** Most random time that is added to `delay`, uniformly distributed. Default 0. */
     jitter: duration({ zero: 'allowed' }).default(0),
   },
+  onPackets: { mechanisms: () => [PACKET_DELAY] },
   hunted: { options: () => [{ delay: '50ms', jitter: '50ms' }, { delay: '200ms' }] },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, system, directions }) {
     const joined = directions.filter((direction) => system.network.joins?.(direction) ?? true);
@@ -56,6 +57,35 @@ export const latency = defineFault({
         ];
       },
     };
+  },
+});
+
+export const delayPackets = defineAlias(latency, {
+  kind: 'delay-packets',
+  summary: 'for pods: Chaos Mesh delays every packet that leaves the pod by `delay`, and by up to `jitter` more',
+  provenBy: 'what Chaos Mesh says of it, at both ends of the fault',
+  needs: ['packetDelay'],
+  impact: 'slower',
+  options: {
+    /** Time that is added to each packet. */
+    delay: latency.options.delay,
+    /** Random variation of `delay`, passed to Chaos Mesh as its `jitter`. Default 0. */
+    jitter: latency.options.jitter,
+  },
+  hunted: { options: () => [{ delay: '100ms', jitter: '50ms' }] },
+  async begin({ options: { delay: delayMs, jitter: jitterMs }, members, system }) {
+    const { end, observed: lasted } = await applyInMembers(
+      members,
+      (member) => system.packetDelay(member, { delayMs, jitterMs }),
+      (delay) => delay.isInForce(),
+    );
+    const evidenceFor = (member: string): Evidence =>
+      evidence(
+        lasted.get(member) === true,
+        `the packets of ${member} were delayed at the beginning and at the end`,
+        `the packets of ${member} were not delayed until the end`,
+      );
+    return { end, proof: () => members.map(evidenceFor) };
   },
 });
 

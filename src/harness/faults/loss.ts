@@ -1,16 +1,19 @@
-import { duration, fraction } from '../result/options/options.ts';
+import { formatDuration } from '../../runtime/duration.ts';
+import { duration, fraction, share } from '../result/options/options.ts';
+import { DEFAULT_RETRANSMIT_MS } from '../systems/links/rule.ts';
+import { PACKET_LOSS } from '../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, rise, withRule } from './disturbance.ts';
-import { count, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { count, type Evidence, evidence } from './evidence.ts';
+import { without } from './leaders.ts';
+import { applyInMembers, defineAlias, defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, lostPackets } from './packet-evidence.ts';
 
 /** Links act as TCP does: a lost packet comes late, and so does everything after it. */
-export const loss = defineFault({
+export const loss = defineNetworkFault({
   kind: 'loss',
   summary: 'packets are lost and sent again: they come late, and what follows them waits',
   provenBy: 'how many were lost, by the links or the kernel',
   befalls: 'links',
-  needs: ['network'],
   impact: 'slower',
   options: {
     /** Share of the packets that are lost. */
@@ -19,8 +22,9 @@ export const loss = defineFault({
      * Time until a lost packet is sent again, doubled for each further loss. Only for links: on
      * packets, TCP decides. Default '200ms'.
      */
-    retransmit: duration({ zero: 'refused' }).default(200),
+    retransmit: duration({ zero: 'refused' }).default(DEFAULT_RETRANSMIT_MS),
   },
+  onPackets: { mechanisms: () => [PACKET_LOSS], problems: retransmitProblems },
   hunted: { weight: 0.5, options: () => [{ probability: 0.2 }] },
   async begin({ options: { probability: lossProbability, retransmit: retransmitMs }, system, directions }) {
     const disturbance = await disturb(system.network, withRule(directions, { lossProbability, retransmitMs }));
@@ -43,3 +47,38 @@ export const loss = defineFault({
     };
   },
 });
+
+export const dropPackets = defineAlias(loss, {
+  kind: 'drop-packets',
+  summary: "for the reference cluster's containers: iptables drops some or all packets inside the container",
+  provenBy: "the kernel's count of what it dropped",
+  needs: ['packetFilter'],
+  options: {
+    /** Share of the packets that are dropped. With 1, nothing passes. Default 1. */
+    probability: share().default(1),
+  },
+  hunted: { options: () => [{}, { probability: 0.2 }] },
+  async begin({ options: { probability }, members, system, leaders }) {
+    const { end, observed: dropped } = await applyInMembers(
+      members,
+      (member) => system.packetFilter(member, probability),
+      (filter) => filter.dropped(),
+    );
+    const evidenceFor = (member: string): Evidence => {
+      const packets = dropped.get(member) ?? 0;
+      return { holds: packets > 0, text: `${count(packets, 'packet')} to and from ${member} dropped by iptables` };
+    };
+    return {
+      end,
+      proof: () => [...members.map(evidenceFor), ...(probability === 1 ? leaders.replacement(without(members)) : [])],
+    };
+  },
+});
+
+function retransmitProblems(path: string, { retransmit = DEFAULT_RETRANSMIT_MS }: { readonly retransmit?: number }): string[] {
+  if (retransmit === DEFAULT_RETRANSMIT_MS) return [];
+  return [
+    `${path}.retransmit cannot be ${formatDuration(retransmit)} with network: 'private' or between containers, where packets ` +
+      'are really lost and TCP decides when it sends them again: leave it out',
+  ];
+}

@@ -1,6 +1,8 @@
 import { oneOf, trueOrFalse } from '../result/options/options.ts';
+import { PACKET_FILTER, PACKET_REFUSAL, SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';
 import { beginBlockage } from './blockage.ts';
-import { defineFault, type Side } from './fault-kind.ts';
+import type { Side } from './fault-kind.ts';
+import { defineNetworkFault } from './network-fault.ts';
 import { FEWEST_MEMBERS, planPartition, SHAPES } from './partition-shape.ts';
 import { chooseMembers, onlyService, roleSelectors, type Selector, selectorProblems, servicesOf } from './selector.ts';
 import { bothSides, memberSelector, sideProblems } from './traffic-options.ts';
@@ -10,11 +12,10 @@ import type { Member } from '../systems/running-system.ts';
 const WITHOUT_MAJORITY = ['majorities-ring', 'bridge'];
 const OF_THE_LEADER = ['majority', 'minority', 'isolate-leader'];
 
-export const partition = defineFault({
+export const partition = defineNetworkFault({
   kind: 'partition',
   summary: 'links are taken away `between` two sides, or in one of the shapes of Jepsen, and given back',
   provenBy: 'traffic before, not one byte or packet during it, and no socket that goes around it',
-  needs: ['network'],
   options: {
     /** Two sides to part, instead of `shape`: members, services or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),
@@ -73,6 +74,7 @@ export const partition = defineFault({
       problems.push(`${path}.clients has no meaning for the shape '${shape}', which leaves no member without a majority`);
     return problems;
   },
+  onPackets: { mechanisms: ({ mode }) => (mode === 'cut' ? [PACKET_FILTER, PACKET_REFUSAL, SOCKET_RESETS] : [PACKET_FILTER]) },
   hunted: { weight: 6, options: everyPartition },
 
   async begin(context) {

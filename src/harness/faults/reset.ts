@@ -1,18 +1,19 @@
 import { duration } from '../result/options/options.ts';
+import { SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, totalBefore, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { defineNetworkFault } from './network-fault.ts';
 
-export const reset = defineFault({
+export const reset = defineNetworkFault({
   kind: 'reset',
   summary: 'connections are reset (RST), once or again and again',
   provenBy: 'how many connections were reset, by the links or the kernel',
   befalls: 'links',
-  needs: ['network'],
   options: {
     /** Time between resets. Default: only one, when the fault begins. */
     every: duration({ zero: 'refused' }).optional(),
   },
+  onPackets: { mechanisms: () => [SOCKET_RESETS] },
   hunted: { options: () => [{ links: 'all' }, { links: 'all', every: '500ms' }, { every: '200ms' }] },
   async begin({ options: { every: everyMs }, system, directions }) {
     const connections = oneOfEachPair(directions);

@@ -1,20 +1,21 @@
 import { formatDuration } from '../../runtime/duration.ts';
 import { duration } from '../result/options/options.ts';
+import { PACKET_DELAY, SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, withRule } from './disturbance.ts';
 import { count, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { defineNetworkFault } from './network-fault.ts';
 
 /** During the delay, the accepting side has a half-open connection. */
-export const slowClose = defineFault({
+export const slowClose = defineNetworkFault({
   kind: 'slow-close',
   summary: 'connections break, and the side that accepted them notices `delay` later',
   provenBy: 'how many connections were reset, and how many ends came late',
   befalls: 'links',
-  needs: ['network'],
   options: {
     /** Time until the accepting side sees that a connection has ended. */
     delay: duration({ zero: 'refused' }),
   },
+  onPackets: { mechanisms: () => [SOCKET_RESETS, PACKET_DELAY] },
   hunted: { weight: 0.25, options: () => [{ links: 'all', delay: '1s' }] },
   async begin({ options: { delay: closeDelayMs }, system, directions }) {
     const disturbance = await disturb(system.network, withRule(directions, { closeDelayMs }));
