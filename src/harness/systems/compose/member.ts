@@ -12,16 +12,25 @@ import { ServiceMember } from '../services/service-member.ts';
 import { ServiceHandle } from './service-handle.ts';
 import { ServiceContainer } from './container.ts';
 import { hasHealthCheck, healthOf } from './health.ts';
+import {
+  becomeFinished,
+  becomeServing,
+  becomeUnready,
+  INITIAL_STATE,
+  isFinished,
+  launchOutcome,
+  type MemberState,
+} from './member-state.ts';
 import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
 import { ownVolumes } from './wiping.ts';
 
 export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFile' | 'clock' | 'onEvent'> {
   readonly member: Member;
-  /** Its `ready` is not used: the outline has the scenario's. */
+  /** `service.ready` is ignored, because `outline` has the scenario's readiness check. */
   readonly service: CommonDefinition;
   readonly outline: ServiceOutline;
-  /** Whether requests by path go to it. */
+  /** Whether requests that name only a path go to this member. */
   readonly isFront: boolean;
   readonly project: ComposeProject;
   readonly container: ServiceContainer;
@@ -30,7 +39,9 @@ export interface ComposeMemberOptions extends Pick<ServerProcessOptions, 'logFil
   readonly onNote: (note: string) => void;
 }
 
-/** Added to the pause between two questions to the engine. */
+type ExitEvent = SystemEvent & { readonly type: 'exited' };
+
+/** Added to the pause between two requests to the engine. */
 const ENGINE_PAUSE_MS = 100;
 /** The wait for a bystander ends this long before its start would fail. */
 const GIVE_UP_EARLIER_MS = 1_000;
@@ -40,23 +51,18 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   readonly #options: ComposeMemberOptions;
   #container: ServiceContainer;
   #body: ServiceHandle | undefined;
+  #state: MemberState = INITIAL_STATE;
   /** Who starts the container next. */
   #next: 'us' | 'engine' | 'compose' = 'us';
-  /** Pending while the engine brings it back. */
+  /** Pending while the engine restarts the container because of its restart policy. */
   #comeback: Promise<void> | undefined;
-  #isReady = false;
-  #hasBeenReady = false;
-  #isDone = false;
-  /** Whether the launch went on although it was not ready. */
-  #isGivenUp = false;
-  #hasEndedByItself = false;
   #lastCheck = '';
   #onUnhealthy: (error: Error) => void = () => {};
 
   constructor(options: ComposeMemberOptions) {
     const given = options.outline.settings.ready;
     const ready = given === 'tcp' ? () => this.#askPort() : (given ?? (() => this.#askReady()));
-    const onEvent = (event: SystemEvent): void => options.onEvent(this.#judged(event));
+    const onEvent = (event: SystemEvent): void => this.#onEvent(event);
     super({ ...options, service: { ...options.service, ready }, environment: {}, onEvent });
     this.#options = options;
     this.#container = options.container;
@@ -71,14 +77,14 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     try {
       await (this.#comeback ?? super.start());
     } catch (error) {
-      if (!this.#isDone || this.#hasBeenReady) throw error;
+      if (this.#state.phase !== 'finished-at-launch') throw error;
     }
   }
 
-  /** Its failure to come back would be no work of the fault. @throws LaunchError */
+  /** Throws LaunchError if the member was already broken, so that the fault is not blamed. */
   assertWasSound(): void {
-    if (this.#isGivenUp) throw new LaunchError(`${this.id} was not ready at the launch`);
-    if (this.#isDone && !this.isRunning) throw new LaunchError(`${this.id} had already ended by itself`);
+    if (launchOutcome(this.#state) === 'given-up') throw new LaunchError(`${this.id} was not ready at the launch`);
+    if (isFinished(this.#state) && !this.isRunning) throw new LaunchError(`${this.id} had already ended by itself`);
   }
 
   /** Refuses before the kill if data would stay. */
@@ -100,7 +106,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const { project, stopping, clock } = this.#options;
     const next = this.#next;
     this.#next = 'us';
-    this.#isDone = false;
+    this.#state = becomeUnready(this.#state);
     if (next === 'compose') {
       await project.createAgain(this.id);
       this.#container = await ServiceContainer.of(project, this.id, clock);
@@ -114,20 +120,22 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   protected override async serves(signal: AbortSignal): Promise<void> {
     const unhealthy = new Promise<never>((_, reject) => (this.#onUnhealthy = reject));
     const ready = Promise.race([super.serves(signal), unhealthy]);
-    const isReady = await (this.#isBystander && !this.#hasBeenReady
-      ? this.#withoutFailing(ready, signal)
-      : ready.then(() => true));
+    const isReady = await (this.#isBystander && !this.#isLaunched ? this.#withoutFailing(ready, signal) : ready.then(() => true));
     if (signal.aborted) return;
-    // The ends of one that never gets going belong to its start.
+    // If the member never became ready, its further exits still count as part of its start.
     if (isReady) this.#body?.settle();
-    this.#isReady = this.#hasBeenReady = true;
+    this.#state = becomeServing(this.#state, isReady ? 'ready' : 'given-up');
+  }
+
+  get #isLaunched(): boolean {
+    return launchOutcome(this.#state) !== undefined;
   }
 
   get #isBystander(): boolean {
     return this.#options.outline.isBystander && !this.#options.isFront;
   }
 
-  /** Resolves with whether it has become ready. If not, the run says so. */
+  /** Resolves with whether the member became ready in time. If not, tells the user and does not reject. */
   async #withoutFailing(ready: Promise<void>, signal: AbortSignal): Promise<boolean> {
     const { service, onNote } = this.#options;
     const late = sleep(this.clock, service.readyWithin - GIVE_UP_EARLIER_MS, signal).then(() => {
@@ -138,20 +146,9 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       return true;
     } catch (error) {
       if (signal.aborted) return false;
-      this.#isGivenUp = true;
       onNote(`${errorMessage(error)}. ${NOT_NAMED}, so the run goes on`);
       return false;
     }
-  }
-
-  protected override onExit(): void {
-    const wasReady = this.#isReady;
-    this.#isReady = false;
-    if (!wasReady || this.exitExpected || !this.#container.hasRestartPolicy) return;
-    this.#next = 'engine';
-    this.#comeback = super.start().finally(() => (this.#comeback = undefined));
-    // The events say whether it came back.
-    this.#comeback.catch(() => {});
   }
 
   protected advice(_outputTail: string, end: ProcessEnd | undefined): string {
@@ -170,13 +167,13 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     return !hasHealthCheck(this.#container.created) && outline.portsFrom !== 'image of another program';
   }
 
-  /** Rejects with the reason why it is not ready. */
+  /** Rejects with the reason why the member is not ready. */
   async #askReady(): Promise<void> {
     if (this.#body?.isDown === true) throw new Error('it ends again and again, and the engine restarts it');
     if (hasHealthCheck(this.#container.created)) {
       const { status, last } = healthOf(await this.#container.inspect());
-      // After a fault it may still recover, as when what it needs comes back.
-      if (status === 'unhealthy' && !this.#hasBeenReady)
+      // After a fault, an unhealthy member may still recover, for example when a dependency comes back.
+      if (status === 'unhealthy' && !this.#isLaunched)
         this.#onUnhealthy(
           new LaunchError(`${this.id} is unhealthy: ${last}${this.#isBystander ? '' : `. Its output is in ${this.logFile}`}`),
         );
@@ -194,19 +191,33 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     return checkContainerPort(project.engine, this.#container.created.Id, member, this.clock);
   }
 
-  #judged(event: SystemEvent): SystemEvent {
-    if (event.type !== 'exited' || event.expected) return event;
-    const excuse = this.#excuseFor(event);
-    if (excuse === undefined) return event;
-    const isFirst = !this.#hasEndedByItself;
-    this.#isDone = this.#hasEndedByItself = true;
-    if (isFirst) this.#options.onNote(`${this.id} has ended with ${event.how}. ${excuse}`);
-    const { failedStart: _, ...rest } = event;
-    // No fault is to blame for a service that ends again and again.
-    return { ...rest, expected: true, ...(isFirst && { mayBeDone: true }) };
+  #onEvent(event: SystemEvent): void {
+    if (event.type !== 'exited') return this.#options.onEvent(event);
+    const wasServing = this.#state.phase === 'serving';
+    const excuse = event.expected ? undefined : this.#excuseFor(event);
+    this.#state = excuse === undefined ? becomeUnready(this.#state) : becomeFinished(this.#state);
+    this.#options.onEvent(excuse === undefined ? event : this.#excuse(event, excuse));
+    if (wasServing && !this.exitExpected && this.#container.hasRestartPolicy) this.#followRestart();
   }
 
-  #excuseFor({ how, failedStart }: SystemEvent & { readonly type: 'exited' }): string | undefined {
+  /** Follows the container while the engine restarts it. */
+  #followRestart(): void {
+    this.#next = 'engine';
+    this.#comeback = super.start().finally(() => (this.#comeback = undefined));
+    // The events say whether the member came back.
+    this.#comeback.catch(() => {});
+  }
+
+  /** Tells the user of the first excused exit. Returns the event as that of an expected exit. */
+  #excuse({ failedStart: _, ...event }: ExitEvent, excuse: string): ExitEvent {
+    const isFirst = this.#state.excusedExits === 1;
+    if (isFirst) this.#options.onNote(`${this.id} has ended with ${event.how}. ${excuse}`);
+    // No fault is to blame for a service that ends again and again.
+    return { ...event, expected: true, ...(isFirst && { mayBeDone: true }) };
+  }
+
+  /** Returns the reason why an unexpected exit does not fail the run, if there is one. */
+  #excuseFor({ how, failedStart }: ExitEvent): string | undefined {
     const { outline, isFront } = this.#options;
     // A file need not say that a service is a job, such as one that fills a database.
     const looksLikeJob =
@@ -214,7 +225,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');
     if (looksLikeJob && staysDown && how === 'exit code 0')
       return 'If it is meant to, give it `job: true`: then the load waits for it';
-    const failsToReturn = failedStart !== undefined && this.#hasBeenReady && this.#comeback === undefined;
+    const failsToReturn = failedStart !== undefined && this.#isLaunched && this.#comeback === undefined;
     return this.#isBystander && !failsToReturn
       ? `${NOT_NAMED}, so that fails the run only if it happened after a fault had begun`
       : undefined;

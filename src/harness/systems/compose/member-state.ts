@@ -1,0 +1,48 @@
+// The life cycle of a member of a compose file, as pure transitions.
+
+/** 'given-up': the member did not become ready, and the launch went on without it. */
+type LaunchOutcome = 'ready' | 'given-up';
+
+type Phase =
+  /** The launch still waits for the member. */
+  | { readonly phase: 'launching' }
+  /** The member had an excused exit before it was ever ready, as a job does. */
+  | { readonly phase: 'finished-at-launch' }
+  /** The container runs, and nobody waits for it any more. */
+  | { readonly phase: 'serving'; readonly launch: LaunchOutcome }
+  /** The member is down after the launch, or is starting again. */
+  | { readonly phase: 'recovering'; readonly launch: LaunchOutcome }
+  /** The member had an excused exit after the launch, and has not been started since. */
+  | { readonly phase: 'finished'; readonly launch: LaunchOutcome };
+
+export type MemberState = Phase & {
+  /** Number of times that the member ended by itself without failing the run. */
+  readonly excusedExits: number;
+};
+
+export const INITIAL_STATE: MemberState = { phase: 'launching', excusedExits: 0 };
+
+/** Returns undefined until the member has become ready, or the launch has given up on it. */
+export function launchOutcome(state: MemberState): LaunchOutcome | undefined {
+  return 'launch' in state ? state.launch : undefined;
+}
+
+export function isFinished({ phase }: MemberState): boolean {
+  return phase === 'finished' || phase === 'finished-at-launch';
+}
+
+/** Returns the state of a member that is down or starting. */
+export function becomeUnready(state: MemberState): MemberState {
+  return 'launch' in state ? { ...state, phase: 'recovering' } : { ...state, phase: 'launching' };
+}
+
+/** @param outcome of this start. Only that of the first start is kept. */
+export function becomeServing(state: MemberState, outcome: LaunchOutcome): MemberState {
+  return { ...state, phase: 'serving', launch: launchOutcome(state) ?? outcome };
+}
+
+/** Returns the state after an excused exit. */
+export function becomeFinished(state: MemberState): MemberState {
+  const excusedExits = state.excusedExits + 1;
+  return 'launch' in state ? { ...state, phase: 'finished', excusedExits } : { phase: 'finished-at-launch', excusedExits };
+}
