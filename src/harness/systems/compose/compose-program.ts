@@ -1,8 +1,9 @@
 // Runs Docker Compose, as a plugin of docker or as a program of its own, for the commands that
 // Testcontainers does not have.
 
-import { execFile, spawnSync } from 'node:child_process';
+import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { ProgramError, runProgram, runProgramSync } from '../../../runtime/program.ts';
 import { findProgram } from '../members/find-program.ts';
 import { LaunchError } from '../running-system.ts';
 
@@ -19,12 +20,12 @@ export class MissingError extends LaunchError {}
 
 /** Characters. */
 const LONGEST_MESSAGE = 8_000;
-const LONGEST_OUTPUT_BYTES = 64 << 20;
 const READ_TIMEOUT_MS = 120_000;
 
 /** The command that starts Docker Compose. Undefined if it is not installed. */
 export function composeProgram(): Command | undefined {
-  if (spawnSync('docker', ['compose', 'version'], { timeout: READ_TIMEOUT_MS }).status === 0) return ['docker', 'compose'];
+  const version = attempt(() => runProgramSync(['docker', 'compose', 'version'], { timeoutMs: READ_TIMEOUT_MS }));
+  if (version !== undefined) return ['docker', 'compose'];
   return findProgram('docker-compose', process.env['PATH'] ?? '', '.') === undefined ? undefined : ['docker-compose'];
 }
 
@@ -38,28 +39,29 @@ export function installedCompose(): Command {
 }
 
 /** Returns the output. It blocks, because validation is synchronous. @throws LaunchError */
-export function askCompose([name, ...words]: Command, { cwd, env }: CommandPlace): string {
-  const { status, stdout, stderr, error } = spawnSync(name, words, {
-    cwd,
-    env: { ...process.env, ...env },
-    encoding: 'utf8',
-    maxBuffer: LONGEST_OUTPUT_BYTES,
-    timeout: READ_TIMEOUT_MS,
-  });
-  if (status === 0) return stdout;
-  throw composeFailure('read the compose file', error === undefined ? stderr : errorMessage(error));
+export function askCompose(command: Command, { cwd, env }: CommandPlace): string {
+  try {
+    return runProgramSync(command, { cwd, env: { ...process.env, ...env }, timeoutMs: READ_TIMEOUT_MS });
+  } catch (error) {
+    throw composeFailure('read the compose file', describeFailure(error));
+  }
 }
 
 /** Never rejects. `problem` is the error output of a command that failed. */
-export function runCompose(
-  [name, ...words]: Command,
+export async function runCompose(
+  command: Command,
   { cwd, env }: CommandPlace,
 ): Promise<{ readonly output: string; readonly problem: string | undefined }> {
-  return new Promise((resolve) => {
-    execFile(name, words, { cwd, env: { ...process.env, ...env }, maxBuffer: LONGEST_OUTPUT_BYTES }, (error, output, errors) =>
-      resolve({ output, problem: error === null ? undefined : errors || error.message }),
-    );
-  });
+  try {
+    return { output: await runProgram(command, { cwd, env: { ...process.env, ...env } }), problem: undefined };
+  } catch (error) {
+    return { output: error instanceof ProgramError ? error.stdout : '', problem: describeFailure(error) };
+  }
+}
+
+/** Returns all of stderr if Compose exited by itself, because a ProgramError's message has only its end. */
+function describeFailure(error: unknown): string {
+  return (error instanceof ProgramError && error.end.code !== null && error.stderr) || errorMessage(error);
 }
 
 /** @param what completes "could not ..." */

@@ -1,8 +1,6 @@
 // Node cannot call mount(2), so the programs of util-linux do it.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 
 /** No helper program, no entry in the machine's table, and no look at a folder that nobody serves. */
 const PLAINLY = ['--internal-only', '--no-mtab', '--no-canonicalize'];
@@ -33,8 +31,9 @@ export async function flushMappedPages(folder: string): Promise<void> {
   await run('find', [folder, '-type', 'f', '-exec', 'head', '-q', '-c', '0', '{}', '+']).catch(() => {});
 }
 
-async function run(program: string, words: readonly string[], device?: number): Promise<void> {
-  const child = spawn(program, words, { cwd: '/', stdio: ['ignore', 'ignore', 'pipe', device ?? 'ignore'] });
-  const [[code], complaint] = await Promise.all([once(child, 'close'), child.stderr === null ? '' : text(child.stderr)]);
-  if (code !== 0) throw new Error(complaint.trim().split('\n')[0] || `${program} ended with ${code}`);
+/** Rejects with the first line of stderr. @param device becomes file descriptor 3 of the program */
+async function run(program: string, args: readonly string[], device?: number): Promise<void> {
+  const started = startProgram([program, ...args], { cwd: '/', stdio: ['ignore', 'ignore', 'pipe', device ?? 'ignore'] });
+  const end = await started.ended;
+  if (end.code !== 0) throw new Error(started.stderrTail().split('\n')[0] || `${program} failed: ${describeEnd(end)}`);
 }

@@ -1,11 +1,12 @@
 // A folder that can lose what was not synced, be slow, be full, or fail. It works for any program.
 
-import { type ChildProcess, fork } from 'node:child_process';
 import { realpath, stat } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 import { assert } from '../../../runtime/assert.ts';
 import { LONGEST_TIMER_MS, systemClock } from '../../../runtime/clock.ts';
 import { entryPoint } from '../../../runtime/entry-point.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { describeEnd, type Program, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
 import type { Answer, Command, DiskSettings } from './messages.ts';
 import { detachMount } from './mount-commands.ts';
 import { type DiskCounts, DiskError, type DiskFaults, type DiskLoss, type DiskModel } from './vocabulary.ts';
@@ -26,7 +27,7 @@ export interface DiskOptions {
 /** Once the disk has failed, every method but `unmount` rejects with the same `DiskError`. */
 export class SimulatedDisk {
   readonly #folder: string;
-  readonly #process: ChildProcess;
+  readonly #process: Program['child'];
   readonly #ended: Promise<void>;
   readonly #waiting: PromiseWithResolvers<unknown>[] = [];
   #onFailure: ((error: DiskError) => void) | undefined;
@@ -58,21 +59,22 @@ export class SimulatedDisk {
 
   private constructor(settings: DiskSettings) {
     this.#folder = settings.folder;
+    const program = fileURLToPath(entryPoint(new URL('./disk-program.ts', import.meta.url), import.meta.url));
     // Detached, so that Ctrl-C does not take the disk from programs that are still stopping.
-    this.#process = fork(entryPoint(new URL('./disk-program.ts', import.meta.url), import.meta.url), [JSON.stringify(settings)], {
-      execArgv: [],
+    const { child, ended } = startProgram([process.execPath, program, JSON.stringify(settings)], {
       detached: true,
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
+    this.#process = child;
     this.#process.on('message', (answer: Answer) => {
       if ('failure' in answer) this.#fail(answer.failure);
       else this.#waiting.shift()?.resolve(answer.value);
     });
-    this.#ended = new Promise((resolve) => {
-      const end = (how: string): void => resolve(this.#fail(how));
-      this.#process.on('error', (error) => end(error.message));
-      this.#process.on('exit', (code, signal) => end(`its process ended with ${signal ?? `code ${code}`}`));
-    });
+    // `ended` waits for the event 'close', which Node does not emit after `disconnect`.
+    const exited = new Promise<ProgramEnd>((resolve) => child.once('exit', (code, signal) => resolve({ code, signal })));
+    this.#ended = Promise.race([exited, ended]).then((end) =>
+      this.#fail(`its process ${end.startError === undefined ? 'ended with ' : ''}${describeEnd(end)}`),
+    );
   }
 
   /** Declares everything durable that was written so far. */

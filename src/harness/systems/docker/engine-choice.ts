@@ -1,15 +1,14 @@
 // Which Docker engine a run uses. Testcontainers knows no contexts, and silently takes the local
 // engine if the chosen one does not answer. Compose and the guard must use the same engine as we do.
 
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { ProgramError, runProgram } from '../../../runtime/program.ts';
 import { LaunchError } from '../running-system.ts';
 import { addressOf } from './engine-place.ts';
 
@@ -81,10 +80,10 @@ interface InspectedContext {
 async function currentContext(): Promise<Context | undefined> {
   let inspected: InspectedContext | undefined;
   try {
-    const { stdout } = await promisify(execFile)('docker', ['context', 'inspect'], { timeout: ANSWER_TIMEOUT_MS });
+    const stdout = await runProgram(['docker', 'context', 'inspect'], { timeoutMs: ANSWER_TIMEOUT_MS });
     [inspected] = JSON.parse(stdout) as InspectedContext[];
   } catch (error) {
-    const { stderr = '' } = error as { stderr?: string };
+    const stderr = error instanceof ProgramError ? error.stderr : '';
     // Podman's `docker` has no contexts.
     if (!/context .*(not found|does not exist)/.test(stderr)) return undefined;
     throw new LaunchError(`the chosen Docker context cannot be read: ${stderr.trim()}`, { cause: error });

@@ -43,6 +43,7 @@ export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Rec
       const { container, path } = await (store ??= makeStore(engine, labels));
       // Without the variable, the tar of macOS adds a file of attributes beside each file.
       const env = { ...process.env, COPYFILE_DISABLE: '1' };
+      // Not `startProgram`, which closes the pipes 2 s after the exit. A slow upload reads them for longer.
       const tar = spawn('tar', ['--numeric-owner', '-C', folder, '-cf', '-', name], { env, stdio: ['ignore', 'pipe', 'pipe'] });
       try {
         const [[code], problem] = await Promise.all([

@@ -1,13 +1,12 @@
 // Copies of the files and folders that containers may write to. The originals stay as they are.
 // An engine that does not see our files gets copies of those that containers only read, too.
 
-import { execFile } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
-import { promisify } from 'node:util';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { runProgram } from '../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { LaunchError } from '../running-system.ts';
 import type { EngineFiles } from './engine-files.ts';
@@ -120,7 +119,7 @@ export class MountCopies {
         const problem = whyTooLarge(source);
         if (problem !== undefined) throw new RangeError(problem);
         // Unlike `fs.cp`, it keeps owners if it may. Databases check them.
-        await promisify(execFile)('cp', ['-a', source, copy]);
+        await runProgram(['cp', '-a', source, copy]);
       } else mkdirSync(copy);
       if (!(await this.#seesFolder())) copy = await this.#engine.send(dirname(copy), basename(copy));
     } catch (error) {

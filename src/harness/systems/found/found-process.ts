@@ -1,12 +1,12 @@
 // A process that somebody else started, as the body of a server.
 
-import { spawn } from 'node:child_process';
 import { closeSync, openSync, statSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { attempt } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
 import { LaunchError } from '../running-system.ts';
 import { sayCut } from '../members/log-file.ts';
@@ -111,14 +111,14 @@ export function startForGood(
   { folder, logFile }: { readonly folder: string; readonly logFile: string },
 ): StartedForGood {
   const log = outputTo(logFile);
-  const child = spawn(words[0] as string, words.slice(1), { cwd: folder, stdio: ['ignore', log, log], detached: true });
+  const { child, ended } = startProgram(words, { cwd: folder, stdio: ['ignore', log, log], detached: true });
   if (log !== 'ignore') closeSync(log);
   child.unref();
   let problem: LaunchError | undefined;
   const command = `'${words.join(' ')}'`;
-  child.once('error', ({ message }) => (problem = new LaunchError(`${command} could not be started: ${message}`)));
-  child.once('exit', (code, signal) => {
-    if (code !== 0) problem = new LaunchError(`${command} ended with ${signal ?? `exit code ${code}`}; see ${logFile}`);
+  void ended.then((end) => {
+    if (end.startError !== undefined) problem = new LaunchError(`${command} ${describeEnd(end)}`);
+    else if (end.code !== 0) problem = new LaunchError(`${command} ended with ${describeEnd(end)}; see ${logFile}`);
   });
   return {
     pid: child.pid,

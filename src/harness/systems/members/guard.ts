@@ -1,20 +1,19 @@
 // Makes sure that programs end with the harness, even if it is killed.
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { entryPoint } from '../../../runtime/entry-point.ts';
 import { startTimeOf } from '../../../runtime/process-identity.ts';
+import { type Program, startProgram } from '../../../runtime/program.ts';
 import type { Guarded } from './guard-program.ts';
 import type { Family } from './process-family.ts';
 
 export class Guard {
-  readonly #process: ChildProcess;
+  readonly #program: Program;
 
   constructor() {
     const program = fileURLToPath(entryPoint(new URL('./guard-program.ts', import.meta.url), import.meta.url));
     // Detached, because the harness's process group may be killed.
-    this.#process = spawn(process.execPath, [program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
-    this.#process.stdin?.on('error', () => {});
+    this.#program = startProgram([process.execPath, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
   }
 
   /**
@@ -38,18 +37,15 @@ export class Guard {
   }
 
   /** Kills all remaining families. */
-  close(): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.#process.exitCode !== null || this.#process.signalCode !== null) return resolve();
-      this.#process.once('close', () => resolve());
-      // The harness itself has cleaned up the engine.
-      this.#process.stdin?.end(`${JSON.stringify({ closed: true } satisfies Guarded)}\n`);
-    });
+  async close(): Promise<void> {
+    // The harness itself has cleaned up the engine.
+    this.#program.child.stdin?.end(`${JSON.stringify({ closed: true } satisfies Guarded)}\n`);
+    await this.#program.ended;
   }
 
   #tell(guarded: Guarded): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#process.stdin?.write(`${JSON.stringify(guarded)}\n`, (error) => (error ? reject(error) : resolve()));
+      this.#program.child.stdin?.write(`${JSON.stringify(guarded)}\n`, (error) => (error ? reject(error) : resolve()));
     });
   }
 }

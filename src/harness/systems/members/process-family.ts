@@ -1,9 +1,9 @@
 // All processes of a program. A signal to the process group would miss some: PostgreSQL, for one,
 // gives each of its processes its own session.
 
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
+import { runProgramSync } from '../../../runtime/program.ts';
 
 /** Environment variable that marks a member's processes, even those that left their parents. */
 export const MARK = 'WINDTUNNEL_MEMBER';
@@ -103,7 +103,7 @@ function statOf(pid: number): string[] {
 }
 
 function fromPs(): Process[] {
-  const lines = execFileSync('ps', ['-A', '-o', 'pid=,ppid=,pgid='], { encoding: 'utf8' }).trim().split('\n');
+  const lines = runProgramSync(['ps', '-A', '-o', 'pid=,ppid=,pgid=']).trim().split('\n');
   return lines.map((line) => {
     const [pid = 0, parent = 0, group = 0] = line.trim().split(/\s+/).map(Number);
     return { pid, parent, group };

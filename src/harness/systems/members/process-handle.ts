@@ -1,8 +1,9 @@
 // A body runs a server from start to exit: a process here, a container in container-handle.ts.
 
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
+import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import { describeEnd, type Program, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
 import { LaunchError } from '../running-system.ts';
 import { type Family, killFamily } from './process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
@@ -29,10 +30,8 @@ export interface ProcessHandle {
   readonly usage?: UsageStream | undefined;
 }
 
-export interface ProcessEnd {
-  readonly code: number | null;
-  readonly signal: string | null;
-  /** Extra detail, such as a failed start or a lack of memory. */
+export interface ProcessEnd extends ProgramEnd {
+  /** Extra detail from a container's engine, such as a lack of memory. */
   readonly remark?: string;
 }
 
@@ -51,12 +50,9 @@ export interface ChildCommand {
   readonly mark?: string | undefined;
 }
 
-/** How long the outputs of a process may stay open after its end. */
-const LAST_OUTPUT_MS = 2_000;
-
 export class ChildHandle implements ProcessHandle {
   readonly ended: Promise<ProcessEnd>;
-  readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
+  readonly #child: Program['child'];
   readonly #clock: Clock;
   readonly #mark: string | undefined;
   #isGone = false;
@@ -65,8 +61,9 @@ export class ChildHandle implements ProcessHandle {
   constructor({ program, words, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
     this.#clock = clock;
     this.#mark = mark;
-    const child = spawn(program, words, {
+    const { child, ended } = startProgram([program, ...words], {
       stdio: ['pipe', 'pipe', 'pipe'],
+      readsStderr: true,
       env: environment,
       cwd: folder,
       ...user,
@@ -74,28 +71,25 @@ export class ChildHandle implements ProcessHandle {
       detached: true,
     });
     this.#child = child;
-    child.stdin.on('error', () => {});
-    if (mark !== undefined) child.once('exit', () => this.#endDescendants());
-    this.ended = new Promise<ProcessEnd>((settle) => {
-      child.once('error', ({ message }) => settle({ code: null, signal: null, remark: `could not be started: ${message}` }));
-      child.once('close', (code, signal) => settle({ code, signal }));
-    }).finally(() => {
+    // Descendants must not outlive the child. They would also keep its outputs open.
+    if (mark !== undefined) child.once('exit', () => killFamily({ root: child.pid, mark }));
+    this.ended = ended.finally(() => {
       this.#isGone = true;
       // The guard that watches this input is no longer needed.
-      child.stdin.destroy();
+      child.stdin?.destroy();
     });
   }
 
   get stdin(): Writable {
-    return this.#child.stdin;
+    return known(this.#child.stdin, 'stdin is a pipe');
   }
 
   get stdout(): Readable {
-    return this.#child.stdout;
+    return known(this.#child.stdout, 'stdout is a pipe');
   }
 
   get stderr(): Readable {
-    return this.#child.stderr;
+    return known(this.#child.stderr, 'stderr is a pipe');
   }
 
   get pid(): number | undefined {
@@ -118,18 +112,6 @@ export class ChildHandle implements ProcessHandle {
 
   isPaused(): Promise<boolean> {
     return Promise.resolve(this.pid !== undefined && isStopped(this.pid));
-  }
-
-  /** Descendants would keep the outputs open, and `ended` would wait for them. */
-  #endDescendants(): void {
-    const child = this.#child;
-    killFamily({ root: child.pid, mark: this.#mark });
-    // We cannot find a descendant that has left its group and cleared its environment.
-    const cancel = this.#clock.schedule(LAST_OUTPUT_MS, () => {
-      child.stdout.destroy();
-      child.stderr.destroy();
-    });
-    child.once('close', cancel);
   }
 
   #family(root: number): Family {
@@ -160,8 +142,9 @@ export function endOfExitCode(code: number): ProcessEnd {
   return signal === undefined ? { code, signal: null } : { code: null, signal };
 }
 
-export function endingOf({ code, signal, remark }: ProcessEnd): string {
-  if (code === null && signal === null) return remark ?? 'for a reason that is not known';
-  const how = signal ?? `exit code ${code}`;
-  return remark === undefined ? how : `${how}, ${remark}`;
+/** Like `describeEnd`, with the remark. */
+export function endingOf({ remark, ...end }: ProcessEnd): string {
+  const isKnown = end.code !== null || end.signal !== null || end.startError !== undefined;
+  if (!isKnown) return remark ?? 'for a reason that is not known';
+  return remark === undefined ? describeEnd(end) : `${describeEnd(end)}, ${remark}`;
 }

@@ -1,11 +1,11 @@
 // Freezes processes so that they continue if the harness dies. A frozen process notices nothing,
 // not even the end of its parent.
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { isRunning } from '../../../runtime/process-identity.ts';
+import { startProgram } from '../../../runtime/program.ts';
 import { LaunchError } from '../running-system.ts';
 import { childrenOf, type Family, freeze } from './process-family.ts';
 
@@ -23,14 +23,12 @@ const GUARD = 'while read -r pid; do pids="$pids $pid"; done; kill -CONT $pids';
  * does that, and so does the death of this process.
  */
 export function startResumeGuard(): PausedProcess & { readonly add: (pid: number) => void } {
-  const guard = spawn('/bin/sh', ['-c', GUARD], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
-  guard.stdin.on('error', () => {});
-  const guarded = ended(guard);
+  const { child, ended } = startProgram(['/bin/sh', '-c', GUARD], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
   return {
-    add: (pid) => void guard.stdin.write(`${pid}\n`),
-    resume() {
-      guard.stdin.end();
-      return guarded;
+    add: (pid) => void child.stdin?.write(`${pid}\n`),
+    async resume() {
+      child.stdin?.end();
+      await ended;
     },
   };
 }
@@ -67,13 +65,6 @@ function stateOf(pid: number): string | undefined {
   const line = attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
   // The second field, the program's name in parentheses, may hold anything.
   return line?.[line.lastIndexOf(')') + 2];
-}
-
-function ended(child: ChildProcess): Promise<void> {
-  return new Promise((resolve) => {
-    child.once('error', () => resolve());
-    child.once('close', () => resolve());
-  });
 }
 
 async function until(clock: Clock, holds: () => boolean, otherwise: string): Promise<void> {

@@ -1,8 +1,8 @@
 // What a machine must allow for a private network or a simulated disk. Each mechanism is tried
 // before a run that needs it, and by `doctor`.
 
-import { execFile } from 'node:child_process';
 import { ConfigurationError } from '../../../runtime/exit-code.ts';
+import { describeEnd, ProgramError, runProgram } from '../../../runtime/program.ts';
 import { widened } from '../members/find-program.ts';
 import { inNamespaces, isRoot, type Need, withoutCapabilities } from './namespaces.ts';
 
@@ -24,18 +24,24 @@ const PROBE_TIMEOUT_MS = 60_000;
  * @param words the script's arguments
  * @returns what went wrong, or undefined
  */
-export function tryInside(needs: readonly Need[], script: string, words: readonly string[] = []): Promise<string | undefined> {
-  if (process.platform !== 'linux') return Promise.resolve(`only Linux has namespaces, and this is ${process.platform}`);
-  const [program, ...rest] = inNamespaces(needs, ['/bin/sh', '-ec', script, 'sh', ...words]);
-  const env = { ...process.env, PATH: widened(process.env['PATH']) };
-  return new Promise((resolve) => {
-    execFile(program, rest, { env, timeout: PROBE_TIMEOUT_MS }, (error, _, stderr) => {
-      if (error === null) resolve(undefined);
-      else if (error.code === 'ENOENT') resolve(`there is no program '${program}'`);
-      else if (error.killed) resolve(`no answer within ${PROBE_TIMEOUT_MS / 1_000} s`);
-      else resolve(stderr.trim().replaceAll('\n', '; ') || `it ended with ${error.signal ?? `exit code ${error.code}`}`);
-    });
-  });
+export async function tryInside(
+  needs: readonly Need[],
+  script: string,
+  args: readonly string[] = [],
+): Promise<string | undefined> {
+  if (process.platform !== 'linux') return `only Linux has namespaces, and this is ${process.platform}`;
+  const command = inNamespaces(needs, ['/bin/sh', '-ec', script, 'sh', ...args]);
+  try {
+    await runProgram(command, { env: { ...process.env, PATH: widened(process.env['PATH']) }, timeoutMs: PROBE_TIMEOUT_MS });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    const { end, stderr, reason } = error;
+    if (end.startError?.code === 'ENOENT') return `there is no program '${command[0]}'`;
+    // The script did not start, or was killed, for example at the time limit.
+    const problem = end.code === null ? reason : stderr.trim() || `it ended with ${describeEnd(end)}`;
+    return problem.replaceAll('\n', '; ');
+  }
 }
 
 const IN_A_CONTAINER = 'start a container with --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined';

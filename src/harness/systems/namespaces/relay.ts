@@ -1,7 +1,6 @@
 // The only way between a private network and that of the machine: for the live page, the metrics
 // port and the export of traces and metrics. Members cannot use it.
 
-import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
@@ -9,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { assert } from '../../../runtime/assert.ts';
 import { entryPoint } from '../../../runtime/entry-point.ts';
 import { type Listen, listen } from '../../../runtime/listen.ts';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { LaunchError } from '../running-system.ts';
 import { addHosts } from './hosts.ts';
@@ -38,15 +38,13 @@ export async function startRelay(): Promise<Record<string, string>> {
   const folder = makeTemporaryFolder('relay');
   const program = fileURLToPath(entryPoint(new URL('./relay-program.ts', import.meta.url), import.meta.url));
   // Detached, because it must serve the run's last page after Ctrl-C.
-  const child = spawn(process.execPath, [program, folder, String(process.pid)], {
+  const { child, ended } = startProgram([process.execPath, program, folder, String(process.pid)], {
     stdio: ['ignore', 'pipe', 'ignore'],
     detached: true,
   });
   await new Promise((resolve, reject) => {
-    child.stdout.once('data', resolve);
-    const fail = (why: unknown): void =>
-      reject(new LaunchError(`the relay of the private network did not start: ${String(why)}`));
-    child.once('error', fail).once('exit', (code, signal) => fail(signal ?? `exit code ${code}`));
+    child.stdout?.once('data', resolve);
+    void ended.then((end) => reject(new LaunchError(`the relay of the private network did not start: ${describeEnd(end)}`)));
   });
   return { [RELAY]: folder };
 }

@@ -1,11 +1,10 @@
 // A private network: one bridge in the run's namespace, and for each member a namespace with an
 // address and a host name. Only open files hold them, so nothing outlives the run and its members.
 
-import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, writeFileSync } from 'node:fs';
-import { text } from 'node:stream/consumers';
 import { assert, known } from '../../../runtime/assert.ts';
 import { attempt } from '../../../runtime/attempt.ts';
+import { describeEnd, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
 import { widened } from '../members/find-program.ts';
 import { addHosts } from '../namespaces/hosts.ts';
 import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';
@@ -150,26 +149,26 @@ export class PrivateNetwork {
       `route add ${HARNESS_ADDRESS} dev eth0`,
       ...neighbours([LOAD_ADDRESS, HARNESS_ADDRESS, ...all.filter((other) => other !== address)], 'eth0'),
     ];
-    const holder = spawn(tool('unshare'), ['--net', '--uts', '/bin/sh', '-ec', SET_UP, 'sh', id, commands.join('\n')], {
+    const holder = startProgram([tool('unshare'), '--net', '--uts', '/bin/sh', '-ec', SET_UP, 'sh', id, commands.join('\n')], {
+      stdio: 'pipe',
       env: { PATH: widened(process.env['PATH']) },
       detached: true,
     });
     try {
-      const complaint = text(holder.stderr);
-      const isReady = await new Promise<boolean>((resolve) => {
-        holder.stdout.once('data', () => resolve(true));
-        holder.once('error', () => resolve(false)).once('close', () => resolve(false));
+      const earlyEnd = await new Promise<ProgramEnd | undefined>((resolve) => {
+        holder.child.stdout?.once('data', () => resolve(undefined));
+        void holder.ended.then(resolve);
       });
-      if (!isReady) throw new LaunchError(`${id} got no network: ${(await complaint).trim()}`);
+      if (earlyEnd !== undefined) throw new LaunchError(`${id} got no network: ${holder.stderrTail() || describeEnd(earlyEnd)}`);
       const hold = (kind: string): string => {
-        const file = openSync(`/proc/${holder.pid}/ns/${kind}`, 'r');
+        const file = openSync(`/proc/${holder.child.pid}/ns/${kind}`, 'r');
         this.#cleanup.defer(() => closeSync(file));
         return `/proc/${process.pid}/fd/${file}`;
       };
       const end = { id, addresses: [address], device, ownDevice: 'eth0', namespace: hold('net') };
       return { ...end, address, directAddress: directAddressAt(at), names: hold('uts') };
     } finally {
-      holder.stdin.destroy();
+      holder.child.stdin?.destroy();
     }
   }
 

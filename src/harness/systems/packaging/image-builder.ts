@@ -1,13 +1,13 @@
 // The two ways to ask a Docker engine for a build. The command `docker` needs no package, and knows
 // the user's contexts and logins. A run builds in the engine that Testcontainers has found for it.
 
-import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { startProgram } from '../../../runtime/program.ts';
 import { PackagingError } from './installed-packages.ts';
 
 export interface Build {
@@ -65,17 +65,19 @@ interface Ended {
   readonly log: string;
 }
 
-function docker(words: readonly string[], signal?: AbortSignal): Promise<Ended> {
+async function docker(args: readonly string[], signal?: AbortSignal): Promise<Ended> {
   const env = { ...process.env, BUILDKIT_PROGRESS: 'plain' };
-  const child = spawn('docker', words, { env, signal, stdio: ['ignore', 'pipe', 'pipe'] });
-  let [out, log] = ['', ''];
-  let problem: string | undefined;
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
-  for (const stream of [child.stdout, child.stderr.setEncoding('utf8')]) stream.on('data', (text: string) => (log += text));
-  child.on('error', (error: NodeJS.ErrnoException) => (problem = error.code));
-  return new Promise((resolve) => {
-    child.on('close', (code) => resolve({ code: problem ?? code, out, log: stripVTControlCharacters(log) }));
+  const { child, ended } = startProgram(['docker', ...args], {
+    env,
+    signal,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    readsStderr: true,
   });
+  let [out, log] = ['', ''];
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => (out += text));
+  for (const stream of [child.stdout, child.stderr?.setEncoding('utf8')]) stream?.on('data', (text: string) => (log += text));
+  const { code, startError } = await ended;
+  return { code: startError?.code ?? code, out, log: stripVTControlCharacters(log) };
 }
 
 export function engineBuilder(engine: ContainerRuntimeClient): ImageBuilder {

@@ -1,7 +1,7 @@
 // Reads from /proc which sockets the members' processes have. It blocks, so it runs in a thread.
 
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { runProgramSync } from '../../../runtime/program.ts';
 import { CLIENT } from '../links/rule.ts';
 import { widened } from '../members/find-program.ts';
 import { type Family, membersOfFamily } from '../members/process-family.ts';
@@ -110,14 +110,8 @@ function unixConnections(owners: ReadonlyMap<number, string>, networks: Readonly
   if (paths.size === 0) return [];
   const ours = readlinkSync('/proc/self/ns/net');
   return [...networks].flatMap(([network, pid]) => {
-    const [program, ...words] = network === ours ? ['ss', '-xaH'] : ['nsenter', `--net=/proc/${pid}/ns/net`, 'ss', '-xaH'];
-    const listing = execFileSync(program, words, {
-      encoding: 'utf8',
-      env: { PATH: widened(process.env['PATH']) },
-      stdio: ['ignore', 'pipe', 'ignore'],
-      timeout: SS_TIMEOUT_MS,
-      maxBuffer: Infinity,
-    });
+    const command = network === ours ? ['ss', '-xaH'] : ['nsenter', `--net=/proc/${pid}/ns/net`, 'ss', '-xaH'];
+    const listing = runProgramSync(command, { env: { PATH: widened(process.env['PATH']) }, timeoutMs: SS_TIMEOUT_MS });
     return unixPeers(listing).flatMap(([inode, peer]) => {
       const [from, to, path] = [owners.get(inode), owners.get(peer), paths.get(peer)];
       return from === undefined || to === undefined || path === undefined ? [] : [{ from, to, inode, path }];
