@@ -5,6 +5,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { ContainerHandle } from '../docker/container-handle.ts';
 import { type ProcessEnd, endOfExitCode } from '../members/process-handle.ts';
 import { LaunchError } from '../running-system.ts';
@@ -77,7 +78,7 @@ export class ServiceContainer {
       this.#startedMs = Date.parse((await this.inspect()).State.StartedAt);
       return body;
     }
-    while ((await this.inspect()).State.Status === 'created') await sleep(this.#clock, ASK_AGAIN_MS, signal);
+    await poll(this.#clock, { intervalMs: ASK_AGAIN_MS, signal }, async () => (await this.inspect()).State.Status !== 'created');
     this.#first = undefined;
     return first;
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
+import { abortable } from '../../../runtime/wait.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { uniqueName } from '../docker/docker-network.ts';
@@ -100,11 +101,10 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
       .then(() => guard.close()));
   };
   const interruption = new LaunchError('the run was interrupted before its load began');
-  const interrupted = Promise.withResolvers<never>();
-  interrupted.promise.catch(() => {});
+  const interrupted = new AbortController();
   const interrupt = (): void => {
     project.cancel();
-    interrupted.reject(interruption);
+    interrupted.abort(interruption);
   };
   signal?.addEventListener('abort', interrupt);
   try {
@@ -122,7 +122,7 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     signal?.throwIfAborted();
     const running = new ComposeSystem({ ...attempt, project, front, remove }, created);
     const start = () =>
-      Promise.race([running.start(), interrupted.promise]).catch((error: Error) => explainTakenPort(error, freePorts));
+      abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, freePorts));
     return { running: await startedOrStopped(running, start), outline, front };
   } catch (error) {
     await remove();

@@ -3,6 +3,7 @@
 import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { abortable, withTimeout } from '../../../runtime/wait.ts';
 import { checkContainerPort } from '../docker/container-port.ts';
 import type { ProcessEnd, ProcessHandle } from '../members/process-handle.ts';
 import type { ServerProcessOptions } from '../members/server-process.ts';
@@ -138,11 +139,10 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   /** Resolves with whether the member became ready in time. If not, tells the user and does not reject. */
   async #withoutFailing(ready: Promise<void>, signal: AbortSignal): Promise<boolean> {
     const { service, onNote } = this.#options;
-    const late = sleep(this.clock, service.readyWithin - GIVE_UP_EARLIER_MS, signal).then(() => {
-      throw new LaunchError(`${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.missing}`);
-    });
     try {
-      await Promise.race([ready, late]);
+      await withTimeout(this.clock, service.readyWithin - GIVE_UP_EARLIER_MS, abortable(ready, signal), () => {
+        throw new LaunchError(`${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.missing}`);
+      });
       return true;
     } catch (error) {
       if (signal.aborted) return false;

@@ -5,6 +5,7 @@ import { known } from '../../../runtime/assert.ts';
 import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import { ContainerSwitch } from '../docker/container-switch.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
 import type { DisconnectControl } from '../parts.ts';
@@ -150,17 +151,15 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   /** A member that has not started has no limit of its own. @throws LaunchError */
   async #up(): Promise<void> {
-    const late = Promise.withResolvers<never>();
     const problem = `Docker Compose has not started all services after ${formatDuration(this.#upWithinMs)}: it may still wait for a condition in depends_on`;
-    const cancel = this.clock.schedule(this.#upWithinMs, () => late.reject(new LaunchError(problem)));
     try {
-      await Promise.race([this.#options.project.start(), late.promise]);
+      await withTimeout(this.clock, this.#upWithinMs, this.#options.project.start(), () => {
+        throw new LaunchError(problem);
+      });
     } catch (error) {
       if (/dependency|unhealthy|complete successfully|exited with code/i.test(errorMessage(error)))
         await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
       throw error;
-    } finally {
-      cancel();
     }
   }
 

@@ -1,6 +1,6 @@
 // One etcd server as a child process. etcd prints no events, so etcd-roles.ts asks for its role.
 
-import { sleep } from '../../../runtime/clock.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { EtcdEndpoint } from './api/etcd-api.ts';
 import { LaunchError } from '../running-system.ts';
 import { findProgram } from '../members/find-program.ts';
@@ -50,14 +50,12 @@ export class EtcdProcess extends ServerProcess {
 
   /** etcd answers only as part of a cluster that has a leader. */
   protected async serves(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      try {
-        await this.#options.endpoint.status({ timeoutMs: STATUS_TIMEOUT_MS, signal });
-        return;
-      } catch {
-        await sleep(this.clock, ASK_AGAIN_MS, signal).catch(() => {});
-      }
-    }
+    await poll(this.clock, { intervalMs: ASK_AGAIN_MS, signal }, () =>
+      this.#options.endpoint.status({ timeoutMs: STATUS_TIMEOUT_MS, signal }).then(
+        () => true,
+        () => false,
+      ),
+    );
   }
 
   protected hear(line: string): void {

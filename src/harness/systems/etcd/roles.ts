@@ -1,6 +1,7 @@
 // Finds the leader of an etcd cluster. etcd does not announce it, so every server is polled.
 
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { repeatUntilAborted } from '../../../runtime/wait.ts';
 import type { EtcdEndpoint, StatusResponse } from './api/etcd-api.ts';
 import type { SystemEvent } from '../running-system.ts';
 
@@ -45,15 +46,13 @@ export class EtcdRoles {
 
   async #ask(member: string, endpoint: Pick<EtcdEndpoint, 'status'>): Promise<void> {
     const { signal } = this.#stop;
-    const { clock } = this.#options;
-    while (!signal.aborted) {
+    await repeatUntilAborted(this.#options.clock, ASK_EVERY_MS, signal, async () => {
       try {
         this.#hear(member, await endpoint.status({ timeoutMs: TIMEOUT_MS, signal }));
       } catch {
         // The server is down, paused or not up yet. Its process reports the end.
       }
-      await sleep(clock, ASK_EVERY_MS, signal).catch(() => {});
-    }
+    });
   }
 
   #hear(member: string, status: StatusResponse): void {

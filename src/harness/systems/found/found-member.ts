@@ -3,8 +3,8 @@
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import { sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
 import type { FoundPlace, MemberControl } from './found-place.ts';
 import { FoundProcess, isNewerThan, pidIn, startForGood } from './found-process.ts';
@@ -143,17 +143,16 @@ export class FoundMember extends ServerProcess {
     const { folder, logFile } = this.#options;
     const started = start && startForGood(start, { folder, logFile });
     if (typeof given === 'number') return started?.pid ?? before;
-    const deadlineMs = this.clock.now() + START_TIMEOUT_MS;
-    for (;;) {
+    const next = await poll(this.clock, { intervalMs: ASK_AGAIN_MS, timeoutMs: START_TIMEOUT_MS }, () => {
       const pid = pidIn(given);
       if (pid !== undefined && pid !== before) return pid;
       if (started?.problem !== undefined) throw started.problem;
-      if (this.clock.now() > deadlineMs)
-        throw new LaunchError(
-          `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: nothing has started it again`,
-        );
-      await sleep(this.clock, ASK_AGAIN_MS);
-    }
+      return undefined;
+    });
+    if (next !== undefined) return next;
+    throw new LaunchError(
+      `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: nothing has started it again`,
+    );
   }
 }
 

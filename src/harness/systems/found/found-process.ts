@@ -3,11 +3,12 @@
 import { closeSync, openSync, statSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { attempt } from '../../../runtime/attempt.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
 import { sayCut } from '../members/log-file.ts';
 import { type Family, killFamily, membersOfFamily } from '../members/process-family.ts';
@@ -69,10 +70,11 @@ export class FoundProcess implements ProcessHandle {
   }
 
   async #end(): Promise<ProcessEnd> {
-    while (this.#isThere) {
-      await sleep(this.#clock, LOOK_EVERY_MS, this.#left.signal).catch(() => {});
-      if (this.#left.signal.aborted) return new Promise<never>(() => {});
-    }
+    const { signal } = this.#left;
+    // `poll` rejects only after `leave`, and then `ended` must never settle.
+    await poll(this.#clock, { intervalMs: LOOK_EVERY_MS, signal }, () => !this.#isThere).catch(
+      () => new Promise<never>(() => {}),
+    );
     this.stdout.end();
     this.stderr.end();
     return { code: null, signal: this.#signal };

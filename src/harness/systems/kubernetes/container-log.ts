@@ -1,6 +1,7 @@
 // Reads what one container of a pod prints, across its restarts, and each line once.
 
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { repeatUntilAborted } from '../../../runtime/wait.ts';
 import { type ApiAccess, answered } from './api/api-access.ts';
 import { podsPath, streamOf } from './api/api-stream.ts';
 import { readLines } from '../members/output-lines.ts';
@@ -57,15 +58,16 @@ export class ContainerLog {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const { access, pod, clock, onProblem } = this.#options;
+    let failures = 0;
     // The stream also ends if a proxy closes it, or the kubelet restarts.
-    for (let failures = 0; !signal.aborted; await sleep(clock, ASK_AGAIN_MS, signal).catch(() => {})) {
+    await repeatUntilAborted(clock, ASK_AGAIN_MS, signal, async () => {
       try {
         await answered(access, `read the log of the pod ${pod}`, this.#read({ follow: 'true' }, signal));
         failures = 0;
       } catch (error) {
         if (++failures === FAILURES_IN_A_ROW && !signal.aborted) onProblem(error);
       }
-    }
+    });
   }
 
   async #read(mode: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {

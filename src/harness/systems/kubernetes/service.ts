@@ -1,9 +1,10 @@
 // The pods of one service: gives each to a member, and lets others wait for their changes.
 
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
-import { type Clock, every, sleep } from '../../../runtime/clock.ts';
+import { type Clock, every } from '../../../runtime/clock.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { ApiAccess } from './api/api-access.ts';
 import { containerOf, lastingContainers, stateOf } from './api/container-state.ts';
 import { isReady, obstacleTo } from './api/pod-state.ts';
@@ -96,8 +97,7 @@ export class PodService {
     const stop = every(clock, LIST_EVERY_MS, () => {
       if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.lookForNew();
     });
-    const deadlineMs = clock.now() + limitMs;
-    while (!holds() && !signal.aborted && clock.now() < deadlineMs) await sleep(clock, LOOK_EVERY_MS);
+    await poll(clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: limitMs }, () => holds() || signal.aborted);
     stop();
     if (!holds() && signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
     // No member is blamed for a watch that has lost its connection.

@@ -1,7 +1,8 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { listen } from '../../../runtime/listen.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import { DirectionState, newCounters } from './direction-state.ts';
 import { Link } from './link.ts';
 
@@ -73,8 +74,6 @@ export async function probe({ state, messages, timeoutMs, clock }: ProbeOptions)
     samplesMs.length = 0;
     while (samplesMs.length < messages) await sendOne();
   };
-  const over = new AbortController();
-  await Promise.race([sendAll(), broken, sleep(clock, timeoutMs, over.signal).catch(() => {})]);
-  over.abort();
+  await withTimeout(clock, timeoutMs, Promise.race([sendAll(), broken]), () => {});
   return samplesMs;
 }

@@ -3,9 +3,10 @@
 
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { isRunning } from '../../../runtime/process-identity.ts';
 import { startProgram } from '../../../runtime/program.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
 import { childrenOf, type Family, freeze } from './process-family.ts';
 
@@ -68,9 +69,5 @@ function stateOf(pid: number): string | undefined {
 }
 
 async function until(clock: Clock, holds: () => boolean, otherwise: string): Promise<void> {
-  const deadlineMs = clock.now() + PATIENCE_MS;
-  while (!holds()) {
-    if (clock.now() > deadlineMs) throw new LaunchError(otherwise);
-    await sleep(clock, 2);
-  }
+  if (!(await poll(clock, { intervalMs: 2, timeoutMs: PATIENCE_MS }, holds))) throw new LaunchError(otherwise);
 }

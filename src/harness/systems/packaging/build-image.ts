@@ -5,9 +5,10 @@ import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
-import { sleep, systemClock } from '../../../runtime/clock.ts';
+import { systemClock } from '../../../runtime/clock.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { ImageBuilder } from './image-builder.ts';
 import { APP, type ImageContent, imageContent, ourFolder, type WantedPackage } from './image-content.ts';
 import { PackagingError } from './installed-packages.ts';
@@ -83,8 +84,7 @@ function baseOf({ base }: ImageOptions): string {
 async function removeIfNameless(builder: ImageBuilder, id: string | undefined, patienceMs: number): Promise<void> {
   const image = id === undefined ? undefined : await builder.inspect(id);
   if (image?.Config?.Labels?.[LABEL] === undefined || image.RepoTags?.length) return;
-  const deadlineMs = systemClock.now() + patienceMs;
-  while (!(await builder.remove(image.Id)) && systemClock.now() < deadlineMs) await sleep(systemClock, RETRY_MS);
+  await poll(systemClock, { intervalMs: RETRY_MS, timeoutMs: patienceMs }, () => builder.remove(image.Id));
 }
 
 async function whyNot(builder: ImageBuilder, base: string, log: string): Promise<string> {

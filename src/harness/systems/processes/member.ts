@@ -6,6 +6,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { z } from 'zod';
+import { withTimeout } from '../../../runtime/wait.ts';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { MemberDisk } from '../disk/member-disks.ts';
 import { command } from '../services/options.ts';
@@ -95,17 +96,13 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     const step = service[name];
     if (step === undefined) return undefined;
     const failure = `${this.id}: ${name} failed`;
-    const late = Promise.withResolvers<never>();
-    const cancel = this.clock.schedule(service.readyWithin, () =>
-      late.reject(new Error(`it took longer than ${formatDuration(service.readyWithin)}`)),
-    );
     let returned: unknown;
     try {
-      returned = await Promise.race([step(member), late.promise]);
+      returned = await withTimeout<unknown>(this.clock, service.readyWithin, step(member), () => {
+        throw new Error(`it took longer than ${formatDuration(service.readyWithin)}`);
+      });
     } catch (error) {
       throw new LaunchError(`${failure}: ${errorMessage(error)}`, { cause: error });
-    } finally {
-      cancel();
     }
     if (returned === undefined) return `its \`${name}\` returned`;
     const words = checked(`${this.id}: ${name}`, command, returned);

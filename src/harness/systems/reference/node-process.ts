@@ -1,6 +1,7 @@
 // One of our nodes, in a process or a container.
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
 import type { NodeEvent } from '../../../reference/rpc/node-event.ts';
 import type { EventLog } from '../members/event-log.ts';
@@ -96,22 +97,20 @@ export class NodeProcess extends ServerProcess {
     const answer = Promise.withResolvers<InjectionReport>();
     this.#requests.set(request, answer);
     const what = `${injection.inject}${injection.inject === 'none' ? ` of ${injection.of}` : ''}`;
-    const cancel = this.clock.schedule(INJECT_TIMEOUT_MS, () =>
-      answer.reject(new LaunchError(`node ${this.id} did not answer to '${what}' within ${INJECT_TIMEOUT_MS} ms`)),
-    );
     const fills = injection.inject === 'full-disk';
     // Set first, because the node may end as soon as the fault is in force.
     if (fills) this.exitExpected = true;
     input.write(`${JSON.stringify({ request, ...injection })}\n`);
     try {
-      const report = await answer.promise;
+      const report = await withTimeout(this.clock, INJECT_TIMEOUT_MS, answer.promise, () => {
+        throw new LaunchError(`node ${this.id} did not answer to '${what}' within ${INJECT_TIMEOUT_MS} ms`);
+      });
       if (injection.inject === 'none' && injection.of === 'full-disk') this.exitExpected = false;
       return report;
     } catch (error) {
       if (fills && this.input === input) this.exitExpected = false;
       throw error;
     } finally {
-      cancel();
       this.#requests.delete(request);
     }
   }

@@ -3,6 +3,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 
 /** A driver may wait for a member that a fault has paused or killed. */
 const CLEANUP_TIMEOUT_MS = 5_000;
@@ -38,16 +39,12 @@ export class Cleanups {
   }
 
   async #runOne(member: string, cleanUp: () => unknown): Promise<void> {
-    const late = Promise.withResolvers<never>();
-    const cancel = this.#clock.schedule(CLEANUP_TIMEOUT_MS, () =>
-      late.reject(new Error(`it did not end within ${formatDuration(CLEANUP_TIMEOUT_MS)}`)),
-    );
     try {
-      await Promise.race([cleanUp(), late.promise]);
+      await withTimeout(this.#clock, CLEANUP_TIMEOUT_MS, cleanUp(), () => {
+        throw new Error(`it did not end within ${formatDuration(CLEANUP_TIMEOUT_MS)}`);
+      });
     } catch (error) {
       this.#warnOnce(`a function given to onStop of ${member} failed: ${errorMessage(error)}`);
-    } finally {
-      cancel();
     }
   }
 

@@ -1,8 +1,9 @@
 // Waits until a member is ready, using its service's readiness check.
 
 import { connect } from 'node:net';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { CommonDefinition, Member } from './options.ts';
 
 const ASK_AGAIN_MS = 50;
@@ -34,15 +35,17 @@ export class Readiness<M extends Pick<Member, 'endpoint'>> {
 
   /** Resolves when the member is ready, or when `signal` is aborted. */
   async wait(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
+    const isReady = async (): Promise<boolean> => {
       try {
         await this.#ask(signal);
-        return;
+        return true;
       } catch (error) {
         this.missing = errorMessage(error);
-        await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
+        return false;
       }
-    }
+    };
+    // `poll` rejects only when the signal is aborted.
+    await poll(this.#clock, { intervalMs: ASK_AGAIN_MS, signal }, isReady).catch(() => {});
   }
 
   /** Rejects with the reason why the member is not ready. */

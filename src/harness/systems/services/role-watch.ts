@@ -1,6 +1,7 @@
 // Finds the leader of a service, by polling the service's own `role` function.
 
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { repeatUntilAborted } from '../../../runtime/wait.ts';
 import type { SystemEvent } from '../running-system.ts';
 
 type RoleEvent = Extract<SystemEvent, { type: 'role' }>;
@@ -44,13 +45,12 @@ export class RoleWatch {
 
   async #ask(member: string, ask: () => Promise<Role | undefined>): Promise<void> {
     const { signal } = this.#stop;
-    while (!signal.aborted) {
+    await repeatUntilAborted(this.#options.clock, ASK_EVERY_MS, signal, async () => {
       this.#ended.delete(member);
       const role = this.#options.isUp(member) ? await ask().catch(() => undefined) : undefined;
       // The member or the system may have stopped before the answer came.
       if (!signal.aborted && !this.#ended.has(member) && (role === 'leader' || role === 'follower')) this.#hear(member, role);
-      await sleep(this.#options.clock, ASK_EVERY_MS, signal).catch(() => {});
-    }
+    });
   }
 
   #hear(member: string, role: Role): void {

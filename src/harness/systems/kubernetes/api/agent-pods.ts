@@ -4,8 +4,9 @@
 // cluster then deletes the job, and pods and secret belong to the job.
 
 import { BatchV1Api, CoreV1Api, dumpYaml, type V1Pod } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { answered, type ApiAccess, apiAccess, isNotFound, type Place } from './api-access.ts';
 import { AGENT_PORT, type AgentJob, jobOf, secretOf } from './manifests.ts';
 import { type Permission, requirePermissions } from './permissions.ts';
@@ -127,11 +128,9 @@ async function removeJob(access: ApiAccess, view: JobView, { job: { name }, cloc
     // The cluster deletes pods and secret in the background.
     const deleted = config.makeApiClient(BatchV1Api).deleteNamespacedJob({ name, namespace, propagationPolicy: 'Background' });
     await answered(access, `delete the job ${name} in ${namespace}, so the cluster will do it later`, deleted);
-    const deadlineMs = clock.now() + REMOVAL_LIMIT_MS;
-    while ((await view.pods()).length > 0) {
-      if (clock.now() > deadlineMs) return onStep(`the cluster is still removing the pods of the job ${name} in ${namespace}`);
-      await sleep(clock, REMOVAL_LOOK_MS);
-    }
+    const limits = { intervalMs: REMOVAL_LOOK_MS, timeoutMs: REMOVAL_LIMIT_MS };
+    const areGone = await poll(clock, limits, async () => (await view.pods()).length === 0);
+    if (!areGone) onStep(`the cluster is still removing the pods of the job ${name} in ${namespace}`);
   } catch (error) {
     if (!isNotFound((error as Error).cause)) onStep(errorMessage(error));
   }

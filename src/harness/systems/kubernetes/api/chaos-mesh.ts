@@ -2,7 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { CustomObjectsApi } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { type ApiAccess, answered, isNotFound, KubernetesError } from './api-access.ts';
 
 export type Disturbance =
@@ -117,12 +118,13 @@ export class ChaosMesh {
   }
 
   async #until(problem: string, holds: () => Promise<boolean>, reason = () => ''): Promise<void> {
-    const deadlineMs = this.#clock.now() + LIMIT_MS;
-    while (!(await holds())) {
+    // `poll` does not get the signal, so that an interrupted run still checks once.
+    const hasHeld = await poll(this.#clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: LIMIT_MS }, async () => {
+      if (await holds()) return true;
       if (this.#signal?.aborted === true) throw new KubernetesError(`${problem} before the run was interrupted`);
-      if (this.#clock.now() > deadlineMs) throw new KubernetesError(`${problem} within ${LIMIT_MS / 1_000} s${reason()}`);
-      await sleep(this.#clock, LOOK_EVERY_MS);
-    }
+      return false;
+    });
+    if (!hasHeld) throw new KubernetesError(`${problem} within ${LIMIT_MS / 1_000} s${reason()}`);
   }
 }
 

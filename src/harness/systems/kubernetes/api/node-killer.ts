@@ -7,8 +7,9 @@ import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { Attach, CoreV1Api, type V1Pod } from '@kubernetes/client-node';
 import { assert } from '../../../../runtime/assert.ts';
-import { type Clock, every, sleep } from '../../../../runtime/clock.ts';
+import { type Clock, every } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { type ApiAccess, answered, KubernetesError } from './api-access.ts';
 import { deletePod } from './pod-deletion.ts';
 import { nameOf } from './pod-watch.ts';
@@ -146,19 +147,18 @@ export class NodeKiller {
 
   async #runs(clock: Clock, signal: AbortSignal): Promise<void> {
     const [access, name] = [this.#access, nameOf(this.#pod)];
-    const deadlineMs = clock.now() + START_MS;
-    for (;;) {
+    const isRunning = await poll(clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: START_MS, signal }, async () => {
       const read = access.config.makeApiClient(CoreV1Api).readNamespacedPod({ name, namespace: access.namespace });
       const { status } = await answered(access, `ask for the pod ${name}`, read);
       const { running, terminated, waiting } = status?.containerStatuses?.find((each) => each.name === CONTAINER)?.state ?? {};
-      if (running !== undefined) return;
+      if (running !== undefined) return true;
       if (terminated !== undefined) throw new NoShellError(`neither the image nor its node has a /bin/sh that runs`);
       if (status?.phase === 'Failed') throw new KubernetesError(`the pod ${name} failed: ${status.message}`);
       if (/Err|BackOff|Invalid/.test(waiting?.reason ?? ''))
         throw new KubernetesError(`the pod ${name} cannot start: ${waiting?.message}`);
-      if (clock.now() > deadlineMs) throw new KubernetesError(`the pod ${name} does not run after ${formatDuration(START_MS)}`);
-      await sleep(clock, LOOK_EVERY_MS, signal);
-    }
+      return false;
+    });
+    if (!isRunning) throw new KubernetesError(`the pod ${name} does not run after ${formatDuration(START_MS)}`);
   }
 
   async #connect(clock: Clock): Promise<void> {

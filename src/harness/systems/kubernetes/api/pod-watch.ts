@@ -3,8 +3,9 @@
 
 import { createInterface } from 'node:readline';
 import type { V1Pod, V1PodList } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { repeatUntilAborted } from '../../../../runtime/wait.ts';
 import { ANSWER_MS, type ApiAccess, answered } from './api-access.ts';
 import { jsonOf, podsPath, streamOf } from './api-stream.ts';
 
@@ -74,12 +75,11 @@ export class PodWatch {
     const { clock, onProblem } = this.#options;
     this.#round = new AbortController();
     const signal = AbortSignal.any([this.#stopped.signal, this.#round.signal]);
-    while (!signal.aborted) {
+    await repeatUntilAborted(clock, ASK_AGAIN_MS, signal, async () => {
       if (this.#since === undefined)
         await this.#list(signal).catch((error: unknown) => signal.aborted || onProblem(errorMessage(error)));
       if (this.#since !== undefined) await this.#readChanges(signal).catch(() => signal.aborted || (this.#since = undefined));
-      await sleep(clock, ASK_AGAIN_MS, signal).catch(() => {});
-    }
+    });
   }
 
   #fetch(signal: AbortSignal): Promise<V1PodList> {

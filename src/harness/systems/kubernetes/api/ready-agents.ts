@@ -1,8 +1,9 @@
 // Waits until the pods of all agents are ready, and says what holds them up.
 
 import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { KubernetesError } from './api-access.ts';
 import type { AgentJob } from './manifests.ts';
 import { isReady, obstacleTo } from './pod-state.ts';
@@ -29,10 +30,10 @@ const NO_NEWS = /^(Error: (ErrImagePull|ImagePullBackOff)|Startup probe failed|M
 
 /** Sorted by number. @throws KubernetesError, or the reason of the signal */
 export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, view: JobView): Promise<readonly V1Pod[]> {
-  const deadlineMs = clock.now() + job.startLimitMs;
   const said = new Set<string>();
   let pods: readonly V1Pod[] = [];
-  for (;;) {
+  let state = '';
+  const all = await poll(clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: job.startLimitMs, signal }, async () => {
     let silence: string | undefined;
     // The API server may be back in a moment.
     pods = await view.pods().catch((error: Error) => {
@@ -47,14 +48,14 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
     const final = obstacles.find(({ isFinal }) => isFinal);
     if (final !== undefined) throw new KubernetesError(`${count}: ${final.reason}${imageAdvice(pods)}`);
     const reason = silence ?? (await withWarnings(view, job, pods));
-    const state = reason === '' ? count : `${count}: ${reason}`;
-    if (clock.now() >= deadlineMs)
-      throw new KubernetesError(`after ${formatDuration(job.startLimitMs)} (--agent-start-limit) only ${state}`);
+    state = reason === '' ? count : `${count}: ${reason}`;
     // A pull takes turns between two states.
     if (!said.has(state)) onStep(state);
     said.add(state);
-    await sleep(clock, LOOK_EVERY_MS, signal);
-  }
+    return undefined;
+  });
+  if (all !== undefined) return all;
+  throw new KubernetesError(`after ${formatDuration(job.startLimitMs)} (--agent-start-limit) only ${state}`);
 }
 
 /**
