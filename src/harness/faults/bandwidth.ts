@@ -1,8 +1,9 @@
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { directionKey } from '../systems/links/rule.ts';
 import { positive } from '../result/options/options.ts';
 import { PACKET_QUEUES } from '../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 import { defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, throttledPackets } from './packet-evidence.ts';
 
@@ -30,7 +31,7 @@ export const bandwidth = defineNetworkFault({
           withinLimit(readings, bytesPerSecond),
           isOnPackets(readings)
             ? throttledPackets(readings)
-            : evidence(waited > 0, `${count(waited, 'piece')} had to wait`, 'nothing had to wait'),
+            : evidence(waited > 0, `${plural(waited, 'piece')} had to wait`, 'nothing had to wait'),
         ];
       },
     };
@@ -46,7 +47,7 @@ function withinLimit(readings: readonly Reading[], bytesPerSecond: number): Evid
     return { name: directionKey(direction), perSecond: (bytes / ms) * 1_000 };
   });
   const fastest = rates.reduce((most, rate) => (rate.perSecond > most.perSecond ? rate : most));
-  const seen = `${Math.round(fastest.perSecond).toLocaleString('en')} bytes/s at most (${fastest.name})`;
+  const seen = `${formatCount(fastest.perSecond)} bytes/s at most (${fastest.name})`;
   const limit = `${bytesPerSecond.toLocaleString('en')} allowed`;
   // One piece may have been on its way when the counting began.
   const tolerance = 1.05;

@@ -1,9 +1,11 @@
 // Blocks directions. The proof is traffic before, none during, attempts to get through, no other
 // way between the sides, and a new leader if the old one lost its majority.
 
+import { plural } from '../../runtime/numbers.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { Direction } from '../systems/links/rule.ts';
 import { demandBefore, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 import type { FaultContext, BegunFault } from './fault-kind.ts';
 import { along } from './leaders.ts';
 import { blockedPackets, isOnPackets } from './packet-evidence.ts';
@@ -41,19 +43,19 @@ function effectOf(disturbance: Disturbance, mode: 'hold' | 'cut'): Evidence[] {
   const readings = disturbance.readings();
   if (isOnPackets(readings)) return [demandBefore(readings), ...blockedPackets(readings, mode)];
   const leaked = rise(readings, 'bytesForwarded', 'inForce');
-  const waiting = readings.reduce((sum, { last }) => sum + last.bytesHeld, 0);
+  const waiting = sum(readings, ({ last }) => last.bytesHeld);
   const attempts = rise(readings, 'connectionsTotal', 'inForce');
   const broken = rise(readings, 'resets', 'before');
   const pressure = [
-    ...(waiting > 0 ? [`${count(waiting, 'byte')} waited`] : []),
-    ...(attempts > 0 ? [`${count(attempts, 'connection')} ${attempts === 1 ? 'was' : 'were'} tried`] : []),
+    ...(waiting > 0 ? [`${plural(waiting, 'byte')} waited`] : []),
+    ...(attempts > 0 ? [`${plural(attempts, 'connection was', 'connections were')} tried`] : []),
   ];
   return [
     demandBefore(readings),
-    evidence(leaked === 0, 'not one byte passed the links during it', `${count(leaked, 'byte')} passed during it`),
+    evidence(leaked === 0, 'not one byte passed the links during it', `${plural(leaked, 'byte')} passed during it`),
     evidence(pressure.length > 0, pressure.join(', '), 'nobody tried to get through during it'),
     ...(mode === 'cut'
-      ? [evidence(broken > 0, `${count(broken, 'connection')} broke`, 'no connection broke when it was cut')]
+      ? [evidence(broken > 0, `${plural(broken, 'connection')} broke`, 'no connection broke when it was cut')]
       : []),
   ];
 }

@@ -1,10 +1,11 @@
 import { isAbsolute } from 'node:path';
+import { plural } from '../../runtime/numbers.ts';
 import { integer, oneOf, text } from '../result/options/options.ts';
 import { Comeback } from './comeback.ts';
 import { damageFiles } from './damaged-files.ts';
 import { keepsDataElsewhere, mayStop } from './disturbed-disks.ts';
 import { toEach } from './each-member.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
 /** A proof names this many files that the pattern did not match. */
@@ -53,6 +54,6 @@ export const corruptFile = defineFault({
 
 function nothingDamaged(member: string, pattern: string, all: readonly string[]): string {
   if (all.length === 0) return keepsDataElsewhere(member);
-  const more = all.length > MAX_FILES ? `, and ${count(all.length - MAX_FILES, 'more file')}` : '';
+  const more = all.length > MAX_FILES ? `, and ${plural(all.length - MAX_FILES, 'more file')}` : '';
   return `no file of ${member} matches '${pattern}' and has data: there are ${all.slice(0, MAX_FILES).join(', ')}${more}`;
 }

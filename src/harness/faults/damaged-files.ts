@@ -3,8 +3,8 @@
 
 import { constants, type FileHandle, open, readdir } from 'node:fs/promises';
 import { basename, join, matchesGlob } from 'node:path';
+import { plural } from '../../runtime/numbers.ts';
 import type { Random } from '../../runtime/random.ts';
-import { count } from './evidence.ts';
 
 export interface Damage {
   /** Pattern of paths, or of names if it has no '/'. */
@@ -91,7 +91,7 @@ async function flip(file: FileHandle, blocks: readonly number[], bytes: number, 
     offsets.push(...places.map((at) => position + at));
   }
   const shown = offsets.toSorted((a, b) => a - b).slice(0, MAX_OFFSETS);
-  return `has ${count(offsets.length, 'flipped bit')}, at byte ${shown.join(', ')}${offsets.length > MAX_OFFSETS ? ', ...' : ''}`;
+  return `has ${plural(offsets.length, 'flipped bit')}, at byte ${shown.join(', ')}${offsets.length > MAX_OFFSETS ? ', ...' : ''}`;
 }
 
 async function cut(file: FileHandle, blocks: readonly number[], bytes: number): Promise<string> {
@@ -99,5 +99,5 @@ async function cut(file: FileHandle, blocks: readonly number[], bytes: number): 
   const end = last + (await blockAt(file, last)).findLastIndex((byte) => byte !== 0) + 1;
   const length = Math.max(0, end - bytes);
   await file.truncate(length);
-  return `lost the last ${count(end - length, 'byte')} of its data, and ends after ${count(length, 'byte')}`;
+  return `lost the last ${plural(end - length, 'byte')} of its data, and ends after ${plural(length, 'byte')}`;
 }

@@ -1,4 +1,6 @@
 import { assert, known } from '../../runtime/assert.ts';
+import { plural } from '../../runtime/numbers.ts';
+import { sum } from '../../runtime/sum.ts';
 import {
   type CounterName,
   type DirectedRule,
@@ -7,7 +9,7 @@ import {
   directionKey,
   type LinkRule,
 } from '../systems/links/rule.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
 /** Counters of one direction: before the rules, when they took effect, and at their end. */
@@ -57,7 +59,7 @@ export async function disturb(network: NetworkControl, rules: readonly DirectedR
 /** Evidence that there was traffic to disturb. */
 export function demandBefore(readings: readonly Reading[]): Evidence {
   const bytes = totalBefore(readings, 'bytesForwarded');
-  return evidence(bytes > 0, `${count(bytes, 'byte')} had gone there before`, 'nothing had gone there before');
+  return evidence(bytes > 0, `${plural(bytes, 'byte')} had gone there before`, 'nothing had gone there before');
 }
 
 /** Keeps one direction of each pair, because a connection carries both. */
@@ -71,12 +73,12 @@ export function withRule(directions: readonly Direction[], rule: LinkRule): Dire
 
 /** Sum of a counter over all directions, before the fault. */
 export function totalBefore(readings: readonly Reading[], name: CounterName): number {
-  return readings.reduce((sum, { before }) => sum + before[name], 0);
+  return sum(readings, ({ before }) => before[name]);
 }
 
 /** Total growth of a counter. 'before' includes what happened while the rules took effect. */
 export function rise(readings: readonly Reading[], name: CounterName, since: 'before' | 'inForce'): number {
-  return readings.reduce((sum, reading) => sum + reading.last[name] - reading[since][name], 0);
+  return sum(readings, (reading) => reading.last[name] - reading[since][name]);
 }
 
 function countersOf(all: readonly DirectionCounters[], { from, to }: Direction): DirectionCounters | undefined {

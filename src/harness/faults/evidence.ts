@@ -10,9 +10,7 @@ export function evidence(holds: boolean, seen: string, missing: string): Evidenc
   return { holds, text: holds ? seen : missing };
 }
 
-export function count(number: number, one: string, many = `${one}s`): string {
-  return `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
-}
+export { plural as count } from '../../runtime/numbers.ts';
 
 /** Something that was seen, and that the proof does not depend on. */
 export function remark(text: string): Evidence {

@@ -1,5 +1,5 @@
+import { plural } from '../../runtime/numbers.ts';
 import { beginRefusal, mayStop } from './disturbed-disks.ts';
-import { count } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
 export const failingFsync = defineFault({
@@ -20,7 +20,7 @@ export const failingFsync = defineFault({
     beginRefusal(context.system.simulatedDisks, context, {
       faults: { failFsync: true },
       counter: 'failedFsyncs',
-      seen: (member, times) => `${count(times, 'fsync')} of ${member} failed with EIO`,
+      seen: (member, times) => `${plural(times, 'fsync')} of ${member} failed with EIO`,
       missing: (member) => `${member} synced no new data while its fsyncs would have failed`,
     }),
 });

@@ -1,7 +1,8 @@
+import { plural } from '../../runtime/numbers.ts';
 import { Comeback } from './comeback.ts';
 import { beginRefusal, mayStop } from './disturbed-disks.ts';
 import { toEach } from './each-member.ts';
-import { count, evidence } from './evidence.ts';
+import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
 
@@ -32,7 +33,7 @@ export const fullDisk = defineFault({
       return beginRefusal(simulatedDisks, context, {
         faults: { full: true },
         counter: 'refusedWrites',
-        seen: (member, times) => `${count(times, 'write')} of ${member} failed with ENOSPC`,
+        seen: (member, times) => `${plural(times, 'write')} of ${member} failed with ENOSPC`,
         missing: (member) => `${member} needed no more room while its disk was full`,
       });
     const free = (member: string) => disks.inject(member, { inject: 'none', of: 'full-disk' });

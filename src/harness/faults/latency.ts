@@ -1,9 +1,10 @@
 import { formatDuration } from '../../runtime/duration.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { type Direction, directionKey } from '../systems/links/rule.ts';
 import { duration } from '../result/options/options.ts';
 import { PACKET_DELAY } from '../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 import { applyInMembers, defineAlias, defineNetworkFault } from './network-fault.ts';
 import { delayedPackets, isOnPackets } from './packet-evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
@@ -91,7 +92,7 @@ export const delayPackets = defineAlias(latency, {
 
 function delayedChunks(readings: readonly Reading[]): Evidence {
   const delayed = rise(readings, 'chunksDelayed', 'inForce');
-  return evidence(delayed > 0, `${count(delayed, 'chunk')} of the system's own came later`, 'nothing of the system was delayed');
+  return evidence(delayed > 0, `${plural(delayed, 'chunk')} of the system's own came later`, 'nothing of the system was delayed');
 }
 
 /** Returns the fastest of a few messages for each direction. The slower ones are noise. */

@@ -1,9 +1,10 @@
 import { formatDuration } from '../../runtime/duration.ts';
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { duration, fraction, share } from '../result/options/options.ts';
 import { DEFAULT_RETRANSMIT_MS } from '../systems/links/rule.ts';
 import { PACKET_LOSS } from '../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, rise, withRule } from './disturbance.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 import { without } from './leaders.ts';
 import { applyInMembers, defineAlias, defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, lostPackets } from './packet-evidence.ts';
@@ -37,11 +38,7 @@ export const loss = defineNetworkFault({
         const delayed = rise(readings, 'chunksDelayed', 'before');
         return [
           demandBefore(readings),
-          evidence(
-            lost > 0,
-            `${count(lost, 'chunk')} lost a packet, ${delayed.toLocaleString('en')} came late`,
-            'no packet was lost',
-          ),
+          evidence(lost > 0, `${plural(lost, 'chunk')} lost a packet, ${formatCount(delayed)} came late`, 'no packet was lost'),
         ];
       },
     };
@@ -66,7 +63,7 @@ export const dropPackets = defineAlias(loss, {
     );
     const evidenceFor = (member: string): Evidence => {
       const packets = dropped.get(member) ?? 0;
-      return { holds: packets > 0, text: `${count(packets, 'packet')} to and from ${member} dropped by iptables` };
+      return { holds: packets > 0, text: `${plural(packets, 'packet')} to and from ${member} dropped by iptables` };
     };
     return {
       end,

@@ -1,7 +1,8 @@
 // The part of a blockage's proof that looks at the members: did the two sides have another way?
 
+import { plural } from '../../runtime/numbers.ts';
 import type { SocketFindings } from '../systems/parts.ts';
-import { count, type Evidence } from './evidence.ts';
+import type { Evidence } from './evidence.ts';
 
 const MAX_NAMED = 3;
 
@@ -19,7 +20,7 @@ export function noOtherWay(findings: SocketFindings | undefined): Evidence[] {
   if (bypasses.length === 0)
     return looks === 0
       ? gaps
-      : [{ holds: true, text: `no socket went around it, in ${count(looks, 'look')} at their processes` }, ...gaps];
+      : [{ holds: true, text: `no socket went around it, in ${plural(looks, 'look')} at their processes` }, ...gaps];
   const more = bypasses.length > MAX_NAMED ? [`and ${bypasses.length - MAX_NAMED} more`] : [];
   const remedy = bypasses.every((text) => text.includes('Unix socket'))
     ? "No fault cuts a Unix socket: use TCP, with address() or on processes({ ... }, { network: 'private' })"

@@ -77,7 +77,7 @@ test.each<[string, Rises, Rises, string]>([
 });
 
 test.each<[Counters, boolean, string]>([
-  [{ chunksLost: 1, passed: 3 }, true, 'the kernel dropped 1 of 4 packets (25.0 %)'],
+  [{ chunksLost: 1, passed: 3 }, true, 'the kernel dropped 1 of 4 packets (25.0%)'],
   [{ passed: 4 }, false, 'no packet was lost'],
 ])('a loss with %j is proven: %s', async (counters, proven, observation) => {
   const fault = { kind: 'loss', probability: 0.2, retransmit: 200 };

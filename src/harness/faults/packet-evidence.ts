@@ -1,8 +1,10 @@
 // The evidence of network faults that act on packets. All of it comes from the kernel's counters.
 
+import { formatCount, formatShare, plural } from '../../runtime/numbers.ts';
+import { sum } from '../../runtime/sum.ts';
 import { CLIENT, type PacketCounters } from '../systems/links/rule.ts';
 import { type Reading, rise, totalBefore } from './disturbance.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 
 /** A proof names this many directions, and counts the rest if those are several. */
 const MAX_NAMED = 4;
@@ -17,7 +19,7 @@ export function blockedPackets(readings: readonly Reading[], mode: 'hold' | 'cut
   const stopped = (some: readonly Reading[]) => packetRise(some, 'blocked') + rise(some, 'connectionsRefused', 'before');
   const met = readings.filter((reading) => stopped([reading]) > 0);
   const passed = packetRise(readings, 'passed', 'inForce');
-  const dropped = `the kernel ${mode === 'cut' ? 'refused or dropped' : 'dropped'} ${count(stopped(readings), 'packet')}`;
+  const dropped = `the kernel ${mode === 'cut' ? 'refused or dropped' : 'dropped'} ${plural(stopped(readings), 'packet')}`;
   const broken = rise(readings, 'resets', 'before');
   const silence = { holds: false, text: 'nobody tried to get through during it: the kernel dropped no packet' };
   return [
@@ -26,11 +28,11 @@ export function blockedPackets(readings: readonly Reading[], mode: 'hold' | 'cut
       : evidence(
           passed === 0,
           `${dropped} ${where(met, stopped)}, and passed none`,
-          `${count(passed, 'packet')} passed during it`,
+          `${plural(passed, 'packet')} passed during it`,
         ),
     // UDP has no connections to break.
     ...(mode === 'cut' && totalBefore(readings, 'connectionsOpen') + broken > 0
-      ? [{ holds: true, text: `${count(broken, 'connection')} broke` }]
+      ? [{ holds: true, text: `${plural(broken, 'connection')} broke` }]
       : []),
   ];
 }
@@ -38,10 +40,9 @@ export function blockedPackets(readings: readonly Reading[], mode: 'hold' | 'cut
 export function lostPackets(readings: readonly Reading[]): Evidence {
   const lost = rise(readings, 'chunksLost', 'inForce');
   const all = lost + packetRise(readings, 'passed', 'inForce');
-  const share = `${((100 * lost) / all).toFixed(1)} %`;
   return evidence(
     lost > 0,
-    `the kernel dropped ${lost.toLocaleString('en')} of ${count(all, 'packet')} (${share})`,
+    `the kernel dropped ${formatCount(lost)} of ${plural(all, 'packet')} (${formatShare(lost / all)})`,
     'no packet was lost',
   );
 }
@@ -49,11 +50,11 @@ export function lostPackets(readings: readonly Reading[]): Evidence {
 export function delayedPackets(readings: readonly Reading[]): Evidence[] {
   const delayed = rise(readings, 'chunksDelayed', 'inForce');
   const overflowed = packetRise(readings.slice(0, 1), 'overflowedRelay');
-  const lost = `${count(overflowed, 'packet')} came faster than the relay could take them, and got lost`;
+  const lost = `${plural(overflowed, 'packet')} came faster than the relay could take them, and got lost`;
   return [
     evidence(
       delayed > 0,
-      `the kernel sent ${count(delayed, 'packet')} of the system through the delay`,
+      `the kernel sent ${plural(delayed, 'packet')} of the system through the delay`,
       'nothing of the system was delayed',
     ),
     ...(overflowed > 0 ? [evidence(overflowed <= delayed * MAX_OVERFLOW, lost, `${lost}: lower the load`)] : []),
@@ -63,8 +64,8 @@ export function delayedPackets(readings: readonly Reading[]): Evidence[] {
 export function throttledPackets(readings: readonly Reading[]): Evidence {
   const waits = rise(readings, 'chunksThrottled', 'inForce');
   const overflowed = packetRise(readings, 'overflowedQueue');
-  const dropped = overflowed > 0 ? `, and dropped ${count(overflowed, 'packet')} at a full queue` : '';
-  return evidence(waits > 0, `the kernel held packets back ${count(waits, 'time')}${dropped}`, 'nothing had to wait');
+  const dropped = overflowed > 0 ? `, and dropped ${plural(overflowed, 'packet')} at a full queue` : '';
+  return evidence(waits > 0, `the kernel held packets back ${plural(waits, 'time')}${dropped}`, 'nothing had to wait');
 }
 
 function where(met: readonly Reading[], packets: (some: readonly Reading[]) => number): string {
@@ -74,9 +75,9 @@ function where(met: readonly Reading[], packets: (some: readonly Reading[]) => n
   const named = met.length <= MAX_NAMED + 1 ? met.length : MAX_NAMED;
   const busiest = met.toSorted((one, other) => packets([other]) - packets([one])).slice(0, named);
   const rest = met.length > named ? [`the rest in ${met.length - named} more directions`] : [];
-  return `(${[...busiest.map((reading) => `${packets([reading]).toLocaleString('en')} ${way(reading)}`), ...rest].join(', ')})`;
+  return `(${[...busiest.map((reading) => `${formatCount(packets([reading]))} ${way(reading)}`), ...rest].join(', ')})`;
 }
 
 function packetRise(readings: readonly Reading[], name: keyof PacketCounters, since: 'before' | 'inForce' = 'before'): number {
-  return readings.reduce((sum, reading) => sum + (reading.last.packets?.[name] ?? 0) - (reading[since].packets?.[name] ?? 0), 0);
+  return sum(readings, (reading) => (reading.last.packets?.[name] ?? 0) - (reading[since].packets?.[name] ?? 0));
 }

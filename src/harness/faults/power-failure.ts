@@ -1,3 +1,4 @@
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { CLIENT } from '../systems/links/rule.ts';
 import { trueOrFalse } from '../result/options/options.ts';
 import type { Parts, PowerLoss } from '../systems/parts.ts';
@@ -5,7 +6,7 @@ import { Comeback } from './comeback.ts';
 import { withRule } from './disturbance.ts';
 import { keepsDataElsewhere } from './disturbed-disks.ts';
 import { forAll, toEach } from './each-member.ts';
-import { count, type Evidence, evidence, remark } from './evidence.ts';
+import { type Evidence, evidence, remark } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { bothWays } from './traffic.ts';
 
@@ -82,10 +83,10 @@ async function silence(
 
 function lossOf({ member, how, writtenBytes, bytes, files, names }: PowerLoss, title: string): Evidence {
   if (writtenBytes === 0) return { holds: false, text: keepsDataElsewhere(member) };
-  const named = files.map((file) => `${file.bytes.toLocaleString('en')} of ${file.path}${file.torn ? ' (torn)' : ''}`);
+  const named = files.map((file) => `${formatCount(file.bytes)} of ${file.path}${file.torn ? ' (torn)' : ''}`);
   const lost = [
-    ...(files.length === 0 ? [] : [`${count(bytes, 'unsynced byte')}: ${firstOf(named)}`]),
-    ...(names.length === 0 ? [] : [`${count(names.length, 'change')} of names: ${firstOf(names)}`]),
+    ...(files.length === 0 ? [] : [`${plural(bytes, 'unsynced byte')}: ${firstOf(named)}`]),
+    ...(names.length === 0 ? [] : [`${plural(names.length, 'change')} of names: ${firstOf(names)}`]),
   ];
   return evidence(
     how === undefined || how === 'SIGKILL',
@@ -95,6 +96,6 @@ function lossOf({ member, how, writtenBytes, bytes, files, names }: PowerLoss, t
 }
 
 function firstOf(all: readonly string[]): string {
-  const more = all.length > MAX_FILES ? `, and ${count(all.length - MAX_FILES, 'more file')}` : '';
+  const more = all.length > MAX_FILES ? `, and ${plural(all.length - MAX_FILES, 'more file')}` : '';
   return `${all.slice(0, MAX_FILES).join(', ')}${more}`;
 }

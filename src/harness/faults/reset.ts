@@ -1,7 +1,8 @@
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { duration } from '../result/options/options.ts';
 import { SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, totalBefore, withRule } from './disturbance.ts';
-import { count, evidence } from './evidence.ts';
+import { evidence } from './evidence.ts';
 import { defineNetworkFault } from './network-fault.ts';
 
 export const reset = defineNetworkFault({
@@ -37,10 +38,10 @@ export const reset = defineNetworkFault({
         const broken = rise(readings, 'resets', 'before');
         const made = rise(readings, 'connectionsTotal', 'before');
         return [
-          evidence(open > 0, `${count(open, 'connection')} had been open`, 'no connection had been open'),
+          evidence(open > 0, `${plural(open, 'connection')} had been open`, 'no connection had been open'),
           evidence(
             broken > 0,
-            `${count(broken, 'connection')} reset, ${made.toLocaleString('en')} made anew`,
+            `${plural(broken, 'connection')} reset, ${formatCount(made)} made anew`,
             'no connection was reset',
           ),
         ];

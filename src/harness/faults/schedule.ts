@@ -46,9 +46,11 @@ export interface ScheduledFault {
   readonly target: string;
 }
 
-/** See `successorsBefore`. `force` grows with the impact of the fault's kind. */
-interface ThreatToLeaders {
+/** Tells which elections a fault can explain. */
+export interface ThreatToLeaders {
+  /** All members of the services whose leader the fault may have taken. See `successorsBefore`. */
   readonly successors: readonly string[];
+  /** Grows with the impact of the fault's kind. Of overlapping faults, those with the greatest force explain an election. */
   readonly force: number;
 }
 

@@ -1,8 +1,9 @@
 import { formatDuration } from '../../runtime/duration.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { duration } from '../result/options/options.ts';
 import { PACKET_DELAY, SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, withRule } from './disturbance.ts';
-import { count, evidence } from './evidence.ts';
+import { evidence } from './evidence.ts';
 import { defineNetworkFault } from './network-fault.ts';
 
 /** During the delay, the accepting side has a half-open connection. */
@@ -32,10 +33,10 @@ export const slowClose = defineNetworkFault({
         const broken = rise(readings, 'resets', 'before');
         const late = rise(readings, 'closesDelayed', 'before');
         return [
-          evidence(broken > 0, `${count(broken, 'connection')} broke at the end that had dialled`, 'no connection broke'),
+          evidence(broken > 0, `${plural(broken, 'connection')} broke at the end that had dialled`, 'no connection broke'),
           evidence(
             late > 0,
-            `${count(late, 'end')} came ${formatDuration(closeDelayMs)} late`,
+            `${plural(late, 'end')} came ${formatDuration(closeDelayMs)} late`,
             'no close of a connection was delayed',
           ),
         ];

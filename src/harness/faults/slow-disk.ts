@@ -1,9 +1,10 @@
 import { formatDuration } from '../../runtime/duration.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { duration } from '../result/options/options.ts';
 import type { DiskState } from '../systems/parts.ts';
 import { disturbDisks, idleDisk } from './disturbed-disks.ts';
 import { forAll, toEach } from './each-member.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
+import { type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
 const MAX_DELAY_MS = 30_000;
@@ -27,7 +28,7 @@ export const slowDisk = defineFault({
       const slow = await disturbDisks(simulatedDisks, members, { fsyncDelayMs: delayMs });
       const proofOf = (member: string): Evidence => {
         const delayed = slow.rise(member, 'delayedFsyncs');
-        const seen = `${count(delayed, 'fsync')} of ${member} took ${formatDuration(delayMs)} longer`;
+        const seen = `${plural(delayed, 'fsync')} of ${member} took ${formatDuration(delayMs)} longer`;
         return evidence(delayed > 0, seen, idleDisk(member, slow, `${member} did not sync while its disk was slow`));
       };
       return { end: () => slow.end(), proof: () => members.map(proofOf) };

@@ -1,7 +1,8 @@
 import { sleep } from '../../runtime/clock.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { duration } from '../result/options/options.ts';
 import { forAll, toEach } from './each-member.ts';
-import { count, evidence } from './evidence.ts';
+import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
 /** Mimics garbage collection pauses. The process answers in between, so it is not presumed dead. */
@@ -61,8 +62,8 @@ export const stutter = defineFault({
           return [
             evidence(
               times > 1,
-              `the process of ${member} stood still ${count(times, 'time')}`,
-              `the process of ${member} stood still ${count(times, 'time')} only: the fault must last longer than \`pause\` and \`run\``,
+              `the process of ${member} stood still ${plural(times, 'time')}`,
+              `the process of ${member} stood still ${plural(times, 'time')} only: the fault must last longer than \`pause\` and \`run\``,
             ),
             evidence(running.has(member), `${member} runs again`, `${member} does not run again`),
           ];

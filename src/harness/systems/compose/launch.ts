@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
@@ -61,10 +62,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const engine = await dockerEngine();
   // Ignores the run's seed: a repeated run must not compete for the ports of the first.
   const random = new Random(freshSeed());
-  const most = outline.reduce(
-    (sum, { members, settings }) => sum + members.length * (1 + Object.keys(settings.ports ?? {}).length),
-    0,
-  );
+  const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
   const running = await launchOnFreePorts(most, random, async (ports) => {
     const attempt = await launchOn(ports, { ...options, onNote, engine, name, random, outline, read: structuredClone(read) });

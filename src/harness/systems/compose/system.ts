@@ -5,6 +5,7 @@ import { known } from '../../../runtime/assert.ts';
 import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 import { ContainerSwitch } from '../docker/container-switch.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
@@ -79,10 +80,12 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       shutDown: async (member) => sound(member).stop(),
       seenOfReturn: (member) => seenOfReturn(this.server(member).container),
     };
-    this.#upWithinMs = [
+    const waitsMs = [
       ...places.map(({ definition }) => definition.readyWithin),
       ...created.filter(({ outline }) => outline.isJob).map(({ outline }) => outline.settings.readyWithin ?? JOB_WITHIN_MS),
-    ].reduce((sum, ms) => Math.min(sum + ms, 2 ** 30), COMPOSE_WITHIN_MS);
+    ];
+    // A longer timer would fire at once.
+    this.#upWithinMs = Math.min(COMPOSE_WITHIN_MS + sum(waitsMs), 2 ** 30);
     this.#jobs = created
       .filter(({ outline }) => outline.isJob)
       .map(({ name, container, outline }) => {

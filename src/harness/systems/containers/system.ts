@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { CLIENT } from '../links/rule.ts';
 import type { DisconnectControl } from '../parts.ts';
 import type { PacketFaults } from '../system-kind.ts';
@@ -39,7 +40,7 @@ export async function launchContainerSystem(options: ContainerSystemOptions): Pr
   const places = options.system.services.flatMap(({ name: service, members, [definition]: own }) =>
     members.map((name, index) => ({ name, index, service, definition: own })),
   );
-  const count = places.reduce((sum, place) => sum + Object.keys(insidePorts(place)).length, 0);
+  const count = sum(places, (place) => Object.keys(insidePorts(place)).length);
   return launchOnFreePorts(count, options.random, (ports) => {
     const left = [...ports];
     const placed = places.map((place) => ({

@@ -3,6 +3,7 @@
 
 import { constants, ftruncateSync, readSync } from 'node:fs';
 import { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { FileTree, type Inode, type NewFile, type Place } from './file-tree.ts';
 import { Refusal } from './refusal.ts';
 import { PAGE_BYTES, UnsyncedData, writeAll } from './unsynced-data.ts';
@@ -258,7 +259,7 @@ export class Volume {
     this.tree.releaseAll();
     this.#frozen = false;
     const lost = files.filter(({ bytes }) => bytes > 0).sort((a, b) => b.bytes - a.bytes || (a.path < b.path ? -1 : 1));
-    return { bytes: lost.reduce((sum, { bytes }) => sum + bytes, 0), files: lost, names };
+    return { bytes: sum(lost, ({ bytes }) => bytes), files: lost, names };
   }
 
   #writeBackOld(): void {

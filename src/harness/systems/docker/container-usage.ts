@@ -3,6 +3,7 @@
 import type { Readable } from 'node:stream';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { readLines } from '../members/output-lines.ts';
 import type { Usage, UsageLimits, UsageStream } from '../members/seen-member.ts';
 
@@ -47,8 +48,9 @@ export function usageOf(stats: EngineStats, limits: UsageLimits): Usage | undefi
   if (!nanoseconds) return undefined;
   // `usage` includes the page cache, so a member that writes files would seem to leak.
   const own = memory['anon'] ?? memory['total_rss'];
-  const bytes = (kind: string) =>
-    disk?.io_service_bytes_recursive?.reduce((sum, { op, value }) => sum + (op.toLowerCase() === kind ? value : 0), 0);
+  const transfers = disk?.io_service_bytes_recursive;
+  const bytes = (kind: string): number | undefined =>
+    transfers ? sum(transfers, ({ op, value }) => (op.toLowerCase() === kind ? value : 0)) : undefined;
   return {
     takenMs: Date.parse(stats.read ?? '') || undefined,
     cpuSeconds: nanoseconds / 1e9,

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { DisconnectControl, PacketFilter } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
 import { removeNetwork } from './engine-place.ts';
@@ -91,7 +92,7 @@ export class ContainerNetwork {
       dropped: async () => {
         const counts = await Promise.all(CHAINS.map(({ chain }) => this.#iptables(container, ['-nvxL', chain, '1'])));
         // The rule's line begins with its packet count.
-        return counts.reduce((sum, line) => sum + Number(/^\s*(\d+)/.exec(line)?.[1] ?? 0), 0);
+        return sum(counts, (line) => Number(/^\s*(\d+)/.exec(line)?.[1] ?? 0));
       },
       lift,
     };

@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { Address, Route, Way } from './connection.ts';
 import { DirectionState } from './direction-state.ts';
 import { Link, type LinkOptions } from './link.ts';
@@ -72,7 +73,7 @@ export class LinkTable {
   /** Resets all connections that carry one of the directions. Returns their number. */
   reset(directions: readonly Direction[]): number {
     const found = directions.map((direction) => this.#direction(direction));
-    return found.reduce((sum, state) => sum + state.resetAll(), 0);
+    return sum(found, (state) => state.resetAll());
   }
 
   counters(): DirectionCounters[] {

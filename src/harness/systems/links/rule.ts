@@ -1,3 +1,5 @@
+import { sum } from '../../../runtime/sum.ts';
+
 /** Stands for all clients. Members go by their ids. */
 export const CLIENT = 'client';
 
@@ -98,7 +100,6 @@ export function directionKey({ from, to }: Direction): string {
 export function combineRules(rules: readonly LinkRule[]): LinkRule {
   const given = (name: Exclude<keyof LinkRule, 'block'>) =>
     rules.map((rule) => rule[name]).filter((value) => value !== undefined);
-  const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
   const blocks = rules.map((rule) => rule.block);
   const lossProbability = 1 - given('lossProbability').reduce((passes, probability) => passes * (1 - probability), 1);
   const combined = {

@@ -1,6 +1,7 @@
 // The part `network` of a system whose members are on a bridge. Rules act on packets, in the kernel.
 
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direction } from '../links/rule.ts';
 import { DEFAULT_RETRANSMIT_MS, type DirectionCounters, directionKey, type LinkRule } from '../links/rule.ts';
 import type { NetworkControl } from '../parts.ts';
@@ -105,7 +106,7 @@ export class PacketControl implements NetworkControl {
       this.#relay?.overflowed(),
     ]);
     const atMs = this.#clock.now();
-    const changes = [...this.#paths.values()].reduce((sum, path) => sum + count(path, 'changes').packets, 0);
+    const changes = sum(this.#paths.values(), (path) => count(path, 'changes').packets);
     const open = await this.#connections.listIfChanged(changes);
     return [...this.#paths.values()].map((path) => {
       const { from, to } = path;

@@ -2,6 +2,7 @@
 
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
+import { sum } from '../../../runtime/sum.ts';
 import type { ValidProcesses } from './options.ts';
 import { definition } from '../services/options.ts';
 import { LaunchError } from '../running-system.ts';
@@ -44,7 +45,7 @@ async function launchOnLoopback(options: ProcessesOptions, places: readonly Plac
           `${name} needs the port ${port}, which another program uses: stop it, or leave out the ${which === MAIN_PORT ? 'option port' : 'numbers in ports'}`,
         );
   const environment = environmentFor(options.tracing?.receiver);
-  const count = places.reduce((sum, { free }) => sum + free.length, 0);
+  const count = sum(places, ({ free }) => free.length);
   return launchOnFreePorts(count, options.random, (ports) => {
     const left = [...ports];
     const system = new ProcessSystem(
