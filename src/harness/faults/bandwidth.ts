@@ -2,7 +2,7 @@ import { formatCount, plural } from '../../runtime/numbers.ts';
 import { directionKey } from '../systems/links/rule.ts';
 import { positive } from '../result/options/options.ts';
 import { PACKET_QUEUES } from '../systems/network/packet-mechanisms.ts';
-import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
+import { demandBefore, disturb, type DirectionReading, rise, withRule } from './disturbance.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import { defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, throttledPackets } from './packet-evidence.ts';
@@ -38,7 +38,7 @@ export const bandwidth = defineNetworkFault({
   },
 });
 
-function withinLimit(readings: readonly Reading[], bytesPerSecond: number): Evidence {
+function withinLimit(readings: readonly DirectionReading[], bytesPerSecond: number): Evidence {
   const rates = readings.map(({ direction, inForce, last }) => {
     // Bytes between the rule and the first reading do not count, so the limit of links is exact.
     // The kernel also lets one burst pass after a pause, and takes time to be read.

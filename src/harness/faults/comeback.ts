@@ -4,7 +4,7 @@ import { forAll } from './each-member.ts';
 import type { Evidence } from './evidence.ts';
 import { AbandonedStartError } from './giving-up.ts';
 
-const WORDS = {
+const OUTCOME_TEXTS = {
   ready: 'came back on its data',
   failed: 'did not start again',
   interrupted: 'met another fault while it started',
@@ -17,7 +17,7 @@ const WORDS = {
  */
 export class Comeback {
   readonly #processes: ProcessControl;
-  readonly #outcomes = new Map<string, keyof typeof WORDS>();
+  readonly #outcomes = new Map<string, keyof typeof OUTCOME_TEXTS>();
   readonly #returns = new Map<string, string | undefined>();
 
   constructor(processes: ProcessControl) {
@@ -48,8 +48,8 @@ export class Comeback {
   evidence(members: readonly string[]): Evidence[] {
     return members.map((member) => {
       const outcome = this.#outcomes.get(member);
-      const words = outcome === undefined ? 'did not come back' : (this.#returns.get(member) ?? WORDS[outcome]);
-      return { holds: outcome !== undefined && outcome !== 'abandoned', text: `${member} ${words}` };
+      const text = outcome === undefined ? 'did not come back' : (this.#returns.get(member) ?? OUTCOME_TEXTS[outcome]);
+      return { holds: outcome !== undefined && outcome !== 'abandoned', text: `${member} ${text}` };
     });
   }
 }

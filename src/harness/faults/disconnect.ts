@@ -19,17 +19,17 @@ export const disconnect = defineFault({
     );
     const wasOn = new Set<string>();
     const isBack = new Set<string>();
-    const look = async (connected: Set<string>) => {
+    const sample = async (connected: Set<string>) => {
       for (const member of members) if (await disconnecting.isConnected(member)) connected.add(member);
     };
-    await look(wasOn);
+    await sample(wasOn);
     return {
       async end() {
-        await look(wasOn);
+        await sample(wasOn);
         try {
           await forAll(members, (member) => disconnecting.reconnect(member));
         } finally {
-          await look(isBack);
+          await sample(isBack);
         }
       },
       proof: () => [

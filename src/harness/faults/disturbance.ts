@@ -13,7 +13,7 @@ import { type Evidence, evidence } from './evidence.ts';
 import type { NetworkControl } from '../systems/parts.ts';
 
 /** Counters of one direction: before the rules, when they took effect, and at their end. */
-export interface Reading {
+export interface DirectionReading {
   readonly direction: Direction;
   readonly before: DirectionCounters;
   readonly inForce: DirectionCounters;
@@ -24,7 +24,7 @@ export interface Disturbance {
   /** Reads the counters, then lifts the rules. Resolves when they have no effect any more. */
   end(): Promise<void>;
   /** Requires that `end` has finished. */
-  readings(): readonly Reading[];
+  readings(): readonly DirectionReading[];
 }
 
 /** Applies rules to the network. Resolves when they take effect. */
@@ -57,7 +57,7 @@ export async function disturb(network: NetworkControl, rules: readonly DirectedR
 }
 
 /** Evidence that there was traffic to disturb. */
-export function demandBefore(readings: readonly Reading[]): Evidence {
+export function demandBefore(readings: readonly DirectionReading[]): Evidence {
   const bytes = totalBefore(readings, 'bytesForwarded');
   return evidence(bytes > 0, `${plural(bytes, 'byte')} had gone there before`, 'nothing had gone there before');
 }
@@ -72,12 +72,12 @@ export function withRule(directions: readonly Direction[], rule: LinkRule): Dire
 }
 
 /** Sum of a counter over all directions, before the fault. */
-export function totalBefore(readings: readonly Reading[], name: CounterName): number {
+export function totalBefore(readings: readonly DirectionReading[], name: CounterName): number {
   return sum(readings, ({ before }) => before[name]);
 }
 
 /** Total growth of a counter. 'before' includes what happened while the rules took effect. */
-export function rise(readings: readonly Reading[], name: CounterName, since: 'before' | 'inForce'): number {
+export function rise(readings: readonly DirectionReading[], name: CounterName, since: 'before' | 'inForce'): number {
   return sum(readings, (reading) => reading.last[name] - reading[since][name]);
 }
 

@@ -3,7 +3,7 @@ import { plural } from '../../runtime/numbers.ts';
 import { type Direction, directionKey } from '../systems/links/rule.ts';
 import { duration } from '../result/options/options.ts';
 import { PACKET_DELAY } from '../systems/network/packet-mechanisms.ts';
-import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
+import { demandBefore, disturb, type DirectionReading, rise, withRule } from './disturbance.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import { applyInMembers, defineAlias, defineNetworkFault } from './network-fault.ts';
 import { delayedPackets, isOnPackets } from './packet-evidence.ts';
@@ -90,7 +90,7 @@ export const delayPackets = defineAlias(latency, {
   },
 });
 
-function delayedChunks(readings: readonly Reading[]): Evidence {
+function delayedChunks(readings: readonly DirectionReading[]): Evidence {
   const delayed = rise(readings, 'chunksDelayed', 'inForce');
   return evidence(delayed > 0, `${plural(delayed, 'chunk')} of the system's own came later`, 'nothing of the system was delayed');
 }

@@ -3,7 +3,7 @@
 import { formatCount, formatShare, plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { CLIENT, type PacketCounters } from '../systems/links/rule.ts';
-import { type Reading, rise, totalBefore } from './disturbance.ts';
+import { type DirectionReading, rise, totalBefore } from './disturbance.ts';
 import { type Evidence, evidence } from './evidence.ts';
 
 /** A proof names this many directions, and counts the rest if those are several. */
@@ -11,12 +11,12 @@ const MAX_NAMED = 4;
 /** A delay that loses a larger share of its packets is another fault than the one asked for. */
 const MAX_OVERFLOW = 0.01;
 
-export function isOnPackets(readings: readonly Reading[]): boolean {
+export function isOnPackets(readings: readonly DirectionReading[]): boolean {
   return readings.some(({ last }) => last.packets !== undefined);
 }
 
-export function blockedPackets(readings: readonly Reading[], mode: 'hold' | 'cut'): Evidence[] {
-  const stopped = (some: readonly Reading[]) => packetRise(some, 'blocked') + rise(some, 'connectionsRefused', 'before');
+export function blockedPackets(readings: readonly DirectionReading[], mode: 'hold' | 'cut'): Evidence[] {
+  const stopped = (some: readonly DirectionReading[]) => packetRise(some, 'blocked') + rise(some, 'connectionsRefused', 'before');
   const met = readings.filter((reading) => stopped([reading]) > 0);
   const passed = packetRise(readings, 'passed', 'inForce');
   const dropped = `the kernel ${mode === 'cut' ? 'refused or dropped' : 'dropped'} ${plural(stopped(readings), 'packet')}`;
@@ -37,7 +37,7 @@ export function blockedPackets(readings: readonly Reading[], mode: 'hold' | 'cut
   ];
 }
 
-export function lostPackets(readings: readonly Reading[]): Evidence {
+export function lostPackets(readings: readonly DirectionReading[]): Evidence {
   const lost = rise(readings, 'chunksLost', 'inForce');
   const all = lost + packetRise(readings, 'passed', 'inForce');
   return evidence(
@@ -47,7 +47,7 @@ export function lostPackets(readings: readonly Reading[]): Evidence {
   );
 }
 
-export function delayedPackets(readings: readonly Reading[]): Evidence[] {
+export function delayedPackets(readings: readonly DirectionReading[]): Evidence[] {
   const delayed = rise(readings, 'chunksDelayed', 'inForce');
   const overflowed = packetRise(readings.slice(0, 1), 'overflowedRelay');
   const lost = `${plural(overflowed, 'packet')} came faster than the relay could take them, and got lost`;
@@ -61,16 +61,16 @@ export function delayedPackets(readings: readonly Reading[]): Evidence[] {
   ];
 }
 
-export function throttledPackets(readings: readonly Reading[]): Evidence {
+export function throttledPackets(readings: readonly DirectionReading[]): Evidence {
   const waits = rise(readings, 'chunksThrottled', 'inForce');
   const overflowed = packetRise(readings, 'overflowedQueue');
   const dropped = overflowed > 0 ? `, and dropped ${plural(overflowed, 'packet')} at a full queue` : '';
   return evidence(waits > 0, `the kernel held packets back ${plural(waits, 'time')}${dropped}`, 'nothing had to wait');
 }
 
-function where(met: readonly Reading[], packets: (some: readonly Reading[]) => number): string {
+function where(met: readonly DirectionReading[], packets: (some: readonly DirectionReading[]) => number): string {
   const name = (end: string) => (end === CLIENT ? 'the load' : end);
-  const way = ({ direction: { from, to } }: Reading) => `from ${name(from)} to ${name(to)}`;
+  const way = ({ direction: { from, to } }: DirectionReading) => `from ${name(from)} to ${name(to)}`;
   if (met.length === 1) return met.map(way).join('');
   const named = met.length <= MAX_NAMED + 1 ? met.length : MAX_NAMED;
   const busiest = met.toSorted((one, other) => packets([other]) - packets([one])).slice(0, named);
@@ -78,6 +78,10 @@ function where(met: readonly Reading[], packets: (some: readonly Reading[]) => n
   return `(${[...busiest.map((reading) => `${formatCount(packets([reading]))} ${way(reading)}`), ...rest].join(', ')})`;
 }
 
-function packetRise(readings: readonly Reading[], name: keyof PacketCounters, since: 'before' | 'inForce' = 'before'): number {
+function packetRise(
+  readings: readonly DirectionReading[],
+  name: keyof PacketCounters,
+  since: 'before' | 'inForce' = 'before',
+): number {
   return sum(readings, (reading) => (reading.last.packets?.[name] ?? 0) - (reading[since].packets?.[name] ?? 0));
 }

@@ -32,11 +32,11 @@ export function trafficBetween([one, other]: readonly [string, string], surround
   const first = membersOf(one);
   const second = membersOf(other).filter((member) => !first.includes(member));
   assert(second.length > 0, `nobody is left of '${other}' beside '${one}'`);
-  const words = (side: readonly string[]) => side.map((member) => (member === CLIENT ? 'the load' : member)).join(', ');
+  const describe = (side: readonly string[]) => side.map((member) => (member === CLIENT ? 'the load' : member)).join(', ');
   return {
     members: [...first, ...second].filter((member) => member !== CLIENT),
     directions: bothWays(first, second),
-    sides: [words(first), words(second)],
+    sides: [describe(first), describe(second)],
   };
 }
 

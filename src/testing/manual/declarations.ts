@@ -123,7 +123,7 @@ export class Declarations {
     return symbol !== undefined && symbol.flags & SymbolFlags.Interface && this.hasOwnFields(type) ? symbol.name : undefined;
   }
 
-  textOf(type: Type): string {
+  printType(type: Type): string {
     return this.checker
       .typeToString(type, undefined, IN_FULL)
       .replaceAll('readonly ', '')
@@ -138,7 +138,7 @@ function remembering(checker: Checker): Checker {
     get:
       (target, method: string) =>
       (...all: unknown[]): unknown => {
-        const ask = (): unknown => (Reflect.get(target, method) as (...words: unknown[]) => unknown).apply(target, all);
+        const ask = (): unknown => (Reflect.get(target, method) as (...args: unknown[]) => unknown).apply(target, all);
         const ids = all.map((each) =>
           typeof each === 'object' ? (each as { readonly id?: number }).id : JSON.stringify(each ?? null),
         );

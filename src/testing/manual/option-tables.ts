@@ -56,7 +56,7 @@ export class OptionTables {
         if (prefix === 'mix.') return [weightRow(field.name, own)];
         const row: Row = {
           path,
-          type: this.#words(field.types, own),
+          type: this.#describeType(field.types, own),
           byDefault: this.#defaultOf(`${owner}: ${path}`, field, own),
           meaning: this.#meaningOf(`${owner}: ${path}`, field.comment.replace(STATED_DEFAULT, ''), own),
           uses: field.types
@@ -76,10 +76,10 @@ export class OptionTables {
     const rows = own.map(({ name, types, isOptional, comment }) => {
       const links = this.#linksTo(types);
       const isFunction = types.some((each) => source.signatureOf(each));
-      const shown = !isFunction && links !== '' ? links : this.#words(types, undefined);
+      const shown = !isFunction && links !== '' ? links : this.#describeType(types, undefined);
       return [
         code(isOptional ? `${name}?` : name),
-        isFunction || shown === 'object' ? code(types.map((each) => source.textOf(each)).join(' | ')) : shown,
+        isFunction || shown === 'object' ? code(types.map((each) => source.printType(each)).join(' | ')) : shown,
         `${prose(comment)}${isFunction && links !== '' ? ` See ${links}.` : ''}`.trim(),
       ];
     });
@@ -151,16 +151,16 @@ export class OptionTables {
   }
 
   /** Describes a type in words, with the range of a number. */
-  #words(types: readonly Type[], schema: z.ZodType | undefined): string {
+  #describeType(types: readonly Type[], schema: z.ZodType | undefined): string {
     const source = this.#source;
     const demand = demandOf(schema) ?? '';
     if (kindsOf(schema) !== undefined) return demand || 'object';
     const isNumber = types.length === 1 && types.every(({ flags }) => flags & TypeFlags.Number);
     if (/^(duration|size)/.test(demand) || (isNumber && demand !== '')) return demand;
     const isAnyText = types.some((type) => type.flags & (TypeFlags.String | TypeFlags.TemplateLiteral) || isOpenText(type));
-    const several = (type: Type): string => plural(this.#words(source.alternatives(type), innerOf(schema)));
-    const wordsOf = (type: Type): string => {
-      if (type.flags & TypeFlags.StringLike || isOpenText(type)) return isAnyText ? 'string' : code(source.textOf(type));
+    const several = (type: Type): string => pluralizeType(this.#describeType(source.alternatives(type), innerOf(schema)));
+    const describeOne = (type: Type): string => {
+      if (type.flags & TypeFlags.StringLike || isOpenText(type)) return isAnyText ? 'string' : code(source.printType(type));
       if (type.flags & (TypeFlags.Unknown | TypeFlags.Any)) return 'anything';
       if (type.flags & TypeFlags.Number) return 'number';
       const [element, value, signature] = [source.elementOf(type), source.valueOf(type), source.signatureOf(type)];
@@ -168,21 +168,21 @@ export class OptionTables {
       if (value !== undefined) return value.flags & TypeFlags.Unknown ? 'object' : `map of ${several(value)}`;
       if (type.isTypeReference() && source.checker.isTupleType(type)) {
         const all = source.checker.getTypeArguments(type);
-        return `list of ${all.length} ${plural(
-          this.#words(
+        return `list of ${all.length} ${pluralizeType(
+          this.#describeType(
             all.flatMap((each) => source.alternatives(each)),
             undefined,
           ),
         )}`;
       }
-      if (signature === undefined) return source.hasOwnFields(type) ? 'object' : code(source.textOf(type));
+      if (signature === undefined) return source.hasOwnFields(type) ? 'object' : code(source.printType(type));
       const takes = this.#linksTo(source.parametersOf(signature));
       const gives = this.#linksTo([source.checker.getReturnTypeOfSignature(signature)]);
       return `function${takes && ` of ${takes}`}${gives && ` that returns ${gives}`}`;
     };
-    const each = new Set(types.map(wordsOf));
+    const each = new Set(types.map(describeOne));
     if (each.has('`true`') && each.delete('`false`') && each.delete('`true`')) each.add('boolean');
-    const isNested = [...each].some((words) => words.includes(' or '));
+    const isNested = [...each].some((text) => text.includes(' or '));
     return isNested ? [...each].join(', or ') : new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(each);
   }
 
@@ -215,8 +215,8 @@ function weightRow(operation: string, schema: z.ZodType | undefined): Row {
   };
 }
 
-function plural(words: string): string {
-  const short = words.replaceAll(/(?<=function)( (of|that returns|and) \[.*?\))+/g, '');
+function pluralizeType(text: string): string {
+  const short = text.replaceAll(/(?<=function)( (of|that returns|and) \[.*?\))+/g, '');
   return short.replaceAll(/(?<=^|, | or )(whole number|[a-z]+)(?<!s|anything)\b/g, '$1s');
 }
 

@@ -193,8 +193,8 @@ export class Pages {
         ...field,
         comment: field.comment || (parameters.get(field.name) ? sentence(parameters.get(field.name) ?? '') : ''),
       }));
-      const words = [...parameters.keys()].map((each) => (fields.some((field) => field.name === each) ? each : '{ ... }'));
-      const text = blocks(code(`${name}(${words.join(', ')})`), prose(source.commentOf(symbol) || sentence(kind.summary)));
+      const args = [...parameters.keys()].map((each) => (fields.some((field) => field.name === each) ? each : '{ ... }'));
+      const text = blocks(code(`${name}(${args.join(', ')})`), prose(source.commentOf(symbol) || sentence(kind.summary)));
       return { name, kind, text, rows: this.#tables.rows(`system ${kind.kind}`, fields, kind.schema) };
     });
     return {

@@ -74,9 +74,9 @@ export class ServiceContainer {
   async run(signal: AbortSignal): Promise<ContainerHandle> {
     const first = this.#first;
     if (first === undefined) {
-      const body = await ContainerHandle.join(this.#engine, this.created.Id);
+      const handle = await ContainerHandle.join(this.#engine, this.created.Id);
       this.#startedMs = Date.parse((await this.inspect()).State.StartedAt);
-      return body;
+      return handle;
     }
     await poll(this.#clock, { intervalMs: ASK_AGAIN_MS, signal }, async () => (await this.inspect()).State.Status !== 'created');
     this.#first = undefined;
@@ -102,20 +102,20 @@ export class ServiceContainer {
 
   /** Call it after `endOf`. Undefined if the engine does not start it again, or after `signal`. */
   async restarted(signal: AbortSignal): Promise<ContainerHandle | undefined> {
-    let followed: { readonly body: ContainerHandle; readonly startedAt: string } | undefined;
+    let followed: { readonly handle: ContainerHandle; readonly startedAt: string } | undefined;
     while (this.hasRestartPolicy) {
       const facts = await this.inspect().catch(() => undefined);
       const isUp = facts?.State.Running === true && !facts.State.Restarting;
       // Had it ended meanwhile, the body might have the output of one life and the end of another.
       if (followed !== undefined && isUp && facts.State.StartedAt === followed.startedAt) {
         this.#startedMs = Date.parse(followed.startedAt);
-        return followed.body;
+        return followed.handle;
       }
-      followed?.body.leave();
+      followed?.handle.leave();
       followed = undefined;
       if (facts?.State.Running !== true || signal.aborted) break;
       if (isUp)
-        followed = { body: await ContainerHandle.follow(this.#engine, facts, this.#endedMs), startedAt: facts.State.StartedAt };
+        followed = { handle: await ContainerHandle.follow(this.#engine, facts, this.#endedMs), startedAt: facts.State.StartedAt };
       else await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
     }
     return undefined;

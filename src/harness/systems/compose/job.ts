@@ -28,11 +28,11 @@ export class Job extends ServerProcess {
 
   protected async spawn(): Promise<ProcessHandle> {
     const { container, stopping } = this.#options;
-    const body = new ServiceHandle(container, await container.run(stopping));
+    const handle = new ServiceHandle(container, await container.run(stopping));
     // These policies also repeat a job that has ended well.
-    if (container.created.HostConfig.RestartPolicy?.Name !== 'on-failure') body.settle();
-    this.#ended = body.ended;
-    return body;
+    if (container.created.HostConfig.RestartPolicy?.Name !== 'on-failure') handle.settle();
+    this.#ended = handle.ended;
+    return handle;
   }
 
   protected serves(): Promise<void> {

@@ -96,7 +96,7 @@ describe.skipIf(problem !== undefined).each(versions)('with $name', ({ env }) =>
       writeShop(folder, image.name, systemId);
       const [one, two] = ['Shop_api.v1-1', 'Shop_api.v1-2'] as const;
       const { system, front, notes, ask, eventsOf } = await launch(compose('.', {}, { profiles: ['edge'] }));
-      const inCache = (...words: string[]) => docker('exec', system.containerName('cache'), 'redis-cli', ...words);
+      const inCache = (...args: string[]) => docker('exec', system.containerName('cache'), 'redis-cli', ...args);
       const statusOf = (member: string) => docker('inspect', '--format={{.State.Status}}', system.containerName(member));
 
       expect(system.members.map(({ id }) => id).toSorted()).toEqual([one, two, 'cache', 'client-1', 'edge']);
@@ -169,7 +169,7 @@ networks: { front: { name: ${name} } }
       writeFileSync(join(folder, 'compose.yml'), file('made'));
       writeFileSync(join(folder, '.env'), 'WHO=developer\n');
       const theirs = [...installedCompose(), '--project-name', name, '--file', 'compose.yml'] as const;
-      const run = (...words: string[]) => askCompose([...theirs, ...words], { cwd: folder });
+      const run = (...args: string[]) => askCompose([...theirs, ...args], { cwd: folder });
       await using cleanup = new AsyncDisposableStack();
       cleanup.defer(() => void run('down', '--volumes', '--rmi', 'all'));
       run('up', '--detach');

@@ -51,7 +51,7 @@ const NOT_NAMED = 'The scenario does not list it';
 export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition> {
   readonly #options: ComposeMemberOptions;
   #container: ServiceContainer;
-  #body: ServiceHandle | undefined;
+  #handle: ServiceHandle | undefined;
   #state: MemberState = INITIAL_STATE;
   /** Who starts the container next. */
   #next: 'us' | 'engine' | 'compose' = 'us';
@@ -115,7 +115,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     }
     const running = await (next === 'engine' ? this.#container.restarted(stopping) : this.#container.run(stopping));
     if (running === undefined) throw new LaunchError(`the engine does not start ${this.id} again`);
-    return (this.#body = new ServiceHandle(this.#container, running));
+    return (this.#handle = new ServiceHandle(this.#container, running));
   }
 
   protected override async serves(signal: AbortSignal): Promise<void> {
@@ -124,7 +124,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const isReady = await (this.#isBystander && !this.#isLaunched ? this.#withoutFailing(ready, signal) : ready.then(() => true));
     if (signal.aborted) return;
     // If the member never became ready, its further exits still count as part of its start.
-    if (isReady) this.#body?.settle();
+    if (isReady) this.#handle?.settle();
     this.#state = becomeServing(this.#state, isReady ? 'ready' : 'given-up');
   }
 
@@ -169,7 +169,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   /** Rejects with the reason why the member is not ready. */
   async #askReady(): Promise<void> {
-    if (this.#body?.isDown === true) throw new Error('it ends again and again, and the engine restarts it');
+    if (this.#handle?.isDown === true) throw new Error('it ends again and again, and the engine restarts it');
     if (hasHealthCheck(this.#container.created)) {
       const { status, last } = healthOf(await this.#container.inspect());
       // After a fault, an unhealthy member may still recover, for example when a dependency comes back.

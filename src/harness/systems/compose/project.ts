@@ -28,7 +28,7 @@ export class ComposeProject {
       projectName: name,
       filePath: read.directory,
       files: file,
-      composeOptions: [...read.words, '--project-directory', read.directory],
+      composeOptions: [...read.args, '--project-directory', read.directory],
       environment: { ...read.env, [MARK]: name },
       ...(read.program.length === 1 && { executable: { standalone: true } }),
     };
@@ -41,10 +41,10 @@ export class ComposeProject {
   }
 
   /** Runs a command whose output Testcontainers would not return. Never rejects. */
-  run(...words: string[]): ReturnType<typeof runCompose> {
+  run(...args: string[]): ReturnType<typeof runCompose> {
     const { program, directory: cwd, env } = this.#read;
     const { composeOptions, files } = this.#options;
-    return runCompose([...program, ...composeOptions, '--file', files, ...words], { cwd, env: { ...env, [MARK]: this.name } });
+    return runCompose([...program, ...composeOptions, '--file', files, ...args], { cwd, env: { ...env, [MARK]: this.name } });
   }
 
   /** Makes networks, volumes and containers, and starts nothing. @throws LaunchError */

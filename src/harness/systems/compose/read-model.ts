@@ -20,7 +20,7 @@ export interface ReadProject {
   /** The project's folder, which has its .env. */
   readonly directory: string;
   /** Options of Compose, and variables, that further commands need too. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -44,9 +44,9 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
   };
   rememberSecrets(secretsOfEnvironment(env));
   const program = installedCompose();
-  const words = ['--project-name', name, ...(envFile === undefined ? [] : ['--env-file', envFile])];
+  const args = ['--project-name', name, ...(envFile === undefined ? [] : ['--env-file', envFile])];
   const files = isFolder ? [] : paths.flatMap((path) => ['--file', path]);
-  const model = parseComposeModel(askCompose([...program, ...words, ...files, 'config'], { cwd: directory, env }));
+  const model = parseComposeModel(askCompose([...program, ...args, ...files, 'config'], { cwd: directory, env }));
   for (const { environment = {} } of Object.values(model.services ?? {})) rememberSecrets(secretsOfEnvironment(environment));
   if (model.name === undefined) {
     const saved = attempt(() => parseEnv(readSavedTextSync(envFile ?? join(directory, '.env'))));
@@ -54,7 +54,7 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
   }
   for (const service of Object.values(model.services ?? {})) delete service.profiles;
   delete model.name;
-  return { model, program, directory, words, env };
+  return { model, program, directory, args, env };
 }
 
 /** Compose reads an override file beside its main file only if no file is named. */

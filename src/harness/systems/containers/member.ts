@@ -61,9 +61,9 @@ export class ContainerMember extends ServiceMember<Member, ContainerServiceDefin
     if (this.#container !== undefined) return ContainerHandle.join(engine, this.#container);
     const container = this.#make();
     await this.#isolateMounts((container as unknown as Inside).hostConfig);
-    const body = await ContainerHandle.start(engine, container, { name, afterwards: 'stays' });
-    this.#container = body.id;
-    return body;
+    const handle = await ContainerHandle.start(engine, container, { name, afterwards: 'stays' });
+    this.#container = handle.id;
+    return handle;
   }
 
   protected advice(): string {

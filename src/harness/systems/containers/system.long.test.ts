@@ -22,7 +22,7 @@ if (problem !== undefined) process.stderr.write(`\n!!! SKIPPED: systems of conta
 
 const node = ['node', '--input-type=module-typescript', '-e', source];
 
-const docker = (...words: string[]): string => execFileSync('docker', words, { encoding: 'utf8' }).trim();
+const docker = (...args: string[]): string => execFileSync('docker', args, { encoding: 'utf8' }).trim();
 
 function launch(
   services: Readonly<Record<string, ContainerService>>,

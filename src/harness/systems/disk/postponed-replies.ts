@@ -7,7 +7,7 @@ import { type Cancel, type Clock, every } from '../../../runtime/clock.ts';
 import { Reply } from './fuse-wire.ts';
 import type { Postponed } from './messages.ts';
 
-const LOOK_FOR_KILLED_EVERY_MS = 10;
+const KILLED_POLL_MS = 10;
 
 export class PostponedReplies {
   readonly #device: number;
@@ -15,7 +15,7 @@ export class PostponedReplies {
   readonly #onSynced: (unique: bigint) => void;
   readonly #reply = new Reply(0);
   readonly #waiting = new Map<Postponed, Cancel>();
-  #stopLooking: Cancel | undefined;
+  #stopPolling: Cancel | undefined;
   #frozen = false;
 
   /** @param onSynced is called before an fsync gets its reply. */
@@ -27,7 +27,7 @@ export class PostponedReplies {
 
   add(request: Postponed): void {
     this.#waiting.set(request, this.#frozen ? () => {} : this.#clock.schedule(request.delayMs, () => this.#answer(request)));
-    this.#stopLooking ??= every(this.#clock, LOOK_FOR_KILLED_EVERY_MS, () => this.#answerKilled());
+    this.#stopPolling ??= every(this.#clock, KILLED_POLL_MS, () => this.#answerKilled());
   }
 
   /** From now on, nothing succeeds. */
@@ -40,15 +40,15 @@ export class PostponedReplies {
   close(): void {
     this.freeze();
     this.#waiting.clear();
-    this.#stopLooking?.();
+    this.#stopPolling?.();
   }
 
   /** Even SIGKILL waits for a request that the server has read. */
   #answerKilled(): void {
     for (const request of this.#waiting.keys()) if (isKilled(request.thread) ?? this.#frozen) this.#answer(request);
     if (this.#waiting.size > 0) return;
-    this.#stopLooking?.();
-    this.#stopLooking = undefined;
+    this.#stopPolling?.();
+    this.#stopPolling = undefined;
   }
 
   #answer(request: Postponed): void {

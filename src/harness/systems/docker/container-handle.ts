@@ -20,7 +20,7 @@ export interface ContainerPlan {
   /** Host name in the network. */
   readonly alias: string;
   /** Arguments of `windtunnel`. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly ports: readonly PublishedPort[];
   /** See `EnginePlace`. */
@@ -88,7 +88,7 @@ export class ContainerHandle implements ProcessHandle {
     };
     const started = Object.assign(container, { containerCreated }).start();
     // A container that ends at once gets no ports. Its output says more than Testcontainers' error.
-    const gone = made.promise.then((body) => body.ended);
+    const gone = made.promise.then((handle) => handle.ended);
     gone.catch(() => {});
     try {
       await Promise.race([started, gone]);
@@ -114,9 +114,9 @@ export class ContainerHandle implements ProcessHandle {
     try {
       const { State: state, Config: config } = await engine.container.getById(id).inspect();
       // Without its input: a container of `docker run -i` ends when an attached input closes.
-      const body = await ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
+      const handle = await ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
       if (!state.Running) await engine.container.getById(id).start();
-      return body;
+      return handle;
     } catch (error) {
       throw new LaunchError(`the container ${id.slice(0, 12)} could not be joined: ${errorMessage(error)}`, {
         cause: error,
@@ -282,7 +282,7 @@ class OwnContainer extends GenericContainer {
     super(plan.image);
     this.withName(plan.name)
       .withLabels({ ...plan.labels })
-      .withCommand([...plan.words])
+      .withCommand([...plan.args])
       .withEnvironment({ ...plan.environment })
       .withNetworkMode(plan.network)
       .withDroppedCapabilities('ALL')

@@ -25,7 +25,7 @@ const { name: image, problem } = await baseImage();
 if (problem !== undefined)
   process.stderr.write(`\n!!! SKIPPED: faults on the packets of containers were NOT tested: ${problem}\n\n`);
 
-const docker = async (...words: string[]) => (await promisify(execFile)('docker', words)).stdout.trim();
+const docker = async (...args: string[]) => (await promisify(execFile)('docker', args)).stdout.trim();
 const until = <T>(check: () => T | Promise<T>) => vi.waitFor(check, { timeout: 30_000, interval: 50 });
 const TRAFFIC = ['node', '/src/harness/systems/network/testing/traffic-program.ts'];
 const ECHO = 7_000;

@@ -54,7 +54,7 @@ const LAST_LINES = 5;
 
 export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements NetworkControl {
   readonly #options: ContainerSwitchOptions;
-  readonly #body: ContainerHandle;
+  readonly #handle: ContainerHandle;
   readonly #entrances: readonly Entrance[];
   /** Resolves with how the container ended, and its last words. */
   readonly #ended: Promise<string>;
@@ -85,18 +85,18 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     }
   }
 
-  private constructor(options: ContainerSwitchOptions, body: ContainerHandle, entrances: readonly Entrance[]) {
-    super(body.stdout, body.stdin, 'the switch of the containers');
+  private constructor(options: ContainerSwitchOptions, handle: ContainerHandle, entrances: readonly Entrance[]) {
+    super(handle.stdout, handle.stdin, 'the switch of the containers');
     this.#options = options;
-    this.#body = body;
+    this.#handle = handle;
     this.#entrances = entrances;
     const log = new LogFile(join(options.logFolder, 'links.log'));
     const lines: string[] = [];
-    const logged = readLines(body.stderr, (line) => {
+    const logged = readLines(handle.stderr, (line) => {
       log.write(line);
       if (lines.push(line) > LAST_LINES) lines.shift();
     });
-    this.#ended = Promise.all([body.ended, logged.then(() => log.close())]).then(([end]) =>
+    this.#ended = Promise.all([handle.ended, logged.then(() => log.close())]).then(([end]) =>
       [endingOf(end), ...lines].join('\n  '),
     );
   }
@@ -162,14 +162,14 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#events?.destroy();
-    this.#body.kill('SIGKILL');
+    this.#handle.kill('SIGKILL');
     await this.#ended;
   }
 
   async #open(): Promise<void> {
     const { engine, members, faults, seed, clock, signal } = this.#options;
     signal?.throwIfAborted();
-    const giveUp = (): void => this.#body.kill('SIGKILL');
+    const giveUp = (): void => this.#handle.kill('SIGKILL');
     const cancel = clock.schedule(START_TIMEOUT_MS, giveUp);
     signal?.addEventListener('abort', giveUp);
     const plan = { members: members.map(({ id }) => id), entrances: this.#entrances, mechanisms: faults.mechanisms, seed };
@@ -182,7 +182,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       cancel();
       signal?.removeEventListener('abort', giveUp);
     }
-    const [{ host }, facts] = await Promise.all([enginePlace(engine), engine.container.getById(this.#body.id).inspect()]);
+    const [{ host }, facts] = await Promise.all([enginePlace(engine), engine.container.getById(this.#handle.id).inspect()]);
     this.#published = this.#entrances.map(
       ({ listens }) => `${host}:${known(facts.NetworkSettings.Ports[`${listens}/tcp`]?.[0], 'it is published').HostPort}`,
     );

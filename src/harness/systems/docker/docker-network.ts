@@ -83,11 +83,11 @@ export class ContainerNetwork {
 
   async dropPackets(container: string, share: number): Promise<PacketFilter> {
     const atRandom = share < 1 ? ['-m', 'statistic', '--mode', 'random', '--probability', String(share)] : [];
-    const rules = CHAINS.map(({ chain, others }) => ({ chain, words: [...others, ...atRandom, '-j', 'DROP'] }));
+    const rules = CHAINS.map(({ chain, others }) => ({ chain, args: [...others, ...atRandom, '-j', 'DROP'] }));
     const lift = async () => {
-      for (const { chain, words } of rules) await this.#iptables(container, ['-D', chain, ...words]);
+      for (const { chain, args } of rules) await this.#iptables(container, ['-D', chain, ...args]);
     };
-    for (const { chain, words } of rules) await this.#iptables(container, ['-I', chain, ...words]);
+    for (const { chain, args } of rules) await this.#iptables(container, ['-I', chain, ...args]);
     return {
       dropped: async () => {
         const counts = await Promise.all(CHAINS.map(({ chain }) => this.#iptables(container, ['-nvxL', chain, '1'])));
@@ -99,13 +99,13 @@ export class ContainerNetwork {
   }
 
   /** @throws LaunchError with the output of iptables */
-  async #iptables(container: string, words: readonly string[]): Promise<string> {
+  async #iptables(container: string, args: readonly string[]): Promise<string> {
     const { exitCode, output } = await this.#engine.container.exec(
       this.#engine.container.getById(container),
-      ['iptables', '-w', ...words],
+      ['iptables', '-w', ...args],
       { user: 'root' },
     );
     if (exitCode === 0) return output;
-    throw new LaunchError(`iptables ${words.join(' ')} failed in the container: ${output.trim()}`);
+    throw new LaunchError(`iptables ${args.join(' ')} failed in the container: ${output.trim()}`);
   }
 }

@@ -39,12 +39,12 @@ export class EtcdProcess extends ServerProcess {
   }
 
   protected spawn(): Promise<ProcessHandle> {
-    const { binary, arguments: words, proxy } = this.#options;
+    const { binary, arguments: args, proxy } = this.#options;
     this.#closed = false;
     const own = Object.keys(process.env).filter((name) => name.startsWith('ETCD_'));
     const without = Object.fromEntries([...PROXY_VARIABLES, ...own].map((name) => [name, undefined]));
     const environment = { ...process.env, ...without, ...(proxy !== undefined && { HTTP_PROXY: `socks5://${proxy}` }) };
-    const command = { program: '/bin/sh', words: ['-c', WITH_GUARD, binary, ...words], environment };
+    const command = { program: '/bin/sh', words: ['-c', WITH_GUARD, binary, ...args], environment };
     return Promise.resolve(new ChildHandle(command, this.clock));
   }
 

@@ -35,8 +35,8 @@ afterEach(() => {
 const start = () => ['sh', '-c', `echo $$ >${pidFile}; PORT=${port} DATA=${folder} exec ${process.execPath} ${PROGRAM}`];
 
 async function startService(): Promise<number> {
-  const [program, ...words] = start() as [string, ...string[]];
-  const child = spawn(program, words, { stdio: 'ignore', detached: true });
+  const [program, ...args] = start() as [string, ...string[]];
+  const child = spawn(program, args, { stdio: 'ignore', detached: true });
   await serves();
   started.add(child.pid as number);
   return child.pid as number;

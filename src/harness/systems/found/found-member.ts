@@ -26,7 +26,7 @@ const ASK_AGAIN_MS = 20;
 
 export class FoundMember extends ServerProcess {
   readonly #options: FoundMemberOptions;
-  readonly #bodies: (ProcessHandle & { leave(): void })[] = [];
+  readonly #handles: (ProcessHandle & { leave(): void })[] = [];
   #pid: number | undefined;
   #isRemovedAtExit = false;
 
@@ -61,25 +61,25 @@ export class FoundMember extends ServerProcess {
     let problem: string | undefined;
     try {
       await this.resume();
-      const wasFound = this.#bodies.length > 0;
+      const wasFound = this.#handles.length > 0;
       if (wasFound && this.input === undefined) await this.start();
     } catch (error) {
       problem = `${this.id} could not be left running: ${errorMessage(error)}`;
     }
-    for (const body of this.#bodies.splice(0)) body.leave();
+    for (const handle of this.#handles.splice(0)) handle.leave();
     await this.closeLog();
     return problem;
   }
 
   protected async spawn(): Promise<ProcessHandle> {
-    const body = await this.#find();
-    this.#bodies.push(body);
-    return body;
+    const handle = await this.#find();
+    this.#handles.push(handle);
+    return handle;
   }
 
   /** Checks only restarted members. If a member is down from the start, the load will show it. */
   protected async serves(signal: AbortSignal): Promise<void> {
-    if (this.#bodies.length === 1) return;
+    if (this.#handles.length === 1) return;
     await new Readiness('tcp', { endpoint: this.#options.member.address }, this.clock).wait(signal);
   }
 
@@ -107,7 +107,7 @@ export class FoundMember extends ServerProcess {
       // Imported late, because Testcontainers takes half a second to load.
       const { ContainerHandle } = await import('../docker/container-handle.ts');
       const client = known(engine, 'there is an engine where there are containers');
-      if (this.#bodies.length === 0) await this.#examine(client, control.container);
+      if (this.#handles.length === 0) await this.#examine(client, control.container);
       return ContainerHandle.join(client, control.container);
     }
     const before = this.#pid;

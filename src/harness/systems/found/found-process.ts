@@ -16,7 +16,7 @@ import { isStopped, type PausedProcess, pauseProcess } from '../members/process-
 import type { ProcessEnd, ProcessHandle, StopSignal } from '../members/process-handle.ts';
 
 /** We must poll, because only the parent is notified when a process exits. */
-const LOOK_EVERY_MS = 10;
+const POLL_INTERVAL_MS = 10;
 
 export class FoundProcess implements ProcessHandle {
   readonly stdin = new PassThrough();
@@ -72,7 +72,7 @@ export class FoundProcess implements ProcessHandle {
   async #end(): Promise<ProcessEnd> {
     const { signal } = this.#left;
     // `poll` rejects only after `leave`, and then `ended` must never settle.
-    await poll(this.#clock, { intervalMs: LOOK_EVERY_MS, signal }, () => !this.#isThere).catch(
+    await poll(this.#clock, { intervalMs: POLL_INTERVAL_MS, signal }, () => !this.#isThere).catch(
       () => new Promise<never>(() => {}),
     );
     this.stdout.end();
@@ -109,15 +109,15 @@ export interface StartedForGood {
 
 /** Starts a program that outlives this process. @param logFile receives its output */
 export function startForGood(
-  words: readonly string[],
+  args: readonly string[],
   { folder, logFile }: { readonly folder: string; readonly logFile: string },
 ): StartedForGood {
   const log = outputTo(logFile);
-  const { child, ended } = startProgram(words, { cwd: folder, stdio: ['ignore', log, log], detached: true });
+  const { child, ended } = startProgram(args, { cwd: folder, stdio: ['ignore', log, log], detached: true });
   if (log !== 'ignore') closeSync(log);
   child.unref();
   let problem: LaunchError | undefined;
-  const command = `'${words.join(' ')}'`;
+  const command = `'${args.join(' ')}'`;
   void ended.then((end) => {
     if (end.startError !== undefined) problem = new LaunchError(`${command} ${describeEnd(end)}`);
     else if (end.code !== 0) problem = new LaunchError(`${command} ended with ${describeEnd(end)}; see ${logFile}`);

@@ -26,7 +26,7 @@ export interface PodServiceOptions {
   readonly onNote: (note: string) => void;
 }
 
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 const LIST_EVERY_MS = 1_000;
 
 export class PodService {
@@ -95,9 +95,9 @@ export class PodService {
     const { name, clock, signal } = this.#options;
     // It takes long to notice a watch that has gone silent, and the fault would last that much longer.
     const stop = every(clock, LIST_EVERY_MS, () => {
-      if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.lookForNew();
+      if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.pollForNewPods();
     });
-    await poll(clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: limitMs }, () => holds() || signal.aborted);
+    await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: limitMs }, () => holds() || signal.aborted);
     stop();
     if (!holds() && signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
     // No member is blamed for a watch that has lost its connection.

@@ -24,7 +24,7 @@ export interface KubernetesSystemOptions extends Pick<LaunchContext, 'logFolder'
 }
 
 /** Time for a last look at the pods. */
-const LAST_LOOK_MS = 3_000;
+const LAST_REFRESH_MS = 3_000;
 const MAX_NOTES = 20;
 
 /**
@@ -129,7 +129,7 @@ export class KubernetesSystem implements RunningSystem {
   }
 
   get awaited(): string | undefined {
-    return [...this.#controls.values()].map(({ awaited }) => awaited).find((words) => words !== undefined);
+    return [...this.#controls.values()].map(({ awaited }) => awaited).find((text) => text !== undefined);
   }
 
   onEvent(listener: (event: SystemEvent) => void): () => void {
@@ -145,7 +145,7 @@ export class KubernetesSystem implements RunningSystem {
     this.#left.abort();
     const [left = []] = await Promise.all([
       this.#killers?.close(),
-      ...this.#services.map((service) => service.stop(LAST_LOOK_MS)),
+      ...this.#services.map((service) => service.stop(LAST_REFRESH_MS)),
     ]);
     for (const problem of left) process.stderr.write(`windtunnel: ${problem}\n`);
   }

@@ -95,7 +95,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   ): Promise<readonly string[]> {
     this.#links = new LinkProcess({
       // The system's name helps people who list processes.
-      body: await this.linksBody(['links', `--cluster=${systemId}`, `--seed=${seed}`]),
+      body: await this.spawnLinks(['links', `--cluster=${systemId}`, `--seed=${seed}`]),
       logFile: join(logFolder, 'links.log'),
       clock,
       onDeath: (how) =>
@@ -110,8 +110,8 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     return addresses;
   }
 
-  protected linksBody(words: readonly string[]): Promise<ProcessHandle> {
-    return Promise.resolve(spawnWindtunnel(words, this.clock));
+  protected spawnLinks(args: readonly string[]): Promise<ProcessHandle> {
+    return Promise.resolve(spawnWindtunnel(args, this.clock));
   }
 
   /**

@@ -18,19 +18,19 @@ export interface LinkProcessOptions {
 
 export class LinkProcess {
   readonly control: RemoteLinks;
-  readonly #body: ProcessHandle;
+  readonly #handle: ProcessHandle;
   readonly #clock: Clock;
   readonly #ended: Promise<void>;
   #stopping = false;
 
   /** If the process did not start, the first command fails with LinkError. */
-  constructor({ body, logFile, clock, onDeath }: LinkProcessOptions) {
+  constructor({ body: handle, logFile, clock, onDeath }: LinkProcessOptions) {
     this.#clock = clock;
-    this.#body = body;
+    this.#handle = handle;
     const log = new LogFile(logFile);
-    const logged = readLines(body.stderr, (line) => log.write(line)).then(() => log.close());
-    this.control = new RemoteLinks(body.stdout, body.stdin);
-    this.#ended = body.ended.then((end) => {
+    const logged = readLines(handle.stderr, (line) => log.write(line)).then(() => log.close());
+    this.control = new RemoteLinks(handle.stdout, handle.stdin);
+    this.#ended = handle.ended.then((end) => {
       if (!this.#stopping) onDeath(endingOf(end));
       return logged;
     });
@@ -39,8 +39,8 @@ export class LinkProcess {
   /** Closes every connection through the links. Never rejects. */
   async stop(): Promise<void> {
     this.#stopping = true;
-    this.#body.stdin.end();
-    const cancel = this.#clock.schedule(STOP_TIMEOUT_MS, () => this.#body.kill('SIGKILL'));
+    this.#handle.stdin.end();
+    const cancel = this.#clock.schedule(STOP_TIMEOUT_MS, () => this.#handle.kill('SIGKILL'));
     await this.#ended;
     cancel();
   }

@@ -155,18 +155,18 @@ describe('the process of the links', () => {
       clock,
       onDeath: (how: string) => deaths.push(how),
     };
-    const body = start();
-    const { pid } = body;
-    const stopped = new LinkProcess({ ...options, body });
+    const handle = start();
+    const { pid } = handle;
+    const stopped = new LinkProcess({ ...options, body: handle });
     await stopped.control.counters();
     await stopped.stop();
     expect(() => process.kill(known(pid, 'it ran'), 0)).toThrow('ESRCH');
     expect(deaths).toEqual([]);
 
-    const killedBody = start();
-    const killed = new LinkProcess({ ...options, body: killedBody });
+    const killedHandle = start();
+    const killed = new LinkProcess({ ...options, body: killedHandle });
     await killed.control.counters();
-    killedBody.kill('SIGKILL');
+    killedHandle.kill('SIGKILL');
     await until(() => deaths.length > 0, 'the news of its death');
     expect(deaths).toEqual(['SIGKILL']);
     await expect(killed.control.counters()).rejects.toThrow('the process of the links has ended');

@@ -67,8 +67,8 @@ test.runIf(onLinux('a log without room'))('a log that runs out of room gives roo
     for (let at = 0; at < 3000; at++) log.write('x'.repeat(1000));
     log.write('last');
     await log.close();`;
-  const words = ['--fsize=1000000', process.execPath, '--input-type=module', '-e', program, path];
-  expect(execFileSync('prlimit', words, { encoding: 'utf8' })).toContain('is cut, because it cannot be written (EFBIG');
+  const args = ['--fsize=1000000', process.execPath, '--input-type=module', '-e', program, path];
+  expect(execFileSync('prlimit', args, { encoding: 'utf8' })).toContain('is cut, because it cannot be written (EFBIG');
   const text = readFileSync(path, 'utf8');
   expect([text.startsWith(earlier), text.includes('[windtunnel: log cut here'), text.endsWith('last\n')]).toEqual([
     true,

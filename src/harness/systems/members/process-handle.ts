@@ -58,10 +58,10 @@ export class ChildHandle implements ProcessHandle {
   #isGone = false;
 
   /** If the process cannot be started, `ended` resolves at once. */
-  constructor({ program, words, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
+  constructor({ program, words: args, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
     this.#clock = clock;
     this.#mark = mark;
-    const { child, ended } = startProgram([program, ...words], {
+    const { child, ended } = startProgram([program, ...args], {
       stdio: ['pipe', 'pipe', 'pipe'],
       readsStderr: true,
       env: environment,
@@ -124,12 +124,12 @@ export class ChildHandle implements ProcessHandle {
  * @param program bin/windtunnel.js, perhaps of another checkout
  */
 export function spawnWindtunnel(
-  words: readonly string[],
+  args: readonly string[],
   clock: Clock,
   environment: Readonly<Record<string, string>> = {},
   program = windtunnelProgram(),
 ): ChildHandle {
-  const command = { program: process.execPath, words: [program, ...words] };
+  const command = { program: process.execPath, words: [program, ...args] };
   return new ChildHandle({ ...command, environment: { ...process.env, ...environment } }, clock);
 }
 

@@ -36,7 +36,7 @@ export abstract class ServerProcess implements SeenMember {
   readonly #log: LogFile;
   /** Defined from the moment the body is being made. */
   #life: Promise<ProcessHandle> | undefined;
-  #body: ProcessHandle | undefined;
+  #handle: ProcessHandle | undefined;
   #exited: Promise<string> = Promise.resolve('never started');
   protected exitExpected = false;
   #pause: PausedProcess | undefined;
@@ -98,7 +98,7 @@ export abstract class ServerProcess implements SeenMember {
 
   /** Undefined while the server does not run. */
   protected get input(): Writable | undefined {
-    return this.#body?.stdin;
+    return this.#handle?.stdin;
   }
 
   protected get clock(): Clock {
@@ -111,21 +111,21 @@ export abstract class ServerProcess implements SeenMember {
     this.exitExpected = false;
     this.#outputTail = new LastLines();
     this.#life = this.spawn();
-    let body: ProcessHandle;
+    let handle: ProcessHandle;
     try {
-      body = await this.#life;
+      handle = await this.#life;
     } catch (error) {
       this.#life = undefined;
       throw error;
     }
-    this.#body = body;
+    this.#handle = handle;
     const { promise: failed, reject: fail } = Promise.withResolvers<never>();
     // Prevents an unhandled rejection when the server ends after its start.
     failed.catch(() => {});
-    const heard = this.#listenTo(body);
+    const heard = this.#listenTo(handle);
     let state: 'starting' | 'late' | 'ready' = 'starting';
     // The last lines may arrive after the end, and explain it.
-    const ended = body.ended.then(async (end) => {
+    const ended = handle.ended.then(async (end) => {
       await heard;
       return end;
     });
@@ -133,22 +133,22 @@ export abstract class ServerProcess implements SeenMember {
     void ended.then((end) => {
       const how = this.ending(end);
       this.#life = undefined;
-      this.#body = undefined;
+      this.#handle = undefined;
       const expected = this.exitExpected;
       const failedStart: 'late' | 'ended' | undefined =
         state === 'late' ? 'late' : state === 'starting' && !expected ? 'ended' : undefined;
       const downfall = {
         ...(failedStart && { failedStart }),
-        ...((failedStart || !expected) && { outputTail: this.#words }),
+        ...((failedStart || !expected) && { outputTail: this.#describeOutput() }),
       };
       this.emit({ type: 'exited', expected, how, ...downfall });
       this.onExit(how);
-      fail(new (failedStart ? FailedStartError : InterruptedStartError)(this.problem(this.#words, end)));
+      fail(new (failedStart ? FailedStartError : InterruptedStartError)(this.problem(this.#describeOutput(), end)));
     });
     const over = new AbortController();
     const cancel = this.clock.schedule(this.#startTimeoutMs, () => {
       state = 'late';
-      fail(new FailedStartError(this.problem(this.#words)));
+      fail(new FailedStartError(this.problem(this.#describeOutput())));
     });
     try {
       await Promise.race([this.serves(over.signal), failed]);
@@ -169,16 +169,16 @@ export abstract class ServerProcess implements SeenMember {
 
   /** Whether its process or container exists. `isRunning` also holds while that is being made. */
   get isUp(): boolean {
-    return this.#body !== undefined;
+    return this.#handle !== undefined;
   }
 
   /** Undefined unless it runs as processes of this machine. */
   get family(): Family | undefined {
-    return this.#body?.family;
+    return this.#handle?.family;
   }
 
   get usage(): UsageStream | undefined {
-    return this.#body?.usage;
+    return this.#handle?.usage;
   }
 
   get logFile(): string {
@@ -188,9 +188,9 @@ export abstract class ServerProcess implements SeenMember {
   /** Freezes the server. @throws LaunchError */
   async pause(): Promise<void> {
     if (this.#pause) throw new LaunchError(`${this.id} is paused already`);
-    if (!this.#body) throw new LaunchError(`${this.id} is not running, so it cannot be paused`);
-    assert(this.#body.pause !== undefined, 'only systems that offer pausing pause');
-    this.#pause = await this.#body.pause();
+    if (!this.#handle) throw new LaunchError(`${this.id} is not running, so it cannot be paused`);
+    assert(this.#handle.pause !== undefined, 'only systems that offer pausing pause');
+    this.#pause = await this.#handle.pause();
   }
 
   /** Does nothing if the server is not paused. */
@@ -201,7 +201,7 @@ export abstract class ServerProcess implements SeenMember {
   }
 
   async isPaused(): Promise<boolean> {
-    return (await this.#body?.isPaused?.()) ?? false;
+    return (await this.#handle?.isPaused?.()) ?? false;
   }
 
   /** Call it before the members that this one needs are stopped. Its end is then no finding. */
@@ -213,7 +213,7 @@ export abstract class ServerProcess implements SeenMember {
   async kill(): Promise<string> {
     this.exitExpected = true;
     await this.#made();
-    this.#body?.kill('SIGKILL');
+    this.#handle?.kill('SIGKILL');
     return this.#exited;
   }
 
@@ -222,8 +222,8 @@ export abstract class ServerProcess implements SeenMember {
     return this.#exited;
   }
 
-  protected endWithAll(body: ProcessHandle): void {
-    body.kill(this.#options.stopSignal ?? 'SIGTERM');
+  protected endWithAll(handle: ProcessHandle): void {
+    handle.kill(this.#options.stopSignal ?? 'SIGTERM');
   }
 
   /**
@@ -236,9 +236,9 @@ export abstract class ServerProcess implements SeenMember {
     // A stopped process does not react to the signal.
     await this.resume().catch(() => {});
     const { stopSignal = 'SIGTERM', stopTimeoutMs = STOP_TIMEOUT_MS } = this.#options;
-    if (this.#body && withAll) this.endWithAll(this.#body);
-    else this.#body?.kill(stopSignal);
-    const cancel = this.clock.schedule(stopTimeoutMs, () => this.#body?.kill('SIGKILL'));
+    if (this.#handle && withAll) this.endWithAll(this.#handle);
+    else this.#handle?.kill(stopSignal);
+    const cancel = this.clock.schedule(stopTimeoutMs, () => this.#handle?.kill('SIGKILL'));
     const how = await this.#exited;
     cancel();
     return how;
@@ -270,7 +270,7 @@ export abstract class ServerProcess implements SeenMember {
     ]);
   }
 
-  get #words(): string {
+  #describeOutput(): string {
     return this.#outputTail.text || 'it printed nothing';
   }
 }

@@ -23,7 +23,7 @@ test('outside the namespaces, no network is made', async () => {
 
 test('results in /dev/shm are not hidden by a new one', () => {
   vi.stubEnv('TMPDIR', '/tmp');
-  const script = (...words: string[]) => inNamespaces(['mounts'], words).join(' ');
+  const script = (...args: string[]) => inNamespaces(['mounts'], args).join(' ');
   expect(script('windtunnel', '--results=results')).toContain('tmpfs');
   expect(script('windtunnel', '--results=/dev/shm/results')).not.toContain('tmpfs');
 });

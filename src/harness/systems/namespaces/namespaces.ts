@@ -40,14 +40,14 @@ export function othersInside(): number[] {
  * Returns the command that runs `words` in new namespaces. It forks nothing, so the program keeps
  * the process id, the terminal and the signals.
  */
-export function inNamespaces(needs: readonly Need[], words: readonly string[]): [string, ...string[]] {
+export function inNamespaces(needs: readonly Need[], args: readonly string[]): [string, ...string[]] {
   const hasNetwork = needs.includes('network');
   const files = hasNetwork ? [FILES.mounts, FILES.network] : [FILES.mounts];
   const script = [
     'set -e',
     ...(hasNetwork ? [`(PATH="$PATH:/usr/sbin:/sbin"; ip link set lo up)`] : []),
     // A killed PostgreSQL leaves its shared memory behind.
-    ...(keepsFilesInSharedMemory(words) ? [] : [`[ ! -d ${SHARED_MEMORY} ] || mount -n -t tmpfs tmpfs ${SHARED_MEMORY}`]),
+    ...(keepsFilesInSharedMemory(args) ? [] : [`[ ! -d ${SHARED_MEMORY} ] || mount -n -t tmpfs tmpfs ${SHARED_MEMORY}`]),
     `export ${INSIDE}="${files.map((file) => `$(readlink ${file})`).join(' ')}"`,
     'exec "$@"',
   ];
@@ -62,13 +62,13 @@ export function inNamespaces(needs: readonly Need[], words: readonly string[]): 
     '-c',
     script.join('\n'),
     'sh',
-    ...words,
+    ...args,
   ];
 }
 
 /** Then a new /dev/shm would hide the user's files, or swallow the results. */
-function keepsFilesInSharedMemory(words: readonly string[]): boolean {
-  return [process.cwd(), tmpdir(), ...words].some((text) => text.includes(SHARED_MEMORY));
+function keepsFilesInSharedMemory(args: readonly string[]): boolean {
+  return [process.cwd(), tmpdir(), ...args].some((text) => text.includes(SHARED_MEMORY));
 }
 
 /**

@@ -9,7 +9,7 @@ import { every, systemClock } from '../../../runtime/clock.ts';
 import { listen } from '../../../runtime/listen.ts';
 import { type Outside, readLine, RELAY_SOCKET, type RelayRequest, socketsIn, splice, writeLine } from './relay-wire.ts';
 
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /** Time for the last bytes of the run to reach a slow reader. */
 const DRAIN_MS = 2_000;
 
@@ -20,9 +20,9 @@ const server = createServer({ allowHalfOpen: true }, (socket) => void serve(sock
 server.listen(pathOf(RELAY_SOCKET), () => process.stdout.write('ready\n'));
 
 // No pipe survives the run's execve, so nothing but a new parent shows its end.
-const stopLooking = every(systemClock, LOOK_MS, () => {
+const stopPolling = every(systemClock, POLL_INTERVAL_MS, () => {
   if (process.ppid === Number(run)) return;
-  stopLooking();
+  stopPolling();
   server.close();
   rmSync(folder, { recursive: true, force: true });
   systemClock.scheduleBackground(DRAIN_MS, () => process.exit());

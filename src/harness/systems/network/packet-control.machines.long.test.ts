@@ -37,15 +37,15 @@ describe.skipIf(missing.length > 0)('faults on packets', { timeout: 60_000 }, ()
     child.on('message', ({ id, value, error }: { id: number; value?: unknown; error?: string }) =>
       error ? waiting[id]?.reject(new Error(error)) : waiting[id]?.resolve(value),
     );
-    const call = (name: string, words: unknown[]) => {
-      child.send({ id: waiting.push(Promise.withResolvers()) - 1, name, words });
+    const call = (name: string, args: unknown[]) => {
+      child.send({ id: waiting.push(Promise.withResolvers()) - 1, name, args });
       return waiting.at(-1)?.promise;
     };
     lab = new Proxy({} as Lab, {
       get:
         (_, name: string) =>
-        (...words: unknown[]) =>
-          call(name, words),
+        (...args: unknown[]) =>
+          call(name, args),
     });
     for (const end of ENDS) await lab.start(end, [...program('traffic'), 'serve']);
     for (const end of ENDS) await until(async () => expect(await served(end)).toEqual(['ready']));

@@ -247,7 +247,7 @@ export class PacketControl implements NetworkControl {
       changed.map(async (end) => {
         const { ownDevice: device, namespace } = end;
         const segments = String(lossy.has(end) ? 1 : MAX_SEGMENTS);
-        await this.#run({ words: ['ip', 'link', 'set', 'dev', device, 'gso_max_segs', segments], namespace });
+        await this.#run({ args: ['ip', 'link', 'set', 'dev', device, 'gso_max_segs', segments], namespace });
         if (!this.#splitting.delete(end)) this.#splitting.add(end);
       }),
     );

@@ -35,7 +35,7 @@ export function pathsBetween(ends: readonly End[]): ReadonlyMap<string, Path> {
 }
 
 export interface Command {
-  readonly words: readonly [string, ...string[]];
+  readonly args: readonly [string, ...string[]];
   readonly input?: string;
   /** Default: the network namespace of the bridge. */
   readonly namespace?: string | undefined;
@@ -44,9 +44,9 @@ export interface Command {
 /** Resolves with the command's output. Rejects with LaunchError. */
 export type RunCommand = (command: Command) => Promise<string>;
 
-export function wordsOf({ words: [program, ...rest], namespace }: Command): readonly [string, ...string[]] {
-  const words = [tool(program), ...rest] as const;
-  return namespace === undefined ? words : [tool('nsenter'), `--net=${namespace}`, '--', ...words];
+export function buildCommandLine({ args: [program, ...rest], namespace }: Command): readonly [string, ...string[]] {
+  const args = [tool(program), ...rest] as const;
+  return namespace === undefined ? args : [tool('nsenter'), `--net=${namespace}`, '--', ...args];
 }
 
 /** For a bridge in the network namespace of this process. */
@@ -54,5 +54,5 @@ export const runHere: RunCommand = (command) => {
   assert(isInside('network'), "the machine's own network is never changed");
   // Node feeds a program through a socket, which nft may refuse to read as /dev/stdin.
   const pipe = command.input === undefined ? [] : ['/bin/sh', '-c', 'cat | "$@"', 'sh'];
-  return runTool([...pipe, ...wordsOf(command)], command.input);
+  return runTool([...pipe, ...buildCommandLine(command)], command.input);
 };

@@ -23,7 +23,7 @@ const PROBE = `udp sport ${PROBE_PORT} udp dport ${PROBE_PORT}`;
 type Counter = 'passed' | 'changes' | 'dialled' | 'blocked' | 'refused' | 'lost' | 'delayed' | 'closes';
 
 export function nft(lines: readonly string[]): Command {
-  return { words: ['nft', '-f', '-'], input: `${lines.join('\n')}\n` };
+  return { args: ['nft', '-f', '-'], input: `${lines.join('\n')}\n` };
 }
 
 /**
@@ -122,7 +122,7 @@ export function refusalRules(end: End, cut: readonly Path[]): string[] {
   ];
 }
 
-export const LIST_COUNTERS: Command = { words: ['nft', '--json', 'list', 'counters'] };
+export const LIST_COUNTERS: Command = { args: ['nft', '--json', 'list', 'counters'] };
 
 interface Count {
   readonly packets: number;

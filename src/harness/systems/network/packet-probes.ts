@@ -4,7 +4,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import type { Clock } from '../../../runtime/clock.ts';
-import { type End, type Path, wordsOf } from './packet-ends.ts';
+import { type End, type Path, buildCommandLine } from './packet-ends.ts';
 import { PROBE_PORT } from './packet-filter.ts';
 import { Helper } from './packet-helper.ts';
 
@@ -101,7 +101,7 @@ async function socketIn({ id, addresses: [address], namespace }: End): Promise<S
     await once(socket, 'listening');
     return socket;
   }
-  const helper = new Helper(`the probe of ${id}`, wordsOf({ words: [process.execPath, '-e', HAND_OVER], namespace }));
+  const helper = new Helper(`the probe of ${id}`, buildCommandLine({ args: [process.execPath, '-e', HAND_OVER], namespace }));
   try {
     return (await helper.answer()) as Socket;
   } finally {

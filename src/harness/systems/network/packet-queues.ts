@@ -59,7 +59,7 @@ export class PacketQueues {
           : queueCommands(path, rate, path.receiver === this.#load),
       ),
     ];
-    await this.#run({ words: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
+    await this.#run({ args: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
     for (const port of ports) this.#ports.add(port);
     for (const [path] of needed) this.#paths.add(path);
   }
@@ -71,7 +71,7 @@ export class PacketQueues {
       ...[...this.#ports].map(({ device }) => `filter delete dev ${device} parent ${ROOT}:`),
       ...[...this.#paths].flatMap((path) => filterCommands(path, path.receiver === this.#load)),
     ];
-    await this.#run({ words: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
+    await this.#run({ args: ['tc', '-batch', '-'], input: `${lines.join('\n')}\n` });
   }
 
   /** Bytes that may pass at once after a pause. 0 without a limit. */
@@ -81,7 +81,7 @@ export class PacketQueues {
 
   async counts(): Promise<ReadonlyMap<Path, QueueCounts>> {
     if (this.#paths.size === 0) return new Map();
-    const output = await this.#run({ words: ['tc', '-json', '-statistics', 'qdisc', 'show'] });
+    const output = await this.#run({ args: ['tc', '-json', '-statistics', 'qdisc', 'show'] });
     const all = new Map((JSON.parse(output) as (QueueCounts & { handle: string })[]).map((queue) => [queue.handle, queue]));
     return new Map(
       [...this.#paths].flatMap((path) => {

@@ -38,8 +38,8 @@ export class PacketRelay {
     this.#run = run;
     this.#ends = ends;
     const program = fileURLToPath(entryPoint(new URL('./packet-relay-program.ts', import.meta.url), import.meta.url));
-    const words = [process.execPath, program, String(seed), NEAR, String(VXLAN_PORT)];
-    this.#helper = new Helper('the relay that delays packets', [tool('unshare'), '--net', ...words]);
+    const args = [process.execPath, program, String(seed), NEAR, String(VXLAN_PORT)];
+    this.#helper = new Helper('the relay that delays packets', [tool('unshare'), '--net', ...args]);
   }
 
   /** Packets that already wait keep their time. */
@@ -61,14 +61,14 @@ export class PacketRelay {
   async stop(): Promise<void> {
     const devices = [DEVICE, ...tunnelsOf(this.#ends).map(({ tunnel }) => tunnel)];
     const input = devices.map((device) => `link delete ${device}\n`).join('');
-    await this.#run({ words: ['ip', '-force', '-batch', '-'], input }).catch(() => {});
+    await this.#run({ args: ['ip', '-force', '-batch', '-'], input }).catch(() => {});
     await this.#helper.stop();
   }
 
   async #connect(): Promise<void> {
     const { pid } = this.#helper.process;
     const ip = (lines: readonly string[], namespace?: string) =>
-      this.#run({ words: ['ip', '-batch', '-'], input: `${lines.join('\n')}\n`, namespace });
+      this.#run({ args: ['ip', '-batch', '-'], input: `${lines.join('\n')}\n`, namespace });
     await ip(relayDevices(this.#ends, pid ?? 'self'));
     await ip([`address add ${FAR}/30 dev eth0`, 'link set eth0 up'], `/proc/${pid}/ns/net`);
     await this.#run(relayRules(this.#ends));

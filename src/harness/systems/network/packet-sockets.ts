@@ -38,12 +38,12 @@ export async function destroyConnections(
 }
 
 async function listeningPorts(run: RunCommand, { namespace }: End): Promise<string[]> {
-  const output = await run({ words: ['ss', '-Htnl'], namespace });
+  const output = await run({ args: ['ss', '-Htnl'], namespace });
   return [...new Set(output.match(/(?<=:)\d+(?=\s)/g))];
 }
 
-async function sockets(run: RunCommand, { namespace }: End, words: readonly string[]): Promise<Connection[]> {
-  const output = await run({ words: ['ss', '-Htn', ...words], namespace });
+async function sockets(run: RunCommand, { namespace }: End, args: readonly string[]): Promise<Connection[]> {
+  const output = await run({ args: ['ss', '-Htn', ...args], namespace });
   // A socket that listens on [::] shows its addresses as [::ffff:10.77.0.11]:2379.
   const both = /([\d.]+)\]?:(\d+)\s+(?:\[::ffff:)?([\d.]+)\]?:(\d+)/g;
   return [...output.matchAll(both)].map(([, own, ownPort, peer = '', peerPort]) => ({

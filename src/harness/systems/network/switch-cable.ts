@@ -17,7 +17,7 @@ const TABLE = 'ip windtunnel';
 const ELSEWHERE = `iifname != "lo" iifname != "${DEVICE}"`;
 
 export function ip(lines: readonly string[], namespace?: string): Promise<string> {
-  return runHere({ words: ['ip', '-batch', '-'], input: `${lines.join('\n')}\n`, namespace });
+  return runHere({ args: ['ip', '-batch', '-'], input: `${lines.join('\n')}\n`, namespace });
 }
 
 /** A network namespace, held open. Otherwise the cable would vanish with its container's process. */

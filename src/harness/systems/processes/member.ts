@@ -68,9 +68,9 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     // An attempt on ports that were taken may have left data.
     await this.deleteData();
     if (this.#user) chownSync(member.data, this.#user.uid, this.#user.gid);
-    const words = await service.prepare?.(member);
-    if (words !== undefined)
-      await this.#runToEnd(checked(`${this.id}: prepare`, command, words), `${this.id} could not be prepared`, this.#mark);
+    const args = await service.prepare?.(member);
+    if (args !== undefined)
+      await this.#runToEnd(checked(`${this.id}: prepare`, command, args), `${this.id} could not be prepared`, this.#mark);
     await disk?.settle();
     this.#isPrepared = true;
   }
@@ -105,10 +105,10 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
       throw new LaunchError(`${failure}: ${errorMessage(error)}`, { cause: error });
     }
     if (returned === undefined) return `its \`${name}\` returned`;
-    const words = checked(`${this.id}: ${name}`, command, returned);
+    const args = checked(`${this.id}: ${name}`, command, returned);
     // The end of a program ends all that has its mark, so the member's own mark will not do.
-    await this.#runToEnd(words, failure, `${this.#mark}/${name}`);
-    return `its \`${name}\` ran ${words[0]}, which succeeded`;
+    await this.#runToEnd(args, failure, `${this.#mark}/${name}`);
+    return `its \`${name}\` ran ${args[0]}, which succeeded`;
   }
 
   async leave(): Promise<Departure> {
@@ -124,24 +124,24 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
   }
 
   /** @param failure begins the error's message */
-  async #runToEnd(words: readonly string[], failure: string, mark: string): Promise<void> {
-    const body = await this.#run(words, mark);
+  async #runToEnd(args: readonly string[], failure: string, mark: string): Promise<void> {
+    const handle = await this.#run(args, mark);
     const printed = new LastLines();
     const keep = (line: string): void => {
       this.log(line);
       printed.add(line);
     };
-    const heard = Promise.all([readLines(body.stdout, keep), readLines(body.stderr, keep)]);
+    const heard = Promise.all([readLines(handle.stdout, keep), readLines(handle.stderr, keep)]);
     const { readyWithin } = this.#options.service;
-    const cancel = this.clock.schedule(readyWithin, () => body.kill('SIGKILL'));
-    const end = await body.ended;
+    const cancel = this.clock.schedule(readyWithin, () => handle.kill('SIGKILL'));
+    const end = await handle.ended;
     cancel();
     await heard;
     const { text } = printed;
     if (end.code === 0) return;
     const late = end.signal === 'SIGKILL' ? `, because it took longer than ${formatDuration(readyWithin)}` : '';
     throw new LaunchError(
-      `${failure}: ${words[0]} ended with ${endingOf(end)}${late}.${this.advice(text, end)} It printed:\n${indented(text)}`,
+      `${failure}: ${args[0]} ended with ${endingOf(end)}${late}.${this.advice(text, end)} It printed:\n${indented(text)}`,
     );
   }
 
@@ -150,23 +150,23 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     return adviceFor({ end, outputTail, port: member.port, host: member.host, service });
   }
 
-  async #run(words: readonly string[], mark: string, nodeOptions?: string): Promise<ChildHandle> {
+  async #run(args: readonly string[], mark: string, nodeOptions?: string): Promise<ChildHandle> {
     const { member, service, guard, folder: from } = this.#options;
     const folder = resolve(from, service.cwd === undefined ? '.' : valueFor('cwd', z.string(), service.cwd, member));
     if (!existsSync(folder)) throw new LaunchError(`${this.id}: there is no folder ${folder} to start in (cwd)`);
     const variables = { ...this.#environment(mark) };
     if (nodeOptions !== undefined) variables['NODE_OPTIONS'] = `${nodeOptions} ${variables['NODE_OPTIONS'] ?? ''}`;
-    const program = findProgram(words[0] as string, variables['PATH'] ?? '', folder);
-    if (program === undefined) throw new LaunchError(this.#noProgram(words[0] as string, folder));
-    this.log(`$ ${this.noted(words).join(' ')}`);
+    const program = findProgram(args[0] as string, variables['PATH'] ?? '', folder);
+    if (program === undefined) throw new LaunchError(this.#noProgram(args[0] as string, folder));
+    this.log(`$ ${this.noted(args).join(' ')}`);
     // Entering takes capabilities, so the user changes only after that.
     const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
-    const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, ...before, program, ...words.slice(1)] };
+    const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, ...before, program, ...args.slice(1)] };
     const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
-    const body = new ChildHandle({ ...command, environment: variables, folder, user, mark }, this.clock);
-    if (body.pid !== undefined) await guard.watch({ root: body.pid, mark }, body.ended);
-    body.stdin.end('\n');
-    return body;
+    const handle = new ChildHandle({ ...command, environment: variables, folder, user, mark }, this.clock);
+    if (handle.pid !== undefined) await guard.watch({ root: handle.pid, mark }, handle.ended);
+    handle.stdin.end('\n');
+    return handle;
   }
 
   #environment(mark: string): Readonly<Record<string, string | undefined>> {

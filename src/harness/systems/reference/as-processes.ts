@@ -79,8 +79,8 @@ class ProcessCluster extends NodeCluster {
     const data = join(dataFolder, id);
     const profiled = profiling && { NODE_OPTIONS: `${profiling(id)} ${process.env['NODE_OPTIONS'] ?? ''}` };
     return {
-      spawn: (words) =>
-        Promise.resolve(spawnWindtunnel([...words, '--data', data], this.clock, { ...environment?.(id), ...profiled }, program)),
+      spawn: (args) =>
+        Promise.resolve(spawnWindtunnel([...args, '--data', data], this.clock, { ...environment?.(id), ...profiled }, program)),
       deleteData: () => rm(data, { recursive: true, force: true }),
     };
   }

@@ -18,7 +18,7 @@ const STATUS_TIMEOUT_MS = 5_000;
 
 export class ComposeNode extends NodeProcess {
   readonly #options: ComposeNodeOptions;
-  readonly #bodies: ContainerHandle[] = [];
+  readonly #handles: ContainerHandle[] = [];
   #hasSaidRole = false;
   /** Whether the node was started before the harness attached. If so, it is already serving. */
   #found = true;
@@ -53,7 +53,7 @@ export class ComposeNode extends NodeProcess {
       () => undefined,
       (error: unknown) => `${this.id} could not be left running: ${errorMessage(error)}`,
     );
-    for (const body of this.#bodies.splice(0)) body.leave();
+    for (const handle of this.#handles.splice(0)) handle.leave();
     await this.closeLog();
     return problem;
   }
@@ -64,9 +64,9 @@ export class ComposeNode extends NodeProcess {
     return found ? Promise.resolve() : super.serves();
   }
 
-  #keep(body: ContainerHandle): ContainerHandle {
-    this.#bodies.push(body);
-    return body;
+  #keep(handle: ContainerHandle): ContainerHandle {
+    this.#handles.push(handle);
+    return handle;
   }
 
   async #wake(): Promise<void> {

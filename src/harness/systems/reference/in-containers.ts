@@ -67,7 +67,7 @@ export class DockerCluster extends NodeCluster {
   readonly #options: DockerClusterOptions;
   readonly #means: Means;
   readonly #name: string;
-  readonly #bodies = new Map<string, ContainerHandle>();
+  readonly #handles = new Map<string, ContainerHandle>();
   #network: ContainerNetwork | undefined;
   #volumes: string[] = [];
   /** This machine, as containers see it. The engine knows its own. */
@@ -97,7 +97,7 @@ export class DockerCluster extends NodeCluster {
     if (tracing?.destination !== undefined && (place.kind === 'remote' || place.kind === 'around'))
       this.#hostAddress = (await wayBack(engine, network.name)).listen;
     await this.startNodes(fromContainers(tracing));
-    const container = (node: string) => known(this.#bodies.get(node), `no such node: ${node}`).id;
+    const container = (node: string) => known(this.#handles.get(node), `no such node: ${node}`).id;
     this.disconnecting = network.disconnecting(container);
     if (!netAdmin) return;
     this.packetFilter = (node, probability) => network.dropPackets(container(node), probability);
@@ -131,9 +131,9 @@ export class DockerCluster extends NodeCluster {
     }`;
   }
 
-  protected override linksBody(words: readonly string[]): Promise<ProcessHandle> {
+  protected override spawnLinks(args: readonly string[]): Promise<ProcessHandle> {
     return startOwnContainer(this.#means.engine, {
-      ...this.#plan(LINKS_ALIAS, words),
+      ...this.#plan(LINKS_ALIAS, args),
       ports: this.#linkPorts,
       // No limits: the links are part of the harness, not of the system under test.
       limits: {},
@@ -153,10 +153,10 @@ export class DockerCluster extends NodeCluster {
     const first = 2 * (Number(id.slice(1)) - 1);
     return {
       // --insecure is safe here, because the containers' network is closed.
-      spawn: async (words) => {
+      spawn: async (args) => {
         await this.#createVolume(volume);
-        const body = await startOwnContainer(engine, {
-          ...this.#plan(id, [...words, '--data', '/data', '--insecure']),
+        const handle = await startOwnContainer(engine, {
+          ...this.#plan(id, [...args, '--data', '/data', '--insecure']),
           environment: environment?.(id) ?? {},
           ports: [
             { inside: IMAGE_PORTS.grpc, outside: known(ports[first], 'two for each node') },
@@ -166,8 +166,8 @@ export class DockerCluster extends NodeCluster {
           limits,
           netAdmin,
         });
-        this.#bodies.set(id, body);
-        return body;
+        this.#handles.set(id, handle);
+        return handle;
       },
       deleteData: async () => {
         const problem = await this.#deleteVolume(volume);
@@ -176,7 +176,7 @@ export class DockerCluster extends NodeCluster {
     };
   }
 
-  #plan(alias: string, words: readonly string[]) {
+  #plan(alias: string, args: readonly string[]) {
     const { image, place, controlGroup } = this.#means;
     const name = `${this.#name}-${alias}`;
     const network = known(this.#network, 'it was made first').name;
@@ -185,7 +185,7 @@ export class DockerCluster extends NodeCluster {
       name,
       network,
       alias,
-      words,
+      args,
       environment: {},
       bindAddress: place.bindAddress,
       hostAddress: this.#hostAddress,

@@ -111,7 +111,7 @@ export abstract class NodeCluster extends LocalSystem<NodeProcess> {
         ...this.#places.map((node) => `--advertise=${node.id}=${routes.client(node.id)}`),
         ...nodeArguments,
       ],
-      spawn: (words) => this.home(id).spawn(words),
+      spawn: (args) => this.home(id).spawn(args),
       reports: this.reports,
       logFile: join(logFolder, `${id}.log`),
       clock,

@@ -48,7 +48,7 @@ export interface NodeProcessOptions extends ServerProcessOptions {
 /** Where a node runs. Its data persists there across restarts. */
 export interface NodeHome {
   /** Starts `windtunnel` with these arguments and the data folder. @throws LaunchError */
-  spawn(words: readonly string[]): Promise<ProcessHandle>;
+  spawn(args: readonly string[]): Promise<ProcessHandle>;
   /** Call it only while the node does not run. */
   deleteData(): Promise<void>;
 }
@@ -116,10 +116,10 @@ export class NodeProcess extends ServerProcess {
   }
 
   protected spawn(): Promise<ProcessHandle> {
-    const { arguments: words, spawn } = this.#options;
+    const { arguments: args, spawn } = this.#options;
     this.#fatal = undefined;
     this.#listening = Promise.withResolvers();
-    return spawn(['node', ...words]);
+    return spawn(['node', ...args]);
   }
 
   /** A signal would first make the node hand over its leadership, to a node that is ending too. */

@@ -62,10 +62,10 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
   }
 
   /** Returns `words`, after it has remembered the credentials in their URLs. */
-  protected noted(words: readonly string[]): readonly string[] {
-    for (const url of words.flatMap((word) => word.match(/[a-z][a-z\d+.-]{0,30}:\/\/\S+/gi) ?? []))
+  protected noted(args: readonly string[]): readonly string[] {
+    for (const url of args.flatMap((arg) => arg.match(/[a-z][a-z\d+.-]{0,30}:\/\/\S+/gi) ?? []))
       shownUrl(url, (secret) => rememberSecrets([secret]));
-    return words;
+    return args;
   }
 
   protected serves(signal: AbortSignal): Promise<void> {

@@ -15,7 +15,7 @@ import { needing } from '../../../runtime/testing/loud-skips.ts';
 const PATIENCE = { timeout: 60_000 };
 const node = (script: string) => [process.execPath, '-e', script];
 const watchOf = ({ sockets }: RunningSystem, from = 'a') => known(sockets, 'this is Linux').watch([{ from, to: 'b' }]);
-const look = (system: RunningSystem, from = 'a') => watchOf(system, from).stop();
+const sample = (system: RunningSystem, from = 'a') => watchOf(system, from).stop();
 
 /** `b` listens in every way. `a` knows its real port, as `port`. */
 async function launchWith(script: string) {
@@ -53,7 +53,7 @@ test.for([
 ] as const)('a way by %s is found', async ([way, script, text], { skip }) => {
   skip(way === 'IPv6' && !needing('IPv6', existsSync('/proc/net/if_inet6'), 'watching sockets of IPv6'));
   const system = await launchWith(script);
-  await vi.waitFor(async () => expect((await look(system)).bypasses).toEqual([expect.stringMatching(text)]), PATIENCE);
+  await vi.waitFor(async () => expect((await sample(system)).bypasses).toEqual([expect.stringMatching(text)]), PATIENCE);
 });
 
 test('a connection that comes and goes is found', async () => {
@@ -72,14 +72,14 @@ test('a connection that comes and goes is found', async () => {
 
 test("links and the harness's own connections are no other way, but one of the load's threads is", async () => {
   const system = await launchWith(dial("link, '127.0.0.1'"));
-  expect(await look(system)).toEqual({ looks: 1, bypasses: [], unseen: [] });
+  expect(await sample(system)).toEqual({ looks: 1, bypasses: [], unseen: [] });
   const port = Number(system.members[0]?.directEndpoint.split(':')[1]);
   const own = connect(port, '127.0.0.1').on('error', () => {});
   await once(own, 'connect');
-  expect((await look(system, 'client')).bypasses).toEqual([]);
+  expect((await sample(system, 'client')).bypasses).toEqual([]);
   const script = `require('net').connect(${port}, '127.0.0.1', () => require('worker_threads').parentPort.postMessage(1))`;
   const load = new Worker(script, { eval: true });
   onTestFinished(async () => void (await load.terminate()));
   await once(load, 'message');
-  expect((await look(system, 'client')).bypasses).toEqual([`the load has a TCP connection to b at 127.0.0.1:${port}`]);
+  expect((await sample(system, 'client')).bypasses).toEqual([`the load has a TCP connection to b at 127.0.0.1:${port}`]);
 });

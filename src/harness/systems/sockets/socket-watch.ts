@@ -9,7 +9,7 @@ import { CLIENT, type Direction } from '../links/rule.ts';
 import type { Family } from '../members/process-family.ts';
 import type { SocketFindings, SocketWatch } from '../parts.ts';
 import type { LinkPort } from './bypasses.ts';
-import type { Look, LookRequest } from './look-worker.ts';
+import type { SocketSample, SampleRequest } from './sample-worker.ts';
 import type { OwnSockets } from './own-sockets.ts';
 
 export interface SocketWatchOptions {
@@ -21,13 +21,13 @@ export interface SocketWatchOptions {
 }
 
 /** A pause is this many times as long as the look before it, so that the members keep the CPU. */
-const PAUSE_PER_LOOK = 9;
+const PAUSE_PER_SAMPLE = 9;
 const SHORTEST_PAUSE_MS = 20;
 const LONGEST_PAUSE_MS = 500;
 
 export function watchSockets(blocked: readonly Direction[], options: SocketWatchOptions): SocketWatch {
   const stop = new AbortController();
-  const findings = lookUntil(stop.signal, blocked, options);
+  const findings = sampleUntil(stop.signal, blocked, options);
   return {
     stop() {
       stop.abort();
@@ -37,7 +37,7 @@ export function watchSockets(blocked: readonly Direction[], options: SocketWatch
 }
 
 /** Looks at least once. Never rejects. */
-async function lookUntil(
+async function sampleUntil(
   signal: AbortSignal,
   blocked: readonly Direction[],
   { familyOf, links, own, clock }: SocketWatchOptions,
@@ -46,28 +46,28 @@ async function lookUntil(
   const load = ends.delete(CLIENT) ? process.pid : undefined;
   const bypasses = new Set<string>();
   let unseen: readonly string[] | undefined;
-  let looks = 0;
+  let samples = 0;
   let worker: Worker | undefined;
   try {
-    worker = new Worker(entryPoint(new URL('./look-worker.ts', import.meta.url), import.meta.url), { execArgv: [] });
+    worker = new Worker(entryPoint(new URL('./sample-worker.ts', import.meta.url), import.meta.url), { execArgv: [] });
     do {
       const beganMs = clock.now();
       const running = [...ends].flatMap((member) => {
         const family = familyOf(member);
         return family ? [[member, family] as const] : [];
       });
-      worker.postMessage({ families: Object.fromEntries(running), load, blocked, links } satisfies LookRequest, []);
-      const [look] = (await once(worker, 'message')) as [Look];
-      for (const { from, inode, text } of look.bypasses) if (from !== CLIENT || !own.has(inode)) bypasses.add(text);
+      worker.postMessage({ families: Object.fromEntries(running), load, blocked, links } satisfies SampleRequest, []);
+      const [sample] = (await once(worker, 'message')) as [SocketSample];
+      for (const { from, inode, text } of sample.bypasses) if (from !== CLIENT || !own.has(inode)) bypasses.add(text);
       // A process that is ending cannot be read either, so only lasting gaps count.
-      unseen = (unseen ?? [...new Set(look.unseen)]).filter((gap) => look.unseen.includes(gap));
+      unseen = (unseen ?? [...new Set(sample.unseen)]).filter((gap) => sample.unseen.includes(gap));
       // The first look includes the start of the thread.
-      const pauseMs = ++looks === 1 ? 0 : PAUSE_PER_LOOK * (clock.now() - beganMs);
+      const pauseMs = ++samples === 1 ? 0 : PAUSE_PER_SAMPLE * (clock.now() - beganMs);
       await sleep(clock, Math.min(Math.max(pauseMs, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS), signal).catch(() => {});
     } while (!signal.aborted);
   } catch (error) {
     unseen = [...(unseen ?? []), `their sockets after an error: ${errorMessage(error)}`];
   }
   await worker?.terminate();
-  return { looks, bypasses: [...bypasses], unseen };
+  return { looks: samples, bypasses: [...bypasses], unseen };
 }

@@ -31,8 +31,8 @@ export function composeVersions(): ComposeVersion[] {
   ];
 }
 
-export function docker(...words: string[]): string {
-  return execFileSync('docker', words, { encoding: 'utf8', stdio: 'pipe' }).trim();
+export function docker(...args: string[]): string {
+  return execFileSync('docker', args, { encoding: 'utf8', stdio: 'pipe' }).trim();
 }
 
 /** Names of what the runs of a system have left in the engine. */

@@ -35,9 +35,9 @@ export function inside<Module>(module: URL, more: readonly string[] = []): Calle
   return async (name, ...rest) => {
     const folder = makeTemporaryFolder('disk-test');
     try {
-      const words = [process.execPath, fileURLToPath(import.meta.url), module.href, name, JSON.stringify([folder, ...rest])];
+      const args = [process.execPath, fileURLToPath(import.meta.url), module.href, name, JSON.stringify([folder, ...rest])];
       const options = { timeout: 110_000, killSignal: 'SIGKILL', maxBuffer: 2 ** 26 } as const;
-      return JSON.parse((await promisify(execFile)('unshare', [...UNSHARE, ...more, ...words], options)).stdout);
+      return JSON.parse((await promisify(execFile)('unshare', [...UNSHARE, ...more, ...args], options)).stdout);
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }

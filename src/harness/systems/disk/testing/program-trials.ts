@@ -20,7 +20,7 @@ interface Program {
   readonly write: (acknowledged: () => void) => Promise<unknown>;
 }
 
-const output = async (...[program = '', ...words]: string[]) => (await promisify(execFile)(program, words, { cwd: '/' })).stdout;
+const output = async (...[program = '', ...args]: string[]) => (await promisify(execFile)(program, args, { cwd: '/' })).stdout;
 const NOBODY = isRoot ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : [];
 export const POSTGRES = dirname(globSync('/usr/lib/postgresql/*/bin/initdb').at(-1) ?? '/missing/initdb');
 
@@ -38,8 +38,8 @@ async function converse(port: number, greeting: string, request: string, answer:
 }
 
 async function countLines(command: readonly string[], acknowledged: () => void) {
-  const [program = '', ...words] = command;
-  for await (const _ of createInterface(spawn(program, words, { cwd: '/', stdio: ['ignore', 'pipe', 'ignore'] }).stdout))
+  const [program = '', ...args] = command;
+  for await (const _ of createInterface(spawn(program, args, { cwd: '/', stdio: ['ignore', 'pipe', 'ignore'] }).stdout))
     acknowledged();
 }
 
@@ -69,8 +69,8 @@ const PROGRAMS = {
   postgres: (): Program => ({
     prepare(folder) {
       if (isRoot) chownSync(folder, 65_534, 65_534);
-      const [program, ...words] = [...NOBODY, `${POSTGRES}/initdb`, '--no-sync', '-U', 'test', '-A', 'trust', folder];
-      execFileSync(program, words, { cwd: '/' });
+      const [program, ...args] = [...NOBODY, `${POSTGRES}/initdb`, '--no-sync', '-U', 'test', '-A', 'trust', folder];
+      execFileSync(program, args, { cwd: '/' });
     },
     command: [
       ...NOBODY,
@@ -134,8 +134,8 @@ export async function powerFailures(parent: string, name: ProgramName, rounds: n
   const program = PROGRAMS[name]();
   program.prepare?.(folder);
   const start = async () => {
-    const [command = '', ...words] = program.command;
-    const child = spawn(command, words, { cwd: folder, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
+    const [command = '', ...args] = program.command;
+    const child = spawn(command, args, { cwd: folder, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
     let [log, found] = ['', NaN];
     child.stderr.on('data', (chunk) => (log += chunk));
     const ended = once(child, 'exit');

@@ -27,7 +27,7 @@ export interface RemoteEngine {
   /** Words before a command that runs on the engine's machine. */
   readonly onEngine: Command;
   /** Runs `docker` against the engine. Resolves with the trimmed output. */
-  docker(...words: string[]): Promise<string>;
+  docker(...args: string[]): Promise<string>;
   /** Copies images from the engine that this process uses. */
   load(...images: string[]): Promise<void>;
   /** Also removes everything that was in the engine. */
@@ -51,7 +51,7 @@ export async function startRemoteEngine(): Promise<RemoteEngine> {
   ]);
   const onClient: Command = ['nsenter', `--target=${client.pid}`, '--net'];
   const onEngine: Command = ['nsenter', `--target=${machine.pid}`, '--net', '--mount'];
-  const shell = ([name, ...words]: Command, script: string) => run(name, [...words, 'sh', '-ec', script]);
+  const shell = ([name, ...args]: Command, script: string) => run(name, [...args, 'sh', '-ec', script]);
   await shell(onClient, `ip link add eth0 type veth peer name eth0 netns ${machine.pid}`);
   await shell(onClient, `ip address add ${CLIENT_ADDRESS}/24 dev eth0; ip link set eth0 up`);
   await shell(onEngine, `ip address add ${ENGINE_ADDRESS}/24 dev eth0; ip link set eth0 up`);
@@ -81,7 +81,7 @@ export async function startRemoteEngine(): Promise<RemoteEngine> {
     socket: `/proc/${machine.pid}/root${socket}`,
     onClient,
     onEngine,
-    docker: async (...words) => (await run(onEngine[0], [...dockerThere.slice(1), ...words])).stdout.trim(),
+    docker: async (...args) => (await run(onEngine[0], [...dockerThere.slice(1), ...args])).stdout.trim(),
     async load(...images) {
       for (const image of images) await run('sh', ['-c', 'docker save "$0" | "$@" load', image, ...dockerThere]);
     },
@@ -120,7 +120,7 @@ async function makeCertificates(parent: string): Promise<string> {
   const folder = join(parent, 'certs');
   mkdirSync(folder);
   const request = 'req -x509 -days 1 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256';
-  const openssl = (words: string) => run('openssl', `${request} ${words}`.split(' '), { cwd: folder });
+  const openssl = (args: string) => run('openssl', `${request} ${args}`.split(' '), { cwd: folder });
   await openssl('-subj /CN=authority -keyout ca-key.pem -out ca.pem');
   await openssl(
     `-subj /CN=docker -keyout key.pem -out cert.pem -CA ca.pem -CAkey ca-key.pem -addext subjectAltName=IP:${ENGINE_ADDRESS}`,

@@ -34,7 +34,7 @@ export interface AgentPods extends AsyncDisposable {
 }
 
 const REMOVAL_LIMIT_MS = 20_000;
-const REMOVAL_LOOK_MS = 250;
+const REMOVAL_POLL_MS = 250;
 
 const PERMISSIONS: readonly Permission[] = [
   { verb: 'create', resource: 'jobs', group: 'batch', purpose: 'starting the agents' },
@@ -128,7 +128,7 @@ async function removeJob(access: ApiAccess, view: JobView, { job: { name }, cloc
     // The cluster deletes pods and secret in the background.
     const deleted = config.makeApiClient(BatchV1Api).deleteNamespacedJob({ name, namespace, propagationPolicy: 'Background' });
     await answered(access, `delete the job ${name} in ${namespace}, so the cluster will do it later`, deleted);
-    const limits = { intervalMs: REMOVAL_LOOK_MS, timeoutMs: REMOVAL_LIMIT_MS };
+    const limits = { intervalMs: REMOVAL_POLL_MS, timeoutMs: REMOVAL_LIMIT_MS };
     const areGone = await poll(clock, limits, async () => (await view.pods()).length === 0);
     if (!areGone) onStep(`the cluster is still removing the pods of the job ${name} in ${namespace}`);
   } catch (error) {

@@ -21,7 +21,7 @@ const KIND = { group: 'chaos-mesh.org', version: 'v1alpha1', plural: 'networkcha
 /** Time after which Chaos Mesh ends the disturbance itself, in case this process has died. */
 const LONGEST = '15m';
 const LIMIT_MS = 30_000;
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 interface NetworkChaos {
   readonly status?: {
@@ -119,7 +119,7 @@ export class ChaosMesh {
 
   async #until(problem: string, holds: () => Promise<boolean>, reason = () => ''): Promise<void> {
     // `poll` does not get the signal, so that an interrupted run still checks once.
-    const hasHeld = await poll(this.#clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: LIMIT_MS }, async () => {
+    const hasHeld = await poll(this.#clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: LIMIT_MS }, async () => {
       if (await holds()) return true;
       if (this.#signal?.aborted === true) throw new KubernetesError(`${problem} before the run was interrupted`);
       return false;

@@ -45,7 +45,7 @@ done 2>/dev/null`;
 
 const CONTAINER = 'killer';
 const START_MS = 60_000;
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 /** Load balancers close idle connections. */
 const KEEP_ALIVE_MS = 20_000;
 /** For a pod whose run was killed before it connected. Any other ends when its input closes. */
@@ -147,7 +147,7 @@ export class NodeKiller {
 
   async #runs(clock: Clock, signal: AbortSignal): Promise<void> {
     const [access, name] = [this.#access, nameOf(this.#pod)];
-    const isRunning = await poll(clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: START_MS, signal }, async () => {
+    const isRunning = await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: START_MS, signal }, async () => {
       const read = access.config.makeApiClient(CoreV1Api).readNamespacedPod({ name, namespace: access.namespace });
       const { status } = await answered(access, `ask for the pod ${name}`, read);
       const { running, terminated, waiting } = status?.containerStatuses?.find((each) => each.name === CONTAINER)?.state ?? {};

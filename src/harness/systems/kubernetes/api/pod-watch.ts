@@ -62,7 +62,7 @@ export class PodWatch {
    * Adds the pods that the watch has not reported. Unlike `refresh`, it skips no change of the others,
    * such as an exit code that is there only just before a pod is gone. Never rejects.
    */
-  async lookForNew(): Promise<void> {
+  async pollForNewPods(): Promise<void> {
     const list = await this.#fetch(this.#stopped.signal).catch(() => undefined);
     for (const pod of list?.items ?? []) if (!this.#everSeen.has(uidOf(pod))) this.#changed(pod, false);
   }

@@ -23,7 +23,7 @@ export interface JobView {
   readonly warnings: (name: string) => Promise<readonly CoreV1Event[]>;
 }
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /** Warnings that only repeat a pod's status, or that hold nothing up. */
 const NO_NEWS = /^(Error: (ErrImagePull|ImagePullBackOff)|Startup probe failed|MountVolume.SetUp failed for volume "token")/;
@@ -33,7 +33,7 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
   const said = new Set<string>();
   let pods: readonly V1Pod[] = [];
   let state = '';
-  const all = await poll(clock, { intervalMs: LOOK_EVERY_MS, timeoutMs: job.startLimitMs, signal }, async () => {
+  const all = await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: job.startLimitMs, signal }, async () => {
     let silence: string | undefined;
     // The API server may be back in a moment.
     pods = await view.pods().catch((error: Error) => {

@@ -21,9 +21,9 @@ const methods = {
   counters: () => control.counters(),
   probe: (direction: Direction, messages: number, timeoutMs: number) => control.probe(direction, messages, timeoutMs),
   /** Starts a program at a member, or where the load is. */
-  async start(at: string, words: readonly string[]) {
+  async start(at: string, args: readonly string[]) {
     const enter = at === CLIENT ? [] : network.enter(at);
-    const child = spawn(tool('setpriv'), ['--pdeathsig=KILL', ...enter, ...words], { stdio: ['pipe', 'pipe', 'inherit'] });
+    const child = spawn(tool('setpriv'), ['--pdeathsig=KILL', ...enter, ...args], { stdio: ['pipe', 'pipe', 'inherit'] });
     const lines: string[] = [];
     createInterface(child.stdout).on('line', (line) => lines.push(line));
     return started.push({ child, lines, ended: new Promise((resolve) => child.on('close', resolve)) }) - 1;
@@ -42,8 +42,8 @@ const methods = {
 
 export type Lab = typeof methods;
 
-process.on('message', ({ id, name, words }: { id: number; name: keyof Lab; words: never[] }) => {
-  (methods[name] as (...all: never[]) => Promise<unknown>)(...words).then(
+process.on('message', ({ id, name, args }: { id: number; name: keyof Lab; args: never[] }) => {
+  (methods[name] as (...all: never[]) => Promise<unknown>)(...args).then(
     (value) => process.send?.({ id, value }),
     (error: unknown) => process.send?.({ id, error: errorMessage(error) }),
   );

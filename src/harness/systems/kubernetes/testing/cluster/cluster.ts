@@ -42,8 +42,8 @@ export class TestNamespace implements AsyncDisposable {
   }
 
   /** Returns what it printed. */
-  kubectl(...words: string[]): Promise<string> {
-    return this.#kubectl(words, '');
+  kubectl(...args: string[]): Promise<string> {
+    return this.#kubectl(args, '');
   }
 
   async apply(...items: readonly object[]): Promise<void> {
@@ -76,9 +76,9 @@ export class TestNamespace implements AsyncDisposable {
     await this.kubectl('delete', 'namespace', this.name, '--wait=false');
   }
 
-  async #kubectl(words: readonly string[], input: string): Promise<string> {
+  async #kubectl(args: readonly string[], input: string): Promise<string> {
     const options = [`--kubeconfig=${cluster.kubeconfig}`, `--cache-dir=${join(folder, 'cache')}`, `--namespace=${this.name}`];
-    const running = promisify(execFile)('kubectl', [...options, ...words], { maxBuffer: 2 ** 26 });
+    const running = promisify(execFile)('kubectl', [...options, ...args], { maxBuffer: 2 ** 26 });
     running.child.stdin?.on('error', () => {}).end(input);
     return (await running).stdout;
   }

@@ -24,7 +24,7 @@ const KUBELET_WANTS = {
 const START_TIMEOUT_MS = 180_000;
 
 const folder = process.argv[2] ?? '';
-const run = (program: string, ...words: string[]) => execFileSync(program, words, { stdio: ['ignore', 'ignore', 'inherit'] });
+const run = (program: string, ...args: string[]) => execFileSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
 
 function fail(message: string): never {
   process.stderr.write(`${message}\n`);
@@ -60,9 +60,9 @@ function makeNetwork({ node, services }: Addresses): void {
   writeFileSync('/proc/sys/kernel/hostname', 'node');
 }
 
-function kubectl(...words: string[]): boolean {
+function kubectl(...args: string[]): boolean {
   const options = [`--kubeconfig=${join(folder, 'kubeconfig')}`, `--cache-dir=${join(folder, 'cache')}`, '--request-timeout=10s'];
-  return spawnSync('kubectl', [...options, ...words], { stdio: 'ignore' }).status === 0;
+  return spawnSync('kubectl', [...options, ...args], { stdio: 'ignore' }).status === 0;
 }
 
 async function until(what: string, isSo: () => boolean): Promise<void> {

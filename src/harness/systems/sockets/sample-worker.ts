@@ -5,19 +5,19 @@ import type { Direction } from '../links/rule.ts';
 import { type Bypass, bypassesOf, type LinkPort } from './bypasses.ts';
 import { type Owners, SocketReader } from './socket-reader.ts';
 
-export interface LookRequest extends Owners {
+export interface SampleRequest extends Owners {
   readonly blocked: readonly Direction[];
   readonly links: readonly LinkPort[];
 }
 
-export interface Look {
+export interface SocketSample {
   readonly bypasses: readonly Bypass[];
   readonly unseen: readonly string[];
 }
 
 const reader = new SocketReader();
-parentPort?.on('message', (request: LookRequest) => {
+parentPort?.on('message', (request: SampleRequest) => {
   const sockets = reader.read(request);
-  const look: Look = { bypasses: bypassesOf(sockets, request.blocked, request.links), unseen: sockets.unseen };
-  parentPort?.postMessage(look, []);
+  const sample: SocketSample = { bypasses: bypassesOf(sockets, request.blocked, request.links), unseen: sockets.unseen };
+  parentPort?.postMessage(sample, []);
 });
