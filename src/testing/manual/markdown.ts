@@ -25,6 +25,15 @@ export function linkTo(name: string): string {
   return `[${code(name)}](#${name.toLowerCase()})`;
 }
 
+/** Returns a link to a heading of the same page that is plain text. The anchor is made as on GitHub. */
+export function linkToHeading(heading: string): string {
+  const anchor = heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+  return `[${heading}](#${anchor})`;
+}
+
 /** Makes a comment or a help text safe for Markdown, with a line for each paragraph. */
 export function prose(text: string): string {
   return text

@@ -215,9 +215,10 @@ function weightRow(operation: string, schema: z.ZodType | undefined): Row {
   };
 }
 
-function pluralizeType(text: string): string {
+/** Puts each alternative of a type's description into the plural: 'strings, or lists of numbers'. */
+export function pluralizeType(text: string): string {
   const short = text.replaceAll(/(?<=function)( (of|that returns|and) \[.*?\))+/g, '');
-  return short.replaceAll(/(?<=^|, | or )(whole number|[a-z]+)(?<!s|anything)\b/g, '$1s');
+  return short.replaceAll(/(?<=^|, | or )(?!or )(whole number|[a-z]+)(?<!s|anything)\b/g, '$1s');
 }
 
 /** `string & {}`, which lets editors suggest some texts and allows all. */
