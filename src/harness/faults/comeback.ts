@@ -12,8 +12,8 @@ const OUTCOME_TEXTS = {
 } as const;
 
 /**
- * Starts members again at the same time. One that does not become ready is a casualty, and no
- * failure of the fault.
+ * Starts members again at the same time. A member that does not become ready counts against the system, not
+ * against the fault.
  */
 export class Comeback {
   readonly #processes: ProcessControl;
@@ -44,7 +44,7 @@ export class Comeback {
     return this.#outcomes.get(member) === 'ready';
   }
 
-  /** What became of each member. It holds only if its start was seen to succeed or fail. */
+  /** Says for each member whether it came back. The evidence holds only if the start was seen to succeed or fail. */
   evidence(members: readonly string[]): Evidence[] {
     return members.map((member) => {
       const outcome = this.#outcomes.get(member);

@@ -41,7 +41,7 @@ export const fullDisk = defineFault({
     await toEach(
       members,
       async (member) => {
-        // Watched first, because the disk may be written at once.
+        // The member's exit is watched first, because the disk may be written at once.
         void processes.ended(member).then((how) => endings.set(member, how));
         await disks.inject(member, { inject: 'full-disk' }).catch((error: unknown) => {
           // The member may end before it answers.

@@ -60,7 +60,7 @@ export function defineAlias<
 export interface MemberRules<Observation> {
   /** Observes each member's rule once more, and then lifts it. */
   readonly end: () => Promise<void>;
-  /** By member. `end` fills it. */
+  /** The observation for each member. Empty until `end` is called. */
   readonly observed: ReadonlyMap<string, Observation>;
 }
 

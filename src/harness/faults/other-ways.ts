@@ -1,4 +1,4 @@
-// The part of a blockage's proof that looks at the members: did the two sides have another way?
+// Turns samples of the members' sockets into evidence that no connection bypassed a partition or a hold.
 
 import { plural } from '../../runtime/numbers.ts';
 import type { SocketFindings } from '../systems/parts.ts';

@@ -8,7 +8,7 @@ import { type Evidence, evidence } from './evidence.ts';
 
 /** A proof names this many directions, and counts the rest if those are several. */
 const MAX_NAMED = 4;
-/** A delay that loses a larger share of its packets is another fault than the one asked for. */
+/** Largest share of packets that a delay may lose. Beyond it, the fault is packet loss and is not proven. */
 const MAX_OVERFLOW = 0.01;
 
 export function isOnPackets(readings: readonly DirectionReading[]): boolean {

@@ -98,7 +98,7 @@ export const partition = defineNetworkFault({
   },
 });
 
-/** Each shape within each service, and each leader or other member apart from everybody. */
+/** Returns the options for a hunt: each shape within each service, and each leader or member cut off from all others. */
 function everyPartition(everybody: readonly Member[]): Record<string, unknown>[] {
   const services = servicesOf(everybody);
   const shapes = services.flatMap((service) =>

@@ -28,7 +28,7 @@ export const powerFailure = defineFault({
   async begin({ options: { torn }, members, everybody, system, leaders, random }) {
     const victims = members.map((member) => ({ member, tornSeed: torn ? random.uint32() : undefined }));
     let endSilence: (() => Promise<void>) | undefined;
-    // The disks stop first. A member that hears nothing any more would soon have synced everything.
+    // The disks stop first. Otherwise a member that receives no more requests would soon have synced everything.
     const goSilent = async (): Promise<void> => {
       endSilence = await silence(members, [...everybody.map(({ id }) => id), CLIENT], system);
     };
@@ -37,7 +37,7 @@ export const powerFailure = defineFault({
       await Promise.allSettled(members.map((member) => system.processes.restart(member)));
       throw error;
     });
-    // One that was down already belongs to another fault, which will start it.
+    // A member that was already down belongs to another fault, which will start it.
     const killed = losses.flatMap(({ member, how }) => (how === undefined ? [] : [member]));
     const comeback = new Comeback(system.processes);
     return {
@@ -58,8 +58,8 @@ export const powerFailure = defineFault({
 });
 
 /**
- * A killed process closes its connections, but a machine without power says nothing. Resolves with
- * the function that ends the silence, or with undefined if nothing carries the traffic.
+ * A killed process closes its connections, but a machine without power sends nothing. Resolves with the function
+ * that ends the silence, or with undefined if nothing carries the traffic.
  */
 async function silence(
   members: readonly string[],

@@ -31,18 +31,18 @@ export interface FaultScheduleOptions {
   readonly originMs: number;
   /** `atMs` counts from the start of the scenario, here and below. */
   readonly onStart: (atMs: number, fault: ScheduledFault) => void;
-  /** Called with the same object when the fault is in effect, unless it failed. */
+  /** Called with the object that `onStart` received, when the fault is in effect, unless it failed. */
   readonly onCarriedOut: (atMs: number, fault: ScheduledFault, threat: ThreatToLeaders) => void;
-  /** Called with the same object. */
+  /** Called with the object that `onStart` received, when the fault has ended. */
   readonly onEnd: (atMs: number, fault: ScheduledFault) => void;
   /** When aborted, no further fault begins, and running ones end at once. */
   readonly signal: AbortSignal;
 }
 
-/** Compared by identity. */
+/** Names a fault in the callbacks. Receivers compare these objects by identity. */
 export interface ScheduledFault {
   readonly kind: string;
-  /** As in the scenario. */
+  /** The target as the scenario names it. */
   readonly target: string;
 }
 
@@ -58,7 +58,7 @@ export interface ThreatToLeaders {
 export type FaultRecord = Pick<FaultWindow, 'kind' | 'target' | 'nodes' | 'startMs' | 'endMs' | 'proof'> & {
   /** See `FaultDefinition.excuses`. */
   readonly excuses?: readonly Casualty['what'][];
-  /** Set if it starts its members when it ends. */
+  /** Set if the fault restarts its members when it ends. */
   readonly restarts?: true;
 };
 
@@ -74,7 +74,7 @@ export interface FaultsOutcome {
  * has no proof.
  */
 export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOutcome> {
-  /** With the members that each acts on. */
+  /** The faults in force, with the members that each acts on. */
   const lasting = new Map<ValidFault, readonly string[]>();
   const skipped: SkippedFault[] = [];
   const records = await Promise.all(
@@ -104,14 +104,14 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
   return { faults: records.filter((record) => record !== undefined), skipped };
 }
 
-/** Says what the running system turned out to lack. */
+/** Returns the reason if the running system lacks a part that the fault needs. */
 function withoutMeans({ kind }: ValidFault, { system }: FaultSurroundings): string | undefined {
   return faultKind(kind)
     .needs.map((part) => system.unavailable?.[part])
     .find((reason) => reason !== undefined);
 }
 
-/** Empty for a fault on traffic, and if its target means nobody now. */
+/** Returns the members that a fault acts on. Returns none for a fault on traffic, or if the target matches no member now. */
 function victimsOf(fault: ValidFault, surroundings: FaultSurroundings): readonly string[] {
   const { target } = fault;
   if (target === undefined || !isOnMembers(fault)) return [];
@@ -133,13 +133,13 @@ function inTheWay(
   return other && `the ${other.kind} of ${subjectOf(other)} had not ended yet`;
 }
 
-/** Nothing is left to disturb. Only a new beginning without data may still help. */
+/** Returns a reason to skip a fault whose members are all down for good. A wipe still runs, because it may revive them. */
 function goneAlready(fault: ValidFault, victims: readonly string[], fallen: readonly string[]): string | undefined {
   const isGone = victims.length > 0 && victims.every((member) => fallen.includes(member));
   return isGone && !deletesData(fault) ? `${victims.join(', ')} had not come back` : undefined;
 }
 
-/** Decided only now, when roles are known. */
+/** Returns a reason to skip an optional fault. Roles are known only at the time when the fault begins. */
 function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen: readonly string[]): string | undefined {
   if (fallen.length > 0) return `${fallen.join(', ')} had not come back`;
   return lacksLeader(fault, surroundings) ? 'nobody led at that moment' : obstacleTo(fault, surroundings);
@@ -152,7 +152,7 @@ const SLOW_BEGINNING_MS = 1_000;
 async function runFault(fault: ValidFault, surroundings: FaultSurroundings, options: FaultScheduleOptions): Promise<FaultRecord> {
   const { clock, originMs, signal } = options;
   const startMs = clock.now() - originMs;
-  // Reported first, because effects on the load belong to the fault from its first moment.
+  // The start is reported first, because effects on the load belong to the fault from its first moment.
   const scheduled = { kind: fault.kind, target: subjectOf(fault) };
   options.onStart(startMs, scheduled);
   let active: ActiveFault | undefined;

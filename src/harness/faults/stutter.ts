@@ -45,7 +45,7 @@ export const stutter = defineFault({
       (member) => pausing.resume(member),
     );
     const alternating = forAll(members, alternate);
-    // `end` throws its error.
+    // `end` rethrows the error of this loop.
     alternating.catch(() => {});
     return {
       async end() {

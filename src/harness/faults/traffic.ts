@@ -26,7 +26,7 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: Choice
 
 /** A member on both sides stays on the first: ['leader', 'all'] is the leader and the others. */
 export function trafficBetween([one, other]: readonly [string, string], surroundings: Choice): Traffic {
-  // Whoever is cut off from all is cut off from bystanders too.
+  // Here 'all' includes the bystanders, which that selector otherwise leaves out.
   const everybody = surroundings.everybody.map(({ id }) => id);
   const membersOf = (side: string) => (side === LOAD ? [CLIENT] : side === 'all' ? everybody : chooseMembers(side, surroundings));
   const first = membersOf(one);

@@ -59,7 +59,7 @@ export class Declarations {
     return type.isUnionType() ? type.getTypes().flatMap((each) => this.alternatives(each)) : [type];
   }
 
-  /** The fields of all alternatives. One that some alternative lacks is optional. */
+  /** The fields of all alternatives. A field that some alternative lacks is optional. */
   fieldsOf(types: readonly Type[]): Field[] {
     const all = types.flatMap((type) => this.checker.getPropertiesOfType(type));
     return [...Map.groupBy(all, ({ name }) => name)].map(([name, symbols]) => ({
@@ -110,7 +110,7 @@ export class Declarations {
     return isRecord ? this.checker.getIndexInfosOfType(type)[0]?.valueType : undefined;
   }
 
-  /** Whether it is an object whose fields this repository declares. */
+  /** Whether the type is an object whose fields this repository declares. */
   hasOwnFields(type: Type): boolean {
     if (!(type.flags & (TypeFlags.Object | TypeFlags.Intersection)) || this.signatureOf(type) !== undefined) return false;
     const paths = this.checker.getPropertiesOfType(type).flatMap(({ declarations }) => declarations.map(({ path }) => path));
@@ -131,7 +131,7 @@ export class Declarations {
   }
 }
 
-/** Each question is a round trip to the compiler's process, and most are asked many times. */
+/** Caches the checker's results, because each call is a round trip to the compiler's process and most are repeated. */
 function remembering(checker: Checker): Checker {
   const answers = new Map<string, unknown>();
   return new Proxy(checker, {

@@ -51,7 +51,7 @@ export function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
 }
 
-/** Replaces what stands between `<!-- NAME -->` and `<!-- /NAME -->`. Throws if a part has no place. */
+/** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->`. Throws if a part has no place. */
 export function withParts(page: string, parts: Readonly<Record<string, string>>): string {
   return Object.entries(parts).reduce((text, [name, part]) => {
     const begin = `<!-- ${name} -->`;

@@ -10,7 +10,7 @@ import { blocks, code, linkTo, prose, table } from './markdown.ts';
 import { demandOf, innerOf, kindsOf, shapeOf } from './schemas.ts';
 
 export interface Row {
-  /** With the options that contain it: 'tls.ca', 'stages[].target', 'services.*.command'. */
+  /** The option's name, after those of the options that contain it: 'tls.ca', 'stages[].target', 'services.*.command'. */
   readonly path: string;
   readonly type: string;
   readonly byDefault: string;

@@ -1,4 +1,4 @@
-// The generated parts of docs/reference but for cli.md, by the names of their places.
+// Generates the parts of all pages in docs/reference except cli.md. Each part is named like its marker in the page.
 
 import type { Type } from 'typescript/unstable/sync';
 import type { z } from 'zod';
@@ -41,7 +41,7 @@ export class Pages {
     this.#tables = new OptionTables(source);
   }
 
-  /** What is wrong with the options of the pages that were made so far. */
+  /** The problems with the options of the pages that were made so far. */
   get problems(): string[] {
     return [...this.#tables.problems];
   }

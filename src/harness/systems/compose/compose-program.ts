@@ -11,14 +11,14 @@ export type Command = readonly [string, ...string[]];
 
 export interface CommandPlace {
   readonly cwd: string;
-  /** Added to ours. */
+  /** Variables to add to the environment of this process. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Compose, or a file for it, is not there. */
+/** Docker Compose is not installed, or one of its input files is missing. */
 export class MissingError extends LaunchError {}
 
-/** Characters. */
+/** Maximum number of characters of Compose's output in an error message. */
 const LONGEST_MESSAGE = 8_000;
 const READ_TIMEOUT_MS = 120_000;
 
@@ -38,7 +38,7 @@ export function installedCompose(): Command {
   );
 }
 
-/** Returns the output. It blocks, because validation is synchronous. @throws LaunchError */
+/** Returns the output. The call blocks, because validation is synchronous. @throws LaunchError */
 export function askCompose(command: Command, { cwd, env }: CommandPlace): string {
   try {
     return runProgramSync(command, { cwd, env: { ...process.env, ...env }, timeoutMs: READ_TIMEOUT_MS });

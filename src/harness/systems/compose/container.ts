@@ -1,4 +1,4 @@
-// The container of a member or job, which Compose has created, and what the engine says of it.
+// The container of a member or job, which Compose has created, and its state in the engine.
 
 import { text } from 'node:stream/consumers';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -24,16 +24,16 @@ const ASK_AGAIN_MS = 100;
 export class ServiceContainer {
   readonly #engine: ContainerRuntimeClient;
   readonly #clock: Clock;
-  /** Attached before the container starts, so that no line and no end is missed. */
+  /** Handle for the first start. It is attached beforehand, so that no output and no exit is missed. */
   #first: ContainerHandle | undefined;
-  /** By the engine's clock: when the life that we watch began, and when the last one ended. */
+  /** Times of the container's latest start and latest exit, by the engine's clock. */
   #startedMs: number;
   #endedMs = 0;
   readonly member: string;
-  /** From before its first start. */
+  /** The result of inspecting the container before its first start. */
   readonly created: ContainerFacts;
 
-  /** Call it before Compose starts the container. @throws LaunchError */
+  /** Call this before Compose starts the container. @throws LaunchError */
   static async of(project: ComposeProject, member: string, clock: Clock): Promise<ServiceContainer> {
     const { engine } = project;
     const created = await engine.container.getById(await project.containerOf(member)).inspect();
@@ -55,12 +55,12 @@ export class ServiceContainer {
     this.created = created;
   }
 
-  /** Whether the engine may start it again after it has ended by itself. */
+  /** Whether the engine may restart the container after it has exited by itself. */
   get hasRestartPolicy(): boolean {
     return !['', 'no'].includes(this.created.HostConfig.RestartPolicy?.Name ?? '');
   }
 
-  /** @throws LaunchError if it is gone */
+  /** @throws LaunchError if the container is gone */
   inspect(): Promise<ContainerFacts> {
     return this.#engine.container
       .getById(this.created.Id)
@@ -70,7 +70,7 @@ export class ServiceContainer {
       });
   }
 
-  /** The first time, it waits until Compose has started it. Later, it starts it. @throws LaunchError */
+  /** The first call waits until Compose has started the container. Later calls start it. @throws LaunchError */
   async run(signal: AbortSignal): Promise<ContainerHandle> {
     const first = this.#first;
     if (first === undefined) {
@@ -84,8 +84,9 @@ export class ServiceContainer {
   }
 
   /**
-   * Call it when the body of `run` or `restarted` has ended. The engine may have started the
-   * container again by then, and Docker 20.10 reports exit code 0. Only its events know better.
+   * Returns how the container really ended. Call this when the handle from `run` or `restarted` has ended. The
+   * engine may have started the container again by then, and Docker 20.10 reports exit code 0. Only the engine's
+   * events have the true exit code.
    */
   async endOf(told: ProcessEnd): Promise<ProcessEnd> {
     if (!this.hasRestartPolicy) return told;
@@ -100,13 +101,16 @@ export class ServiceContainer {
     return told.code === 0 ? endOfExitCode(Number(death.Actor.Attributes.exitCode)) : told;
   }
 
-  /** Call it after `endOf`. Undefined if the engine does not start it again, or after `signal`. */
+  /**
+   * Waits for the engine to restart the container. Returns undefined if it does not, or if `signal` is aborted.
+   * Call this after `endOf`.
+   */
   async restarted(signal: AbortSignal): Promise<ContainerHandle | undefined> {
     let followed: { readonly handle: ContainerHandle; readonly startedAt: string } | undefined;
     while (this.hasRestartPolicy) {
       const facts = await this.inspect().catch(() => undefined);
       const isUp = facts?.State.Running === true && !facts.State.Restarting;
-      // Had it ended meanwhile, the body might have the output of one life and the end of another.
+      // If the container had restarted meanwhile, the handle could mix the output of one start with the exit of another.
       if (followed !== undefined && isUp && facts.State.StartedAt === followed.startedAt) {
         this.#startedMs = Date.parse(followed.startedAt);
         return followed.handle;
@@ -121,7 +125,7 @@ export class ServiceContainer {
     return undefined;
   }
 
-  /** Lets go of a container that never started. */
+  /** Detaches from a container that never started. */
   leave(): void {
     this.#first?.leave();
   }

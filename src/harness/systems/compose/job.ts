@@ -16,7 +16,7 @@ export interface JobOptions extends Pick<ServerProcessOptions, 'logFile' | 'cloc
 
 export const JOB_WITHIN_MS = 600_000;
 
-/** `start` resolves when it has ended well. */
+/** `start` resolves when the job has exited with code 0. */
 export class Job extends ServerProcess {
   readonly #options: JobOptions;
   #ended: Promise<ProcessEnd> | undefined;
@@ -29,7 +29,7 @@ export class Job extends ServerProcess {
   protected async spawn(): Promise<ProcessHandle> {
     const { container, stopping } = this.#options;
     const handle = new ServiceHandle(container, await container.run(stopping));
-    // These policies also repeat a job that has ended well.
+    // The other restart policies would also repeat a job that has succeeded.
     if (container.created.HostConfig.RestartPolicy?.Name !== 'on-failure') handle.settle();
     this.#ended = handle.ended;
     return handle;

@@ -31,16 +31,16 @@ export interface ComposeFileOptions extends Pick<
   LaunchContext,
   'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults' | 'signal'
 > {
-  /** For the jitter of faults. Default 0. */
+  /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
   readonly system: ValidComposeFile;
-  /** Receives choices that may surprise. Default: they go to standard error. */
+  /** Receives notes on choices that may surprise the user. Default: they go to standard error. */
   readonly onNote?: (note: string) => void;
 }
 
 export interface LaunchedCompose {
   readonly running: ComposeSystem;
-  /** With the ports of the images. */
+  /** The services, including the ports that their images expose. */
   readonly outline: readonly ServiceOutline[];
   /** The service that requests by path go to. Undefined if none has a port. */
   readonly front: string | undefined;
@@ -75,7 +75,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
 interface Attempt extends ComposeFileOptions {
   readonly onNote: (note: string) => void;
   readonly engine: ContainerRuntimeClient;
-  /** Of the project. */
+  /** Name of the Compose project. */
   readonly name: string;
   readonly random: Random;
   readonly read: ReadProject;
@@ -149,8 +149,8 @@ function chosenFront(
 }
 
 /**
- * A port of our choice is tried again. For the file's own, other ports are no way out: a client that
- * names it would reach the other program.
+ * Rethrows the error, with advice if a port that the compose file publishes is in use. A port that the run chose
+ * is retried elsewhere. A published port cannot move, because clients that name it would reach the other program.
  */
 function explainTakenPort(error: Error, ours: readonly number[]): never {
   const [, port] =

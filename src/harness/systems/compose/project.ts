@@ -34,7 +34,7 @@ export class ComposeProject {
     };
   }
 
-  /** Comes before each command that has a new model. @throws LaunchError after `cancel` */
+  /** Writes the model. Call this before each command that has a new model. @throws LaunchError after `cancel` */
   async write(model: ComposeModel): Promise<void> {
     this.#refuseIfCancelled();
     await writeFile(this.#options.files, JSON.stringify(model));
@@ -51,7 +51,7 @@ export class ComposeProject {
   async create(given: ComposeModel): Promise<void> {
     const model = structuredClone(given);
     const left = new Map(Object.entries(model.services ?? {}));
-    // Compose v1 silently drops 'service:NAME' unless that service runs. So it gets the container.
+    // Compose v1 silently drops 'service:NAME' unless that service runs. So the model names the container instead.
     while (left.size > 0) {
       const free = [...left].filter(([, service]) => sharedWith(service).every(({ other }) => !left.has(other)));
       if (free.length === 0) throw new LaunchError(`${[...left.keys()].join(', ')} share namespaces in a circle`);
@@ -124,7 +124,7 @@ export class ComposeProject {
 
   async #up(what: string, commandOptions: string[], services?: string[]): Promise<void> {
     this.#refuseIfCancelled();
-    // After a failure Testcontainers would remove the containers, which have the reason.
+    // After a failure Testcontainers would remove the containers, whose logs have the reason.
     const client = Object.assign(Object.create(this.engine.compose) as ContainerRuntimeClient['compose'], {
       down: () => Promise.resolve(),
     });

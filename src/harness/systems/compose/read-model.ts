@@ -14,7 +14,7 @@ import type { ValidComposeFile } from './options.ts';
 export type ComposeSource = Pick<ValidComposeFile, 'file' | 'profiles' | 'env' | 'envFile'>;
 
 export interface ReadProject {
-  /** Has only the services that run. */
+  /** The model, with only the services that will run. */
   readonly model: ComposeModel;
   readonly program: Command;
   /** The project's folder, which has its .env. */

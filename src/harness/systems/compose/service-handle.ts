@@ -1,5 +1,5 @@
-// A service's container as the body of a server. Many services end a few times until what they need
-// is there, and count on their restart policy. So a body outlasts such ends until it is `settled`.
+// The ProcessHandle of a service's container. Many services exit a few times until their dependencies are up, and
+// rely on their restart policy. The handle ignores such exits until `settle` is called.
 
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -17,7 +17,7 @@ export class ServiceHandle implements ProcessHandle {
   readonly #container: ServiceContainer;
   readonly #settled = new AbortController();
   #now: ContainerHandle;
-  /** Whether it has ended, and waits for the engine. */
+  /** Whether the container has exited, and waits for the engine to restart it. */
   isDown = false;
 
   constructor(container: ServiceContainer, first: ContainerHandle) {
@@ -30,12 +30,12 @@ export class ServiceHandle implements ProcessHandle {
     return this.#now.usage;
   }
 
-  /** From now on, the container's next end is that of the body. */
+  /** Makes the container's next exit resolve `ended`. */
   settle(): void {
     this.#settled.abort();
   }
 
-  /** After any signal but SIGKILL and the container's own, the engine would start it again. */
+  /** After any signal but SIGKILL and the container's own, the engine would restart the container. */
   kill(signal: StopSignal | 'SIGKILL'): void {
     const { StopSignal: own } = this.#container.created.Config as { StopSignal?: string };
     this.settle();

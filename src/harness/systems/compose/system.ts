@@ -33,7 +33,7 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   /** The service that requests by path go to. */
   readonly front: string | undefined;
   readonly packetFaults?: PacketFaults | undefined;
-  /** For the jitter of faults. Default 0. */
+  /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
   readonly onNote: (note: string) => void;
   /** Removes what the run has made in the engine. Never rejects. */
@@ -42,25 +42,25 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
 
 type ComposePlace = Place<Member, CommonDefinition> & Created;
 
-/** Added to the time that a health check may take. */
+/** Default time for a member to become ready, beyond the time that its health check may take. */
 const READY_WITHIN_MS = 60_000;
 /** Time for Compose's own work, besides its waits for dependencies. */
 const COMPOSE_WITHIN_MS = 30_000;
-/** When Compose gives up on a dependency, that member is about to say why. */
+/** Wait after Compose gives up on a dependency, so that the member's own error, which has the reason, comes first. */
 const REASON_WITHIN_MS = 3_000;
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
   readonly disconnecting: DisconnectControl;
-  /** About members that have ended, or have not become ready, without failing the launch. */
+  /** Notes on members that have ended, or have not become ready, without failing the launch. */
   readonly notes: string[] = [];
   readonly #options: ComposeSystemOptions;
   readonly #jobs: readonly Job[];
   readonly #stopping = new AbortController();
   /** The ports inside each member's container. */
   readonly #ports: ReadonlyMap<string, Readonly<Record<string, number>>>;
-  /** Names stay the same after a crash and a wipe. */
+  /** The container name of each member. Names stay the same after a crash and a wipe. */
   readonly #containers: ReadonlyMap<string, string>;
-  /** Compose may wait for each member and job in turn. */
+  /** Time limit for `compose up`, which may wait for each member and job in turn. */
   readonly #upWithinMs: number;
   #switch: ContainerSwitch | undefined;
   #switchStart: Promise<void> | undefined;
@@ -152,7 +152,10 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     });
   }
 
-  /** A member that has not started has no limit of its own. @throws LaunchError */
+  /**
+   * Starts the project with a time limit, because a member that has not started has no limit of its own.
+   * @throws LaunchError
+   */
   async #up(): Promise<void> {
     const problem = `Docker Compose has not started all services after ${formatDuration(this.#upWithinMs)}: it may still wait for a condition in depends_on`;
     try {
@@ -186,7 +189,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     });
   }
 
-  /** From now on, the load and the members' traffic cross the switch. */
+  /** Routes the load and the members' traffic through the switch. */
   async #connectSwitch(): Promise<void> {
     const carrier = this.#switch;
     if (carrier === undefined) return;
@@ -204,7 +207,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 }
 
-/** What a container has in a tmpfs ends with it. */
+/** Describes a restart for a proof. Data in a tmpfs is lost when the container exits. */
 function seenOfReturn({ created: { HostConfig: config, Mounts: mounts } }: ServiceContainer): string {
   const mounted = mounts.filter(({ Type: type }) => type === 'tmpfs').map(({ Destination: place }) => place);
   const lost = [...new Set([...Object.keys(config.Tmpfs ?? {}), ...mounted])];

@@ -1,5 +1,5 @@
-// A system of containers on its own network. Faults of the network act on its packets. Where they
-// cannot, links run as a process of this machine, which the containers reach by the way back.
+// A system of containers on its own network. Faults of the network act on its packets. Where they cannot, links
+// run as a process of this machine, which the containers connect back to.
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -25,7 +25,7 @@ import { tracingEnvironment, type TraceReceiverAddresses } from '../members/trac
 
 export interface ContainerSystemOptions extends LocalSystemOptions {
   readonly system: ValidContainers;
-  /** Undefined if members need not send spans. */
+  /** Where members send their spans. Undefined if they need not send any. */
   readonly tracing: TraceReceiverAddresses | undefined;
   readonly packetFaults?: PacketFaults | undefined;
 }
@@ -118,7 +118,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     );
   }
 
-  /** Undefined if links must do. */
+  /** Returns undefined if no fault needs the switch, or if links carry the faults instead. */
   async #startSwitch(): Promise<ContainerSwitch | undefined> {
     const { system, packetFaults: faults, links, logFolder, clock } = this.#options;
     const { engine, name: owner } = this.#means;

@@ -2,7 +2,7 @@
 
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 
-/** No helper program, no entry in the machine's table, and no look at a folder that nobody serves. */
+/** These flags skip helper programs and /etc/mtab, and avoid a stat of the folder while no FUSE server runs. */
 const PLAINLY = ['--internal-only', '--no-mtab', '--no-canonicalize'];
 
 /** With `default_permissions`, the kernel checks owners and modes as on any other disk. */
@@ -16,14 +16,14 @@ export function detachMount(folder: string): Promise<void> {
 }
 
 /**
- * Causes a request that no cache answers. Another process must do it: one that is killed while it
- * waits for its own reply never ends.
+ * Causes a FUSE request that bypasses all caches. Another process must send it, because a process that is killed
+ * while it waits for its own reply never exits.
  */
 export function knockAt(folder: string): Promise<void> {
   return run('stat', ['-f', folder]);
 }
 
-/** What programs change through mmap stays in the kernel until somebody asks for it. */
+/** Writes back the pages that programs changed through mmap. The kernel would otherwise keep them in memory. */
 export async function flushMappedPages(folder: string): Promise<void> {
   await run('sync', ['-f', folder]);
   // Newer kernels only begin those writes. Closing a file waits for them, and is no fsync that

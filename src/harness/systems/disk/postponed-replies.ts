@@ -30,7 +30,7 @@ export class PostponedReplies {
     this.#stopPolling ??= every(this.#clock, KILLED_POLL_MS, () => this.#answerKilled());
   }
 
-  /** From now on, nothing succeeds. */
+  /** Holds all waiting and future replies, as at a power failure. */
   freeze(): void {
     this.#frozen = true;
     for (const cancel of this.#waiting.values()) cancel();
@@ -59,7 +59,7 @@ export class PostponedReplies {
   }
 }
 
-/** Whatever ends a process leaves SIGKILL pending in each thread. Undefined if /proc does not say. */
+/** Every way of ending a process leaves SIGKILL pending in each thread. Undefined if /proc does not say. */
 function isKilled(thread: number): boolean | undefined {
   const pending = attempt(() => /^SigPnd:\s*(\w+)/m.exec(readFileSync(`/proc/${thread}/status`, 'latin1'))?.[1]);
   return pending === undefined ? undefined : ((BigInt(`0x${pending}`) >> BigInt(constants.signals.SIGKILL - 1)) & 1n) === 1n;

@@ -83,8 +83,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * The instant of a power failure. From now on, an fsync or a change of names waits until its
-   * process is killed. Kill the programs, and then call `loseUnsynced`.
+   * Marks the instant of a power failure. From now on, an fsync or a change of names waits until its process is
+   * killed. Kill the programs, and then call `loseUnsynced`.
    */
   async freeze(): Promise<void> {
     await this.#ask({ kind: 'freeze' });
@@ -125,7 +125,7 @@ export class SimulatedDisk {
     if (this.#mounted && this.#process.exitCode !== 0) await detachMount(this.#folder).catch(() => {});
   }
 
-  /** Until somebody looks, the kernel takes the folder for root's, whom a user namespace may not know. */
+  /** Stats the mount point. Until then the kernel assumes that root owns it, and a user namespace may not map root. */
   async #meetRoot(): Promise<void> {
     await stat(this.#folder).catch((error: unknown) => this.#fail(errorMessage(error)));
     if (this.#failure !== undefined) throw this.#failure;

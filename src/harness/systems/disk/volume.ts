@@ -25,7 +25,7 @@ export interface OpenFile {
 
 /** An fsync that has begun. */
 export interface Sync {
-  /** Undefined for a folder. */
+  /** The file that is synced. Undefined for a folder. */
   readonly file: OpenFile | undefined;
   readonly fails: boolean;
   /** False if nothing was written since the last fsync, so that a real disk would answer at once. */
@@ -35,7 +35,7 @@ export interface Sync {
 interface FileState {
   unsynced: UnsyncedData | undefined;
   writtenSinceSync: boolean;
-  /** Cut to zero since it was last closed. */
+  /** Whether the file was truncated to zero since it was last closed. */
   emptied: boolean;
   failures: number;
   /** Fsyncs under way that will succeed. */
@@ -49,7 +49,7 @@ export class Volume {
   readonly #mostDirtyPages: number;
   readonly #names: UnsyncedNames;
   readonly #states = new Map<Inode, FileState>();
-  /** When each file with dirty data got its first. The oldest comes first. */
+  /** The time at which each dirty file became dirty. The oldest comes first. */
   readonly #dirtySinceMs = new Map<Inode, number>();
   #dirtyPages = 0;
   #nowMs = 0;
@@ -79,7 +79,7 @@ export class Volume {
   /** Sets the time of the next operations, and writes back what has become old. */
   advance(nowMs: number): void {
     this.#nowMs = Math.max(this.#nowMs, nowMs);
-    // Looking once a second is enough, if `freeze` looks too.
+    // One check per second is enough, because `freeze` checks too.
     if (this.#nowMs >= this.#nextWriteBackMs) this.#writeBackOld();
   }
 
@@ -106,7 +106,7 @@ export class Volume {
     if (replaced !== undefined) this.writeBack(inode);
   }
 
-  /** Swaps two names. Node has no call for that, but nobody sees the steps. */
+  /** Swaps two names. Node has no call for that, but programs cannot see the intermediate steps. */
   exchange(first: Place, second: Place): void {
     const [one, other] = [this.#existing(first), this.#existing(second)];
     const aside = { folder: first.folder, name: '.windtunnel-exchange' };
@@ -165,7 +165,7 @@ export class Volume {
     return bytes.length;
   }
 
-  /** The kernel or ext4 would write this file now, though nobody promised that. */
+  /** Persists a file that the kernel or ext4 would write now without an fsync. Only the lenient model does so. */
   writeBack(inode: Inode): void {
     if (this.#lenient && !this.#frozen) this.#persist(inode);
   }

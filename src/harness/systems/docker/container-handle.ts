@@ -1,4 +1,4 @@
-// A container as the body of a server.
+// The ProcessHandle of a container.
 
 import { PassThrough, type Readable, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
@@ -30,7 +30,7 @@ export interface ContainerPlan {
   readonly limits: ContainerLimits;
   /** Whether the container gets the capabilities that dropping packets needs. */
   readonly netAdmin: boolean;
-  /** What `HOST_ALIAS` means in the container: an IP address, or 'host-gateway'. */
+  /** The address of `HOST_ALIAS` in the container: an IP address, or 'host-gateway'. */
   readonly hostAddress: string;
   /** See `controlGroupOf`. */
   readonly controlGroup: string | undefined;
@@ -51,7 +51,7 @@ export function portBindings(ports: readonly PublishedPort[], bindAddress: strin
 export interface ContainerLimits {
   /** Number of cores, > 0. */
   readonly cpus?: number | undefined;
-  /** Bytes. */
+  /** Memory limit in bytes. */
   readonly memory?: number | undefined;
 }
 
@@ -93,7 +93,7 @@ export class ContainerHandle implements ProcessHandle {
     try {
       await Promise.race([started, gone]);
     } catch (error) {
-      // One that never ran has no end at which it would be removed.
+      // Containers are removed at their exit, so one that never ran must be removed here.
       if (created !== undefined && afterwards === 'is removed')
         await engine.container
           .getById(created)
@@ -113,7 +113,7 @@ export class ContainerHandle implements ProcessHandle {
   static async join(engine: Engine, id: string): Promise<ContainerHandle> {
     try {
       const { State: state, Config: config } = await engine.container.getById(id).inspect();
-      // Without its input: a container of `docker run -i` ends when an attached input closes.
+      // Stdin is not attached, because a container of `docker run -i` ends when an attached input closes.
       const handle = await ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
       if (!state.Running) await engine.container.getById(id).start();
       return handle;
@@ -295,7 +295,7 @@ class OwnContainer extends GenericContainer {
       // The engine closes the input when its client is gone for any reason. Then the server ends.
       OpenStdin: true,
       StdinOnce: true,
-      // The image's health check would take processor time from what is measured.
+      // The image's health check would take CPU time from what is measured.
       Healthcheck: { Test: ['NONE'] },
       // withNetworkAliases would also leave the container in the default network.
       NetworkingConfig: { EndpointsConfig: { [plan.network]: { Aliases: [plan.alias] } } },

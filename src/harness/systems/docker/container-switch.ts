@@ -25,27 +25,27 @@ import { findWiring, type FoundWiring } from './switch-wiring.ts';
 
 export interface SwitchedMember {
   readonly id: string;
-  /** Name of its container, which need not exist yet. */
+  /** Name of the member's container, which need not exist yet. */
   readonly container: string;
-  /** Inside the container, those that the load may dial. */
+  /** Ports inside the container that the load may connect to. */
   readonly ports: readonly number[];
 }
 
 export interface ContainerSwitchOptions {
   readonly engine: ContainerRuntimeClient;
-  /** What `labelsOf` received for the system. `removeMadeFor` removes the switch with the rest. */
+  /** The name that `labelsOf` received for the system. `removeMadeFor` removes the switch with the rest. */
   readonly owner: string;
   readonly members: readonly SwitchedMember[];
   readonly faults: PacketFaults;
   readonly seed: number;
   readonly logFolder: string;
   readonly clock: Clock;
-  /** Ends the start. */
+  /** Aborts the start of the switch. */
   readonly signal?: AbortSignal;
 }
 
 const FIRST_ENTRANCE = 20_000;
-/** Includes the installation of the tools. */
+/** Time limit for the start of the switch, including the installation of its tools. */
 const START_TIMEOUT_MS = 180_000;
 /** A container may end while it is wired. The engine then knows that a moment later. */
 const MAX_TRIES = 5;
@@ -56,7 +56,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   readonly #options: ContainerSwitchOptions;
   readonly #handle: ContainerHandle;
   readonly #entrances: readonly Entrance[];
-  /** Resolves with how the container ended, and its last words. */
+  /** Resolves with how the container ended, and the end of its stderr. */
   readonly #ended: Promise<string>;
   /** host:port, in the order of the entrances. */
   #published: readonly string[] = [];
@@ -131,7 +131,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     await this.#wireSoon();
   }
 
-  /** Returns a part whose restart resolves only when the member has its cable again. */
+  /** Returns a part whose restart resolves only when the member is connected to the switch again. */
   following(processes: ProcessControl): ProcessControl {
     return {
       ...processes,

@@ -1,4 +1,4 @@
-// What a container uses, from the stream of statistics that the Docker engine sends each second.
+// Reads a container's resource usage from the stream of statistics that the Docker engine sends each second.
 
 import type { Readable } from 'node:stream';
 import type { ContainerRuntimeClient } from 'testcontainers';
@@ -41,7 +41,7 @@ export function containerUsage(engine: ContainerRuntimeClient, id: string): Usag
   };
 }
 
-/** Undefined for a container that does not run: the engine then sends zeros. */
+/** Returns undefined for a container that does not run: the engine then sends zeros. */
 export function usageOf(stats: EngineStats, limits: UsageLimits): Usage | undefined {
   const { cpu_stats: cpu, memory_stats: { usage, stats: memory = {} } = {}, blkio_stats: disk } = stats;
   const nanoseconds = cpu?.cpu_usage?.total_usage;

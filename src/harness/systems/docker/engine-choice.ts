@@ -1,5 +1,5 @@
-// Which Docker engine a run uses. Testcontainers knows no contexts, and silently takes the local
-// engine if the chosen one does not answer. Compose and the guard must use the same engine as we do.
+// Chooses the Docker engine of a run. Testcontainers knows no contexts, and silently takes the local engine if the
+// chosen one does not answer. Compose and the guard must use the same engine as we do.
 
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -76,7 +76,7 @@ interface InspectedContext {
   readonly Storage: { readonly TLSPath: string };
 }
 
-/** Undefined for the default context, and without `docker`. @throws LaunchError */
+/** Returns undefined for the default context, or if `docker` is not installed. @throws LaunchError */
 async function currentContext(): Promise<Context | undefined> {
   let inspected: InspectedContext | undefined;
   try {

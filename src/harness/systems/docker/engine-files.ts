@@ -11,9 +11,9 @@ import { BUILT_LABEL } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
 
 export interface EngineFiles {
-  /** True if the engine does not say, as Podman does not. */
+  /** Whether the path exists on the engine's machine. Also true if the engine does not tell, as with Podman. */
   has(path: string): Promise<boolean>;
-  /** False if it is known to be another machine's or container's, whatever paths it has. */
+  /** Resolves with false if the engine is known to see the files of another machine or container. */
   mayBeOurs(): Promise<boolean>;
   /** Copies `name` of our `folder` to the engine's machine, with owners. Resolves with its path there. */
   send(folder: string, name: string): Promise<string>;

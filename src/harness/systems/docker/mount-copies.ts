@@ -24,7 +24,7 @@ const MAX_FILES = 500_000;
 const NOT_DATA = /^\/(proc|sys|dev(?!\/shm\/)|run(?!\/media\/)|var\/run)(\/|$)/;
 
 export class MountCopies {
-  /** Only this user can enter it. */
+  /** The folder of the copies. Only this user can enter it. */
   readonly folder: string = makeTemporaryFolder('mounts');
   /** Paths on the engine's machine, by the real path of the original. */
   readonly #copies = new Map<string, string>();
@@ -36,7 +36,7 @@ export class MountCopies {
     this.#engine = engine;
   }
 
-  /** Copies what needs it. Mounts of the same place share a copy. @throws LaunchError */
+  /** Copies the mounts that need a copy. Mounts of the same place share a copy. @throws LaunchError */
   add(mounts: readonly HostMount[]): Promise<void> {
     return (this.#copying = this.#copying.then(async () => {
       const needs = await Promise.all(mounts.map((mount) => this.#needsCopy(mount)));
@@ -45,13 +45,13 @@ export class MountCopies {
     }));
   }
 
-  /** What to mount in place of `source`: its copy, a part of a copy, or else itself. */
+  /** Returns the path to mount in place of `source`: its copy, a part of a copy, or else itself. */
   placeOf(source: string): string {
     return this.#copyOf(realPath(source)) ?? source;
   }
 
   /**
-   * Call it when no container uses the copies. Resolves with the problem, if any.
+   * Removes the copies. Call this when no container uses them. Resolves with the problem, if any.
    * @param images one of these removes the files that belong to the users of containers
    */
   async remove(engine: ContainerRuntimeClient, images: readonly string[]): Promise<string | undefined> {
@@ -118,7 +118,7 @@ export class MountCopies {
       if (existsSync(source)) {
         const problem = whyTooLarge(source);
         if (problem !== undefined) throw new RangeError(problem);
-        // Unlike `fs.cp`, it keeps owners if it may. Databases check them.
+        // Unlike `fs.cp`, `cp -a` keeps owners where it is allowed to. Databases check them.
         await runProgram(['cp', '-a', source, copy]);
       } else mkdirSync(copy);
       if (!(await this.#seesFolder())) copy = await this.#engine.send(dirname(copy), basename(copy));

@@ -1,4 +1,4 @@
-// One etcd server as a child process. etcd prints no events, so etcd-roles.ts asks for its role.
+// One etcd server as a child process. etcd prints no events, so roles.ts polls its role.
 
 import { poll } from '../../../runtime/wait.ts';
 import type { EtcdEndpoint } from './api/etcd-api.ts';

@@ -39,7 +39,7 @@ export class EtcdRoles {
     await this.#asking;
   }
 
-  /** Call it when a member has ended, so that its next role is reported. */
+  /** Call this when a member has ended, so that its next role is reported. */
   forget(member: string): void {
     this.#last.delete(member);
   }

@@ -1,4 +1,4 @@
-// A process that somebody else started, as the body of a server.
+// The ProcessHandle of a process that another program started.
 
 import { closeSync, openSync, statSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
@@ -20,7 +20,7 @@ const POLL_INTERVAL_MS = 10;
 
 export class FoundProcess implements ProcessHandle {
   readonly stdin = new PassThrough();
-  /** These stay empty: the process writes elsewhere. */
+  /** Both outputs stay empty, because the process writes elsewhere. */
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
   readonly ended: Promise<ProcessEnd>;

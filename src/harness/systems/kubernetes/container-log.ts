@@ -10,7 +10,7 @@ export interface ContainerLogOptions {
   readonly access: ApiAccess;
   readonly pod: string;
   readonly container: string;
-  /** Wall-clock time. What was printed before is left out. */
+  /** Wall-clock time. Earlier lines are left out. */
   readonly sinceMs: number;
   readonly clock: Clock;
   /** `wallMs` is the time at which the node received the line. */
@@ -23,7 +23,7 @@ export interface ContainerLogOptions {
 const STAMPED = /^(\d{4}-\d\d-\d\dT\S+) (.*)$/s;
 const ASK_AGAIN_MS = 1_000;
 const FAILURES_IN_A_ROW = 3;
-/** Time for the last lines of a life to arrive. */
+/** Time for the last lines of an exited container to arrive. */
 const LAST_LINES_MS = 1_500;
 
 export class ContainerLog {
@@ -36,7 +36,7 @@ export class ContainerLog {
     this.#options = options;
   }
 
-  /** Follows the life that runs now, until `finish`. */
+  /** Follows the log of the running container, until `finish`. */
   follow(): void {
     this.#following.abort();
     this.#following = new AbortController();
@@ -45,7 +45,7 @@ export class ContainerLog {
 
   /**
    * Stops following, and fetches what is still missing. Never rejects.
-   * @param which 'previous' if another life has begun since
+   * @param which 'previous' if the container has restarted since
    */
   async finish(which: 'latest' | 'previous'): Promise<void> {
     this.#following.abort();
@@ -77,7 +77,7 @@ export class ContainerLog {
     const sinceTime = new Date(known || sinceMs).toISOString().replace(/\.\d+/, '');
     const query = new URLSearchParams({ container, timestamps: 'true', sinceTime, ...mode });
     const answer = await streamOf(access, { path: `${podsPath(access)}/${pod}/log?${query.toString()}`, signal });
-    /** Of the line that is being read. After a carriage return, the rest of a line has no time. */
+    /** Timestamp of the line that is being read. After a carriage return, the rest of a line has no time. */
     let time = '';
     await readLines(answer, (whole) => {
       const [, stamp = time, line = whole] = STAMPED.exec(whole) ?? [];

@@ -93,7 +93,7 @@ export class PodService {
    */
   async until(holds: () => boolean, limitMs: number): Promise<boolean> {
     const { name, clock, signal } = this.#options;
-    // It takes long to notice a watch that has gone silent, and the fault would last that much longer.
+    // New pods are also polled for, because noticing a silent watch takes long and would prolong the fault.
     const stop = every(clock, LIST_EVERY_MS, () => {
       if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.pollForNewPods();
     });
@@ -120,7 +120,7 @@ export class PodService {
 
   async metricsOf(member: PodMember, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<Response> {
     const { access, settings } = this.#options;
-    // The record must know of an end before it gets the counters of the next life.
+    // An exit must be recorded before the counters of the restarted container are.
     await member.told;
     const pod = member.running?.pod;
     const port = pod && metricsPortOf(pod, this.#containerOf(pod), settings.metricsPort);
@@ -128,7 +128,7 @@ export class PodService {
     return getFromPod(access, { pod, port, path: settings.metrics ?? '' }, headers, signal);
   }
 
-  /** Takes a last look, for `limitMs` at most. Never rejects. */
+  /** Lists the pods a last time, for `limitMs` at most, and stops watching. Never rejects. */
   async stop(limitMs: number): Promise<void> {
     const { name, members, clock, onNote } = this.#options;
     const cancel = clock.schedule(limitMs, () => this.#watch.stop());

@@ -23,7 +23,7 @@ export interface KubernetesSystemOptions extends Pick<LaunchContext, 'logFolder'
   readonly system: ValidKubernetes;
 }
 
-/** Time for a last look at the pods. */
+/** Time limit for listing the pods at the end of the run. */
 const LAST_REFRESH_MS = 3_000;
 const MAX_NOTES = 20;
 
@@ -155,7 +155,7 @@ export class KubernetesSystem implements RunningSystem {
     if (!this.notes.includes(hidden) && this.notes.length < MAX_NOTES) this.notes.push(hidden);
   }
 
-  /** Users read it before the load, and in the result. */
+  /** Shows a warning before the load, and records it in the result. */
   #warn(warning: string): void {
     process.stderr.write(`windtunnel: ${hideSecrets(warning)}\n`);
     this.#note(warning);

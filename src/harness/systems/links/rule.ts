@@ -12,7 +12,7 @@ export interface Direction {
   readonly to: string;
 }
 
-/** What happens to the bytes of a direction. No rule drops bytes of a stream that stays open. */
+/** A rule for the bytes of one direction. No rule drops bytes of a stream that stays open. */
 export interface LinkRule {
   /** `hold`: connections stay, bytes wait, new connections get no answer. `cut`: all are reset. */
   readonly block?: 'hold' | 'cut';
@@ -20,7 +20,7 @@ export interface LinkRule {
   readonly delayMs?: number;
   /** Up to this much additional delay, uniformly distributed. Milliseconds >= 0. */
   readonly jitterMs?: number;
-  /** For all connections of the direction together, > 0. */
+  /** Bandwidth limit for all connections of the direction together, > 0. */
   readonly bytesPerSecond?: number;
   /** Share of packets of 1,460 bytes, 0 <= p < 1. A lost one delays all after it, as in TCP. */
   readonly lossProbability?: number;
@@ -45,19 +45,19 @@ export interface AppliedRules {
 export interface DirectionCounters extends Direction {
   /** Time of reading, in milliseconds of a clock that only the proxy knows. */
   readonly atMs: number;
-  /** Read from the sender. */
+  /** Bytes read from the sender. */
   readonly bytesIn: number;
-  /** Given to the receiver's socket. */
+  /** Bytes written to the receiver's socket. */
   readonly bytesForwarded: number;
-  /** Waiting at this moment. */
+  /** Bytes that wait at this moment. */
   readonly bytesHeld: number;
-  /** Waiting when their connection broke. */
+  /** Bytes that were waiting when their connection broke. */
   readonly bytesDiscarded: number;
-  /** Open at this moment. */
+  /** Connections that are open at this moment. */
   readonly connectionsOpen: number;
-  /** Accepted, including held and refused ones. */
+  /** Connections accepted, including held and refused ones. */
   readonly connectionsTotal: number;
-  /** Accepted and reset at once, because of a cut. */
+  /** Connections accepted and reset at once, because of a cut. */
   readonly connectionsRefused: number;
   /** Connections that were reset by a rule, a cut or a command. */
   readonly resets: number;
@@ -69,19 +69,19 @@ export interface DirectionCounters extends Direction {
   readonly chunksThrottled: number;
   /** Ends of streams that a rule delayed. */
   readonly closesDelayed: number;
-  /** Only where rules act on packets. A chunk is then a packet, and bytes include its headers. */
+  /** Present only where rules act on packets. A chunk is then a packet, and bytes include its headers. */
   readonly packets?: PacketCounters;
 }
 
 /** The kernel's counts. Large writes of TCP count as one packet, except under loss. */
 export interface PacketCounters {
-  /** Neither blocked nor lost. */
+  /** Packets that were neither blocked nor lost. */
   readonly passed: number;
-  /** Dropped by a block. */
+  /** Packets dropped by a block. */
   readonly blocked: number;
-  /** Dropped because the queue of a bandwidth limit was full. */
+  /** Packets dropped because the queue of a bandwidth limit was full. */
   readonly overflowedQueue: number;
-  /** Lost because the relay that delays them was too slow. Of all directions together. */
+  /** Packets lost because the relay that delays them was too slow, in all directions together. */
   readonly overflowedRelay: number;
   /** Bytes that the present bandwidth limit lets pass at once after a pause. */
   readonly burstBytes: number;

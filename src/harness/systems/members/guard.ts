@@ -12,7 +12,7 @@ export class Guard {
 
   constructor() {
     const program = fileURLToPath(entryPoint(new URL('./guard-program.ts', import.meta.url), import.meta.url));
-    // Detached, because the harness's process group may be killed.
+    // The guard is detached, because the harness's process group may be killed.
     this.#program = startProgram([process.execPath, program], { stdio: ['pipe', 'ignore', 'inherit'], detached: true });
   }
 

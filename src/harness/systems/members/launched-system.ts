@@ -79,7 +79,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     return [...this.servers.values()];
   }
 
-  /** Adds the part `sockets`, for members that are processes. Call it before any is dialled. */
+  /** Adds the part `sockets`, for members that are processes. Call this before any connection to a member is made. */
   protected showSockets(): void {
     if (process.platform !== 'linux') return;
     const own = (this.#ownSockets = new OwnSockets());
@@ -126,7 +126,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     );
     const [first] = failures;
     if (first === undefined) return;
-    // Not the member's failure: the system starts again on other ports.
+    // A port that is in use is not the member's failure: the system starts again on other ports.
     for (const { error } of failures) if (isPortTaken(error)) throw error;
     if (onFailure === undefined || 2 * failures.length >= servers.length) throw first.error;
     for (const { member, error } of failures) onFailure(member, error);

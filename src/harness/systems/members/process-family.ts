@@ -47,8 +47,8 @@ export function childrenOf(parent: number): number[] {
 }
 
 /**
- * Stops every process of a family. Looks again until there is no new one, because running processes
- * may start others.
+ * Stops every process of a family. Scans again until there is no new one, because running processes may start
+ * others.
  * @param before called with each id before that process is stopped
  */
 export function freeze(family: Family, before: (pid: number) => void = () => {}): number[] {

@@ -1,4 +1,5 @@
-// A body runs a server from start to exit: a process here, a container in container-handle.ts.
+// A handle controls a server from its start to its exit. ChildHandle is for a child process, and
+// docker/container-handle.ts has the one for a container.
 
 import type { Readable, Writable } from 'node:stream';
 import { known } from '../../../runtime/assert.ts';
@@ -13,7 +14,7 @@ import { windtunnelProgram } from './windtunnel-program.ts';
 export type StopSignal = 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
 
 export interface ProcessHandle {
-  /** When it closes, the server knows that its harness is gone. */
+  /** When stdin closes, the server knows that its harness is gone. */
   readonly stdin: Writable;
   readonly stdout: Readable;
   readonly stderr: Readable;
@@ -24,9 +25,9 @@ export interface ProcessHandle {
   /** Freezes the server, which continues if the harness dies. Missing in pods. @throws LaunchError */
   pause?(): Promise<PausedProcess>;
   isPaused?(): Promise<boolean>;
-  /** Its processes, while it runs as processes of this machine. */
+  /** The server's processes, while it runs on this machine. */
   readonly family?: Family | undefined;
-  /** What it uses, if it is a container. */
+  /** The server's resource usage, if it is a container. */
   readonly usage?: UsageStream | undefined;
 }
 

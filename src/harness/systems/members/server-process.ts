@@ -1,5 +1,5 @@
-// One member of a system across its restarts. The subclass knows the kind of server, and the body
-// whether it is a process or a container.
+// One member of a system across its restarts. The subclass knows the kind of server, and the handle knows whether
+// it is a process or a container.
 
 import type { Writable } from 'node:stream';
 import { assert } from '../../../runtime/assert.ts';
@@ -34,7 +34,7 @@ export abstract class ServerProcess implements SeenMember {
   readonly id: string;
   readonly #options: ServerProcessOptions;
   readonly #log: LogFile;
-  /** Defined from the moment the body is being made. */
+  /** Defined from the call of `spawn` until the server has exited. */
   #life: Promise<ProcessHandle> | undefined;
   #handle: ProcessHandle | undefined;
   #exited: Promise<string> = Promise.resolve('never started');
@@ -63,7 +63,7 @@ export abstract class ServerProcess implements SeenMember {
 
   protected abstract ending(end: ProcessEnd): string;
 
-  /** For third-party programs. Many do not handle `stopSignal`, so that counts as a clean exit. */
+  /** Describes the exit of a third-party program. Many do not handle `stopSignal`, so dying of it counts as a clean exit. */
   protected endingOfOthers(end: ProcessEnd): string {
     const isAsked = this.exitExpected && end.signal === (this.#options.stopSignal ?? 'SIGTERM');
     return isAsked ? `in good order, by ${end.signal}` : endingOf(end);
@@ -96,7 +96,7 @@ export abstract class ServerProcess implements SeenMember {
     return this.#options.startTimeoutMs ?? START_TIMEOUT_MS;
   }
 
-  /** Undefined while the server does not run. */
+  /** The server's stdin. Undefined while the server does not run. */
   protected get input(): Writable | undefined {
     return this.#handle?.stdin;
   }
@@ -167,12 +167,12 @@ export abstract class ServerProcess implements SeenMember {
     return this.#life !== undefined;
   }
 
-  /** Whether its process or container exists. `isRunning` also holds while that is being made. */
+  /** Whether the server's process or container exists. `isRunning` also holds while that is being made. */
   get isUp(): boolean {
     return this.#handle !== undefined;
   }
 
-  /** Undefined unless it runs as processes of this machine. */
+  /** The server's processes. Undefined unless it runs on this machine. */
   get family(): Family | undefined {
     return this.#handle?.family;
   }
@@ -204,7 +204,7 @@ export abstract class ServerProcess implements SeenMember {
     return (await this.#handle?.isPaused?.()) ?? false;
   }
 
-  /** Call it before the members that this one needs are stopped. Its end is then no finding. */
+  /** Marks the next exit as expected. Call this before the member's dependencies are stopped. */
   expectEnd(): void {
     this.exitExpected = true;
   }
@@ -244,7 +244,7 @@ export abstract class ServerProcess implements SeenMember {
     return how;
   }
 
-  /** Call it after the last `stop`. */
+  /** Call this after the last `stop`. */
   closeLog(): Promise<void> {
     return this.#log.close();
   }
@@ -253,7 +253,7 @@ export abstract class ServerProcess implements SeenMember {
     this.#options.onEvent({ ...what, member: this.id, wallMs });
   }
 
-  /** A body that is still being made cannot be signalled. */
+  /** Waits until `spawn` has settled, because no signal can be sent before that. */
   async #made(): Promise<void> {
     await this.#life?.catch(() => {});
   }

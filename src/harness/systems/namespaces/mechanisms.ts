@@ -1,5 +1,5 @@
-// What a machine must allow for a private network or a simulated disk. Each mechanism is tried
-// before a run that needs it, and by `doctor`.
+// The kernel features and tools that a private network or a simulated disk needs. Each mechanism is tried before a
+// run that needs it, and by `doctor`.
 
 import { ConfigurationError } from '../../../runtime/exit-code.ts';
 import { describeEnd, ProgramError, runProgram } from '../../../runtime/program.ts';
@@ -9,11 +9,11 @@ import { inNamespaces, isRoot, type Need, withoutCapabilities } from './namespac
 export interface Mechanism {
   /** Such as 'bridge and veth'. */
   readonly name: string;
-  /** The namespaces in which it is used. */
+  /** The namespaces in which the mechanism is used. */
   readonly need: Need;
-  /** Tries it in namespaces of its own. Resolves with the problem, or undefined if it works. */
+  /** Tries the mechanism in new namespaces. Resolves with the problem, or undefined if it works. */
   probe(): Promise<string | undefined>;
-  /** What the machine's owner can do about a problem. */
+  /** Advice for the machine's owner if the probe fails. */
   readonly remedy: string;
 }
 
@@ -21,7 +21,7 @@ const PROBE_TIMEOUT_MS = 60_000;
 
 /**
  * Runs a shell script in new namespaces, up to its first failure.
- * @param words the script's arguments
+ * @param args the script's arguments
  * @returns what went wrong, or undefined
  */
 export async function tryInside(

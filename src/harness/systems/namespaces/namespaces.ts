@@ -7,7 +7,7 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { findProgram, widened } from '../members/find-program.ts';
 import type { SystemUser } from '../members/system-user.ts';
 
-/** What a run must have for itself. 'network' includes 'mounts'. */
+/** A kind of namespace that a run needs for itself. 'network' includes 'mounts'. */
 export type Need = 'network' | 'mounts';
 
 /** Names the namespaces that `inNamespaces` made, as /proc/self/ns does. */
@@ -37,8 +37,8 @@ export function othersInside(): number[] {
 }
 
 /**
- * Returns the command that runs `words` in new namespaces. It forks nothing, so the program keeps
- * the process id, the terminal and the signals.
+ * Returns the command that runs `args` in new namespaces. It forks nothing, so the program keeps the process id,
+ * the terminal and the signals.
  */
 export function inNamespaces(needs: readonly Need[], args: readonly string[]): [string, ...string[]] {
   const hasNetwork = needs.includes('network');
@@ -66,14 +66,14 @@ export function inNamespaces(needs: readonly Need[], args: readonly string[]): [
   ];
 }
 
-/** Then a new /dev/shm would hide the user's files, or swallow the results. */
+/** Whether the run uses paths in /dev/shm. A new /dev/shm would then hide the user's files, or lose the results. */
 function keepsFilesInSharedMemory(args: readonly string[]): boolean {
   return [process.cwd(), tmpdir(), ...args].some((text) => text.includes(SHARED_MEMORY));
 }
 
 /**
- * Returns the words to put before a member's program, so that it cannot change the namespaces. The
- * program is also killed with this process, even if the guard is gone.
+ * Returns the arguments to put before a member's program, so that it cannot change the namespaces. The program is
+ * also killed with this process, even if the guard is gone.
  * @param user default: that of this process
  */
 export function withoutCapabilities(user: SystemUser | undefined): string[] {

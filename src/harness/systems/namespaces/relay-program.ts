@@ -19,7 +19,7 @@ const pathOf = socketsIn(folder);
 const server = createServer({ allowHalfOpen: true }, (socket) => void serve(socket).catch(() => socket.destroy()));
 server.listen(pathOf(RELAY_SOCKET), () => process.stdout.write('ready\n'));
 
-// No pipe survives the run's execve, so nothing but a new parent shows its end.
+// No pipe survives the run's execve, so only a change of the parent process shows that the run has ended.
 const stopPolling = every(systemClock, POLL_INTERVAL_MS, () => {
   if (process.ppid === Number(run)) return;
   stopPolling();

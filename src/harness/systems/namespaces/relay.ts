@@ -27,12 +27,13 @@ import { runTool } from './run-tool.ts';
 
 /** Folder of the relay's sockets. */
 const RELAY = 'WINDTUNNEL_RELAY';
-/** What the name of an outside host means inside. */
+/** The address to which the name of an outside host resolves inside the namespaces. */
 const STAND_IN = '127.77.0.1';
 
 /**
- * Call it before this process enters the namespaces. Resolves with the environment variables that
- * `Relay.find` needs there. @throws LaunchError
+ * Starts the relay. Call this before this process enters the namespaces. Resolves with the environment variables
+ * that `Relay.find` needs there.
+ * @throws LaunchError
  */
 export async function startRelay(): Promise<Record<string, string>> {
   const folder = makeTemporaryFolder('relay');
@@ -49,7 +50,7 @@ export async function startRelay(): Promise<Record<string, string>> {
   return { [RELAY]: folder };
 }
 
-/** Nothing of it keeps the process alive. */
+/** The client of the relay, inside the namespaces. Its sockets do not keep the process alive. */
 export class Relay {
   readonly #pathOf: (name: string) => string;
   #servers = 0;
@@ -61,7 +62,7 @@ export class Relay {
     this.#pathOf = socketsIn(folder);
   }
 
-  /** Undefined if no relay was started for this process. Finds it only once. */
+  /** Returns undefined if no relay was started for this process, and on every call after the first. */
   static find(): Relay | undefined {
     const folder = process.env[RELAY];
     delete process.env[RELAY];

@@ -15,12 +15,12 @@ import { PacketQueues } from './packet-queues.ts';
 import { PacketRelay } from './packet-relay.ts';
 
 export interface PacketControlOptions {
-  /** At least one. */
+  /** The members on the bridge, at least one. */
   readonly members: readonly End[];
   /** The load is on a port of the bridge too. Other addresses on that port meet no fault. */
   readonly load: Omit<End, 'id'>;
   readonly clock: Clock;
-  /** For jitter. The kernel draws the lost packets, without a seed. */
+  /** Seed for jitter. The kernel draws the lost packets, without a seed. */
   readonly seed: number;
   /** Default: the bridge is in the network namespace of this process. */
   readonly run?: RunCommand;
@@ -239,7 +239,7 @@ export class PacketControl implements NetworkControl {
     return this.#ends.map((end) => refusalRules(end, cut));
   }
 
-  /** TCP hands a virtual device up to 64 KiB as one packet. Loss must meet them one by one. */
+  /** TCP hands a virtual device up to 64 KiB as one packet. Loss needs them split into packets of normal size. */
   async #splitPackets(): Promise<void> {
     const lossy = new Set([...this.#layers].flat().flatMap(([{ sender }, rule]) => (rule.lossProbability ? [sender] : [])));
     const changed = this.#ends.filter((end) => lossy.has(end) !== this.#splitting.has(end));

@@ -10,7 +10,7 @@ export interface End {
   readonly id: string;
   /** The bridge's side of its veth pair. */
   readonly device: string;
-  /** Its own side. */
+  /** The end's own side of the veth pair. */
   readonly ownDevice: string;
   /** IPv4 addresses. A container has one in each of its networks, and may get others at a start. */
   addresses: readonly string[];
@@ -22,7 +22,7 @@ export interface End {
 export interface Path extends Direction {
   readonly sender: End;
   readonly receiver: End;
-  /** From 1. Names the path's chain, counters and queue in the kernel. */
+  /** Counts from 1, and names the path's chain, counters and queue in the kernel. */
   readonly number: number;
 }
 
@@ -49,7 +49,7 @@ export function buildCommandLine({ args: [program, ...rest], namespace }: Comman
   return namespace === undefined ? args : [tool('nsenter'), `--net=${namespace}`, '--', ...args];
 }
 
-/** For a bridge in the network namespace of this process. */
+/** Runs commands for a bridge in the network namespace of this process. */
 export const runHere: RunCommand = (command) => {
   assert(isInside('network'), "the machine's own network is never changed");
   // Node feeds a program through a socket, which nft may refuse to read as /dev/stdin.

@@ -15,7 +15,7 @@ export const DELAY_MARK = 0x77;
 
 /** Without root, a transaction must fit into a socket's buffer, which is often 208 KiB. */
 const MAX_LINES = 800;
-/** By number, because nft reads the name from a file that a container may lack. */
+/** The protocol is given by number, because nft reads the name from a file that a container may lack. */
 export const IGMP = 2;
 const CHANCES = 1_000_000_000;
 const PROBE = `udp sport ${PROBE_PORT} udp dport ${PROBE_PORT}`;
@@ -49,7 +49,7 @@ export function openFilter(paths: readonly Path[]): Command[] {
       `add map ${TABLE} copies { type ipv4_addr . ifname : verdict; }`,
       `add chain ${TABLE} forward { type filter hook forward priority 0; }`,
       `add rule ${TABLE} forward ip saddr . ip daddr vmap @unicast`,
-      // The bridge copies a broadcast or multicast to each port. IGMP is the kernel's own talk.
+      // The bridge copies a broadcast or multicast to each port. IGMP is sent by the kernel, not by the members.
       `add rule ${TABLE} forward meta pkttype { broadcast, multicast } ip protocol != ${IGMP} ip saddr . oifname vmap @copies`,
     ],
     ...paths.map((path) => [`add chain ${TABLE} path${path.number}`, ...pathRules(path, {}), ...pathElements(path)]),

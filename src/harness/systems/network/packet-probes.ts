@@ -19,9 +19,9 @@ const HAND_OVER = `
 export class PacketProbes {
   readonly #clock: Clock;
   readonly #sockets = new Map<End, Promise<Socket>>();
-  /** Those in namespaces that their ends have left. A probe may still use one. */
+  /** Sockets in namespaces that their ends have left. A probe may still use one. */
   readonly #former: Promise<Socket>[] = [];
-  /** By the text of their messages. */
+  /** Callbacks for the probes under way, by the text of their messages. */
   readonly #awaited = new Map<string, () => void>();
   readonly #giveUps = new Set<() => void>();
   #sent = 0;
@@ -48,7 +48,7 @@ export class PacketProbes {
     await Promise.all(ends.map((end) => this.#socketAt(end)));
   }
 
-  /** Call it when an end has another namespace. */
+  /** Call this when an end has moved to another namespace. */
   forget(end: End): void {
     const socket = this.#sockets.get(end);
     if (socket !== undefined) this.#former.push(socket);

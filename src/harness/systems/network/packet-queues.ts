@@ -15,7 +15,7 @@ const UNLIMITED = 12_500_000_000;
 const ROOT = 'fff0';
 
 export interface QueueCounts {
-  /** With the headers of Ethernet. */
+  /** Number of bytes, including Ethernet headers. */
   readonly bytes: number;
   /** Times that a packet had to wait. */
   readonly overlimits: number;
@@ -34,7 +34,7 @@ export class PacketQueues {
   readonly #load: End;
   readonly #ports = new Set<End>();
   readonly #paths = new Set<Path>();
-  /** Of the paths that are limited now. */
+  /** Burst size in bytes of each path that is limited now. */
   readonly #bursts = new Map<Path, number>();
 
   constructor(run: RunCommand, load: End) {

@@ -3,7 +3,7 @@
 import type { End, RunCommand } from './packet-ends.ts';
 
 export interface Connection {
-  /** The same at both ends. */
+  /** Identifies the connection, and is the same at both ends. */
   readonly key: string;
   /** Address of the other end. */
   readonly peer: string;

@@ -38,10 +38,10 @@ export const REWRITING: Mechanism = {
   remedy: 'install nftables, and load the kernel modules nf_tables, nft_ct and nft_nat',
 };
 
-/** Its id is also its host name. */
+/** A member on the private network. Its id is also its host name. */
 export interface NetworkMember extends End {
   readonly address: string;
-  /** Where the harness reaches it, whatever a fault does to the load. */
+  /** The address at which the harness reaches the member, whatever a fault does to the load. */
   readonly directAddress: string;
   /** Path of its network namespace, for nsenter. */
   readonly namespace: string;
@@ -80,13 +80,13 @@ export class PrivateNetwork {
     return this.#machines;
   }
 
-  /** Returns the words to put before a program, so that it runs on a member's machine. */
+  /** Returns the arguments to put before a program, so that it runs on a member's machine. */
   enter(id: string): string[] {
     const { namespace, names } = this.#machine(id);
     return [tool('nsenter'), `--net=${namespace}`, `--uts=${names}`, '--'];
   }
 
-  /** Takes a member off the bridge. Nobody is told: its packets just vanish. */
+  /** Takes a member off the bridge. Its packets are dropped silently. */
   async disconnect(id: string): Promise<void> {
     await ip([`link set ${this.#machine(id).device} nomaster`]);
   }
@@ -130,7 +130,7 @@ export class PrivateNetwork {
       ...[...ports, OWN_DEVICE, BRIDGE].flatMap(bringUp),
       ...neighbours([...addresses, ...this.#machines.map(({ directAddress }) => directAddress)], OWN_DEVICE),
     ]);
-    // This namespace has its own setting, where the module is loaded. It would cost every packet time.
+    // If br_netfilter is loaded, iptables would slow every bridged packet. The setting affects only this namespace.
     attempt(() => writeFileSync('/proc/sys/net/bridge/bridge-nf-call-iptables', '0'));
     await runTool([tool('nft'), DIRECT_RULES]);
     this.#cleanup.defer(async () => void (await runTool([tool('nft'), 'delete table ip direct'])));
@@ -190,7 +190,7 @@ printf '%s\\n' "$2" | ip -batch -
 echo ready
 read -r _`;
 
-/** Without an IPv6 address, on which members could go around a fault. */
+/** Returns the commands that bring a device up without an IPv6 address, through which members could bypass a fault. */
 export function bringUp(device: string): string[] {
   const hasIpv6 = existsSync('/proc/net/if_inet6');
   return [...(hasIpv6 ? [`link set ${device} addrgenmode none`] : []), `link set ${device} up`];

@@ -1,4 +1,4 @@
-// One container's cable to the switch: a second device in the container's network namespace, and
+// One container's connection to the switch (its cable): a second device in the container's network namespace, and
 // routes that send its packets for other members there. Its own devices and addresses stay.
 
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
@@ -25,7 +25,7 @@ export class HeldNamespace {
   readonly path: string;
   readonly #file: number;
 
-  /** Undefined if the process has ended. */
+  /** Returns undefined if the process has ended. */
   static of(pid: number): HeldNamespace | undefined {
     const file = attempt(() => openSync(`/proc/${pid}/ns/net`, 'r'));
     return file === undefined ? undefined : new HeldNamespace(file);

@@ -27,7 +27,7 @@ export interface ImageOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The Dockerfile gives it to all our images. */
+/** The label that the Dockerfile gives to all our images. */
 const LABEL = 'windtunnel.image';
 
 /** Time for the engine to remove the container of a build that was interrupted. */
@@ -80,7 +80,7 @@ function baseOf({ base }: ImageOptions): string {
   return base ?? (process.env['WINDTUNNEL_BASE_IMAGE'] || known(usual, 'the Dockerfile names its base'));
 }
 
-/** The engine refuses while a container or another image needs it. Then it stays. */
+/** Removes an untagged image of ours. The image stays if a container or another image still needs it. */
 async function removeIfNameless(builder: ImageBuilder, id: string | undefined, patienceMs: number): Promise<void> {
   const image = id === undefined ? undefined : await builder.inspect(id);
   if (image?.Config?.Labels?.[LABEL] === undefined || image.RepoTags?.length) return;

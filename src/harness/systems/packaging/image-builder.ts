@@ -29,15 +29,15 @@ export interface ImageFacts {
 }
 
 export interface ImageBuilder {
-  /** Undefined if there is no image of this name or id. */
+  /** Resolves with undefined if there is no image of this name or id. */
   inspect(image: string): Promise<ImageFacts | undefined>;
-  /** Its steps have no network, and leave no container. */
+  /** Builds an image. The build steps have no network, and leave no container. */
   build(build: Build): Promise<{ readonly isBuilt: boolean; readonly log: string }>;
   /** Resolves with whether the engine has removed it. */
   remove(id: string): Promise<boolean>;
 }
 
-/** Undefined if the command is not installed. @throws PackagingError if no engine answers it */
+/** Resolves with undefined if the command `docker` is not installed. @throws PackagingError if no engine answers it */
 export async function commandBuilder(): Promise<ImageBuilder | undefined> {
   const { code, log } = await docker(['version', '--format', '{{.Server.Os}}']);
   if (code === 'ENOENT') return undefined;

@@ -19,7 +19,7 @@ export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environmen
   readonly system: ValidProcesses;
   /** Contains a folder for each member. */
   readonly dataFolder: string;
-  /** For jitter on a private network. Default 0. */
+  /** Seed for jitter on a private network. Default 0. */
   readonly seed?: number;
   /** Where members send their spans. Undefined if they need not send any. */
   readonly tracing?: TraceReceiverAddresses | undefined;
@@ -104,7 +104,7 @@ function privatePorts({ fixed, free }: PlaceWithoutPorts): number[] {
   );
 }
 
-/** Takes the ports that it needs out of `left`. */
+/** Assigns a member's ports, and removes the free ports that it uses from `left`. */
 function withPorts({ fixed, free, ...place }: PlaceWithoutPorts, left: number[]): ProcessPlace {
   return { ...place, ports: { ...fixed, ...Object.fromEntries(free.map((port) => [port, left.shift() as number])) } };
 }

@@ -30,11 +30,11 @@ export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember
   /** Distinguishes this run's processes from those of other runs. */
   readonly run: string;
   readonly guard: Guard;
-  /** Undefined if the data folder lies on the real disk. */
+  /** The simulated disk. Undefined if the data folder lies on the real disk. */
   readonly disk?: MemberDisk | undefined;
-  /** Added to NODE_OPTIONS of the member itself, and not of its steps. */
+  /** Options to add to NODE_OPTIONS of the member itself, and not of its steps. */
   readonly nodeOptions?: string | undefined;
-  /** Words that put a program on the member's machine, on a private network. */
+  /** Arguments that put a program on the member's machine, on a private network. */
   readonly enter?: readonly string[] | undefined;
 }
 
@@ -90,7 +90,11 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     await disk?.settle();
   }
 
-  /** Says what it did. Undefined if the service has no such step. @throws LaunchError */
+  /**
+   * Runs a step of the service, and returns a sentence for the proof. Returns undefined if the service has no such
+   * step.
+   * @throws LaunchError
+   */
   async runStep(name: 'setup' | 'join' | 'leave'): Promise<string | undefined> {
     const { member, service } = this.#options;
     const step = service[name];
@@ -106,7 +110,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     }
     if (returned === undefined) return `its \`${name}\` returned`;
     const args = checked(`${this.id}: ${name}`, command, returned);
-    // The end of a program ends all that has its mark, so the member's own mark will not do.
+    // A program's exit kills all processes with its mark, so the step needs a mark that differs from the member's.
     await this.#runToEnd(args, failure, `${this.#mark}/${name}`);
     return `its \`${name}\` ran ${args[0]}, which succeeded`;
   }

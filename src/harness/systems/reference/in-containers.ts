@@ -70,7 +70,7 @@ export class DockerCluster extends NodeCluster {
   readonly #handles = new Map<string, ContainerHandle>();
   #network: ContainerNetwork | undefined;
   #volumes: string[] = [];
-  /** This machine, as containers see it. The engine knows its own. */
+  /** The address of this machine, as containers see it. The engine resolves 'host-gateway' to its own machine. */
   #hostAddress = 'host-gateway';
 
   constructor(options: DockerClusterOptions, means: Means) {

@@ -18,7 +18,7 @@ import { join } from 'node:path';
 export interface NodeClusterOptions extends LocalSystemOptions {
   /** 1 to 9. */
   readonly nodes: number;
-  /** For known-bad variants in tests. */
+  /** Returns extra variables for a node. Tests select known-bad variants with them. */
   readonly environment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
   /** Whether faults may be injected. Default false: nodes that are only measured refuse them. */
   readonly faultControl?: boolean;

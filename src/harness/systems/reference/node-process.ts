@@ -9,7 +9,7 @@ import { type Happening, LaunchError, type SystemEvent } from '../running-system
 import { type ProcessEnd, endingOf, type ProcessHandle } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 
-/** What only our nodes report. */
+/** The reports that only our nodes send. */
 type NodeReport =
   /**
    * The node has applied everything up to `index`, or nothing if that is 0. `term` belongs to that
@@ -45,11 +45,11 @@ export interface NodeProcessOptions extends ServerProcessOptions {
   readonly spawn: NodeHome['spawn'];
 }
 
-/** Where a node runs. Its data persists there across restarts. */
+/** The place where a node runs. Its data persists there across restarts. */
 export interface NodeHome {
   /** Starts `windtunnel` with these arguments and the data folder. @throws LaunchError */
   spawn(args: readonly string[]): Promise<ProcessHandle>;
-  /** Call it only while the node does not run. */
+  /** Call this only while the node does not run. */
   deleteData(): Promise<void>;
 }
 
@@ -98,7 +98,7 @@ export class NodeProcess extends ServerProcess {
     this.#requests.set(request, answer);
     const what = `${injection.inject}${injection.inject === 'none' ? ` of ${injection.of}` : ''}`;
     const fills = injection.inject === 'full-disk';
-    // Set first, because the node may end as soon as the fault is in force.
+    // The exit is expected from now on, because the node may end as soon as the fault is in force.
     if (fills) this.exitExpected = true;
     input.write(`${JSON.stringify({ request, ...injection })}\n`);
     try {

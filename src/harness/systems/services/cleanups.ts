@@ -11,7 +11,7 @@ const CLEANUP_TIMEOUT_MS = 5_000;
 export class Cleanups {
   readonly #clock: Clock;
   readonly #warn: (warning: string) => void;
-  /** Each with the name of its member. A function that is given again counts once. */
+  /** The functions to call, each with the name of its member. A function that is given again counts once. */
   readonly #waiting = new Map<() => unknown, string>();
   readonly #warnings = new Set<string>();
   #isOver = false;

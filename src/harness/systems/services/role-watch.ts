@@ -37,7 +37,7 @@ export class RoleWatch {
     this.#stop.abort(new Error('the system is stopped'));
   }
 
-  /** Call it when a member has ended, so that its next role is reported. */
+  /** Call this when a member has ended, so that its next role is reported. */
   forget(member: string): void {
     this.#last.delete(member);
     this.#ended.add(member);

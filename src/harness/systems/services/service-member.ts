@@ -16,7 +16,7 @@ export interface ServiceMemberOptions<M extends Member, Service extends CommonDe
 > {
   readonly member: M;
   readonly service: Service;
-  /** Where `ready` asks. Default: at the member's own endpoints. */
+  /** The endpoints that the readiness check uses. Default: at the member's own endpoints. */
   readonly direct?: Pick<Member, 'endpoint' | 'endpoints'>;
   /** Variables that the harness sets for every member. */
   readonly environment: Readonly<Record<string, string>>;
@@ -42,7 +42,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
   /** Called after the member has ended. */
   protected abstract deleteData(): void | Promise<void>;
 
-  /** What to do about a failed start: a sentence with a leading space, or ''. */
+  /** Returns advice on a failed start: a sentence with a leading space, or ''. */
   protected abstract advice(outputTail: string, end: ProcessEnd | undefined): string;
 
   async wipe(): Promise<string> {
@@ -61,7 +61,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     return withMemberName({ ...common, ...Object.fromEntries(texts) }, member.name);
   }
 
-  /** Returns `words`, after it has remembered the credentials in their URLs. */
+  /** Registers the credentials of the URLs in `args` as secrets, and returns `args`. */
   protected noted(args: readonly string[]): readonly string[] {
     for (const url of args.flatMap((arg) => arg.match(/[a-z][a-z\d+.-]{0,30}:\/\/\S+/gi) ?? []))
       shownUrl(url, (secret) => rememberSecrets([secret]));
@@ -75,7 +75,7 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     return this.#readiness.wait(signal);
   }
 
-  /** Why it is not ready yet. */
+  /** The reason why the member is not ready yet. */
   protected get missing(): string {
     return this.#readiness.missing;
   }

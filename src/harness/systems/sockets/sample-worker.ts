@@ -1,4 +1,4 @@
-// The thread of a `watchSockets`. It answers each request with one look at the sockets.
+// The worker thread of `watchSockets`. It responds to each request with one sample of the sockets.
 
 import { parentPort } from 'node:worker_threads';
 import type { Direction } from '../links/rule.ts';

@@ -1,4 +1,4 @@
-// Reads from /proc which sockets the members' processes have. It blocks, so it runs in a thread.
+// Reads from /proc which sockets the members' processes have. The reads block, so they run in a worker thread.
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { runProgramSync } from '../../../runtime/program.ts';
@@ -16,7 +16,7 @@ export interface Owners {
 }
 
 export interface SocketReading extends Sockets {
-  /** What could not be read, such as 'the sockets of db, which we may not read'. */
+  /** Descriptions of the sockets that could not be read, such as 'the sockets of db, which we may not read'. */
   readonly unseen: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export class SocketReader {
 
   read({ families, load }: Owners): SocketReading {
     const unseen: string[] = [];
-    /** By inode. */
+    /** The owner of each socket, by inode. */
     const owners = new Map<number, string>();
     /** One process of each network namespace. */
     const networks = new Map<string, number>();
@@ -93,7 +93,7 @@ function socketsOf(pid: number): number[] {
   });
 }
 
-/** Empty if the process has ended, or the kernel has no IPv6. */
+/** Returns '' if the process has ended, or the kernel has no IPv6. */
 function tableOf(pid: number, table: string): string {
   try {
     return readFileSync(`/proc/${pid}/net/${table}`, 'utf8');

@@ -1,4 +1,4 @@
-// Looks at the members' sockets again and again, while a fault parts them.
+// Samples the members' sockets while a fault blocks their traffic.
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
@@ -13,14 +13,14 @@ import type { SocketSample, SampleRequest } from './sample-worker.ts';
 import type { OwnSockets } from './own-sockets.ts';
 
 export interface SocketWatchOptions {
-  /** Undefined for a member that does not run. */
+  /** Returns undefined for a member that does not run. */
   readonly familyOf: (member: string) => Family | undefined;
   readonly links: readonly LinkPort[];
   readonly own: Pick<OwnSockets, 'has'>;
   readonly clock: Clock;
 }
 
-/** A pause is this many times as long as the look before it, so that the members keep the CPU. */
+/** A pause is this many times as long as the sample before it, so that the members keep the CPU. */
 const PAUSE_PER_SAMPLE = 9;
 const SHORTEST_PAUSE_MS = 20;
 const LONGEST_PAUSE_MS = 500;
@@ -36,7 +36,7 @@ export function watchSockets(blocked: readonly Direction[], options: SocketWatch
   };
 }
 
-/** Looks at least once. Never rejects. */
+/** Takes at least one sample. Never rejects. */
 async function sampleUntil(
   signal: AbortSignal,
   blocked: readonly Direction[],
@@ -61,7 +61,7 @@ async function sampleUntil(
       for (const { from, inode, text } of sample.bypasses) if (from !== CLIENT || !own.has(inode)) bypasses.add(text);
       // A process that is ending cannot be read either, so only lasting gaps count.
       unseen = (unseen ?? [...new Set(sample.unseen)]).filter((gap) => sample.unseen.includes(gap));
-      // The first look includes the start of the thread.
+      // The first sample includes the start of the thread.
       const pauseMs = ++samples === 1 ? 0 : PAUSE_PER_SAMPLE * (clock.now() - beganMs);
       await sleep(clock, Math.min(Math.max(pauseMs, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS), signal).catch(() => {});
     } while (!signal.aborted);

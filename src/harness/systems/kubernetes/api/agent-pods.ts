@@ -28,7 +28,7 @@ export interface AgentPods extends AsyncDisposable {
     readonly pod: string;
     /** host:port on this machine that leads to the agent. */
     readonly endpoint: string;
-    /** What has ended the pod, in one line. Undefined if it runs, or the cluster does not say. */
+    /** Resolves with the reason why the pod ended, in one line. Undefined if it runs, or the cluster does not say. */
     readonly whyGone: () => Promise<string | undefined>;
   }[];
 }
@@ -65,7 +65,7 @@ export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPo
   const view = viewOf(access, job.name);
   await using cleanup = new AsyncDisposableStack();
   const creation = access.config.makeApiClient(BatchV1Api).createNamespacedJob({ namespace, body: jobOf(job) });
-  // First, because a request without an answer may have made the job.
+  // The cleanup is registered first, because a request without a response may still have created the job.
   cleanup.defer(() => removeJob(access, view, options));
   const created = await answered(access, 'create the job of the agents', creation);
   const body = secretOf(job, created.metadata?.uid);
@@ -111,7 +111,7 @@ function viewOf(access: ApiAccess, job: string): JobView {
   };
 }
 
-/** What has ended an agent's pod. Undefined if it runs. */
+/** Returns the reason why an agent's pod ended, or undefined if it runs. */
 function lossOf(name: string, pods: readonly V1Pod[]): string | undefined {
   const pod = pods.find(({ metadata }) => metadata?.name === name);
   const disruption = pod?.status?.conditions?.find(({ type, status }) => type === 'DisruptionTarget' && status === 'True');
@@ -121,7 +121,7 @@ function lossOf(name: string, pods: readonly V1Pod[]): string | undefined {
     : obstacleTo(pod)?.reason;
 }
 
-/** Waits for the pods to go, so that the next run finds their room free. Never rejects. */
+/** Waits for the pods to go, so that the next run finds their resources free. Never rejects. */
 async function removeJob(access: ApiAccess, view: JobView, { job: { name }, clock, onStep }: AgentPodsOptions): Promise<void> {
   const { config, namespace } = access;
   try {

@@ -78,7 +78,7 @@ export class ChaosMesh {
     );
   }
 
-  /** Resolves when it is in force. @throws KubernetesError; then nothing is left of it */
+  /** Resolves when the disturbance is in force. @throws KubernetesError; then nothing is left of it */
   async disturb(pod: string, disturbance: Disturbance): Promise<Chaos> {
     const { namespace } = this.#access;
     const name = `windtunnel-${randomBytes(4).toString('hex')}`;

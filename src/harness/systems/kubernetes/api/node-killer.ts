@@ -14,7 +14,7 @@ import { type ApiAccess, answered, KubernetesError } from './api-access.ts';
 import { deletePod } from './pod-deletion.ts';
 import { nameOf } from './pod-watch.ts';
 
-/** Where the killer's `sh` comes from. */
+/** The source of the killer's `sh`. */
 export interface Shell {
   readonly image: string;
   /** Folders of the node that are mounted read-only, for an image without a shell. */
@@ -48,7 +48,7 @@ const START_MS = 60_000;
 const POLL_INTERVAL_MS = 200;
 /** Load balancers close idle connections. */
 const KEEP_ALIVE_MS = 20_000;
-/** For a pod whose run was killed before it connected. Any other ends when its input closes. */
+/** Deadline for a pod whose run was killed before it connected. Any other pod ends when its input closes. */
 const LONGEST_LIFE_SECONDS = 3_600;
 
 export function killerPodOf({ node, image, ofNode, pullSecrets }: KillerPlan): V1Pod {
@@ -99,7 +99,7 @@ export class NodeKiller {
   readonly #access: ApiAccess;
   readonly #pod: V1Pod;
   readonly #input = new PassThrough();
-  /** Those who wait for an answer, in order. */
+  /** The requests that wait for a response, in order. */
   readonly #asked: PromiseWithResolvers<number>[] = [];
   #disconnect: (() => void) | undefined;
 
@@ -141,7 +141,7 @@ export class NodeKiller {
   /** @throws KubernetesError */
   async remove(): Promise<void> {
     this.#disconnect?.();
-    // At once: a shell that has lost its input has nothing to finish.
+    // No grace period is needed: a shell that has lost its input has nothing to finish.
     await deletePod(this.#access, this.#pod, 0);
   }
 

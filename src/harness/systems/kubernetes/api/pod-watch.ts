@@ -1,5 +1,5 @@
-// Follows the pods that have some labels. A watch that ends is resumed. One that the server has
-// forgotten, or that has gone silent, begins again with a list.
+// Follows the pods that have some labels. A watch that ends is resumed. If the server has forgotten the watch, or
+// it has gone silent, the pods are listed again.
 
 import { createInterface } from 'node:readline';
 import type { V1Pod, V1PodList } from '@kubernetes/client-node';
@@ -28,7 +28,7 @@ export class PodWatch {
   readonly #pods = new Map<string, V1Pod>();
   readonly #everSeen = new Set<string>();
   readonly #stopped = new AbortController();
-  /** Ends the following of changes. */
+  /** Aborts the current watch. */
   #round = new AbortController();
   #refreshed: Promise<void> | undefined;
   /** Version to watch from. Undefined if changes may have been missed. */

@@ -15,7 +15,7 @@ export interface ReadyOptions {
   readonly onStep: (step: string) => void;
 }
 
-/** What the cluster says of a job. */
+/** Reads the state of a job from the cluster. */
 export interface JobView {
   /** @throws KubernetesError */
   readonly pods: () => Promise<readonly V1Pod[]>;
@@ -28,7 +28,7 @@ const POLL_INTERVAL_MS = 1_000;
 /** Warnings that only repeat a pod's status, or that hold nothing up. */
 const NO_NEWS = /^(Error: (ErrImagePull|ImagePullBackOff)|Startup probe failed|MountVolume.SetUp failed for volume "token")/;
 
-/** Sorted by number. @throws KubernetesError, or the reason of the signal */
+/** Resolves with the pods, sorted by index, when all are ready. @throws KubernetesError, or the reason of the signal */
 export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, view: JobView): Promise<readonly V1Pod[]> {
   const said = new Set<string>();
   let pods: readonly V1Pod[] = [];
@@ -49,7 +49,7 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
     if (final !== undefined) throw new KubernetesError(`${count}: ${final.reason}${imageAdvice(pods)}`);
     const reason = silence ?? (await withWarnings(view, job, pods));
     state = reason === '' ? count : `${count}: ${reason}`;
-    // A pull takes turns between two states.
+    // Each state is reported once, because a failing image pull alternates between two.
     if (!said.has(state)) onStep(state);
     said.add(state);
     return undefined;
@@ -59,8 +59,9 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
 }
 
 /**
- * What holds up one pod, or ''. Only events say why a job has no pods (a quota, a policy, a missing
- * account), that a pull secret is missing, or why the last pull failed while the next is awaited.
+ * Returns the reason why one of the pods is not ready, or ''. Only events say why a job has no pods (a quota, a
+ * policy, a missing account), that a pull secret is missing, or why the last pull failed while the next is
+ * awaited.
  */
 async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: readonly V1Pod[]): Promise<string> {
   const waiting = pods.filter((pod) => !isReady(pod));
@@ -75,7 +76,7 @@ async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: 
   return [obstacle, ...[...latest.values()].filter(isNew)].filter((text) => text !== '').join('; ');
 }
 
-/** Another program's image lacks the command `agent`, or takes the word for something else, and ends. */
+/** Another program's image lacks the command `agent`, or gives it another meaning, so its container exits. */
 function imageAdvice(pods: readonly V1Pod[]): string {
   const hasEnded = pods
     .flatMap(({ status }) => status?.containerStatuses ?? [])
