@@ -209,7 +209,8 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   }
 
   /** Tells the user of the first excused exit. Returns the event as that of an expected exit. */
-  #excuse({ failedStart: _, ...event }: ExitEvent, excuse: string): ExitEvent {
+  #excuse(exit: ExitEvent, excuse: string): ExitEvent {
+    const { failedStart: _, ...event } = exit;
     const isFirst = this.#state.excusedExits === 1;
     if (isFirst) this.#options.onNote(`${this.id} has ended with ${event.how}. ${excuse}`);
     // No fault is to blame for a service that ends again and again.
