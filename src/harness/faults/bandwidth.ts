@@ -1,21 +1,23 @@
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { directionKey } from '../systems/links/rule.ts';
 import { positive } from '../result/options/options.ts';
-import { demandBefore, disturb, type Reading, rise, withRule } from './disturbance.ts';
-import { count, type Evidence, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { PACKET_QUEUES } from '../systems/network/packet-mechanisms.ts';
+import { demandBefore, disturb, type DirectionReading, rise, withRule } from './disturbance.ts';
+import { type Evidence, evidence } from './evidence.ts';
+import { defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, throttledPackets } from './packet-evidence.ts';
 
-export const bandwidth = defineFault({
+export const bandwidth = defineNetworkFault({
   kind: 'bandwidth',
   summary: 'only `bytesPerSecond` pass in each direction',
   provenBy: 'what went through, and what had to wait for it',
   befalls: 'links',
-  needs: ['network'],
   impact: 'slower',
   options: {
     /** Bytes per second that pass in each direction, between the target and each other end, > 0. */
     bytesPerSecond: positive(),
   },
+  onPackets: { mechanisms: () => [PACKET_QUEUES] },
   hunted: { weight: 0.25, options: () => [{ bytesPerSecond: 2_000 }] },
   async begin({ options: { bytesPerSecond }, system, directions }) {
     const disturbance = await disturb(system.network, withRule(directions, { bytesPerSecond }));
@@ -29,14 +31,14 @@ export const bandwidth = defineFault({
           withinLimit(readings, bytesPerSecond),
           isOnPackets(readings)
             ? throttledPackets(readings)
-            : evidence(waited > 0, `${count(waited, 'piece')} had to wait`, 'nothing had to wait'),
+            : evidence(waited > 0, `${plural(waited, 'piece')} had to wait`, 'nothing had to wait'),
         ];
       },
     };
   },
 });
 
-function withinLimit(readings: readonly Reading[], bytesPerSecond: number): Evidence {
+function withinLimit(readings: readonly DirectionReading[], bytesPerSecond: number): Evidence {
   const rates = readings.map(({ direction, inForce, last }) => {
     // Bytes between the rule and the first reading do not count, so the limit of links is exact.
     // The kernel also lets one burst pass after a pause, and takes time to be read.
@@ -45,7 +47,7 @@ function withinLimit(readings: readonly Reading[], bytesPerSecond: number): Evid
     return { name: directionKey(direction), perSecond: (bytes / ms) * 1_000 };
   });
   const fastest = rates.reduce((most, rate) => (rate.perSecond > most.perSecond ? rate : most));
-  const seen = `${Math.round(fastest.perSecond).toLocaleString('en')} bytes/s at most (${fastest.name})`;
+  const seen = `${formatCount(fastest.perSecond)} bytes/s at most (${fastest.name})`;
   const limit = `${bytesPerSecond.toLocaleString('en')} allowed`;
   // One piece may have been on its way when the counting began.
   const tolerance = 1.05;

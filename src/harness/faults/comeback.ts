@@ -4,7 +4,7 @@ import { forAll } from './each-member.ts';
 import type { Evidence } from './evidence.ts';
 import { AbandonedStartError } from './giving-up.ts';
 
-const WORDS = {
+const OUTCOME_TEXTS = {
   ready: 'came back on its data',
   failed: 'did not start again',
   interrupted: 'met another fault while it started',
@@ -12,12 +12,12 @@ const WORDS = {
 } as const;
 
 /**
- * Starts members again at the same time. One that does not become ready is a casualty, and no
- * failure of the fault.
+ * Starts members again at the same time. A member that does not become ready counts against the system, not
+ * against the fault.
  */
 export class Comeback {
   readonly #processes: ProcessControl;
-  readonly #outcomes = new Map<string, keyof typeof WORDS>();
+  readonly #outcomes = new Map<string, keyof typeof OUTCOME_TEXTS>();
   readonly #returns = new Map<string, string | undefined>();
 
   constructor(processes: ProcessControl) {
@@ -44,12 +44,12 @@ export class Comeback {
     return this.#outcomes.get(member) === 'ready';
   }
 
-  /** What became of each member. It holds only if its start was seen to succeed or fail. */
+  /** Says for each member whether it came back. The evidence holds only if the start was seen to succeed or fail. */
   evidence(members: readonly string[]): Evidence[] {
     return members.map((member) => {
       const outcome = this.#outcomes.get(member);
-      const words = outcome === undefined ? 'did not come back' : (this.#returns.get(member) ?? WORDS[outcome]);
-      return { holds: outcome !== undefined && outcome !== 'abandoned', text: `${member} ${words}` };
+      const text = outcome === undefined ? 'did not come back' : (this.#returns.get(member) ?? OUTCOME_TEXTS[outcome]);
+      return { holds: outcome !== undefined && outcome !== 'abandoned', text: `${member} ${text}` };
     });
   }
 }

@@ -1,3 +1,4 @@
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { CLIENT } from '../systems/links/rule.ts';
 import { trueOrFalse } from '../result/options/options.ts';
 import type { Parts, PowerLoss } from '../systems/parts.ts';
@@ -5,7 +6,7 @@ import { Comeback } from './comeback.ts';
 import { withRule } from './disturbance.ts';
 import { keepsDataElsewhere } from './disturbed-disks.ts';
 import { forAll, toEach } from './each-member.ts';
-import { count, type Evidence, evidence, remark } from './evidence.ts';
+import { type Evidence, evidence, remark } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { bothWays } from './traffic.ts';
 
@@ -27,7 +28,7 @@ export const powerFailure = defineFault({
   async begin({ options: { torn }, members, everybody, system, leaders, random }) {
     const victims = members.map((member) => ({ member, tornSeed: torn ? random.uint32() : undefined }));
     let endSilence: (() => Promise<void>) | undefined;
-    // The disks stop first. A member that hears nothing any more would soon have synced everything.
+    // The disks stop first. Otherwise a member that receives no more requests would soon have synced everything.
     const goSilent = async (): Promise<void> => {
       endSilence = await silence(members, [...everybody.map(({ id }) => id), CLIENT], system);
     };
@@ -36,7 +37,7 @@ export const powerFailure = defineFault({
       await Promise.allSettled(members.map((member) => system.processes.restart(member)));
       throw error;
     });
-    // One that was down already belongs to another fault, which will start it.
+    // A member that was already down belongs to another fault, which will start it.
     const killed = losses.flatMap(({ member, how }) => (how === undefined ? [] : [member]));
     const comeback = new Comeback(system.processes);
     return {
@@ -57,8 +58,8 @@ export const powerFailure = defineFault({
 });
 
 /**
- * A killed process closes its connections, but a machine without power says nothing. Resolves with
- * the function that ends the silence, or with undefined if nothing carries the traffic.
+ * A killed process closes its connections, but a machine without power sends nothing. Resolves with the function
+ * that ends the silence, or with undefined if nothing carries the traffic.
  */
 async function silence(
   members: readonly string[],
@@ -82,10 +83,10 @@ async function silence(
 
 function lossOf({ member, how, writtenBytes, bytes, files, names }: PowerLoss, title: string): Evidence {
   if (writtenBytes === 0) return { holds: false, text: keepsDataElsewhere(member) };
-  const named = files.map((file) => `${file.bytes.toLocaleString('en')} of ${file.path}${file.torn ? ' (torn)' : ''}`);
+  const named = files.map((file) => `${formatCount(file.bytes)} of ${file.path}${file.torn ? ' (torn)' : ''}`);
   const lost = [
-    ...(files.length === 0 ? [] : [`${count(bytes, 'unsynced byte')}: ${firstOf(named)}`]),
-    ...(names.length === 0 ? [] : [`${count(names.length, 'change')} of names: ${firstOf(names)}`]),
+    ...(files.length === 0 ? [] : [`${plural(bytes, 'unsynced byte')}: ${firstOf(named)}`]),
+    ...(names.length === 0 ? [] : [`${plural(names.length, 'change')} of names: ${firstOf(names)}`]),
   ];
   return evidence(
     how === undefined || how === 'SIGKILL',
@@ -95,6 +96,6 @@ function lossOf({ member, how, writtenBytes, bytes, files, names }: PowerLoss, t
 }
 
 function firstOf(all: readonly string[]): string {
-  const more = all.length > MAX_FILES ? `, and ${count(all.length - MAX_FILES, 'more file')}` : '';
+  const more = all.length > MAX_FILES ? `, and ${plural(all.length - MAX_FILES, 'more file')}` : '';
   return `${all.slice(0, MAX_FILES).join(', ')}${more}`;
 }

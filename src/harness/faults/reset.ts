@@ -1,18 +1,20 @@
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { duration } from '../result/options/options.ts';
+import { SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, totalBefore, withRule } from './disturbance.ts';
-import { count, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { evidence } from './evidence.ts';
+import { defineNetworkFault } from './network-fault.ts';
 
-export const reset = defineFault({
+export const reset = defineNetworkFault({
   kind: 'reset',
   summary: 'connections are reset (RST), once or again and again',
   provenBy: 'how many connections were reset, by the links or the kernel',
   befalls: 'links',
-  needs: ['network'],
   options: {
     /** Time between resets. Default: only one, when the fault begins. */
     every: duration({ zero: 'refused' }).optional(),
   },
+  onPackets: { mechanisms: () => [SOCKET_RESETS] },
   hunted: { options: () => [{ links: 'all' }, { links: 'all', every: '500ms' }, { every: '200ms' }] },
   async begin({ options: { every: everyMs }, system, directions }) {
     const connections = oneOfEachPair(directions);
@@ -36,10 +38,10 @@ export const reset = defineFault({
         const broken = rise(readings, 'resets', 'before');
         const made = rise(readings, 'connectionsTotal', 'before');
         return [
-          evidence(open > 0, `${count(open, 'connection')} had been open`, 'no connection had been open'),
+          evidence(open > 0, `${plural(open, 'connection')} had been open`, 'no connection had been open'),
           evidence(
             broken > 0,
-            `${count(broken, 'connection')} reset, ${made.toLocaleString('en')} made anew`,
+            `${plural(broken, 'connection')} reset, ${formatCount(made)} made anew`,
             'no connection was reset',
           ),
         ];

@@ -1,20 +1,22 @@
 import { formatDuration } from '../../runtime/duration.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { duration } from '../result/options/options.ts';
+import { PACKET_DELAY, SOCKET_RESETS } from '../systems/network/packet-mechanisms.ts';
 import { disturb, oneOfEachPair, rise, withRule } from './disturbance.ts';
-import { count, evidence } from './evidence.ts';
-import { defineFault } from './fault-kind.ts';
+import { evidence } from './evidence.ts';
+import { defineNetworkFault } from './network-fault.ts';
 
 /** During the delay, the accepting side has a half-open connection. */
-export const slowClose = defineFault({
+export const slowClose = defineNetworkFault({
   kind: 'slow-close',
   summary: 'connections break, and the side that accepted them notices `delay` later',
   provenBy: 'how many connections were reset, and how many ends came late',
   befalls: 'links',
-  needs: ['network'],
   options: {
     /** Time until the accepting side sees that a connection has ended. */
     delay: duration({ zero: 'refused' }),
   },
+  onPackets: { mechanisms: () => [SOCKET_RESETS, PACKET_DELAY] },
   hunted: { weight: 0.25, options: () => [{ links: 'all', delay: '1s' }] },
   async begin({ options: { delay: closeDelayMs }, system, directions }) {
     const disturbance = await disturb(system.network, withRule(directions, { closeDelayMs }));
@@ -31,10 +33,10 @@ export const slowClose = defineFault({
         const broken = rise(readings, 'resets', 'before');
         const late = rise(readings, 'closesDelayed', 'before');
         return [
-          evidence(broken > 0, `${count(broken, 'connection')} broke at the end that had dialled`, 'no connection broke'),
+          evidence(broken > 0, `${plural(broken, 'connection')} broke at the end that had dialled`, 'no connection broke'),
           evidence(
             late > 0,
-            `${count(late, 'end')} came ${formatDuration(closeDelayMs)} late`,
+            `${plural(late, 'end')} came ${formatDuration(closeDelayMs)} late`,
             'no close of a connection was delayed',
           ),
         ];

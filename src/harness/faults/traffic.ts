@@ -26,17 +26,17 @@ export function trafficOf(target: string, scope: LinkScope, surroundings: Choice
 
 /** A member on both sides stays on the first: ['leader', 'all'] is the leader and the others. */
 export function trafficBetween([one, other]: readonly [string, string], surroundings: Choice): Traffic {
-  // Whoever is cut off from all is cut off from bystanders too.
+  // Here 'all' includes the bystanders, which that selector otherwise leaves out.
   const everybody = surroundings.everybody.map(({ id }) => id);
   const membersOf = (side: string) => (side === LOAD ? [CLIENT] : side === 'all' ? everybody : chooseMembers(side, surroundings));
   const first = membersOf(one);
   const second = membersOf(other).filter((member) => !first.includes(member));
   assert(second.length > 0, `nobody is left of '${other}' beside '${one}'`);
-  const words = (side: readonly string[]) => side.map((member) => (member === CLIENT ? 'the load' : member)).join(', ');
+  const describe = (side: readonly string[]) => side.map((member) => (member === CLIENT ? 'the load' : member)).join(', ');
   return {
     members: [...first, ...second].filter((member) => member !== CLIENT),
     directions: bothWays(first, second),
-    sides: [words(first), words(second)],
+    sides: [describe(first), describe(second)],
   };
 }
 

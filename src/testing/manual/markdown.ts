@@ -25,6 +25,15 @@ export function linkTo(name: string): string {
   return `[${code(name)}](#${name.toLowerCase()})`;
 }
 
+/** Returns a link to a heading of the same page that is plain text. The anchor is made as on GitHub. */
+export function linkToHeading(heading: string): string {
+  const anchor = heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+  return `[${heading}](#${anchor})`;
+}
+
 /** Makes a comment or a help text safe for Markdown, with a line for each paragraph. */
 export function prose(text: string): string {
   return text
@@ -42,7 +51,7 @@ export function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
 }
 
-/** Replaces what stands between `<!-- NAME -->` and `<!-- /NAME -->`. Throws if a part has no place. */
+/** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->`. Throws if a part has no place. */
 export function withParts(page: string, parts: Readonly<Record<string, string>>): string {
   return Object.entries(parts).reduce((text, [name, part]) => {
     const begin = `<!-- ${name} -->`;

@@ -1,10 +1,11 @@
-// The container of a member or job, which Compose has created, and what the engine says of it.
+// The container of a member or job, which Compose has created, and its state in the engine.
 
 import { text } from 'node:stream/consumers';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { ContainerHandle } from '../docker/container-handle.ts';
 import { type ProcessEnd, endOfExitCode } from '../members/process-handle.ts';
 import { LaunchError } from '../running-system.ts';
@@ -23,16 +24,16 @@ const ASK_AGAIN_MS = 100;
 export class ServiceContainer {
   readonly #engine: ContainerRuntimeClient;
   readonly #clock: Clock;
-  /** Attached before the container starts, so that no line and no end is missed. */
+  /** Handle for the first start. It is attached beforehand, so that no output and no exit is missed. */
   #first: ContainerHandle | undefined;
-  /** By the engine's clock: when the life that we watch began, and when the last one ended. */
+  /** Times of the container's latest start and latest exit, by the engine's clock. */
   #startedMs: number;
   #endedMs = 0;
   readonly member: string;
-  /** From before its first start. */
+  /** The result of inspecting the container before its first start. */
   readonly created: ContainerFacts;
 
-  /** Call it before Compose starts the container. @throws LaunchError */
+  /** Call this before Compose starts the container. @throws LaunchError */
   static async of(project: ComposeProject, member: string, clock: Clock): Promise<ServiceContainer> {
     const { engine } = project;
     const created = await engine.container.getById(await project.containerOf(member)).inspect();
@@ -54,12 +55,12 @@ export class ServiceContainer {
     this.created = created;
   }
 
-  /** Whether the engine may start it again after it has ended by itself. */
+  /** Whether the engine may restart the container after it has exited by itself. */
   get hasRestartPolicy(): boolean {
     return !['', 'no'].includes(this.created.HostConfig.RestartPolicy?.Name ?? '');
   }
 
-  /** @throws LaunchError if it is gone */
+  /** @throws LaunchError if the container is gone */
   inspect(): Promise<ContainerFacts> {
     return this.#engine.container
       .getById(this.created.Id)
@@ -69,22 +70,23 @@ export class ServiceContainer {
       });
   }
 
-  /** The first time, it waits until Compose has started it. Later, it starts it. @throws LaunchError */
+  /** The first call waits until Compose has started the container. Later calls start it. @throws LaunchError */
   async run(signal: AbortSignal): Promise<ContainerHandle> {
     const first = this.#first;
     if (first === undefined) {
-      const body = await ContainerHandle.join(this.#engine, this.created.Id);
+      const handle = await ContainerHandle.join(this.#engine, this.created.Id);
       this.#startedMs = Date.parse((await this.inspect()).State.StartedAt);
-      return body;
+      return handle;
     }
-    while ((await this.inspect()).State.Status === 'created') await sleep(this.#clock, ASK_AGAIN_MS, signal);
+    await poll(this.#clock, { intervalMs: ASK_AGAIN_MS, signal }, async () => (await this.inspect()).State.Status !== 'created');
     this.#first = undefined;
     return first;
   }
 
   /**
-   * Call it when the body of `run` or `restarted` has ended. The engine may have started the
-   * container again by then, and Docker 20.10 reports exit code 0. Only its events know better.
+   * Returns how the container really ended. Call this when the handle from `run` or `restarted` has ended. The
+   * engine may have started the container again by then, and Docker 20.10 reports exit code 0. Only the engine's
+   * events have the true exit code.
    */
   async endOf(told: ProcessEnd): Promise<ProcessEnd> {
     if (!this.hasRestartPolicy) return told;
@@ -99,28 +101,31 @@ export class ServiceContainer {
     return told.code === 0 ? endOfExitCode(Number(death.Actor.Attributes.exitCode)) : told;
   }
 
-  /** Call it after `endOf`. Undefined if the engine does not start it again, or after `signal`. */
+  /**
+   * Waits for the engine to restart the container. Returns undefined if it does not, or if `signal` is aborted.
+   * Call this after `endOf`.
+   */
   async restarted(signal: AbortSignal): Promise<ContainerHandle | undefined> {
-    let followed: { readonly body: ContainerHandle; readonly startedAt: string } | undefined;
+    let followed: { readonly handle: ContainerHandle; readonly startedAt: string } | undefined;
     while (this.hasRestartPolicy) {
       const facts = await this.inspect().catch(() => undefined);
       const isUp = facts?.State.Running === true && !facts.State.Restarting;
-      // Had it ended meanwhile, the body might have the output of one life and the end of another.
+      // If the container had restarted meanwhile, the handle could mix the output of one start with the exit of another.
       if (followed !== undefined && isUp && facts.State.StartedAt === followed.startedAt) {
         this.#startedMs = Date.parse(followed.startedAt);
-        return followed.body;
+        return followed.handle;
       }
-      followed?.body.leave();
+      followed?.handle.leave();
       followed = undefined;
       if (facts?.State.Running !== true || signal.aborted) break;
       if (isUp)
-        followed = { body: await ContainerHandle.follow(this.#engine, facts, this.#endedMs), startedAt: facts.State.StartedAt };
+        followed = { handle: await ContainerHandle.follow(this.#engine, facts, this.#endedMs), startedAt: facts.State.StartedAt };
       else await sleep(this.#clock, ASK_AGAIN_MS, signal).catch(() => {});
     }
     return undefined;
   }
 
-  /** Lets go of a container that never started. */
+  /** Detaches from a container that never started. */
   leave(): void {
     this.#first?.leave();
   }

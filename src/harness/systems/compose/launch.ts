@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { abortable } from '../../../runtime/wait.ts';
 import { removeMadeFor } from '../docker/docker-cleanup.ts';
 import { dockerEngine, labelsOf, thisHarness } from '../docker/docker-engine.ts';
 import { uniqueName } from '../docker/docker-network.ts';
@@ -29,16 +31,16 @@ export interface ComposeFileOptions extends Pick<
   LaunchContext,
   'systemId' | 'folder' | 'logFolder' | 'clock' | 'tracing' | 'onStep' | 'packetFaults' | 'signal'
 > {
-  /** For the jitter of faults. Default 0. */
+  /** Seed for the jitter of faults. Default 0. */
   readonly seed?: number;
   readonly system: ValidComposeFile;
-  /** Receives choices that may surprise. Default: they go to standard error. */
+  /** Receives notes on choices that may surprise the user. Default: they go to standard error. */
   readonly onNote?: (note: string) => void;
 }
 
 export interface LaunchedCompose {
   readonly running: ComposeSystem;
-  /** With the ports of the images. */
+  /** The services, including the ports that their images expose. */
   readonly outline: readonly ServiceOutline[];
   /** The service that requests by path go to. Undefined if none has a port. */
   readonly front: string | undefined;
@@ -60,10 +62,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const engine = await dockerEngine();
   // Ignores the run's seed: a repeated run must not compete for the ports of the first.
   const random = new Random(freshSeed());
-  const most = outline.reduce(
-    (sum, { members, settings }) => sum + members.length * (1 + Object.keys(settings.ports ?? {}).length),
-    0,
-  );
+  const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
   const running = await launchOnFreePorts(most, random, async (ports) => {
     const attempt = await launchOn(ports, { ...options, onNote, engine, name, random, outline, read: structuredClone(read) });
@@ -76,7 +75,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
 interface Attempt extends ComposeFileOptions {
   readonly onNote: (note: string) => void;
   readonly engine: ContainerRuntimeClient;
-  /** Of the project. */
+  /** Name of the Compose project. */
   readonly name: string;
   readonly random: Random;
   readonly read: ReadProject;
@@ -100,11 +99,10 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
       .then(() => guard.close()));
   };
   const interruption = new LaunchError('the run was interrupted before its load began');
-  const interrupted = Promise.withResolvers<never>();
-  interrupted.promise.catch(() => {});
+  const interrupted = new AbortController();
   const interrupt = (): void => {
     project.cancel();
-    interrupted.reject(interruption);
+    interrupted.abort(interruption);
   };
   signal?.addEventListener('abort', interrupt);
   try {
@@ -122,7 +120,7 @@ async function launchOn(freePorts: readonly number[], attempt: Attempt): Promise
     signal?.throwIfAborted();
     const running = new ComposeSystem({ ...attempt, project, front, remove }, created);
     const start = () =>
-      Promise.race([running.start(), interrupted.promise]).catch((error: Error) => explainTakenPort(error, freePorts));
+      abortable(running.start(), interrupted.signal).catch((error: Error) => explainTakenPort(error, freePorts));
     return { running: await startedOrStopped(running, start), outline, front };
   } catch (error) {
     await remove();
@@ -151,8 +149,8 @@ function chosenFront(
 }
 
 /**
- * A port of our choice is tried again. For the file's own, other ports are no way out: a client that
- * names it would reach the other program.
+ * Rethrows the error, with advice if a port that the compose file publishes is in use. A port that the run chose
+ * is retried elsewhere. A published port cannot move, because clients that name it would reach the other program.
  */
 function explainTakenPort(error: Error, ours: readonly number[]): never {
   const [, port] =

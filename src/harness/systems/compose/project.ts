@@ -28,30 +28,30 @@ export class ComposeProject {
       projectName: name,
       filePath: read.directory,
       files: file,
-      composeOptions: [...read.words, '--project-directory', read.directory],
+      composeOptions: [...read.args, '--project-directory', read.directory],
       environment: { ...read.env, [MARK]: name },
       ...(read.program.length === 1 && { executable: { standalone: true } }),
     };
   }
 
-  /** Comes before each command that has a new model. @throws LaunchError after `cancel` */
+  /** Writes the model. Call this before each command that has a new model. @throws LaunchError after `cancel` */
   async write(model: ComposeModel): Promise<void> {
     this.#refuseIfCancelled();
     await writeFile(this.#options.files, JSON.stringify(model));
   }
 
   /** Runs a command whose output Testcontainers would not return. Never rejects. */
-  run(...words: string[]): ReturnType<typeof runCompose> {
+  run(...args: string[]): ReturnType<typeof runCompose> {
     const { program, directory: cwd, env } = this.#read;
     const { composeOptions, files } = this.#options;
-    return runCompose([...program, ...composeOptions, '--file', files, ...words], { cwd, env: { ...env, [MARK]: this.name } });
+    return runCompose([...program, ...composeOptions, '--file', files, ...args], { cwd, env: { ...env, [MARK]: this.name } });
   }
 
   /** Makes networks, volumes and containers, and starts nothing. @throws LaunchError */
   async create(given: ComposeModel): Promise<void> {
     const model = structuredClone(given);
     const left = new Map(Object.entries(model.services ?? {}));
-    // Compose v1 silently drops 'service:NAME' unless that service runs. So it gets the container.
+    // Compose v1 silently drops 'service:NAME' unless that service runs. So the model names the container instead.
     while (left.size > 0) {
       const free = [...left].filter(([, service]) => sharedWith(service).every(({ other }) => !left.has(other)));
       if (free.length === 0) throw new LaunchError(`${[...left.keys()].join(', ')} share namespaces in a circle`);
@@ -124,7 +124,7 @@ export class ComposeProject {
 
   async #up(what: string, commandOptions: string[], services?: string[]): Promise<void> {
     this.#refuseIfCancelled();
-    // After a failure Testcontainers would remove the containers, which have the reason.
+    // After a failure Testcontainers would remove the containers, whose logs have the reason.
     const client = Object.assign(Object.create(this.engine.compose) as ContainerRuntimeClient['compose'], {
       down: () => Promise.resolve(),
     });

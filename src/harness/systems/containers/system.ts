@@ -1,10 +1,11 @@
-// A system of containers on its own network. Faults of the network act on its packets. Where they
-// cannot, links run as a process of this machine, which the containers reach by the way back.
+// A system of containers on its own network. Faults of the network act on its packets. Where they cannot, links
+// run as a process of this machine, which the containers connect back to.
 
 import { join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { CLIENT } from '../links/rule.ts';
 import type { DisconnectControl } from '../parts.ts';
 import type { PacketFaults } from '../system-kind.ts';
@@ -24,7 +25,7 @@ import { tracingEnvironment, type TraceReceiverAddresses } from '../members/trac
 
 export interface ContainerSystemOptions extends LocalSystemOptions {
   readonly system: ValidContainers;
-  /** Undefined if members need not send spans. */
+  /** Where members send their spans. Undefined if they need not send any. */
   readonly tracing: TraceReceiverAddresses | undefined;
   readonly packetFaults?: PacketFaults | undefined;
 }
@@ -39,7 +40,7 @@ export async function launchContainerSystem(options: ContainerSystemOptions): Pr
   const places = options.system.services.flatMap(({ name: service, members, [definition]: own }) =>
     members.map((name, index) => ({ name, index, service, definition: own })),
   );
-  const count = places.reduce((sum, place) => sum + Object.keys(insidePorts(place)).length, 0);
+  const count = sum(places, (place) => Object.keys(insidePorts(place)).length);
   return launchOnFreePorts(count, options.random, (ports) => {
     const left = [...ports];
     const placed = places.map((place) => ({
@@ -117,7 +118,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     );
   }
 
-  /** Undefined if links must do. */
+  /** Returns undefined if no fault needs the switch, or if links carry the faults instead. */
   async #startSwitch(): Promise<ContainerSwitch | undefined> {
     const { system, packetFaults: faults, links, logFolder, clock } = this.#options;
     const { engine, name: owner } = this.#means;

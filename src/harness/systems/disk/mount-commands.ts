@@ -1,10 +1,8 @@
 // Node cannot call mount(2), so the programs of util-linux do it.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 
-/** No helper program, no entry in the machine's table, and no look at a folder that nobody serves. */
+/** These flags skip helper programs and /etc/mtab, and avoid a stat of the folder while no FUSE server runs. */
 const PLAINLY = ['--internal-only', '--no-mtab', '--no-canonicalize'];
 
 /** With `default_permissions`, the kernel checks owners and modes as on any other disk. */
@@ -18,14 +16,14 @@ export function detachMount(folder: string): Promise<void> {
 }
 
 /**
- * Causes a request that no cache answers. Another process must do it: one that is killed while it
- * waits for its own reply never ends.
+ * Causes a FUSE request that bypasses all caches. Another process must send it, because a process that is killed
+ * while it waits for its own reply never exits.
  */
 export function knockAt(folder: string): Promise<void> {
   return run('stat', ['-f', folder]);
 }
 
-/** What programs change through mmap stays in the kernel until somebody asks for it. */
+/** Writes back the pages that programs changed through mmap. The kernel would otherwise keep them in memory. */
 export async function flushMappedPages(folder: string): Promise<void> {
   await run('sync', ['-f', folder]);
   // Newer kernels only begin those writes. Closing a file waits for them, and is no fsync that
@@ -33,8 +31,9 @@ export async function flushMappedPages(folder: string): Promise<void> {
   await run('find', [folder, '-type', 'f', '-exec', 'head', '-q', '-c', '0', '{}', '+']).catch(() => {});
 }
 
-async function run(program: string, words: readonly string[], device?: number): Promise<void> {
-  const child = spawn(program, words, { cwd: '/', stdio: ['ignore', 'ignore', 'pipe', device ?? 'ignore'] });
-  const [[code], complaint] = await Promise.all([once(child, 'close'), child.stderr === null ? '' : text(child.stderr)]);
-  if (code !== 0) throw new Error(complaint.trim().split('\n')[0] || `${program} ended with ${code}`);
+/** Rejects with the first line of stderr. @param device becomes file descriptor 3 of the program */
+async function run(program: string, args: readonly string[], device?: number): Promise<void> {
+  const started = startProgram([program, ...args], { cwd: '/', stdio: ['ignore', 'ignore', 'pipe', device ?? 'ignore'] });
+  const end = await started.ended;
+  if (end.code !== 0) throw new Error(started.stderrTail().split('\n')[0] || `${program} failed: ${describeEnd(end)}`);
 }

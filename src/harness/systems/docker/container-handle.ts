@@ -1,4 +1,4 @@
-// A container as the body of a server.
+// The ProcessHandle of a container.
 
 import { PassThrough, type Readable, type Writable } from 'node:stream';
 import { finished, pipeline } from 'node:stream/promises';
@@ -20,7 +20,7 @@ export interface ContainerPlan {
   /** Host name in the network. */
   readonly alias: string;
   /** Arguments of `windtunnel`. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly ports: readonly PublishedPort[];
   /** See `EnginePlace`. */
@@ -30,7 +30,7 @@ export interface ContainerPlan {
   readonly limits: ContainerLimits;
   /** Whether the container gets the capabilities that dropping packets needs. */
   readonly netAdmin: boolean;
-  /** What `HOST_ALIAS` means in the container: an IP address, or 'host-gateway'. */
+  /** The address of `HOST_ALIAS` in the container: an IP address, or 'host-gateway'. */
   readonly hostAddress: string;
   /** See `controlGroupOf`. */
   readonly controlGroup: string | undefined;
@@ -51,7 +51,7 @@ export function portBindings(ports: readonly PublishedPort[], bindAddress: strin
 export interface ContainerLimits {
   /** Number of cores, > 0. */
   readonly cpus?: number | undefined;
-  /** Bytes. */
+  /** Memory limit in bytes. */
   readonly memory?: number | undefined;
 }
 
@@ -88,12 +88,12 @@ export class ContainerHandle implements ProcessHandle {
     };
     const started = Object.assign(container, { containerCreated }).start();
     // A container that ends at once gets no ports. Its output says more than Testcontainers' error.
-    const gone = made.promise.then((body) => body.ended);
+    const gone = made.promise.then((handle) => handle.ended);
     gone.catch(() => {});
     try {
       await Promise.race([started, gone]);
     } catch (error) {
-      // One that never ran has no end at which it would be removed.
+      // Containers are removed at their exit, so one that never ran must be removed here.
       if (created !== undefined && afterwards === 'is removed')
         await engine.container
           .getById(created)
@@ -113,10 +113,10 @@ export class ContainerHandle implements ProcessHandle {
   static async join(engine: Engine, id: string): Promise<ContainerHandle> {
     try {
       const { State: state, Config: config } = await engine.container.getById(id).inspect();
-      // Without its input: a container of `docker run -i` ends when an attached input closes.
-      const body = await ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
+      // Stdin is not attached, because a container of `docker run -i` ends when an attached input closes.
+      const handle = await ContainerHandle.#attach(engine, id, 'stays', { hasInput: false, hasTerminal: config.Tty });
       if (!state.Running) await engine.container.getById(id).start();
-      return body;
+      return handle;
     } catch (error) {
       throw new LaunchError(`the container ${id.slice(0, 12)} could not be joined: ${errorMessage(error)}`, {
         cause: error,
@@ -282,7 +282,7 @@ class OwnContainer extends GenericContainer {
     super(plan.image);
     this.withName(plan.name)
       .withLabels({ ...plan.labels })
-      .withCommand([...plan.words])
+      .withCommand([...plan.args])
       .withEnvironment({ ...plan.environment })
       .withNetworkMode(plan.network)
       .withDroppedCapabilities('ALL')
@@ -295,7 +295,7 @@ class OwnContainer extends GenericContainer {
       // The engine closes the input when its client is gone for any reason. Then the server ends.
       OpenStdin: true,
       StdinOnce: true,
-      // The image's health check would take processor time from what is measured.
+      // The image's health check would take CPU time from what is measured.
       Healthcheck: { Test: ['NONE'] },
       // withNetworkAliases would also leave the container in the default network.
       NetworkingConfig: { EndpointsConfig: { [plan.network]: { Aliases: [plan.alias] } } },

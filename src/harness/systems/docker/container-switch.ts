@@ -25,27 +25,27 @@ import { findWiring, type FoundWiring } from './switch-wiring.ts';
 
 export interface SwitchedMember {
   readonly id: string;
-  /** Name of its container, which need not exist yet. */
+  /** Name of the member's container, which need not exist yet. */
   readonly container: string;
-  /** Inside the container, those that the load may dial. */
+  /** Ports inside the container that the load may connect to. */
   readonly ports: readonly number[];
 }
 
 export interface ContainerSwitchOptions {
   readonly engine: ContainerRuntimeClient;
-  /** What `labelsOf` received for the system. `removeMadeFor` removes the switch with the rest. */
+  /** The name that `labelsOf` received for the system. `removeMadeFor` removes the switch with the rest. */
   readonly owner: string;
   readonly members: readonly SwitchedMember[];
   readonly faults: PacketFaults;
   readonly seed: number;
   readonly logFolder: string;
   readonly clock: Clock;
-  /** Ends the start. */
+  /** Aborts the start of the switch. */
   readonly signal?: AbortSignal;
 }
 
 const FIRST_ENTRANCE = 20_000;
-/** Includes the installation of the tools. */
+/** Time limit for the start of the switch, including the installation of its tools. */
 const START_TIMEOUT_MS = 180_000;
 /** A container may end while it is wired. The engine then knows that a moment later. */
 const MAX_TRIES = 5;
@@ -54,9 +54,9 @@ const LAST_LINES = 5;
 
 export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements NetworkControl {
   readonly #options: ContainerSwitchOptions;
-  readonly #body: ContainerHandle;
+  readonly #handle: ContainerHandle;
   readonly #entrances: readonly Entrance[];
-  /** Resolves with how the container ended, and its last words. */
+  /** Resolves with how the container ended, and the end of its stderr. */
   readonly #ended: Promise<string>;
   /** host:port, in the order of the entrances. */
   #published: readonly string[] = [];
@@ -85,18 +85,18 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     }
   }
 
-  private constructor(options: ContainerSwitchOptions, body: ContainerHandle, entrances: readonly Entrance[]) {
-    super(body.stdout, body.stdin, 'the switch of the containers');
+  private constructor(options: ContainerSwitchOptions, handle: ContainerHandle, entrances: readonly Entrance[]) {
+    super(handle.stdout, handle.stdin, 'the switch of the containers');
     this.#options = options;
-    this.#body = body;
+    this.#handle = handle;
     this.#entrances = entrances;
     const log = new LogFile(join(options.logFolder, 'links.log'));
     const lines: string[] = [];
-    const logged = readLines(body.stderr, (line) => {
+    const logged = readLines(handle.stderr, (line) => {
       log.write(line);
       if (lines.push(line) > LAST_LINES) lines.shift();
     });
-    this.#ended = Promise.all([body.ended, logged.then(() => log.close())]).then(([end]) =>
+    this.#ended = Promise.all([handle.ended, logged.then(() => log.close())]).then(([end]) =>
       [endingOf(end), ...lines].join('\n  '),
     );
   }
@@ -131,7 +131,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     await this.#wireSoon();
   }
 
-  /** Returns a part whose restart resolves only when the member has its cable again. */
+  /** Returns a part whose restart resolves only when the member is connected to the switch again. */
   following(processes: ProcessControl): ProcessControl {
     return {
       ...processes,
@@ -162,14 +162,14 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#events?.destroy();
-    this.#body.kill('SIGKILL');
+    this.#handle.kill('SIGKILL');
     await this.#ended;
   }
 
   async #open(): Promise<void> {
     const { engine, members, faults, seed, clock, signal } = this.#options;
     signal?.throwIfAborted();
-    const giveUp = (): void => this.#body.kill('SIGKILL');
+    const giveUp = (): void => this.#handle.kill('SIGKILL');
     const cancel = clock.schedule(START_TIMEOUT_MS, giveUp);
     signal?.addEventListener('abort', giveUp);
     const plan = { members: members.map(({ id }) => id), entrances: this.#entrances, mechanisms: faults.mechanisms, seed };
@@ -182,7 +182,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       cancel();
       signal?.removeEventListener('abort', giveUp);
     }
-    const [{ host }, facts] = await Promise.all([enginePlace(engine), engine.container.getById(this.#body.id).inspect()]);
+    const [{ host }, facts] = await Promise.all([enginePlace(engine), engine.container.getById(this.#handle.id).inspect()]);
     this.#published = this.#entrances.map(
       ({ listens }) => `${host}:${known(facts.NetworkSettings.Ports[`${listens}/tcp`]?.[0], 'it is published').HostPort}`,
     );

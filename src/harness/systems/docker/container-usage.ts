@@ -1,8 +1,9 @@
-// What a container uses, from the stream of statistics that the Docker engine sends each second.
+// Reads a container's resource usage from the stream of statistics that the Docker engine sends each second.
 
 import type { Readable } from 'node:stream';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { readLines } from '../members/output-lines.ts';
 import type { Usage, UsageLimits, UsageStream } from '../members/seen-member.ts';
 
@@ -40,15 +41,16 @@ export function containerUsage(engine: ContainerRuntimeClient, id: string): Usag
   };
 }
 
-/** Undefined for a container that does not run: the engine then sends zeros. */
+/** Returns undefined for a container that does not run: the engine then sends zeros. */
 export function usageOf(stats: EngineStats, limits: UsageLimits): Usage | undefined {
   const { cpu_stats: cpu, memory_stats: { usage, stats: memory = {} } = {}, blkio_stats: disk } = stats;
   const nanoseconds = cpu?.cpu_usage?.total_usage;
   if (!nanoseconds) return undefined;
   // `usage` includes the page cache, so a member that writes files would seem to leak.
   const own = memory['anon'] ?? memory['total_rss'];
-  const bytes = (kind: string) =>
-    disk?.io_service_bytes_recursive?.reduce((sum, { op, value }) => sum + (op.toLowerCase() === kind ? value : 0), 0);
+  const transfers = disk?.io_service_bytes_recursive;
+  const bytes = (kind: string): number | undefined =>
+    transfers ? sum(transfers, ({ op, value }) => (op.toLowerCase() === kind ? value : 0)) : undefined;
   return {
     takenMs: Date.parse(stats.read ?? '') || undefined,
     cpuSeconds: nanoseconds / 1e9,

@@ -11,9 +11,9 @@ import { BUILT_LABEL } from './docker-engine.ts';
 import { enginePlace } from './engine-place.ts';
 
 export interface EngineFiles {
-  /** True if the engine does not say, as Podman does not. */
+  /** Whether the path exists on the engine's machine. Also true if the engine does not tell, as with Podman. */
   has(path: string): Promise<boolean>;
-  /** False if it is known to be another machine's or container's, whatever paths it has. */
+  /** Resolves with false if the engine is known to see the files of another machine or container. */
   mayBeOurs(): Promise<boolean>;
   /** Copies `name` of our `folder` to the engine's machine, with owners. Resolves with its path there. */
   send(folder: string, name: string): Promise<string>;
@@ -43,6 +43,7 @@ export function engineFiles(engine: ContainerRuntimeClient, labels: Readonly<Rec
       const { container, path } = await (store ??= makeStore(engine, labels));
       // Without the variable, the tar of macOS adds a file of attributes beside each file.
       const env = { ...process.env, COPYFILE_DISABLE: '1' };
+      // Not `startProgram`, which closes the pipes 2 s after the exit. A slow upload reads them for longer.
       const tar = spawn('tar', ['--numeric-owner', '-C', folder, '-cf', '-', name], { env, stdio: ['ignore', 'pipe', 'pipe'] });
       try {
         const [[code], problem] = await Promise.all([

@@ -1,6 +1,6 @@
-// One etcd server as a child process. etcd prints no events, so etcd-roles.ts asks for its role.
+// One etcd server as a child process. etcd prints no events, so roles.ts polls its role.
 
-import { sleep } from '../../../runtime/clock.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { EtcdEndpoint } from './api/etcd-api.ts';
 import { LaunchError } from '../running-system.ts';
 import { findProgram } from '../members/find-program.ts';
@@ -39,25 +39,23 @@ export class EtcdProcess extends ServerProcess {
   }
 
   protected spawn(): Promise<ProcessHandle> {
-    const { binary, arguments: words, proxy } = this.#options;
+    const { binary, arguments: args, proxy } = this.#options;
     this.#closed = false;
     const own = Object.keys(process.env).filter((name) => name.startsWith('ETCD_'));
     const without = Object.fromEntries([...PROXY_VARIABLES, ...own].map((name) => [name, undefined]));
     const environment = { ...process.env, ...without, ...(proxy !== undefined && { HTTP_PROXY: `socks5://${proxy}` }) };
-    const command = { program: '/bin/sh', words: ['-c', WITH_GUARD, binary, ...words], environment };
+    const command = { program: '/bin/sh', words: ['-c', WITH_GUARD, binary, ...args], environment };
     return Promise.resolve(new ChildHandle(command, this.clock));
   }
 
   /** etcd answers only as part of a cluster that has a leader. */
   protected async serves(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      try {
-        await this.#options.endpoint.status({ timeoutMs: STATUS_TIMEOUT_MS, signal });
-        return;
-      } catch {
-        await sleep(this.clock, ASK_AGAIN_MS, signal).catch(() => {});
-      }
-    }
+    await poll(this.clock, { intervalMs: ASK_AGAIN_MS, signal }, () =>
+      this.#options.endpoint.status({ timeoutMs: STATUS_TIMEOUT_MS, signal }).then(
+        () => true,
+        () => false,
+      ),
+    );
   }
 
   protected hear(line: string): void {

@@ -1,13 +1,14 @@
-// A process that somebody else started, as the body of a server.
+// The ProcessHandle of a process that another program started.
 
-import { spawn } from 'node:child_process';
 import { closeSync, openSync, statSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { attempt } from '../../../runtime/attempt.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { readSavedTextSync } from '../../../runtime/saved-text.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
 import { sayCut } from '../members/log-file.ts';
 import { type Family, killFamily, membersOfFamily } from '../members/process-family.ts';
@@ -15,11 +16,11 @@ import { isStopped, type PausedProcess, pauseProcess } from '../members/process-
 import type { ProcessEnd, ProcessHandle, StopSignal } from '../members/process-handle.ts';
 
 /** We must poll, because only the parent is notified when a process exits. */
-const LOOK_EVERY_MS = 10;
+const POLL_INTERVAL_MS = 10;
 
 export class FoundProcess implements ProcessHandle {
   readonly stdin = new PassThrough();
-  /** These stay empty: the process writes elsewhere. */
+  /** Both outputs stay empty, because the process writes elsewhere. */
   readonly stdout = new PassThrough();
   readonly stderr = new PassThrough();
   readonly ended: Promise<ProcessEnd>;
@@ -69,10 +70,11 @@ export class FoundProcess implements ProcessHandle {
   }
 
   async #end(): Promise<ProcessEnd> {
-    while (this.#isThere) {
-      await sleep(this.#clock, LOOK_EVERY_MS, this.#left.signal).catch(() => {});
-      if (this.#left.signal.aborted) return new Promise<never>(() => {});
-    }
+    const { signal } = this.#left;
+    // `poll` rejects only after `leave`, and then `ended` must never settle.
+    await poll(this.#clock, { intervalMs: POLL_INTERVAL_MS, signal }, () => !this.#isThere).catch(
+      () => new Promise<never>(() => {}),
+    );
     this.stdout.end();
     this.stderr.end();
     return { code: null, signal: this.#signal };
@@ -107,18 +109,18 @@ export interface StartedForGood {
 
 /** Starts a program that outlives this process. @param logFile receives its output */
 export function startForGood(
-  words: readonly string[],
+  args: readonly string[],
   { folder, logFile }: { readonly folder: string; readonly logFile: string },
 ): StartedForGood {
   const log = outputTo(logFile);
-  const child = spawn(words[0] as string, words.slice(1), { cwd: folder, stdio: ['ignore', log, log], detached: true });
+  const { child, ended } = startProgram(args, { cwd: folder, stdio: ['ignore', log, log], detached: true });
   if (log !== 'ignore') closeSync(log);
   child.unref();
   let problem: LaunchError | undefined;
-  const command = `'${words.join(' ')}'`;
-  child.once('error', ({ message }) => (problem = new LaunchError(`${command} could not be started: ${message}`)));
-  child.once('exit', (code, signal) => {
-    if (code !== 0) problem = new LaunchError(`${command} ended with ${signal ?? `exit code ${code}`}; see ${logFile}`);
+  const command = `'${args.join(' ')}'`;
+  void ended.then((end) => {
+    if (end.startError !== undefined) problem = new LaunchError(`${command} ${describeEnd(end)}`);
+    else if (end.code !== 0) problem = new LaunchError(`${command} ended with ${describeEnd(end)}; see ${logFile}`);
   });
   return {
     pid: child.pid,

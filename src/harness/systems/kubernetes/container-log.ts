@@ -1,6 +1,7 @@
 // Reads what one container of a pod prints, across its restarts, and each line once.
 
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { repeatUntilAborted } from '../../../runtime/wait.ts';
 import { type ApiAccess, answered } from './api/api-access.ts';
 import { podsPath, streamOf } from './api/api-stream.ts';
 import { readLines } from '../members/output-lines.ts';
@@ -9,7 +10,7 @@ export interface ContainerLogOptions {
   readonly access: ApiAccess;
   readonly pod: string;
   readonly container: string;
-  /** Wall-clock time. What was printed before is left out. */
+  /** Wall-clock time. Earlier lines are left out. */
   readonly sinceMs: number;
   readonly clock: Clock;
   /** `wallMs` is the time at which the node received the line. */
@@ -22,7 +23,7 @@ export interface ContainerLogOptions {
 const STAMPED = /^(\d{4}-\d\d-\d\dT\S+) (.*)$/s;
 const ASK_AGAIN_MS = 1_000;
 const FAILURES_IN_A_ROW = 3;
-/** Time for the last lines of a life to arrive. */
+/** Time for the last lines of an exited container to arrive. */
 const LAST_LINES_MS = 1_500;
 
 export class ContainerLog {
@@ -35,7 +36,7 @@ export class ContainerLog {
     this.#options = options;
   }
 
-  /** Follows the life that runs now, until `finish`. */
+  /** Follows the log of the running container, until `finish`. */
   follow(): void {
     this.#following.abort();
     this.#following = new AbortController();
@@ -44,7 +45,7 @@ export class ContainerLog {
 
   /**
    * Stops following, and fetches what is still missing. Never rejects.
-   * @param which 'previous' if another life has begun since
+   * @param which 'previous' if the container has restarted since
    */
   async finish(which: 'latest' | 'previous'): Promise<void> {
     this.#following.abort();
@@ -57,15 +58,16 @@ export class ContainerLog {
 
   async #follow(signal: AbortSignal): Promise<void> {
     const { access, pod, clock, onProblem } = this.#options;
+    let failures = 0;
     // The stream also ends if a proxy closes it, or the kubelet restarts.
-    for (let failures = 0; !signal.aborted; await sleep(clock, ASK_AGAIN_MS, signal).catch(() => {})) {
+    await repeatUntilAborted(clock, ASK_AGAIN_MS, signal, async () => {
       try {
         await answered(access, `read the log of the pod ${pod}`, this.#read({ follow: 'true' }, signal));
         failures = 0;
       } catch (error) {
         if (++failures === FAILURES_IN_A_ROW && !signal.aborted) onProblem(error);
       }
-    }
+    });
   }
 
   async #read(mode: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
@@ -75,7 +77,7 @@ export class ContainerLog {
     const sinceTime = new Date(known || sinceMs).toISOString().replace(/\.\d+/, '');
     const query = new URLSearchParams({ container, timestamps: 'true', sinceTime, ...mode });
     const answer = await streamOf(access, { path: `${podsPath(access)}/${pod}/log?${query.toString()}`, signal });
-    /** Of the line that is being read. After a carriage return, the rest of a line has no time. */
+    /** Timestamp of the line that is being read. After a carriage return, the rest of a line has no time. */
     let time = '';
     await readLines(answer, (whole) => {
       const [, stamp = time, line = whole] = STAMPED.exec(whole) ?? [];

@@ -1,9 +1,10 @@
 // The pods of one service: gives each to a member, and lets others wait for their changes.
 
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
-import { type Clock, every, sleep } from '../../../runtime/clock.ts';
+import { type Clock, every } from '../../../runtime/clock.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { ApiAccess } from './api/api-access.ts';
 import { containerOf, lastingContainers, stateOf } from './api/container-state.ts';
 import { isReady, obstacleTo } from './api/pod-state.ts';
@@ -25,7 +26,7 @@ export interface PodServiceOptions {
   readonly onNote: (note: string) => void;
 }
 
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 const LIST_EVERY_MS = 1_000;
 
 export class PodService {
@@ -92,12 +93,11 @@ export class PodService {
    */
   async until(holds: () => boolean, limitMs: number): Promise<boolean> {
     const { name, clock, signal } = this.#options;
-    // It takes long to notice a watch that has gone silent, and the fault would last that much longer.
+    // New pods are also polled for, because noticing a silent watch takes long and would prolong the fault.
     const stop = every(clock, LIST_EVERY_MS, () => {
-      if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.lookForNew();
+      if (this.members.some(({ pod }) => pod === undefined)) void this.#watch.pollForNewPods();
     });
-    const deadlineMs = clock.now() + limitMs;
-    while (!holds() && !signal.aborted && clock.now() < deadlineMs) await sleep(clock, LOOK_EVERY_MS);
+    await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: limitMs }, () => holds() || signal.aborted);
     stop();
     if (!holds() && signal.aborted) throw new LaunchError(`the run was interrupted while it waited for a pod of ${name}`);
     // No member is blamed for a watch that has lost its connection.
@@ -120,7 +120,7 @@ export class PodService {
 
   async metricsOf(member: PodMember, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<Response> {
     const { access, settings } = this.#options;
-    // The record must know of an end before it gets the counters of the next life.
+    // An exit must be recorded before the counters of the restarted container are.
     await member.told;
     const pod = member.running?.pod;
     const port = pod && metricsPortOf(pod, this.#containerOf(pod), settings.metricsPort);
@@ -128,7 +128,7 @@ export class PodService {
     return getFromPod(access, { pod, port, path: settings.metrics ?? '' }, headers, signal);
   }
 
-  /** Takes a last look, for `limitMs` at most. Never rejects. */
+  /** Lists the pods a last time, for `limitMs` at most, and stops watching. Never rejects. */
   async stop(limitMs: number): Promise<void> {
     const { name, members, clock, onNote } = this.#options;
     const cancel = clock.schedule(limitMs, () => this.#watch.stop());

@@ -23,8 +23,8 @@ export interface KubernetesSystemOptions extends Pick<LaunchContext, 'logFolder'
   readonly system: ValidKubernetes;
 }
 
-/** Time for a last look at the pods. */
-const LAST_LOOK_MS = 3_000;
+/** Time limit for listing the pods at the end of the run. */
+const LAST_REFRESH_MS = 3_000;
 const MAX_NOTES = 20;
 
 /**
@@ -129,7 +129,7 @@ export class KubernetesSystem implements RunningSystem {
   }
 
   get awaited(): string | undefined {
-    return [...this.#controls.values()].map(({ awaited }) => awaited).find((words) => words !== undefined);
+    return [...this.#controls.values()].map(({ awaited }) => awaited).find((text) => text !== undefined);
   }
 
   onEvent(listener: (event: SystemEvent) => void): () => void {
@@ -145,7 +145,7 @@ export class KubernetesSystem implements RunningSystem {
     this.#left.abort();
     const [left = []] = await Promise.all([
       this.#killers?.close(),
-      ...this.#services.map((service) => service.stop(LAST_LOOK_MS)),
+      ...this.#services.map((service) => service.stop(LAST_REFRESH_MS)),
     ]);
     for (const problem of left) process.stderr.write(`windtunnel: ${problem}\n`);
   }
@@ -155,7 +155,7 @@ export class KubernetesSystem implements RunningSystem {
     if (!this.notes.includes(hidden) && this.notes.length < MAX_NOTES) this.notes.push(hidden);
   }
 
-  /** Users read it before the load, and in the result. */
+  /** Shows a warning before the load, and records it in the result. */
   #warn(warning: string): void {
     process.stderr.write(`windtunnel: ${hideSecrets(warning)}\n`);
     this.#note(warning);

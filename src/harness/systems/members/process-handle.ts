@@ -1,8 +1,10 @@
-// A body runs a server from start to exit: a process here, a container in container-handle.ts.
+// A handle controls a server from its start to its exit. ChildHandle is for a child process, and
+// docker/container-handle.ts has the one for a container.
 
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
+import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import { describeEnd, type Program, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
 import { LaunchError } from '../running-system.ts';
 import { type Family, killFamily } from './process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
@@ -12,7 +14,7 @@ import { windtunnelProgram } from './windtunnel-program.ts';
 export type StopSignal = 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
 
 export interface ProcessHandle {
-  /** When it closes, the server knows that its harness is gone. */
+  /** When stdin closes, the server knows that its harness is gone. */
   readonly stdin: Writable;
   readonly stdout: Readable;
   readonly stderr: Readable;
@@ -23,16 +25,14 @@ export interface ProcessHandle {
   /** Freezes the server, which continues if the harness dies. Missing in pods. @throws LaunchError */
   pause?(): Promise<PausedProcess>;
   isPaused?(): Promise<boolean>;
-  /** Its processes, while it runs as processes of this machine. */
+  /** The server's processes, while it runs on this machine. */
   readonly family?: Family | undefined;
-  /** What it uses, if it is a container. */
+  /** The server's resource usage, if it is a container. */
   readonly usage?: UsageStream | undefined;
 }
 
-export interface ProcessEnd {
-  readonly code: number | null;
-  readonly signal: string | null;
-  /** Extra detail, such as a failed start or a lack of memory. */
+export interface ProcessEnd extends ProgramEnd {
+  /** Extra detail from a container's engine, such as a lack of memory. */
   readonly remark?: string;
 }
 
@@ -51,22 +51,20 @@ export interface ChildCommand {
   readonly mark?: string | undefined;
 }
 
-/** How long the outputs of a process may stay open after its end. */
-const LAST_OUTPUT_MS = 2_000;
-
 export class ChildHandle implements ProcessHandle {
   readonly ended: Promise<ProcessEnd>;
-  readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
+  readonly #child: Program['child'];
   readonly #clock: Clock;
   readonly #mark: string | undefined;
   #isGone = false;
 
   /** If the process cannot be started, `ended` resolves at once. */
-  constructor({ program, words, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
+  constructor({ program, words: args, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
     this.#clock = clock;
     this.#mark = mark;
-    const child = spawn(program, words, {
+    const { child, ended } = startProgram([program, ...args], {
       stdio: ['pipe', 'pipe', 'pipe'],
+      readsStderr: true,
       env: environment,
       cwd: folder,
       ...user,
@@ -74,28 +72,25 @@ export class ChildHandle implements ProcessHandle {
       detached: true,
     });
     this.#child = child;
-    child.stdin.on('error', () => {});
-    if (mark !== undefined) child.once('exit', () => this.#endDescendants());
-    this.ended = new Promise<ProcessEnd>((settle) => {
-      child.once('error', ({ message }) => settle({ code: null, signal: null, remark: `could not be started: ${message}` }));
-      child.once('close', (code, signal) => settle({ code, signal }));
-    }).finally(() => {
+    // Descendants must not outlive the child. They would also keep its outputs open.
+    if (mark !== undefined) child.once('exit', () => killFamily({ root: child.pid, mark }));
+    this.ended = ended.finally(() => {
       this.#isGone = true;
       // The guard that watches this input is no longer needed.
-      child.stdin.destroy();
+      child.stdin?.destroy();
     });
   }
 
   get stdin(): Writable {
-    return this.#child.stdin;
+    return known(this.#child.stdin, 'stdin is a pipe');
   }
 
   get stdout(): Readable {
-    return this.#child.stdout;
+    return known(this.#child.stdout, 'stdout is a pipe');
   }
 
   get stderr(): Readable {
-    return this.#child.stderr;
+    return known(this.#child.stderr, 'stderr is a pipe');
   }
 
   get pid(): number | undefined {
@@ -120,18 +115,6 @@ export class ChildHandle implements ProcessHandle {
     return Promise.resolve(this.pid !== undefined && isStopped(this.pid));
   }
 
-  /** Descendants would keep the outputs open, and `ended` would wait for them. */
-  #endDescendants(): void {
-    const child = this.#child;
-    killFamily({ root: child.pid, mark: this.#mark });
-    // We cannot find a descendant that has left its group and cleared its environment.
-    const cancel = this.#clock.schedule(LAST_OUTPUT_MS, () => {
-      child.stdout.destroy();
-      child.stderr.destroy();
-    });
-    child.once('close', cancel);
-  }
-
   #family(root: number): Family {
     return { root, mark: this.#mark };
   }
@@ -142,12 +125,12 @@ export class ChildHandle implements ProcessHandle {
  * @param program bin/windtunnel.js, perhaps of another checkout
  */
 export function spawnWindtunnel(
-  words: readonly string[],
+  args: readonly string[],
   clock: Clock,
   environment: Readonly<Record<string, string>> = {},
   program = windtunnelProgram(),
 ): ChildHandle {
-  const command = { program: process.execPath, words: [program, ...words] };
+  const command = { program: process.execPath, words: [program, ...args] };
   return new ChildHandle({ ...command, environment: { ...process.env, ...environment } }, clock);
 }
 
@@ -160,8 +143,9 @@ export function endOfExitCode(code: number): ProcessEnd {
   return signal === undefined ? { code, signal: null } : { code: null, signal };
 }
 
-export function endingOf({ code, signal, remark }: ProcessEnd): string {
-  if (code === null && signal === null) return remark ?? 'for a reason that is not known';
-  const how = signal ?? `exit code ${code}`;
-  return remark === undefined ? how : `${how}, ${remark}`;
+/** Like `describeEnd`, with the remark. */
+export function endingOf({ remark, ...end }: ProcessEnd): string {
+  const isKnown = end.code !== null || end.signal !== null || end.startError !== undefined;
+  if (!isKnown) return remark ?? 'for a reason that is not known';
+  return remark === undefined ? describeEnd(end) : `${describeEnd(end)}, ${remark}`;
 }

@@ -1,11 +1,12 @@
 // Freezes processes so that they continue if the harness dies. A frozen process notices nothing,
 // not even the end of its parent.
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { isRunning } from '../../../runtime/process-identity.ts';
+import { startProgram } from '../../../runtime/program.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
 import { childrenOf, type Family, freeze } from './process-family.ts';
 
@@ -23,14 +24,12 @@ const GUARD = 'while read -r pid; do pids="$pids $pid"; done; kill -CONT $pids';
  * does that, and so does the death of this process.
  */
 export function startResumeGuard(): PausedProcess & { readonly add: (pid: number) => void } {
-  const guard = spawn('/bin/sh', ['-c', GUARD], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
-  guard.stdin.on('error', () => {});
-  const guarded = ended(guard);
+  const { child, ended } = startProgram(['/bin/sh', '-c', GUARD], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
   return {
-    add: (pid) => void guard.stdin.write(`${pid}\n`),
-    resume() {
-      guard.stdin.end();
-      return guarded;
+    add: (pid) => void child.stdin?.write(`${pid}\n`),
+    async resume() {
+      child.stdin?.end();
+      await ended;
     },
   };
 }
@@ -69,17 +68,6 @@ function stateOf(pid: number): string | undefined {
   return line?.[line.lastIndexOf(')') + 2];
 }
 
-function ended(child: ChildProcess): Promise<void> {
-  return new Promise((resolve) => {
-    child.once('error', () => resolve());
-    child.once('close', () => resolve());
-  });
-}
-
 async function until(clock: Clock, holds: () => boolean, otherwise: string): Promise<void> {
-  const deadlineMs = clock.now() + PATIENCE_MS;
-  while (!holds()) {
-    if (clock.now() > deadlineMs) throw new LaunchError(otherwise);
-    await sleep(clock, 2);
-  }
+  if (!(await poll(clock, { intervalMs: 2, timeoutMs: PATIENCE_MS }, holds))) throw new LaunchError(otherwise);
 }

@@ -7,7 +7,7 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { findProgram, widened } from '../members/find-program.ts';
 import type { SystemUser } from '../members/system-user.ts';
 
-/** What a run must have for itself. 'network' includes 'mounts'. */
+/** A kind of namespace that a run needs for itself. 'network' includes 'mounts'. */
 export type Need = 'network' | 'mounts';
 
 /** Names the namespaces that `inNamespaces` made, as /proc/self/ns does. */
@@ -37,17 +37,17 @@ export function othersInside(): number[] {
 }
 
 /**
- * Returns the command that runs `words` in new namespaces. It forks nothing, so the program keeps
- * the process id, the terminal and the signals.
+ * Returns the command that runs `args` in new namespaces. It forks nothing, so the program keeps the process id,
+ * the terminal and the signals.
  */
-export function inNamespaces(needs: readonly Need[], words: readonly string[]): [string, ...string[]] {
+export function inNamespaces(needs: readonly Need[], args: readonly string[]): [string, ...string[]] {
   const hasNetwork = needs.includes('network');
   const files = hasNetwork ? [FILES.mounts, FILES.network] : [FILES.mounts];
   const script = [
     'set -e',
     ...(hasNetwork ? [`(PATH="$PATH:/usr/sbin:/sbin"; ip link set lo up)`] : []),
     // A killed PostgreSQL leaves its shared memory behind.
-    ...(keepsFilesInSharedMemory(words) ? [] : [`[ ! -d ${SHARED_MEMORY} ] || mount -n -t tmpfs tmpfs ${SHARED_MEMORY}`]),
+    ...(keepsFilesInSharedMemory(args) ? [] : [`[ ! -d ${SHARED_MEMORY} ] || mount -n -t tmpfs tmpfs ${SHARED_MEMORY}`]),
     `export ${INSIDE}="${files.map((file) => `$(readlink ${file})`).join(' ')}"`,
     'exec "$@"',
   ];
@@ -62,18 +62,18 @@ export function inNamespaces(needs: readonly Need[], words: readonly string[]): 
     '-c',
     script.join('\n'),
     'sh',
-    ...words,
+    ...args,
   ];
 }
 
-/** Then a new /dev/shm would hide the user's files, or swallow the results. */
-function keepsFilesInSharedMemory(words: readonly string[]): boolean {
-  return [process.cwd(), tmpdir(), ...words].some((text) => text.includes(SHARED_MEMORY));
+/** Whether the run uses paths in /dev/shm. A new /dev/shm would then hide the user's files, or lose the results. */
+function keepsFilesInSharedMemory(args: readonly string[]): boolean {
+  return [process.cwd(), tmpdir(), ...args].some((text) => text.includes(SHARED_MEMORY));
 }
 
 /**
- * Returns the words to put before a member's program, so that it cannot change the namespaces. The
- * program is also killed with this process, even if the guard is gone.
+ * Returns the arguments to put before a member's program, so that it cannot change the namespaces. The program is
+ * also killed with this process, even if the guard is gone.
  * @param user default: that of this process
  */
 export function withoutCapabilities(user: SystemUser | undefined): string[] {

@@ -1,7 +1,6 @@
 // The only way between a private network and that of the machine: for the live page, the metrics
 // port and the export of traces and metrics. Members cannot use it.
 
-import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, isIP, isIPv6, type Server, type Socket } from 'node:net';
@@ -9,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { assert } from '../../../runtime/assert.ts';
 import { entryPoint } from '../../../runtime/entry-point.ts';
 import { type Listen, listen } from '../../../runtime/listen.ts';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { LaunchError } from '../running-system.ts';
 import { addHosts } from './hosts.ts';
@@ -27,31 +27,30 @@ import { runTool } from './run-tool.ts';
 
 /** Folder of the relay's sockets. */
 const RELAY = 'WINDTUNNEL_RELAY';
-/** What the name of an outside host means inside. */
+/** The address to which the name of an outside host resolves inside the namespaces. */
 const STAND_IN = '127.77.0.1';
 
 /**
- * Call it before this process enters the namespaces. Resolves with the environment variables that
- * `Relay.find` needs there. @throws LaunchError
+ * Starts the relay. Call this before this process enters the namespaces. Resolves with the environment variables
+ * that `Relay.find` needs there.
+ * @throws LaunchError
  */
 export async function startRelay(): Promise<Record<string, string>> {
   const folder = makeTemporaryFolder('relay');
   const program = fileURLToPath(entryPoint(new URL('./relay-program.ts', import.meta.url), import.meta.url));
   // Detached, because it must serve the run's last page after Ctrl-C.
-  const child = spawn(process.execPath, [program, folder, String(process.pid)], {
+  const { child, ended } = startProgram([process.execPath, program, folder, String(process.pid)], {
     stdio: ['ignore', 'pipe', 'ignore'],
     detached: true,
   });
   await new Promise((resolve, reject) => {
-    child.stdout.once('data', resolve);
-    const fail = (why: unknown): void =>
-      reject(new LaunchError(`the relay of the private network did not start: ${String(why)}`));
-    child.once('error', fail).once('exit', (code, signal) => fail(signal ?? `exit code ${code}`));
+    child.stdout?.once('data', resolve);
+    void ended.then((end) => reject(new LaunchError(`the relay of the private network did not start: ${describeEnd(end)}`)));
   });
   return { [RELAY]: folder };
 }
 
-/** Nothing of it keeps the process alive. */
+/** The client of the relay, inside the namespaces. Its sockets do not keep the process alive. */
 export class Relay {
   readonly #pathOf: (name: string) => string;
   #servers = 0;
@@ -63,7 +62,7 @@ export class Relay {
     this.#pathOf = socketsIn(folder);
   }
 
-  /** Undefined if no relay was started for this process. Finds it only once. */
+  /** Returns undefined if no relay was started for this process, and on every call after the first. */
   static find(): Relay | undefined {
     const folder = process.env[RELAY];
     delete process.env[RELAY];

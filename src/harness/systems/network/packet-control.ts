@@ -1,6 +1,7 @@
 // The part `network` of a system whose members are on a bridge. Rules act on packets, in the kernel.
 
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direction } from '../links/rule.ts';
 import { DEFAULT_RETRANSMIT_MS, type DirectionCounters, directionKey, type LinkRule } from '../links/rule.ts';
 import type { NetworkControl } from '../parts.ts';
@@ -14,12 +15,12 @@ import { PacketQueues } from './packet-queues.ts';
 import { PacketRelay } from './packet-relay.ts';
 
 export interface PacketControlOptions {
-  /** At least one. */
+  /** The members on the bridge, at least one. */
   readonly members: readonly End[];
   /** The load is on a port of the bridge too. Other addresses on that port meet no fault. */
   readonly load: Omit<End, 'id'>;
   readonly clock: Clock;
-  /** For jitter. The kernel draws the lost packets, without a seed. */
+  /** Seed for jitter. The kernel draws the lost packets, without a seed. */
   readonly seed: number;
   /** Default: the bridge is in the network namespace of this process. */
   readonly run?: RunCommand;
@@ -105,7 +106,7 @@ export class PacketControl implements NetworkControl {
       this.#relay?.overflowed(),
     ]);
     const atMs = this.#clock.now();
-    const changes = [...this.#paths.values()].reduce((sum, path) => sum + count(path, 'changes').packets, 0);
+    const changes = sum(this.#paths.values(), (path) => count(path, 'changes').packets);
     const open = await this.#connections.listIfChanged(changes);
     return [...this.#paths.values()].map((path) => {
       const { from, to } = path;
@@ -238,7 +239,7 @@ export class PacketControl implements NetworkControl {
     return this.#ends.map((end) => refusalRules(end, cut));
   }
 
-  /** TCP hands a virtual device up to 64 KiB as one packet. Loss must meet them one by one. */
+  /** TCP hands a virtual device up to 64 KiB as one packet. Loss needs them split into packets of normal size. */
   async #splitPackets(): Promise<void> {
     const lossy = new Set([...this.#layers].flat().flatMap(([{ sender }, rule]) => (rule.lossProbability ? [sender] : [])));
     const changed = this.#ends.filter((end) => lossy.has(end) !== this.#splitting.has(end));
@@ -246,7 +247,7 @@ export class PacketControl implements NetworkControl {
       changed.map(async (end) => {
         const { ownDevice: device, namespace } = end;
         const segments = String(lossy.has(end) ? 1 : MAX_SEGMENTS);
-        await this.#run({ words: ['ip', 'link', 'set', 'dev', device, 'gso_max_segs', segments], namespace });
+        await this.#run({ args: ['ip', 'link', 'set', 'dev', device, 'gso_max_segs', segments], namespace });
         if (!this.#splitting.delete(end)) this.#splitting.add(end);
       }),
     );

@@ -10,7 +10,7 @@ export interface End {
   readonly id: string;
   /** The bridge's side of its veth pair. */
   readonly device: string;
-  /** Its own side. */
+  /** The end's own side of the veth pair. */
   readonly ownDevice: string;
   /** IPv4 addresses. A container has one in each of its networks, and may get others at a start. */
   addresses: readonly string[];
@@ -22,7 +22,7 @@ export interface End {
 export interface Path extends Direction {
   readonly sender: End;
   readonly receiver: End;
-  /** From 1. Names the path's chain, counters and queue in the kernel. */
+  /** Counts from 1, and names the path's chain, counters and queue in the kernel. */
   readonly number: number;
 }
 
@@ -35,7 +35,7 @@ export function pathsBetween(ends: readonly End[]): ReadonlyMap<string, Path> {
 }
 
 export interface Command {
-  readonly words: readonly [string, ...string[]];
+  readonly args: readonly [string, ...string[]];
   readonly input?: string;
   /** Default: the network namespace of the bridge. */
   readonly namespace?: string | undefined;
@@ -44,15 +44,15 @@ export interface Command {
 /** Resolves with the command's output. Rejects with LaunchError. */
 export type RunCommand = (command: Command) => Promise<string>;
 
-export function wordsOf({ words: [program, ...rest], namespace }: Command): readonly [string, ...string[]] {
-  const words = [tool(program), ...rest] as const;
-  return namespace === undefined ? words : [tool('nsenter'), `--net=${namespace}`, '--', ...words];
+export function buildCommandLine({ args: [program, ...rest], namespace }: Command): readonly [string, ...string[]] {
+  const args = [tool(program), ...rest] as const;
+  return namespace === undefined ? args : [tool('nsenter'), `--net=${namespace}`, '--', ...args];
 }
 
-/** For a bridge in the network namespace of this process. */
+/** Runs commands for a bridge in the network namespace of this process. */
 export const runHere: RunCommand = (command) => {
   assert(isInside('network'), "the machine's own network is never changed");
   // Node feeds a program through a socket, which nft may refuse to read as /dev/stdin.
   const pipe = command.input === undefined ? [] : ['/bin/sh', '-c', 'cat | "$@"', 'sh'];
-  return runTool([...pipe, ...wordsOf(command)], command.input);
+  return runTool([...pipe, ...buildCommandLine(command)], command.input);
 };

@@ -4,7 +4,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import type { Clock } from '../../../runtime/clock.ts';
-import { type End, type Path, wordsOf } from './packet-ends.ts';
+import { type End, type Path, buildCommandLine } from './packet-ends.ts';
 import { PROBE_PORT } from './packet-filter.ts';
 import { Helper } from './packet-helper.ts';
 
@@ -19,9 +19,9 @@ const HAND_OVER = `
 export class PacketProbes {
   readonly #clock: Clock;
   readonly #sockets = new Map<End, Promise<Socket>>();
-  /** Those in namespaces that their ends have left. A probe may still use one. */
+  /** Sockets in namespaces that their ends have left. A probe may still use one. */
   readonly #former: Promise<Socket>[] = [];
-  /** By the text of their messages. */
+  /** Callbacks for the probes under way, by the text of their messages. */
   readonly #awaited = new Map<string, () => void>();
   readonly #giveUps = new Set<() => void>();
   #sent = 0;
@@ -48,7 +48,7 @@ export class PacketProbes {
     await Promise.all(ends.map((end) => this.#socketAt(end)));
   }
 
-  /** Call it when an end has another namespace. */
+  /** Call this when an end has moved to another namespace. */
   forget(end: End): void {
     const socket = this.#sockets.get(end);
     if (socket !== undefined) this.#former.push(socket);
@@ -101,7 +101,7 @@ async function socketIn({ id, addresses: [address], namespace }: End): Promise<S
     await once(socket, 'listening');
     return socket;
   }
-  const helper = new Helper(`the probe of ${id}`, wordsOf({ words: [process.execPath, '-e', HAND_OVER], namespace }));
+  const helper = new Helper(`the probe of ${id}`, buildCommandLine({ args: [process.execPath, '-e', HAND_OVER], namespace }));
   try {
     return (await helper.answer()) as Socket;
   } finally {

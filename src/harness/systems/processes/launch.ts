@@ -2,6 +2,7 @@
 
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
+import { sum } from '../../../runtime/sum.ts';
 import type { ValidProcesses } from './options.ts';
 import { definition } from '../services/options.ts';
 import { LaunchError } from '../running-system.ts';
@@ -18,7 +19,7 @@ export interface ProcessesOptions extends Omit<ProcessSystemOptions, 'environmen
   readonly system: ValidProcesses;
   /** Contains a folder for each member. */
   readonly dataFolder: string;
-  /** For jitter on a private network. Default 0. */
+  /** Seed for jitter on a private network. Default 0. */
   readonly seed?: number;
   /** Where members send their spans. Undefined if they need not send any. */
   readonly tracing?: TraceReceiverAddresses | undefined;
@@ -44,7 +45,7 @@ async function launchOnLoopback(options: ProcessesOptions, places: readonly Plac
           `${name} needs the port ${port}, which another program uses: stop it, or leave out the ${which === MAIN_PORT ? 'option port' : 'numbers in ports'}`,
         );
   const environment = environmentFor(options.tracing?.receiver);
-  const count = places.reduce((sum, { free }) => sum + free.length, 0);
+  const count = sum(places, ({ free }) => free.length);
   return launchOnFreePorts(count, options.random, (ports) => {
     const left = [...ports];
     const system = new ProcessSystem(
@@ -103,7 +104,7 @@ function privatePorts({ fixed, free }: PlaceWithoutPorts): number[] {
   );
 }
 
-/** Takes the ports that it needs out of `left`. */
+/** Assigns a member's ports, and removes the free ports that it uses from `left`. */
 function withPorts({ fixed, free, ...place }: PlaceWithoutPorts, left: number[]): ProcessPlace {
   return { ...place, ports: { ...fixed, ...Object.fromEntries(free.map((port) => [port, left.shift() as number])) } };
 }

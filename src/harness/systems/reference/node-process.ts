@@ -1,6 +1,7 @@
 // One of our nodes, in a process or a container.
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import type { Injection, InjectionReport } from '../../../reference/rpc/injection.ts';
 import type { NodeEvent } from '../../../reference/rpc/node-event.ts';
 import type { EventLog } from '../members/event-log.ts';
@@ -8,7 +9,7 @@ import { type Happening, LaunchError, type SystemEvent } from '../running-system
 import { type ProcessEnd, endingOf, type ProcessHandle } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 
-/** What only our nodes report. */
+/** The reports that only our nodes send. */
 type NodeReport =
   /**
    * The node has applied everything up to `index`, or nothing if that is 0. `term` belongs to that
@@ -44,11 +45,11 @@ export interface NodeProcessOptions extends ServerProcessOptions {
   readonly spawn: NodeHome['spawn'];
 }
 
-/** Where a node runs. Its data persists there across restarts. */
+/** The place where a node runs. Its data persists there across restarts. */
 export interface NodeHome {
   /** Starts `windtunnel` with these arguments and the data folder. @throws LaunchError */
-  spawn(words: readonly string[]): Promise<ProcessHandle>;
-  /** Call it only while the node does not run. */
+  spawn(args: readonly string[]): Promise<ProcessHandle>;
+  /** Call this only while the node does not run. */
   deleteData(): Promise<void>;
 }
 
@@ -96,31 +97,29 @@ export class NodeProcess extends ServerProcess {
     const answer = Promise.withResolvers<InjectionReport>();
     this.#requests.set(request, answer);
     const what = `${injection.inject}${injection.inject === 'none' ? ` of ${injection.of}` : ''}`;
-    const cancel = this.clock.schedule(INJECT_TIMEOUT_MS, () =>
-      answer.reject(new LaunchError(`node ${this.id} did not answer to '${what}' within ${INJECT_TIMEOUT_MS} ms`)),
-    );
     const fills = injection.inject === 'full-disk';
-    // Set first, because the node may end as soon as the fault is in force.
+    // The exit is expected from now on, because the node may end as soon as the fault is in force.
     if (fills) this.exitExpected = true;
     input.write(`${JSON.stringify({ request, ...injection })}\n`);
     try {
-      const report = await answer.promise;
+      const report = await withTimeout(this.clock, INJECT_TIMEOUT_MS, answer.promise, () => {
+        throw new LaunchError(`node ${this.id} did not answer to '${what}' within ${INJECT_TIMEOUT_MS} ms`);
+      });
       if (injection.inject === 'none' && injection.of === 'full-disk') this.exitExpected = false;
       return report;
     } catch (error) {
       if (fills && this.input === input) this.exitExpected = false;
       throw error;
     } finally {
-      cancel();
       this.#requests.delete(request);
     }
   }
 
   protected spawn(): Promise<ProcessHandle> {
-    const { arguments: words, spawn } = this.#options;
+    const { arguments: args, spawn } = this.#options;
     this.#fatal = undefined;
     this.#listening = Promise.withResolvers();
-    return spawn(['node', ...words]);
+    return spawn(['node', ...args]);
   }
 
   /** A signal would first make the node hand over its leadership, to a node that is ending too. */

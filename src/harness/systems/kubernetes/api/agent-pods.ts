@@ -4,8 +4,9 @@
 // cluster then deletes the job, and pods and secret belong to the job.
 
 import { BatchV1Api, CoreV1Api, dumpYaml, type V1Pod } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { answered, type ApiAccess, apiAccess, isNotFound, type Place } from './api-access.ts';
 import { AGENT_PORT, type AgentJob, jobOf, secretOf } from './manifests.ts';
 import { type Permission, requirePermissions } from './permissions.ts';
@@ -27,13 +28,13 @@ export interface AgentPods extends AsyncDisposable {
     readonly pod: string;
     /** host:port on this machine that leads to the agent. */
     readonly endpoint: string;
-    /** What has ended the pod, in one line. Undefined if it runs, or the cluster does not say. */
+    /** Resolves with the reason why the pod ended, in one line. Undefined if it runs, or the cluster does not say. */
     readonly whyGone: () => Promise<string | undefined>;
   }[];
 }
 
 const REMOVAL_LIMIT_MS = 20_000;
-const REMOVAL_LOOK_MS = 250;
+const REMOVAL_POLL_MS = 250;
 
 const PERMISSIONS: readonly Permission[] = [
   { verb: 'create', resource: 'jobs', group: 'batch', purpose: 'starting the agents' },
@@ -64,7 +65,7 @@ export async function startAgentPods(options: AgentPodsOptions): Promise<AgentPo
   const view = viewOf(access, job.name);
   await using cleanup = new AsyncDisposableStack();
   const creation = access.config.makeApiClient(BatchV1Api).createNamespacedJob({ namespace, body: jobOf(job) });
-  // First, because a request without an answer may have made the job.
+  // The cleanup is registered first, because a request without a response may still have created the job.
   cleanup.defer(() => removeJob(access, view, options));
   const created = await answered(access, 'create the job of the agents', creation);
   const body = secretOf(job, created.metadata?.uid);
@@ -110,7 +111,7 @@ function viewOf(access: ApiAccess, job: string): JobView {
   };
 }
 
-/** What has ended an agent's pod. Undefined if it runs. */
+/** Returns the reason why an agent's pod ended, or undefined if it runs. */
 function lossOf(name: string, pods: readonly V1Pod[]): string | undefined {
   const pod = pods.find(({ metadata }) => metadata?.name === name);
   const disruption = pod?.status?.conditions?.find(({ type, status }) => type === 'DisruptionTarget' && status === 'True');
@@ -120,18 +121,16 @@ function lossOf(name: string, pods: readonly V1Pod[]): string | undefined {
     : obstacleTo(pod)?.reason;
 }
 
-/** Waits for the pods to go, so that the next run finds their room free. Never rejects. */
+/** Waits for the pods to go, so that the next run finds their resources free. Never rejects. */
 async function removeJob(access: ApiAccess, view: JobView, { job: { name }, clock, onStep }: AgentPodsOptions): Promise<void> {
   const { config, namespace } = access;
   try {
     // The cluster deletes pods and secret in the background.
     const deleted = config.makeApiClient(BatchV1Api).deleteNamespacedJob({ name, namespace, propagationPolicy: 'Background' });
     await answered(access, `delete the job ${name} in ${namespace}, so the cluster will do it later`, deleted);
-    const deadlineMs = clock.now() + REMOVAL_LIMIT_MS;
-    while ((await view.pods()).length > 0) {
-      if (clock.now() > deadlineMs) return onStep(`the cluster is still removing the pods of the job ${name} in ${namespace}`);
-      await sleep(clock, REMOVAL_LOOK_MS);
-    }
+    const limits = { intervalMs: REMOVAL_POLL_MS, timeoutMs: REMOVAL_LIMIT_MS };
+    const areGone = await poll(clock, limits, async () => (await view.pods()).length === 0);
+    if (!areGone) onStep(`the cluster is still removing the pods of the job ${name} in ${namespace}`);
   } catch (error) {
     if (!isNotFound((error as Error).cause)) onStep(errorMessage(error));
   }

@@ -2,7 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { CustomObjectsApi } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { type ApiAccess, answered, isNotFound, KubernetesError } from './api-access.ts';
 
 export type Disturbance =
@@ -20,7 +21,7 @@ const KIND = { group: 'chaos-mesh.org', version: 'v1alpha1', plural: 'networkcha
 /** Time after which Chaos Mesh ends the disturbance itself, in case this process has died. */
 const LONGEST = '15m';
 const LIMIT_MS = 30_000;
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 interface NetworkChaos {
   readonly status?: {
@@ -77,7 +78,7 @@ export class ChaosMesh {
     );
   }
 
-  /** Resolves when it is in force. @throws KubernetesError; then nothing is left of it */
+  /** Resolves when the disturbance is in force. @throws KubernetesError; then nothing is left of it */
   async disturb(pod: string, disturbance: Disturbance): Promise<Chaos> {
     const { namespace } = this.#access;
     const name = `windtunnel-${randomBytes(4).toString('hex')}`;
@@ -117,12 +118,13 @@ export class ChaosMesh {
   }
 
   async #until(problem: string, holds: () => Promise<boolean>, reason = () => ''): Promise<void> {
-    const deadlineMs = this.#clock.now() + LIMIT_MS;
-    while (!(await holds())) {
+    // `poll` does not get the signal, so that an interrupted run still checks once.
+    const hasHeld = await poll(this.#clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: LIMIT_MS }, async () => {
+      if (await holds()) return true;
       if (this.#signal?.aborted === true) throw new KubernetesError(`${problem} before the run was interrupted`);
-      if (this.#clock.now() > deadlineMs) throw new KubernetesError(`${problem} within ${LIMIT_MS / 1_000} s${reason()}`);
-      await sleep(this.#clock, LOOK_EVERY_MS);
-    }
+      return false;
+    });
+    if (!hasHeld) throw new KubernetesError(`${problem} within ${LIMIT_MS / 1_000} s${reason()}`);
   }
 }
 

@@ -7,13 +7,14 @@ import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { Attach, CoreV1Api, type V1Pod } from '@kubernetes/client-node';
 import { assert } from '../../../../runtime/assert.ts';
-import { type Clock, every, sleep } from '../../../../runtime/clock.ts';
+import { type Clock, every } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { type ApiAccess, answered, KubernetesError } from './api-access.ts';
 import { deletePod } from './pod-deletion.ts';
 import { nameOf } from './pod-watch.ts';
 
-/** Where the killer's `sh` comes from. */
+/** The source of the killer's `sh`. */
 export interface Shell {
   readonly image: string;
   /** Folders of the node that are mounted read-only, for an image without a shell. */
@@ -44,10 +45,10 @@ done 2>/dev/null`;
 
 const CONTAINER = 'killer';
 const START_MS = 60_000;
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 /** Load balancers close idle connections. */
 const KEEP_ALIVE_MS = 20_000;
-/** For a pod whose run was killed before it connected. Any other ends when its input closes. */
+/** Deadline for a pod whose run was killed before it connected. Any other pod ends when its input closes. */
 const LONGEST_LIFE_SECONDS = 3_600;
 
 export function killerPodOf({ node, image, ofNode, pullSecrets }: KillerPlan): V1Pod {
@@ -98,7 +99,7 @@ export class NodeKiller {
   readonly #access: ApiAccess;
   readonly #pod: V1Pod;
   readonly #input = new PassThrough();
-  /** Those who wait for an answer, in order. */
+  /** The requests that wait for a response, in order. */
   readonly #asked: PromiseWithResolvers<number>[] = [];
   #disconnect: (() => void) | undefined;
 
@@ -140,25 +141,24 @@ export class NodeKiller {
   /** @throws KubernetesError */
   async remove(): Promise<void> {
     this.#disconnect?.();
-    // At once: a shell that has lost its input has nothing to finish.
+    // No grace period is needed: a shell that has lost its input has nothing to finish.
     await deletePod(this.#access, this.#pod, 0);
   }
 
   async #runs(clock: Clock, signal: AbortSignal): Promise<void> {
     const [access, name] = [this.#access, nameOf(this.#pod)];
-    const deadlineMs = clock.now() + START_MS;
-    for (;;) {
+    const isRunning = await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: START_MS, signal }, async () => {
       const read = access.config.makeApiClient(CoreV1Api).readNamespacedPod({ name, namespace: access.namespace });
       const { status } = await answered(access, `ask for the pod ${name}`, read);
       const { running, terminated, waiting } = status?.containerStatuses?.find((each) => each.name === CONTAINER)?.state ?? {};
-      if (running !== undefined) return;
+      if (running !== undefined) return true;
       if (terminated !== undefined) throw new NoShellError(`neither the image nor its node has a /bin/sh that runs`);
       if (status?.phase === 'Failed') throw new KubernetesError(`the pod ${name} failed: ${status.message}`);
       if (/Err|BackOff|Invalid/.test(waiting?.reason ?? ''))
         throw new KubernetesError(`the pod ${name} cannot start: ${waiting?.message}`);
-      if (clock.now() > deadlineMs) throw new KubernetesError(`the pod ${name} does not run after ${formatDuration(START_MS)}`);
-      await sleep(clock, LOOK_EVERY_MS, signal);
-    }
+      return false;
+    });
+    if (!isRunning) throw new KubernetesError(`the pod ${name} does not run after ${formatDuration(START_MS)}`);
   }
 
   async #connect(clock: Clock): Promise<void> {

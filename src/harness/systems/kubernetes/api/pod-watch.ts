@@ -1,10 +1,11 @@
-// Follows the pods that have some labels. A watch that ends is resumed. One that the server has
-// forgotten, or that has gone silent, begins again with a list.
+// Follows the pods that have some labels. A watch that ends is resumed. If the server has forgotten the watch, or
+// it has gone silent, the pods are listed again.
 
 import { createInterface } from 'node:readline';
 import type { V1Pod, V1PodList } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { repeatUntilAborted } from '../../../../runtime/wait.ts';
 import { ANSWER_MS, type ApiAccess, answered } from './api-access.ts';
 import { jsonOf, podsPath, streamOf } from './api-stream.ts';
 
@@ -27,7 +28,7 @@ export class PodWatch {
   readonly #pods = new Map<string, V1Pod>();
   readonly #everSeen = new Set<string>();
   readonly #stopped = new AbortController();
-  /** Ends the following of changes. */
+  /** Aborts the current watch. */
   #round = new AbortController();
   #refreshed: Promise<void> | undefined;
   /** Version to watch from. Undefined if changes may have been missed. */
@@ -61,7 +62,7 @@ export class PodWatch {
    * Adds the pods that the watch has not reported. Unlike `refresh`, it skips no change of the others,
    * such as an exit code that is there only just before a pod is gone. Never rejects.
    */
-  async lookForNew(): Promise<void> {
+  async pollForNewPods(): Promise<void> {
     const list = await this.#fetch(this.#stopped.signal).catch(() => undefined);
     for (const pod of list?.items ?? []) if (!this.#everSeen.has(uidOf(pod))) this.#changed(pod, false);
   }
@@ -74,12 +75,11 @@ export class PodWatch {
     const { clock, onProblem } = this.#options;
     this.#round = new AbortController();
     const signal = AbortSignal.any([this.#stopped.signal, this.#round.signal]);
-    while (!signal.aborted) {
+    await repeatUntilAborted(clock, ASK_AGAIN_MS, signal, async () => {
       if (this.#since === undefined)
         await this.#list(signal).catch((error: unknown) => signal.aborted || onProblem(errorMessage(error)));
       if (this.#since !== undefined) await this.#readChanges(signal).catch(() => signal.aborted || (this.#since = undefined));
-      await sleep(clock, ASK_AGAIN_MS, signal).catch(() => {});
-    }
+    });
   }
 
   #fetch(signal: AbortSignal): Promise<V1PodList> {

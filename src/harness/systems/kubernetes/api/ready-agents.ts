@@ -1,8 +1,9 @@
 // Waits until the pods of all agents are ready, and says what holds them up.
 
 import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
-import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { KubernetesError } from './api-access.ts';
 import type { AgentJob } from './manifests.ts';
 import { isReady, obstacleTo } from './pod-state.ts';
@@ -14,7 +15,7 @@ export interface ReadyOptions {
   readonly onStep: (step: string) => void;
 }
 
-/** What the cluster says of a job. */
+/** Reads the state of a job from the cluster. */
 export interface JobView {
   /** @throws KubernetesError */
   readonly pods: () => Promise<readonly V1Pod[]>;
@@ -22,17 +23,17 @@ export interface JobView {
   readonly warnings: (name: string) => Promise<readonly CoreV1Event[]>;
 }
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /** Warnings that only repeat a pod's status, or that hold nothing up. */
 const NO_NEWS = /^(Error: (ErrImagePull|ImagePullBackOff)|Startup probe failed|MountVolume.SetUp failed for volume "token")/;
 
-/** Sorted by number. @throws KubernetesError, or the reason of the signal */
+/** Resolves with the pods, sorted by index, when all are ready. @throws KubernetesError, or the reason of the signal */
 export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, view: JobView): Promise<readonly V1Pod[]> {
-  const deadlineMs = clock.now() + job.startLimitMs;
   const said = new Set<string>();
   let pods: readonly V1Pod[] = [];
-  for (;;) {
+  let state = '';
+  const all = await poll(clock, { intervalMs: POLL_INTERVAL_MS, timeoutMs: job.startLimitMs, signal }, async () => {
     let silence: string | undefined;
     // The API server may be back in a moment.
     pods = await view.pods().catch((error: Error) => {
@@ -47,19 +48,20 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
     const final = obstacles.find(({ isFinal }) => isFinal);
     if (final !== undefined) throw new KubernetesError(`${count}: ${final.reason}${imageAdvice(pods)}`);
     const reason = silence ?? (await withWarnings(view, job, pods));
-    const state = reason === '' ? count : `${count}: ${reason}`;
-    if (clock.now() >= deadlineMs)
-      throw new KubernetesError(`after ${formatDuration(job.startLimitMs)} (--agent-start-limit) only ${state}`);
-    // A pull takes turns between two states.
+    state = reason === '' ? count : `${count}: ${reason}`;
+    // Each state is reported once, because a failing image pull alternates between two.
     if (!said.has(state)) onStep(state);
     said.add(state);
-    await sleep(clock, LOOK_EVERY_MS, signal);
-  }
+    return undefined;
+  });
+  if (all !== undefined) return all;
+  throw new KubernetesError(`after ${formatDuration(job.startLimitMs)} (--agent-start-limit) only ${state}`);
 }
 
 /**
- * What holds up one pod, or ''. Only events say why a job has no pods (a quota, a policy, a missing
- * account), that a pull secret is missing, or why the last pull failed while the next is awaited.
+ * Returns the reason why one of the pods is not ready, or ''. Only events say why a job has no pods (a quota, a
+ * policy, a missing account), that a pull secret is missing, or why the last pull failed while the next is
+ * awaited.
  */
 async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: readonly V1Pod[]): Promise<string> {
   const waiting = pods.filter((pod) => !isReady(pod));
@@ -74,7 +76,7 @@ async function withWarnings(view: JobView, { name }: ReadyOptions['job'], pods: 
   return [obstacle, ...[...latest.values()].filter(isNew)].filter((text) => text !== '').join('; ');
 }
 
-/** Another program's image lacks the command `agent`, or takes the word for something else, and ends. */
+/** Another program's image lacks the command `agent`, or gives it another meaning, so its container exits. */
 function imageAdvice(pods: readonly V1Pod[]): string {
   const hasEnded = pods
     .flatMap(({ status }) => status?.containerStatuses ?? [])
