@@ -34,7 +34,7 @@ async function prepare(): Promise<PreparedSuite> {
   const folder = makeTemporaryFolder('bench-links');
   cleanup.defer(() => rmSync(folder, { recursive: true }));
   const links = new LinkProcess({
-    body: spawnWindtunnel(['links', '--cluster=bench', '--seed=1'], systemClock),
+    handle: spawnWindtunnel(['links', '--cluster=bench', '--seed=1'], systemClock),
     logFile: join(folder, 'links.log'),
     clock: systemClock,
     onDeath: () => {},

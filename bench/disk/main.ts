@@ -111,6 +111,6 @@ if (isInside('network')) {
     rmSync(folder, { recursive: true, force: true });
   }
 } else {
-  const [program, ...words] = inNamespaces(['network'], [process.execPath, import.meta.filename]);
-  process.exitCode = spawnSync(program, words, { stdio: 'inherit' }).status ?? 1;
+  const [program, ...args] = inNamespaces(['network'], [process.execPath, import.meta.filename]);
+  process.exitCode = spawnSync(program, args, { stdio: 'inherit' }).status ?? 1;
 }

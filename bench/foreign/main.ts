@@ -17,8 +17,8 @@ for (const name of ['go', 'python'] as const) {
   if (asked.length > 0 && !asked.includes(name)) continue;
   for (const { factor, expected } of CASES) {
     using project = makeProject(name, factor);
-    const words = [PROGRAM, 'gate', '--base', 'HEAD', '--command', PROJECTS[name].command];
-    const { status } = spawnSync(process.execPath, words, { cwd: project.folder, stdio: 'inherit' });
+    const args = [PROGRAM, 'gate', '--base', 'HEAD', '--command', PROJECTS[name].command];
+    const { status } = spawnSync(process.execPath, args, { cwd: project.folder, stdio: 'inherit' });
     process.stdout.write(`\n=== ${name}, work x${factor}: exit code ${status}, expected ${expected}\n\n`);
     if (status !== expected) process.exitCode = 1;
   }

@@ -18,8 +18,7 @@ export interface Project extends Disposable {
 export function makeProject(name: keyof typeof PROJECTS, factor: number): Project {
   const folder = mkdtempSync(join(tmpdir(), 'foreign-project-'));
   cpSync(join(import.meta.dirname, name), folder, { recursive: true });
-  const git = (...words: string[]) =>
-    execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@t', ...words], { cwd: folder });
+  const git = (...args: string[]) => execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@t', ...args], { cwd: folder });
   git('init', '--quiet');
   git('add', '--all');
   git('commit', '--quiet', '--no-gpg-sign', '-m', 'Begin');

@@ -28,8 +28,8 @@ const { address } = known(network.members[0], 'there are five');
 const openControl = () => packetControl({ members: network.members, load: network.load, clock, seed: 1 });
 const print = (name: string, figure: string) => process.stdout.write(`${name.padEnd(48)}${figure}\n`);
 
-async function serve(...words: string[]): Promise<void> {
-  const child = spawn(tool('setpriv'), ['--pdeathsig=KILL', ...network.enter('a'), ...words]);
+async function serve(...args: string[]): Promise<void> {
+  const child = spawn(tool('setpriv'), ['--pdeathsig=KILL', ...network.enter('a'), ...args]);
   cleanup.defer(() => void child.kill());
   await new Promise<void>((resolve) => child.stdout.on('data', (text: Buffer) => text.includes('Ready') && resolve()));
 }

@@ -22,8 +22,8 @@ const plainLoop = (name: string, version: Peer['version']): Peer => ({
   version,
   async measure({ url, n, warmUpSeconds, seconds }) {
     const numbers = [n, warmUpSeconds * 1_000, seconds * 1_000].map(String);
-    const words = [join(import.meta.dirname, 'grpc-load.ts'), name, new URL(url).host, ...numbers];
-    return JSON.parse(await printed(process.execPath, words, warmUpSeconds + seconds)) as Measurement;
+    const args = [join(import.meta.dirname, 'grpc-load.ts'), name, new URL(url).host, ...numbers];
+    return JSON.parse(await printed(process.execPath, args, warmUpSeconds + seconds)) as Measurement;
   },
 });
 

@@ -63,16 +63,10 @@ export function flagsOf({ loop, n, warmUpSeconds, seconds }: Load): string[] {
   return [loop === 'closed' ? '--vus' : '--rate', String(n), ...times];
 }
 
-export async function runWindtunnel(words: readonly string[], { warmUpSeconds, seconds, folder }: Load): Promise<Measurement> {
+export async function runWindtunnel(args: readonly string[], { warmUpSeconds, seconds, folder }: Load): Promise<Measurement> {
   const results = mkdtempSync(join(folder, 'windtunnel-'));
   // A run that is invalid, or that crossed a threshold, has a result as well.
-  await printed(
-    process.execPath,
-    ['bin/windtunnel.js', ...words, '--results', results],
-    warmUpSeconds + seconds,
-    '',
-    [0, 96, 99],
-  );
+  await printed(process.execPath, ['bin/windtunnel.js', ...args, '--results', results], warmUpSeconds + seconds, '', [0, 96, 99]);
   const run = JSON.parse(readFileSync(join(results, readdirSync(results)[0] ?? '', 'run.json'), 'utf8')) as Run;
   return ofWindtunnel(run.scenarios[0]);
 }

@@ -28,8 +28,8 @@ export async function startServers(folder: string, cleanup: AsyncDisposableStack
   }
   const [http = 0, grpc = 0] = await freePorts(2, new Random(freshSeed()));
   writeFileSync(join(folder, 'nginx.conf'), configurationOf(http, grpc));
-  const words = ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr'];
-  const nginx = spawn('nginx', words, { stdio: 'inherit', env: { PATH: widened(process.env['PATH']) } });
+  const args = ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr'];
+  const nginx = spawn('nginx', args, { stdio: 'inherit', env: { PATH: widened(process.env['PATH']) } });
   cleanup.defer(() => void nginx.kill());
   while (!(await fetch(urlOf(http)).then(Boolean, () => false))) {
     if (nginx.exitCode !== null) throw new Error(`nginx ended with exit code ${nginx.exitCode}`);

@@ -34,10 +34,7 @@ export class NodeProcess implements TestedNode {
   #isStopped = false;
 
   private constructor({ id, command, logFile, clock, hear, onFailure }: NodeProcessOptions, program: string, mark: string) {
-    this.#body = new ChildHandle(
-      { program, words: command.slice(1), environment: { ...process.env, [MARK]: mark }, mark },
-      clock,
-    );
+    this.#body = new ChildHandle({ program, args: command.slice(1), environment: { ...process.env, [MARK]: mark }, mark }, clock);
     const { stdout, stderr, ended } = this.#body;
     const log = new LogFile(logFile, { replaces: true });
     const lastLines = new LastLines();

@@ -47,3 +47,17 @@ test('a program ends with the tail of its stderr, although a descendant keeps th
   expect(await program.ended).toEqual({ code: 4, signal: null });
   expect(program.stderrTail()).toMatch(/^[\d\n]{1995}\n1000$|^[\d\n]{1994}\n1000$/);
 });
+
+test.each(['by itself', 'when it is disconnected'])('a program with a channel ends %s, after its messages', async (how) => {
+  const script =
+    how === 'by itself'
+      ? 'process.send(1, () => process.exit(5))'
+      : 'process.send(1); process.on("disconnect", () => process.exit(5))';
+  const { child, ended } = startProgram([process.execPath, '-e', script], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+  const messages: unknown[] = [];
+  child.on('message', (message) => {
+    messages.push(message);
+    if (how !== 'by itself') child.disconnect();
+  });
+  expect([await ended, messages]).toEqual([{ code: 5, signal: null }, [1]]);
+});

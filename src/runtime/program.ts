@@ -6,6 +6,7 @@ import { basename } from 'node:path';
 import { onAbort } from './abort.ts';
 import { systemClock } from './clock.ts';
 import { formatDuration } from './duration.ts';
+import { withTimeout } from './wait.ts';
 
 /** A program and its arguments. */
 export type CommandLine = readonly string[];
@@ -34,7 +35,7 @@ export interface StartOptions extends Pick<SpawnOptions, 'cwd' | 'uid' | 'gid' |
 
 export interface Program {
   readonly child: ChildProcess;
-  /** Resolves when the program has exited and its output has arrived. Never rejects. */
+  /** Resolves when the program has exited and its output has arrived. Output that is unread 2 s after the exit is lost. Never rejects. */
   readonly ended: Promise<ProgramEnd>;
   /** Returns the last 2,000 characters of stderr so far, trimmed. */
   stderrTail(): string;
@@ -92,23 +93,25 @@ export function startProgram([program = '', ...args]: CommandLine, options: Star
   return { child, ended, stderrTail: () => tail.trim() };
 }
 
-function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
-  return new Promise((resolve) => {
+/** Does not use the event 'close', which Node never emits after `child.disconnect()`. */
+async function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
+  const outputs = child.stdio.slice(1).flatMap((pipe) => pipe ?? []);
+  const allRead = Promise.all([
+    ...outputs.map((pipe) => new Promise((resolve) => pipe.once('close', resolve))),
+    child.connected && new Promise((resolve) => child.once('disconnect', resolve)),
+  ]);
+  const end = await new Promise<ProgramEnd>((resolve) => {
     // Errors after the start come from signals and messages to a program that has exited.
     child.on('error', (startError) => child.pid === undefined && resolve({ code: null, signal: null, startError }));
-    child.once('close', (code, signal) => resolve({ code, signal }));
-    child.once('exit', (code, signal) => {
-      // The extra turn reads what has arrived while this process was stalled.
-      const giveUp = (): void => {
-        for (const pipe of child.stdio) pipe?.destroy();
-        resolve({ code, signal });
-      };
-      child.once(
-        'close',
-        systemClock.scheduleBackground(OUTPUT_GRACE_MS, () => systemClock.scheduleImmediate(giveUp)),
-      );
-    });
+    child.once('exit', (code, signal) => resolve({ code, signal }));
   });
+  if (end.startError !== undefined) return end;
+  await withTimeout(systemClock, OUTPUT_GRACE_MS, allRead, async () => {
+    // One more turn of the event loop reads what has arrived while this process was stalled.
+    await new Promise<void>((resolve) => systemClock.scheduleImmediate(resolve));
+    for (const pipe of outputs) pipe.destroy();
+  });
+  return end;
 }
 
 /**

@@ -1,16 +1,11 @@
 // Times of a run's faults, and how many operations each affected. Also available during the run.
 
+import type { ThreatToLeaders } from '../../faults/schedule.ts';
+
 /** Compared by identity. */
 export interface FaultName {
   readonly kind: string;
   readonly target: string;
-}
-
-export interface ThreatToLeaders {
-  /** All members of the services whose leader the fault may have taken. */
-  readonly successors: readonly string[];
-  /** Of faults that last together, those with the greatest force explain an election. */
-  readonly force: number;
 }
 
 /** All instants are milliseconds from the start of the scenario. */

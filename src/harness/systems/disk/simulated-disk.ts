@@ -6,7 +6,7 @@ import { assert } from '../../../runtime/assert.ts';
 import { LONGEST_TIMER_MS, systemClock } from '../../../runtime/clock.ts';
 import { entryPoint } from '../../../runtime/entry-point.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { describeEnd, type Program, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
+import { describeEnd, type Program, startProgram } from '../../../runtime/program.ts';
 import type { Answer, Command, DiskSettings } from './messages.ts';
 import { detachMount } from './mount-commands.ts';
 import { type DiskCounts, DiskError, type DiskFaults, type DiskLoss, type DiskModel } from './vocabulary.ts';
@@ -70,9 +70,7 @@ export class SimulatedDisk {
       if ('failure' in answer) this.#fail(answer.failure);
       else this.#waiting.shift()?.resolve(answer.value);
     });
-    // `ended` waits for the event 'close', which Node does not emit after `disconnect`.
-    const exited = new Promise<ProgramEnd>((resolve) => child.once('exit', (code, signal) => resolve({ code, signal })));
-    this.#ended = Promise.race([exited, ended]).then((end) =>
+    this.#ended = ended.then((end) =>
       this.#fail(`its process ${end.startError === undefined ? 'ended with ' : ''}${describeEnd(end)}`),
     );
   }

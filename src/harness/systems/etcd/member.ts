@@ -44,7 +44,7 @@ export class EtcdProcess extends ServerProcess {
     const own = Object.keys(process.env).filter((name) => name.startsWith('ETCD_'));
     const without = Object.fromEntries([...PROXY_VARIABLES, ...own].map((name) => [name, undefined]));
     const environment = { ...process.env, ...without, ...(proxy !== undefined && { HTTP_PROXY: `socks5://${proxy}` }) };
-    const command = { program: '/bin/sh', words: ['-c', WITH_GUARD, binary, ...args], environment };
+    const command = { program: '/bin/sh', args: ['-c', WITH_GUARD, binary, ...args], environment };
     return Promise.resolve(new ChildHandle(command, this.clock));
   }
 

@@ -95,7 +95,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   ): Promise<readonly string[]> {
     this.#links = new LinkProcess({
       // The system's name helps people who list processes.
-      body: await this.spawnLinks(['links', `--cluster=${systemId}`, `--seed=${seed}`]),
+      handle: await this.spawnLinks(['links', `--cluster=${systemId}`, `--seed=${seed}`]),
       logFile: join(logFolder, 'links.log'),
       clock,
       onDeath: (how) =>

@@ -8,7 +8,7 @@ const STOP_TIMEOUT_MS = 5_000;
 
 export interface LinkProcessOptions {
   /** Runs `windtunnel links`, which ends when its standard input closes. */
-  readonly body: ProcessHandle;
+  readonly handle: ProcessHandle;
   /** Receives the error output. */
   readonly logFile: string;
   readonly clock: Clock;
@@ -24,7 +24,7 @@ export class LinkProcess {
   #stopping = false;
 
   /** If the process did not start, the first command fails with LinkError. */
-  constructor({ body: handle, logFile, clock, onDeath }: LinkProcessOptions) {
+  constructor({ handle, logFile, clock, onDeath }: LinkProcessOptions) {
     this.#clock = clock;
     this.#handle = handle;
     const log = new LogFile(logFile);

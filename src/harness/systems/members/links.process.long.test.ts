@@ -157,14 +157,14 @@ describe('the process of the links', () => {
     };
     const handle = start();
     const { pid } = handle;
-    const stopped = new LinkProcess({ ...options, body: handle });
+    const stopped = new LinkProcess({ ...options, handle });
     await stopped.control.counters();
     await stopped.stop();
     expect(() => process.kill(known(pid, 'it ran'), 0)).toThrow('ESRCH');
     expect(deaths).toEqual([]);
 
     const killedHandle = start();
-    const killed = new LinkProcess({ ...options, body: killedHandle });
+    const killed = new LinkProcess({ ...options, handle: killedHandle });
     await killed.control.counters();
     killedHandle.kill('SIGKILL');
     await until(() => deaths.length > 0, 'the news of its death');

@@ -38,7 +38,7 @@ export interface ProcessEnd extends ProgramEnd {
 
 export interface ChildCommand {
   readonly program: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Default: that of this process. */
   readonly folder?: string | undefined;
@@ -59,7 +59,7 @@ export class ChildHandle implements ProcessHandle {
   #isGone = false;
 
   /** If the process cannot be started, `ended` resolves at once. */
-  constructor({ program, words: args, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
+  constructor({ program, args, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
     this.#clock = clock;
     this.#mark = mark;
     const { child, ended } = startProgram([program, ...args], {
@@ -130,7 +130,7 @@ export function spawnWindtunnel(
   environment: Readonly<Record<string, string>> = {},
   program = windtunnelProgram(),
 ): ChildHandle {
-  const command = { program: process.execPath, words: [program, ...args] };
+  const command = { program: process.execPath, args: [program, ...args] };
   return new ChildHandle({ ...command, environment: { ...process.env, ...environment } }, clock);
 }
 

@@ -165,7 +165,7 @@ export class MemberProcess extends ServiceMember<ProcessMember, ServiceDefinitio
     this.log(`$ ${this.noted(args).join(' ')}`);
     // Entering takes capabilities, so the user changes only after that.
     const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
-    const command = { program: '/bin/sh', words: ['-c', WHEN_GUARDED, ...before, program, ...args.slice(1)] };
+    const command = { program: '/bin/sh', args: ['-c', WHEN_GUARDED, ...before, program, ...args.slice(1)] };
     const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
     const handle = new ChildHandle({ ...command, environment: variables, folder, user, mark }, this.clock);
     if (handle.pid !== undefined) await guard.watch({ root: handle.pid, mark }, handle.ended);
