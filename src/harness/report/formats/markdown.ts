@@ -4,5 +4,5 @@ export const markdown = {
   name: 'markdown',
   makes: 'the summary in Markdown',
   defaultFile: 'summary.md',
-  render: async (run) => (await import('../text/run-markdown.ts')).renderRunMarkdown(run),
+  render: async (run) => (await import('./run-markdown.ts')).renderRunMarkdown(run),
 } satisfies Reporter;

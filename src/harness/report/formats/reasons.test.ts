@@ -7,7 +7,7 @@ import { renderSummary } from '../text/summary.ts';
 import { AFTER, countedScenario, CRASH, type Tries } from '../../verdict/testing/counted-scenario.ts';
 import { html } from './html.ts';
 import { junit } from './junit.ts';
-import { renderRunMarkdown } from '../text/run-markdown.ts';
+import { renderRunMarkdown } from './run-markdown.ts';
 
 const NAME = 'GET /<b>orders';
 

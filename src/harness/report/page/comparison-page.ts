@@ -1,8 +1,9 @@
 // comparison.html: the outcome, each scenario's results laid over each other, and all times.
 
-import { byEffect } from '../text/comparison-text.ts';
+import { plainText } from '../text/blocks/phrase.ts';
 import {
-  causeTexts,
+  byEffect,
+  causePhrases,
   correctnessTexts,
   countsText,
   openingOf,
@@ -61,7 +62,7 @@ function board(comparison: Comparison, label: string): Markup {
     ...exit.reasons,
     ...correctnessTexts(comparison),
     ...(slower === undefined ? [] : [changeText(slower)]),
-    ...causeTexts(comparison, (text) => text.replaceAll('`', '')),
+    ...causePhrases(comparison).map((cause) => plainText(cause).replaceAll('`', '')),
   ];
   const facts = [
     ['base', sideText(base)],

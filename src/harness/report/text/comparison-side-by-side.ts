@@ -3,8 +3,7 @@
 import type { Comparison, Measurement } from '../../result/comparison.ts';
 import type { ComparisonTextOptions } from './comparison-text.ts';
 import { quantityText, ratioText, sideText } from './comparison-words.ts';
-import { rule } from './scenario-sections.ts';
-import { type Cell, hang, layoutOf, plainDeep, table } from './text.ts';
+import { type Cell, hang, layoutOf, plainDeep, rule, table } from './text.ts';
 
 /** Effects below this are shown only on request. */
 const CLOSELY = Math.log(1.25);

@@ -1,9 +1,10 @@
-// Words that the text and markdown of a comparison share.
+// Formats the numbers and sentences of a comparison, for its blocks and its page.
 
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../result/comparison.ts';
 import type { Trend } from '../../result/trends.ts';
-import { growthText } from './growth-words.ts';
-import { formatCount, formatShare } from '../../../runtime/numbers.ts';
+import { type Phrase, phrase, plainText, quote, quoteName } from './blocks/phrase.ts';
+import { growthPhrase } from './growth-words.ts';
+import { formatCount, formatShare, plural } from '../../../runtime/numbers.ts';
 import { trendValueText } from './trend-words.ts';
 
 export function quantityText(
@@ -14,7 +15,7 @@ export function quantityText(
   return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value);
 }
 
-/** Has the digits that show a change of 0.5 %. */
+/** Formats a count of instructions with enough digits to show a change of 0.5 %. */
 export function instructionsText(perOperation: number): string {
   return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
 }
@@ -37,6 +38,16 @@ export function ratioIntervalText(interval: Measurement['ratioInterval']): strin
 function digits(ratio: number): string {
   if (ratio >= 99.5) return ratio.toFixed(0);
   return ratio >= 9.95 ? ratio.toFixed(1) : ratio >= 0.0995 ? ratio.toFixed(2) : ratio.toPrecision(2);
+}
+
+/** Sorts by the size of the effect, in either direction. */
+export function byEffect(measurements: readonly Measurement[]): Measurement[] {
+  return measurements.toSorted((a, b) => effectOf(b) - effectOf(a));
+}
+
+/** Returns the absolute logarithm of the ratio, so that x2 and x0.5 have the same effect. */
+export function effectOf({ corrected, ratio = 1 }: Measurement): number {
+  return Math.abs(Math.log(corrected ?? ratio));
 }
 
 /** Counts by verdict, such as ['1 slower', '12 inconclusive', '3 same']. */
@@ -72,7 +83,7 @@ export function openingOf({ correctness, exit, measurements, moreFailures = [] }
   return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, ${why}` };
 }
 
-/** A scenario's time behind which any slowdown may hide. Few successes leave HEAD without a median. */
+/** Whether a scenario's time cannot be compared, so that a slowdown would go unseen. With few successes, HEAD has no median. */
 function isUnjudged({ kind, metric, verdict, head }: Measurement): boolean {
   return kind === 'scenario' && (verdict === 'incomparable' || (head === undefined && metric.endsWith(' p50')));
 }
@@ -82,13 +93,13 @@ function timesSlower(measurement: Measurement): string {
   return Number.isFinite(factor) ? `up to ${factor.toFixed(factor < 9.95 ? 1 : 0)} times slower` : 'nothing succeeds any more';
 }
 
-/** Above 1 if HEAD is worse. */
+/** Returns a factor that is above 1 if HEAD is worse. */
 function worseningOf({ base, head, better }: Measurement): number {
   if (base === undefined || head === undefined || base.value === 0) return 1;
   return better === 'lower' ? head.value / base.value : base.value / head.value;
 }
 
-/** Twice as slow, and not by the machine, by the scatter of samples, or by one election's luck. */
+/** Whether HEAD is twice as slow, and the machine's speed, the scatter of samples or one unlucky election cannot explain that. */
 function looksMuchSlower(measurement: Measurement): boolean {
   const { ratio = 1, corrected = ratio, ratioInterval, base, better } = measurement;
   const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
@@ -98,27 +109,18 @@ function looksMuchSlower(measurement: Measurement): boolean {
 
 const MAX_CAUSES = 6;
 
-/**
- * What fails more, what cannot be compared, where the time went, and what was found in HEAD alone.
- * @param quote escapes text from the results. Default: names stand in backticks
- */
-export function causeTexts(comparison: Comparison, quote?: (text: string) => string): string[] {
-  const { measurements, moreFailures = [], growth = [], newFindings = [] } = comparison;
-  const named = (name: string): string => quote?.(name) ?? `\`${name}\``;
+/** Says which scenarios fail more or cannot be compared, where the time went, and which findings only HEAD has. */
+export function causePhrases({ measurements, moreFailures = [], growth = [], newFindings = [] }: Comparison): Phrase[] {
+  const failures = moreFailures.map(
+    ({ scenario, base, head }) =>
+      phrase`${quoteName(scenario)}: ${formatShare(head)} of operations failed, ${formatShare(base)} before`,
+  );
   const obstacles = measurements
     .filter(isUnjudged)
-    .map(({ name, reason = '' }) => `${named(name)} cannot be compared: ${quote?.(reason) ?? reason}`);
-  return [
-    ...moreFailures
-      .slice(0, MAX_CAUSES)
-      .map(
-        ({ scenario, base, head }) =>
-          `${named(scenario)}: ${formatShare(head)} of operations failed, ${formatShare(base)} before`,
-      ),
-    ...[...new Set(obstacles)].slice(0, MAX_CAUSES),
-    ...growth.slice(0, MAX_CAUSES).map((each) => growthText(each, quote)),
-    ...newFindings.slice(0, MAX_CAUSES).map(({ sentence }) => `new in HEAD: ${quote?.(sentence) ?? sentence}`),
-  ];
+    .map(({ name, reason = '' }) => phrase`${quoteName(name)} cannot be compared: ${quote(reason)}`);
+  const distinctObstacles = [...new Map(obstacles.map((each) => [plainText(each), each])).values()];
+  const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quote(sentence)}`);
+  return [failures, distinctObstacles, growth.map(growthPhrase), findings].flatMap((all) => all.slice(0, MAX_CAUSES));
 }
 
 /** Such as 'orders: correctness was violated and is valid'. The exit code covers new violations. */
@@ -132,9 +134,9 @@ export function correctnessTexts({ correctness }: Comparison): string[] {
 export function countsText(counts: Comparison['counts']): string {
   if (counts.length === 0) return 'no deterministic counts in both';
   const of = (word: string) => counts.filter(({ verdict }) => verdict === word).length;
-  const noun = counts.length === 1 ? 'deterministic count' : 'deterministic counts';
-  if (of('same') === counts.length) return `${counts.length} ${noun}, the same`;
-  return `${counts.length} ${noun}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`, ...(of('undecided') > 0 ? [`${of('undecided')} undecided`] : [])].join(', ')}`;
+  const total = plural(counts.length, 'deterministic count');
+  if (of('same') === counts.length) return `${total}, the same`;
+  return `${total}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`, ...(of('undecided') > 0 ? [`${of('undecided')} undecided`] : [])].join(', ')}`;
 }
 
 /** Explains how the machine's speed was corrected for. Undefined if it is unknown or the same. */

@@ -192,9 +192,9 @@ describe('the markdown', () => {
     expect(text.replaceAll(/<code>.*?<\/code>/g, '')).not.toMatch(/octocat|evil|heading|onerror/);
     const rows = text.split('\n').filter((line) => line.startsWith('| <code>a&#124;'));
     expect(rows.length).toBe(1);
-    expect(rows[0]?.split('|')).toHaveLength(9);
+    expect(rows[0]?.split('|')).toHaveLength(8);
     // Decoding restores the original name.
-    const cell = /^\| <code>(.*?) median<\/code>/.exec(rows[0] as string)?.[1] ?? '';
+    const cell = /^\| <code>(.*?)<\/code>/.exec(rows[0] as string)?.[1] ?? '';
     expect(cell.replaceAll(/&#(\d+);/g, (__, code: string) => String.fromCodePoint(Number(code)))).toBe(name);
   });
 });

@@ -1,26 +1,35 @@
 // The findings of a scenario as text.
 
-import type { Finding, FindingLink } from '../../result/findings.ts';
+import type { Finding, FindingLink, OpenQuestion } from '../../result/findings.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { hang, type Style } from './text.ts';
+import type { Item, List } from './blocks/block.ts';
+import { quote } from './blocks/phrase.ts';
+import { terminalLines } from './terminal-renderer.ts';
+import type { Style } from './text.ts';
 
-/** Findings beyond this number are printed without their evidence. */
+/** The whole summary prints findings beyond this number without their evidence. */
 const MAX_IN_FULL = 3;
 
-/** Returns the findings with their evidence, then what is not known. Empty if there is neither. */
+/** Returns the findings with their evidence, then the open questions. Empty if there are neither. */
 export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, style: Style, width: number): string[] {
   const { findings = [], notKnown = [] } = diagnosis ?? {};
-  const detail = (text: string): string[] => hang('      ', text, width).map(style.faint);
-  return [
-    ...findings.flatMap((finding, at) => [
-      ...hang('    ▸ ', finding.sentence, width).map(style.strong),
-      ...(at < MAX_IN_FULL ? detail(evidenceText(finding)) : []),
-    ]),
-    ...notKnown.flatMap(({ sentence, wouldTell }) => [
-      ...hang('    ? ', sentence, width).map(style.doubtful),
-      ...detail(wouldTell),
-    ]),
-  ];
+  return terminalLines([findingList(findings, MAX_IN_FULL), openQuestionList(notKnown)], style, width);
+}
+
+/** @param maxInFull number of findings that are listed with their evidence */
+export function findingList(findings: readonly Finding[], maxInFull = Infinity): List {
+  const items = findings.map((finding, at): Item => ({
+    text: quote(finding.sentence),
+    tone: 'strong',
+    detail: at < maxInFull ? quote(evidenceText(finding)) : undefined,
+  }));
+  return { kind: 'list', marker: '▸', items };
+}
+
+/** Lists what is not known, each with the step that would tell. */
+export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
+  const items = notKnown.map(({ sentence, wouldTell }): Item => ({ text: quote(sentence), detail: quote(wouldTell) }));
+  return { kind: 'list', marker: '?', tone: 'doubtful', items };
 }
 
 function evidenceText({ evidence, link }: Finding): string {

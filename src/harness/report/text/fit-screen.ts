@@ -1,27 +1,35 @@
 // Fits text into a number of lines, by leaving out what matters least.
 
-/** How much a part matters. Parts of a lower rank give way first. */
+/** How much a part matters. Parts of a lower rank are shortened first. */
 export const RANK = { space: 0, aside: 1, detail: 2, figure: 3, cause: 4, verdict: 5, fixed: Infinity } as const;
 
 export interface ScreenPart {
   readonly rank: number;
-  /** Each has the lines of one thing, and is shown whole or not at all. The last gives way first. */
+  /** Each item is a group of lines that is shown whole or not at all. The last item is dropped first. */
   readonly items: readonly (readonly string[])[];
   /** Lines before the first item, if that is shown. */
   readonly head?: readonly string[];
-  /** Number of items that give way only after all others, of any rank. Default 0. */
+  /** Number of items that are dropped only after all others, of any rank. Default 0. */
   readonly keep?: number;
-  /** Returns a line that stands for the items that were left out. */
+  /** Returns a line that replaces the items that were left out. */
   readonly more?: (count: number) => string;
 }
 
-/** Returns at most `most` lines, unless the parts of rank `fixed` have more. */
-export function fitScreen(parts: readonly ScreenPart[], most: number): string[] {
-  // Every item has a line, so no part can show more than `most` of them.
-  const shown = parts.map((part) => ({ part, count: Math.min(part.items.length, part.rank === RANK.fixed ? Infinity : most) }));
+/** Returns a part whose lines are always shown. */
+export function fixedLines(lines: readonly string[]): ScreenPart {
+  return { rank: RANK.fixed, items: lines.map((line) => [line]) };
+}
+
+/** Returns at most `maxLines` lines, unless the parts of rank `fixed` have more. */
+export function fitScreen(parts: readonly ScreenPart[], maxLines: number): string[] {
+  // Every item has a line, so no part can show more than `maxLines` of them.
+  const shown = parts.map((part) => ({
+    part,
+    count: Math.min(part.items.length, part.rank === RANK.fixed ? Infinity : maxLines),
+  }));
   const lines = (): string[] => shown.flatMap(({ part, count }) => linesOf(part, count));
   for (const isLastResort of [false, true]) {
-    while (lines().length > most) {
+    while (lines().length > maxLines) {
       const [next] = shown
         .filter(({ part, count }) => part.rank !== RANK.fixed && count > (isLastResort ? 0 : (part.keep ?? 0)))
         .sort((a, b) => a.part.rank - b.part.rank || b.count - a.count);
@@ -37,8 +45,8 @@ function linesOf({ items, head = [], more }: ScreenPart, count: number): string[
   return count === 0 ? rest : [...head, ...items.slice(0, count).flat(), ...rest];
 }
 
-/** Keeps the first `most` lines, and marks the cut. */
-export function clip(lines: readonly string[], most: number, width: number): string[] {
-  if (lines.length <= most) return [...lines];
-  return lines.slice(0, most).map((line, at) => (at < most - 1 ? line : `${line.slice(0, width - 1).toWellFormed()}…`));
+/** Keeps the first `maxLines` lines, and marks the cut. */
+export function clip(lines: readonly string[], maxLines: number, width: number): string[] {
+  if (lines.length <= maxLines) return [...lines];
+  return lines.slice(0, maxLines).map((line, at) => (at < maxLines - 1 ? line : `${line.slice(0, width - 1).toWellFormed()}…`));
 }

@@ -1,6 +1,8 @@
-// Words that the text and markdown of a gate share.
+// Formats the numbers and sentences of a gate.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { type Gate, GATE_WORDS, type GateSubject } from '../../result/gate.ts';
 
 /** Formats a ratio as '+5.2%', or as 'x2.1' if it is 2 or more. */
@@ -59,7 +61,7 @@ export function outcomeText(gate: Gate): string {
   if (gate.exit.code === 96) return 'undecided: something may have got slower';
   if (gate.exit.code !== 0) return 'failed';
   if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
-  if (gate.subjects.length === 0) return `nothing to compare: ${counted(gate.added.length, 'benchmark')} only in HEAD`;
+  if (gate.subjects.length === 0) return `nothing to compare: ${plural(gate.added.length, 'benchmark')} only in HEAD`;
   const has = (word: string) => gate.subjects.some(({ verdict }) => verdict === word);
   return `nothing got slower${has('undecided') ? ' by more than 20%' : ''}${has('accepted') ? ', except for accepted changes' : ''}`;
 }
@@ -71,15 +73,11 @@ function worseText({ subjects }: Gate): string {
   return worse.every((each) => wordText(each) === 'more memory') ? 'more memory' : 'slower';
 }
 
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 const MINUTE_SECONDS = 60;
 
 /** Advice on getting a verdict for undecided or new benchmarks, if there is any. */
 export function adviceText({ subjects, added, command, budgetSeconds, startedAt, finishedAt }: Gate): string | undefined {
-  const hasCommand = command.some((word) => word.startsWith('--command'));
+  const hasCommand = command.some((arg) => arg.startsWith('--command'));
   if (subjects.length === 0 && added.length > 0 && !hasCommand) return '--suites head measures them on the code of BASE.';
   // All figures of a command share its rounds, and so its seconds.
   const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : contestOf(each));
@@ -90,7 +88,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
     const rounds = first.rounds.length;
     return rounds === 0 ? seconds + MAX_ROUNDS : (seconds / rounds) * Math.max(0, MAX_ROUNDS - rounds);
   });
-  const seconds = missing.reduce((sum, each) => sum + each, 0);
+  const seconds = sum(missing);
   if (seconds === 0)
     return 'All rounds were played. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
   const took = (Date.parse(finishedAt) - Date.parse(startedAt)) / 1_000;
@@ -99,7 +97,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
   return `--budget ${needed}m gives every benchmark the rounds that it may need.`;
 }
 
-/** Maximum number of rounds of a benchmark. See the looks of the decision rule. */
+/** Maximum number of rounds of a benchmark. The gate's decision rule judges for the last time after these. */
 const MAX_ROUNDS = 30;
 
 export function methodText(gate: Gate): string {
@@ -129,9 +127,6 @@ export function methodText(gate: Gate): string {
 function shardText({ index, of }: NonNullable<Gate['shard']>): string {
   return `Shard ${index} of ${of}: each shard has its own chance of a false alarm, so all together have up to ${of} times that of one gate.`;
 }
-
-/** Why a gate that counts instructions has timed something. */
-export const WHY_TIMED = 'Timed, because only synchronous functions can be counted:';
 
 export function injectionText({ injected }: Gate): string | undefined {
   return injected && `HEAD was made slower on purpose: ${injected.kind}, ${Math.round(100 * injected.share)} %.`;

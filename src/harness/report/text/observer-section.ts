@@ -3,8 +3,7 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
-import { rule } from './scenario-sections.ts';
-import { type Style, table, wrap } from './text.ts';
+import { rule, type Style, table, wrap } from './text.ts';
 
 export function observerSection(cost: ObserverCost | undefined, style: Style, width: number): string[] {
   if (cost === undefined) return [];

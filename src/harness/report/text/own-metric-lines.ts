@@ -1,10 +1,13 @@
-// Checks, metrics and streamed answers of flows, a sentence each.
+// Describes each check, metric and streamed response of a flow in one sentence.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { formatCount, formatRate, formatShare, formatValue } from '../../../runtime/numbers.ts';
-import { hang, type Style } from './text.ts';
+import type { Item, List } from './blocks/block.ts';
+import { phrase, quote, series } from './blocks/phrase.ts';
+import { terminalLines } from './terminal-renderer.ts';
+import type { Style } from './text.ts';
 
 export interface OwnFigure {
   /** ✓ or ✗ for a check, · for all else. */
@@ -23,15 +26,18 @@ export function ownFigures({ ownMetrics = [], streams = [], loads = [] }: Scenar
   return all.toSorted((a, b) => Number(b.symbol === '✗') - Number(a.symbol === '✗'));
 }
 
-export function ownFigureLines({ symbol, name, facts }: OwnFigure, style: Style, width: number): string[] {
-  const [first = '', ...others] = facts;
-  const lines = hang(`    ${symbol} `, [`${name}: ${first}`, ...others], width);
-  return symbol === '✗' ? lines.map(style.bad) : lines;
+export function ownFigureList(scenario: ScenarioResult): List {
+  const items = ownFigures(scenario).map(({ symbol, name, facts: [first = '', ...others] }): Item => ({
+    text: series([phrase`${quote(name)}: ${first}`, ...others]),
+    marker: symbol,
+    tone: symbol === '✗' ? 'bad' : undefined,
+  }));
+  return { kind: 'list', marker: '·', items };
 }
 
-/** A section of the whole summary. Empty if there is nothing. */
+/** Returns a section of the whole summary. Empty if the scenario has no checks, metrics or streams. */
 export function ownMetricSection(scenario: ScenarioResult, style: Style, width: number): string[] {
-  const lines = ownFigures(scenario).flatMap((each) => ownFigureLines(each, style, width));
+  const lines = terminalLines([ownFigureList(scenario)], style, width);
   return lines.length === 0 ? [] : [`  ${style.strong('checks and metrics of flows')}`, ...lines];
 }
 
@@ -64,7 +70,7 @@ function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamR
   ];
 }
 
-/** With too few values for a percentile, the mean and the maximum stand in. */
+/** With too few values for a percentile, the mean and the maximum are shown instead. */
 function timeWords({ p50, p95, mean, max }: TrendFigures): string {
   const middle = p50 === undefined ? `avg ${formatDuration(mean)}` : `p50 ${formatDuration(p50)}`;
   return `${middle} ${p95 === undefined ? `max ${formatDuration(max)}` : `p95 ${formatDuration(p95)}`}`;

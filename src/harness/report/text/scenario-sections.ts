@@ -21,7 +21,7 @@ import { targetWords, unavailableWords } from './reasons.ts';
 import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads, warmUpWords } from './steadiness.ts';
-import { type Cell, fold, hang, type Style, table, wrap, wrapFacts } from './text.ts';
+import { type Cell, fold, hang, rule, type Style, table, wrap, wrapFacts } from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 import { thresholdTable } from './threshold-table.ts';
 import { timelineChart } from './timeline-chart.ts';
@@ -52,12 +52,6 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     instrument(scenario, style, width),
   ];
   return [...heading(scenario, style, width), ...sections.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines])];
-}
-
-/** Draws a horizontal line with a name in it. */
-export function rule(name: string, style: Style, width: number): string {
-  const shown = fit(name, width - 8);
-  return `${style.faint('──')} ${style.strong(shown)} ${style.faint('─'.repeat(Math.max(2, width - shown.length - 4)))}`;
 }
 
 function heading(scenario: ScenarioResult, style: Style, width: number): string[] {

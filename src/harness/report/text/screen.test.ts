@@ -5,7 +5,7 @@ import { readRun } from '../../result/files.ts';
 import type { Failure, Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { exitOf } from './exit.ts';
-import { renderRunMarkdown } from './run-markdown.ts';
+import { renderRunMarkdown } from '../formats/run-markdown.ts';
 import { renderScreen } from './screen.ts';
 
 const PLACES = { path: 'results/1/run.json', page: 'results/1/report.html' };
@@ -212,19 +212,25 @@ describe('Markdown', () => {
     ['a|b', '<code>a&#124;b</code>'],
     ['a\\', '<code>a&#92;</code>'],
   ])('%j is a code span only if it cannot end that or its cell', (message, cell) => {
-    expect(renderRunMarkdown(httpRun({ failures: [{ ...failure(0), message }] }))).toContain(`| 100 | ${cell} |`);
+    const thresholds = [{ metric: 'checks', threshold: 'rate>0', observed: 1, passed: true, aborted: false, note: message }];
+    const markdown = renderRunMarkdown(httpRun({ thresholds, failures: [{ ...failure(0), message }] }));
+    expect(markdown).toContain(`| ${cell} |\n`);
+    expect(markdown).toContain(`- ✗ 100 failed with \`HTTP_500, maybe applied\`: ${cell}\n`);
   });
 
-  test("a server's message stays text, and long tables are cut", () => {
+  test("a server's message stays text, and long lists are cut", () => {
     const message = '| <img src=x> @team #1 [a](http://b)\n## title';
     const markdown = renderRunMarkdown(httpRun({ failures: many(80, (at) => ({ ...failure(at), message })) }));
     expect(markdown).not.toMatch(/<img|@team|[^&]#1|\[a\]|## title/);
     expect(markdown).toContain('The page has 30 more.');
-    expect(
-      linesOf(markdown)
-        .find((line) => line.includes('img'))
-        ?.split('|'),
-    ).toHaveLength(5);
+    expect(linesOf(markdown).filter((line) => line.includes('img'))).toHaveLength(50);
+  });
+
+  test('long tables and long texts are cut', () => {
+    const thresholds = TROUBLE.thresholds?.map((each) => ({ ...each, note: 'x'.repeat(1_000) })) ?? [];
+    const markdown = renderRunMarkdown(httpRun({ thresholds }));
+    expect(markdown).toContain('The page has 10 more.');
+    expect(markdown).toContain(`\`${'x'.repeat(399)}…\``);
   });
 });
 

@@ -10,8 +10,19 @@ import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } 
 import { observerSection } from './observer-section.ts';
 import { outcomeOf } from './outcome.ts';
 import { reasonsOf } from './reasons.ts';
-import { rule, scenarioSections } from './scenario-sections.ts';
-import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions, wrapFacts } from './text.ts';
+import { scenarioSections } from './scenario-sections.ts';
+import {
+  type Cell,
+  hang,
+  joinSections,
+  layoutOf,
+  plainDeep,
+  rule,
+  type Style,
+  table,
+  type TextOptions,
+  wrapFacts,
+} from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 import { verdictLines } from './verdict-lines.ts';
 

@@ -68,6 +68,12 @@ export function joinSections(sections: readonly (readonly string[])[]): string {
   return `\n${shown.join('\n\n')}\n`;
 }
 
+/** Returns a horizontal line with a title. */
+export function rule(name: string, style: Style, width: number): string {
+  const shown = fit(name, width - 8);
+  return `${style.faint('──')} ${style.strong(shown)} ${style.faint('─'.repeat(Math.max(2, width - shown.length - 4)))}`;
+}
+
 function sgr(on: string, off: string): Paint {
   return (text) => (text === '' ? '' : `\u001b[${on}m${text}\u001b[${off}m`);
 }

@@ -4,7 +4,8 @@ import { isAboutFailures } from '../../result/evidence.ts';
 import { metricNameOf } from '../../result/metric-names.ts';
 import type { ScenarioResult, ThresholdResult } from '../../result/schema.ts';
 import { NO_SUCCESS } from '../../verdict/default-thresholds.ts';
-import { formatCount } from '../../../runtime/numbers.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import type { Emoji, Marker, Tone } from './blocks/block.ts';
 import { formatObserved } from './observed-value.ts';
 import { type Cell, hang, type Style, table } from './text.ts';
 
@@ -13,7 +14,7 @@ export function thresholdTable(scenario: ScenarioResult, style: Style, width: nu
   return all.length === 0 ? [] : [`  ${style.strong('thresholds')}`, ...thresholdRows(all, style, width).flat()];
 }
 
-/** Counts in tables include the warm-up. So a note that counts without it says so. */
+/** The tables count the warm-up and thresholds do not, so 'after the warm-up' is added to a count in a note. */
 export function shownThresholds({ thresholds, statistics }: ScenarioResult): ThresholdResult[] {
   if (!statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
   return thresholds.map((each) =>
@@ -23,21 +24,28 @@ export function shownThresholds({ thresholds, statistics }: ScenarioResult): Thr
   );
 }
 
-/** Leaves out the rule that something must succeed, while it holds beside another on failures. */
+/** Leaves out the rule that something must succeed, if it held and there is another threshold on failures. */
 export function askedThresholds(scenario: ScenarioResult): ThresholdResult[] {
   const all = shownThresholds(scenario);
   const hasOther = all.some((each) => isAboutFailures(each) && each.threshold !== NO_SUCCESS);
   return all.filter((each) => !(hasOther && each.passed && isAboutFailures(each) && each.threshold === NO_SUCCESS));
 }
 
+/** Returns the marks that show whether a threshold held, was missed, or could not be decided. */
+export function thresholdMarks({ passed, undecided }: ThresholdResult): { symbol: Marker; tone: Tone; emoji: Emoji } {
+  if (passed) return { symbol: '✓', tone: 'good', emoji: '✅' };
+  return undecided === true ? { symbol: '?', tone: 'doubtful', emoji: '❔' } : { symbol: '✗', tone: 'bad', emoji: '❌' };
+}
+
 /** Returns the lines of each threshold. */
 export function thresholdRows(all: readonly ThresholdResult[], style: Style, width: number): string[][] {
   const rows = all.map((result): Cell[] => {
-    const { metric, threshold, passed, undecided, aborted } = result;
-    const paint = passed ? style.good : undecided === true ? style.doubtful : style.bad;
+    const { metric, threshold, passed, aborted } = result;
+    const { symbol, tone } = thresholdMarks(result);
+    const paint = style[tone];
     return [
       {
-        text: `${passed ? '✓' : undecided === true ? '?' : '✗'} ${metric}`,
+        text: `${symbol} ${metric}`,
         paint: passed ? (text) => style.good(text.slice(0, 1)) + text.slice(1) : paint,
       },
       { text: threshold },
@@ -79,7 +87,7 @@ export function thresholdNote(result: ThresholdResult): string | undefined {
 function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
   if (untimed === undefined) return undefined;
   const [what, why] = metricNameOf(metric) === 'first_event' ? ['stream', 'had no event'] : ['operation', 'failed'];
-  return `${formatCount(untimed)} ${what}${untimed === 1 ? '' : 's'} ${why}, and ${untimed === 1 ? 'has' : 'have'} no time`;
+  return `${plural(untimed, what)} ${why}, and ${untimed === 1 ? 'has' : 'have'} no time`;
 }
 
 function defaultNote({ metric, threshold, isDefault, passed }: ThresholdResult): string | undefined {

@@ -3,8 +3,7 @@
 import type { Trend, Trends } from '../../result/trends.ts';
 import { bar } from './bars.ts';
 import { stepText } from './comparison-words.ts';
-import { rule } from './scenario-sections.ts';
-import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from './text.ts';
+import { type Cell, hang, joinSections, layoutOf, plainDeep, rule, type Style, table, type TextOptions } from './text.ts';
 import { trendName, trendValueText } from './trend-words.ts';
 
 /** Maximum number of points in a sparkline. Shows the latest. */

@@ -3,6 +3,7 @@
 import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../../result/evidence.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../result/schema.ts';
 import { formatCount, formatPercent } from '../../../runtime/numbers.ts';
+import type { Marker } from './blocks/block.ts';
 import { hang, type Paint, type Style } from './text.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
@@ -12,13 +13,13 @@ type Mood = 'good' | 'bad' | 'doubtful' | 'faint';
 export interface ShownVerdict {
   readonly question: 'fast?' | 'correct?' | 'nodes?' | 'explained?' | 'changed?';
   readonly verdict: Verdict;
-  readonly symbol: string;
+  readonly symbol: Marker;
   readonly mood: Mood;
   /** Reason for the verdict, or its limits. */
   readonly words: string;
 }
 
-export const LOOKS: Record<Verdict, { readonly symbol: string; readonly mood: Mood }> = {
+export const LOOKS: Record<Verdict, { readonly symbol: Marker; readonly mood: Mood }> = {
   passed: { symbol: '✓', mood: 'good' },
   failed: { symbol: '✗', mood: 'bad' },
   invalid: { symbol: '!', mood: 'bad' },

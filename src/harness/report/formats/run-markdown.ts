@@ -1,0 +1,10 @@
+// Renders a run as Markdown, for the summary of a job.
+
+import type { Run } from '../../result/schema.ts';
+import { runBlocks } from '../text/blocks/run.ts';
+import { JOB_SUMMARY, renderMarkdown } from '../text/markdown-renderer.ts';
+
+/** Ends in a newline. Text from the run cannot become markup, a link or a mention. */
+export function renderRunMarkdown(run: Run): string {
+  return renderMarkdown(runBlocks(run), JOB_SUMMARY);
+}

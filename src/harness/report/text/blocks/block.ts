@@ -1,0 +1,177 @@
+// A report is a list of blocks. The lists for a run, a gate and a comparison choose and word the
+// facts. One renderer lays them out for the terminal, and another as Markdown.
+
+import type { ScreenPart } from '../fit-screen.ts';
+import type { Style } from '../text.ts';
+import type { Phrase } from './phrase.ts';
+
+export type Block = Outcome | Sides | Heading | Alarm | Paragraph | List | Table | Gap | Drawing;
+
+/** A colour of the terminal, by its meaning. */
+export type Tone = Exclude<keyof Style, 'alarm'>;
+
+/** Markdown has no colours, so an emoji marks what is good or bad. */
+export type Emoji = '✅' | '❌' | '⚠️' | '❔' | '☑️';
+
+interface Placed {
+  /** Default: both formats show the block. */
+  readonly only?: 'terminal' | 'markdown' | undefined;
+  /**
+   * Moves the block in Markdown, where readers start at the top. The terminal keeps the order of
+   * the list. A paragraph in 'title' or 'footer' becomes a part of that one line.
+   */
+  readonly place?: 'title' | 'top' | 'footer';
+}
+
+/** How the items of a block give way when the screen is full. A block without it is shown whole. */
+export interface Shortening extends Pick<ScreenPart, 'rank' | 'keep'> {
+  /** Describes the items that were left out, such as '3 more warnings'. */
+  readonly more?: (count: number) => string;
+}
+
+/** The verdict of the whole report. It is the title in Markdown. */
+export interface Outcome extends Placed {
+  readonly kind: 'outcome';
+  readonly symbol: '✓' | '✗' | '!' | '?';
+  readonly emoji: Emoji;
+  readonly tone: Tone;
+  readonly words: string;
+  readonly exitCode: number;
+}
+
+/** Names the two commits or results that are compared. */
+export interface Sides extends Placed {
+  readonly kind: 'sides';
+  readonly base: string;
+  readonly head: string;
+}
+
+export interface Heading extends Placed {
+  readonly kind: 'heading';
+  readonly text: Phrase;
+  /** The most important fact comes first. The terminal drops those that do not fit on the line. */
+  readonly facts: readonly string[];
+}
+
+/** A warning that nobody may miss. */
+export interface Alarm extends Placed {
+  readonly kind: 'alarm';
+  readonly label: string;
+  readonly text: string;
+  /** Says where the terminal has the details. Markdown has another order, and leaves it out. */
+  readonly pointer?: string;
+}
+
+/** A paragraph without text is left out. */
+export interface Paragraph extends Placed {
+  readonly kind: 'paragraph';
+  readonly text: Phrase;
+  /** Comes before the text, such as 'only in HEAD'. */
+  readonly label?: string;
+  readonly tone?: Tone | undefined;
+  /** Spaces before each line in the terminal. Default 2. A label starts at the margin. */
+  readonly indent?: number;
+  readonly shortening?: Shortening;
+}
+
+export type Marker = '-' | '–' | '·' | '✓' | '✗' | '!' | '?' | '▸';
+
+export interface List extends Placed {
+  readonly kind: 'list';
+  readonly marker: Marker;
+  readonly items: readonly Item[];
+  readonly tone?: Tone;
+  /** The terminal cuts each item after this number of lines. Default: no limit. */
+  readonly maxLines?: number;
+  readonly shortening?: Shortening;
+}
+
+export interface Item {
+  readonly text: Phrase;
+  /** Replaces the marker of the list. */
+  readonly marker?: Marker;
+  /** Replaces the tone of the list. */
+  readonly tone?: Tone | undefined;
+  /** Colours the marker alone. */
+  readonly markerTone?: Tone;
+  /** Is shown below the item. */
+  readonly detail?: Phrase | undefined;
+}
+
+/** A table without rows is left out, with its title and caption. */
+export interface Table extends Placed {
+  readonly kind: 'table';
+  /** The terminal draws it as a rule. Markdown has it above the first column. */
+  readonly title?: Phrase;
+  readonly columns: readonly Column[];
+  readonly rows: readonly Row[];
+  readonly caption?: string;
+  /** Spaces before each row in the terminal. Default 2. */
+  readonly indent?: number;
+  /** Words the rows that share a note in the terminal. Default: their names, with commas. */
+  readonly nameRows?: (names: readonly string[]) => string;
+  /** Applies to the rows after the first `fixedRows`. */
+  readonly shortening?: Shortening & { readonly fixedRows: number };
+  /** Replaces the limit of a job summary for this table. */
+  readonly maxMarkdownRows?: number;
+}
+
+export interface Column {
+  readonly head: string;
+  readonly align: 'left' | 'right';
+  /** A terminal with fewer columns than this leaves the column out. */
+  readonly minScreenWidth?: number;
+}
+
+export interface Row {
+  /** One for each column. */
+  readonly cells: readonly (Phrase | MarkedCell)[];
+  /** The terminal prints it below the table, after `name`. Markdown adds it to the last cell. */
+  readonly note?: { readonly name: string; readonly text: string | undefined };
+  /** Markdown adds it to the last cell. The terminal has no room for it. */
+  readonly detail?: string | undefined;
+  /** Markdown moves the row into a closed section with this title. */
+  readonly foldedUnder?: string | undefined;
+}
+
+export interface MarkedCell {
+  readonly text: Phrase;
+  readonly tone?: Tone | undefined;
+  readonly emoji?: Emoji | undefined;
+}
+
+/** An empty line in the terminal. */
+export interface Gap {
+  readonly kind: 'gap';
+  /** Whether it is dropped when the screen is full. */
+  readonly isOptional?: boolean;
+}
+
+/** Lines whose layout has no counterpart in Markdown, which leaves them out. */
+export interface Drawing {
+  readonly kind: 'drawing';
+  readonly draw: (style: Style, width: number) => readonly ScreenPart[];
+}
+
+export const GAP: Gap = { kind: 'gap' };
+export const OPTIONAL_GAP: Gap = { kind: 'gap', isOptional: true };
+
+export function paragraph(text: Phrase, options: Omit<Paragraph, 'kind' | 'text'> = {}): Paragraph {
+  return { kind: 'paragraph', text, ...options };
+}
+
+export function drawing(draw: Drawing['draw']): Drawing {
+  return { kind: 'drawing', draw };
+}
+
+export function textColumn(head = ''): Column {
+  return { head, align: 'left' };
+}
+
+export function numberColumn(head: string): Column {
+  return { head, align: 'right' };
+}
+
+export function asMarkedCell(cell: Phrase | MarkedCell): MarkedCell {
+  return typeof cell === 'object' && 'text' in cell ? cell : { text: cell };
+}

@@ -1,0 +1,178 @@
+// The blocks of a comparison of two results.
+
+import { formatBytes } from '../../../../runtime/numbers.ts';
+import type { Allocation, Comparison, Measurement } from '../../../result/comparison.ts';
+import {
+  byEffect,
+  causePhrases,
+  correctnessTexts,
+  countsText,
+  effectOf,
+  openingOf,
+  quantityText,
+  ratioIntervalText,
+  ratioText,
+  sideText,
+  speedText,
+  verdictCounts,
+} from '../comparison-words.ts';
+import { plainDeep } from '../text.ts';
+import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from './block.ts';
+import { countsTable } from './counts.ts';
+import { type Phrase, phrase, quote, series } from './phrase.ts';
+
+/** A smaller relative difference in allocated bytes is noise. */
+const ALLOCATION_NOISE = 0.05;
+
+/** Columns that the numbers of a time need, with their interval. */
+const NUMBERS_WIDTH = 69;
+
+/** Maximum number of names to list that only one side has, unless all are asked for. */
+const MAX_MISSING = 20;
+
+/** Maximum number of inconclusive times to list, and the smallest effect that they must have. */
+const MAX_UNCLEAR = 10;
+const MIN_UNCLEAR_EFFECT = Math.log(1.25);
+
+const TONES = { slower: 'bad', faster: 'good', same: 'faint', inconclusive: 'faint', incomparable: 'doubtful' } as const;
+const EMOJIS = { '✓': '✅', '✗': '❌', '!': '⚠️', '?': '⚠️' } as const;
+
+/** @param all whether to list the times and counts that did not change, too */
+export function comparisonBlocks(original: Comparison, { all }: { readonly all: boolean }): Block[] {
+  const comparison = plainDeep(original);
+  return [
+    GAP,
+    { kind: 'sides', base: sideText(comparison.base), head: sideText(comparison.head) },
+    GAP,
+    ...summary(comparison),
+    ...times(comparison.measurements, all),
+    { ...countsTable(comparison.counts, all), caption: 'deterministic, compared exactly: one that rose is a regression' },
+    ...allocations(comparison.allocations),
+    GAP,
+    namesOnlyIn('BASE', comparison.onlyInBase, all),
+    namesOnlyIn('HEAD', comparison.onlyInHead, all),
+  ];
+}
+
+function summary(comparison: Comparison): Block[] {
+  const { measurements, counts, exit, onTimes } = comparison;
+  const { symbol, mood, words } = openingOf(comparison);
+  const hasRisen = counts.some(({ verdict }) => verdict === 'more');
+  return [
+    { kind: 'outcome', symbol, emoji: EMOJIS[symbol], tone: mood, words, exitCode: exit.code },
+    { kind: 'list', marker: '-', items: [...exit.reasons.map(quote), ...causePhrases(comparison)].map((text) => ({ text })) },
+    ...correctnessTexts(comparison).map((text) => paragraph(quote(text))),
+    paragraph(`times: ${verdictCounts(measurements).join(', ') || 'no times in both'}`, { place: 'title' }),
+    paragraph(countsText(counts), { place: 'title', tone: hasRisen ? 'bad' : undefined }),
+    paragraph(speedText(comparison) ?? '', { place: 'footer', tone: 'faint' }),
+    ...environments(comparison),
+    paragraph(onTimes, { place: 'footer', tone: 'faint' }),
+  ];
+}
+
+/** Lists differences between the environments, the most important first. */
+function environments({ differences }: Comparison): Block[] {
+  return (['much', 'some', 'little'] as const).flatMap((weight) => {
+    const texts = differences
+      .filter(({ matters }) => matters === weight)
+      .map(({ what, base, head }) => `${what} ${base}, and ${head}`);
+    const sentence = phrase`another environment, which matters ${weight}: ${quote(texts.join('; '))}`;
+    return texts.length === 0 ? [] : [paragraph(sentence, { tone: weight === 'little' ? 'faint' : 'doubtful' })];
+  });
+}
+
+function times(measurements: readonly Measurement[], all: boolean): Block[] {
+  const isChange = ({ verdict }: Measurement): boolean => verdict === 'slower' || verdict === 'faster';
+  const changed = timesTable('changed', byEffect(measurements.filter(isChange)));
+  const others = measurements.filter((each) => !isChange(each));
+  return [changed, ...(all ? allOtherTimes(others) : largestOtherTimes(others))];
+}
+
+/** Returns a table for the microbenchmarks, and one for each scenario. */
+function allOtherTimes(others: readonly Measurement[]): Block[] {
+  const foldedUnder = `Other times (${others.length})`;
+  const microbenchmarks = others.filter(({ kind }) => kind !== 'scenario');
+  const scenarios = Map.groupBy(
+    others.filter(({ kind }) => kind === 'scenario'),
+    ({ name }) => name,
+  );
+  return [
+    timesTable('microbenchmarks', microbenchmarks, foldedUnder),
+    ...[...scenarios].map(([name, own]) => timesTable(quote(name), own, foldedUnder)),
+  ];
+}
+
+function largestOtherTimes(others: readonly Measurement[]): Block[] {
+  const unclear = others.filter((each) => each.verdict === 'inconclusive' && effectOf(each) > MIN_UNCLEAR_EFFECT);
+  const largest = byEffect(unclear).slice(0, MAX_UNCLEAR);
+  const hidden = others.length - largest.length;
+  return [
+    timesTable('the largest of the other differences, none of them clear', largest),
+    GAP,
+    paragraph(hidden === 0 ? '' : `${hidden} other times without a clear change: --all lists them`, { tone: 'faint' }),
+  ];
+}
+
+function timesTable(title: Phrase, measurements: readonly Measurement[], foldedUnder?: string): Table {
+  const isCorrected = measurements.some(({ corrected }) => corrected !== undefined);
+  const longestLabel = Math.max(0, ...measurements.map((each) => labelOf(each).length));
+  return {
+    kind: 'table',
+    title,
+    columns: [
+      textColumn(),
+      ...['BASE', 'HEAD', 'ratio', ...(isCorrected ? ['corrected'] : [])].map(numberColumn),
+      { ...numberColumn('interval'), minScreenWidth: longestLabel + NUMBERS_WIDTH },
+      textColumn(),
+    ],
+    rows: measurements.map((each) => ({
+      cells: [
+        quote(labelOf(each)),
+        quantityText(each, each.base?.value),
+        quantityText(each, each.head?.value),
+        ratioText(each.ratio),
+        ...(isCorrected ? [ratioText(each.corrected)] : []),
+        ratioIntervalText(each.ratioInterval),
+        { text: each.verdict, tone: TONES[each.verdict] },
+      ],
+      note: { name: labelOf(each), text: each.reason },
+      foldedUnder,
+    })),
+    nameRows(names) {
+      if (names.length === measurements.length) return 'all';
+      return names.length > 3 ? `${names.length} of them` : names.join(', ');
+    },
+  };
+}
+
+function labelOf({ kind, name, metric }: Measurement): string {
+  return kind !== 'scenario' && metric === 'median' ? name : `${name} ${metric}`;
+}
+
+/** The terminal has only those that changed. Markdown can fold a table away, so it has all. */
+function allocations(all: readonly Allocation[]): Block[] {
+  const changed = all.filter(({ base, head }) => Math.abs(head - base) > Math.max(8, ALLOCATION_NOISE * base));
+  const caption = `where it differs by more than 5 %, ${changed.length} of ${all.length}; measured, and of the same code not the same twice: reported, never gated`;
+  return [
+    { ...allocationsTable(changed), only: 'terminal', caption },
+    { ...allocationsTable(all), only: 'markdown' },
+  ];
+}
+
+function allocationsTable(shown: readonly Allocation[]): Table {
+  return {
+    kind: 'table',
+    title: 'allocated per operation',
+    columns: [textColumn(), ...['BASE', 'HEAD', 'ratio'].map(numberColumn)],
+    rows: shown.map(({ benchmark, base, head }) => ({
+      cells: [quote(benchmark), formatBytes(base), formatBytes(head), base === 0 ? '–' : ratioText(head / base)],
+      foldedUnder: 'Allocated per operation (measured, not gated)',
+    })),
+  };
+}
+
+function namesOnlyIn(side: 'BASE' | 'HEAD', names: readonly string[], all: boolean): Block {
+  const shown = all ? names : names.slice(0, MAX_MISSING);
+  const more = shown.length < names.length ? [`and ${names.length - shown.length} more`] : [];
+  return paragraph(series([...shown.map(quote), ...more]), { label: `only in ${side}`, tone: 'doubtful' });
+}

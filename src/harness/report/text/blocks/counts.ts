@@ -1,0 +1,27 @@
+// The table of deterministic counts, which comparisons and gates share.
+
+import { type CountComparison, perOperation } from '../../../result/comparison.ts';
+import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
+import { quote } from './phrase.ts';
+
+const MARKS: Readonly<Record<CountComparison['verdict'], Omit<MarkedCell, 'text'>>> = {
+  more: { tone: 'bad', emoji: '❌' },
+  fewer: { tone: 'good' },
+  same: { tone: 'faint' },
+  undecided: { tone: 'doubtful', emoji: '❔' },
+};
+
+/** @param all whether to list the counts that stayed the same, too */
+export function countsTable(counts: readonly CountComparison[], all: boolean): Table {
+  const changed = counts.filter(({ verdict }) => verdict !== 'same');
+  return {
+    kind: 'table',
+    title: 'counts per operation',
+    columns: [textColumn(), numberColumn('BASE'), numberColumn('HEAD'), textColumn()],
+    rows: (all ? counts : changed).map(({ benchmark, count, base, head, verdict, reason }) => ({
+      cells: [quote(`${benchmark} ${count}`), perOperation(base), perOperation(head), { text: verdict, ...MARKS[verdict] }],
+      note: { name: benchmark, text: reason },
+      foldedUnder: verdict === 'same' ? `Counts that are the same (${counts.length - changed.length})` : undefined,
+    })),
+  };
+}

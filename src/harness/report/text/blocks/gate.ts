@@ -1,0 +1,181 @@
+// The blocks of a gate's report.
+
+import { EXIT } from '../../../../runtime/exit-code.ts';
+import { formatNanoseconds } from '../../../../runtime/numbers.ts';
+import type { Acceptance, Gate, GateSubject } from '../../../result/gate.ts';
+import { countsText, quantityText } from '../comparison-words.ts';
+import { fixedLines } from '../fit-screen.ts';
+import {
+  adviceText,
+  bySeriousness,
+  changeText,
+  contestOf,
+  gateCounts,
+  injectionText,
+  intervalText,
+  methodText,
+  outcomeText,
+  remarkText,
+  treeText,
+  wordText,
+} from '../gate-words.ts';
+import { growthPhrase } from '../growth-words.ts';
+import { plainDeep, rule } from '../text.ts';
+import {
+  type Block,
+  drawing,
+  GAP,
+  type MarkedCell,
+  numberColumn,
+  type Paragraph,
+  paragraph,
+  type Row,
+  type Table,
+  textColumn,
+} from './block.ts';
+import { countsTable } from './counts.ts';
+import { type Phrase, phrase, quote, series } from './phrase.ts';
+
+const MARKS: Readonly<Record<GateSubject['verdict'], Omit<MarkedCell, 'text'>>> = {
+  slower: { tone: 'bad', emoji: '❌' },
+  accepted: { tone: 'doubtful', emoji: '☑️' },
+  faster: { tone: 'good' },
+  undecided: { tone: 'faint', emoji: '❔' },
+  failed: { tone: 'bad', emoji: '❌' },
+  same: { tone: 'faint' },
+};
+
+/** Whether a reviewer can ignore the subject. */
+export function isQuiet({ verdict, harmless }: GateSubject): boolean {
+  return verdict === 'same' || (verdict === 'undecided' && harmless === true);
+}
+
+/** @param path of gate.json, as shown in the terminal */
+export function gateBlocks(original: Gate, path?: string): Block[] {
+  const gate = plainDeep(original);
+  return [
+    GAP,
+    { kind: 'sides', base: treeText(gate.base), head: treeText(gate.head), place: 'top' },
+    subjectsTable(gate.subjects),
+    grownFunctionsTable(gate.subjects),
+    countsTable(gate.counts, false),
+    GAP,
+    ...remarks(gate),
+    GAP,
+    ...verdict(gate, path),
+  ];
+}
+
+function subjectsTable(subjects: readonly GateSubject[]): Table {
+  const foldedUnder = quietText(subjects.filter(isQuiet));
+  return {
+    kind: 'table',
+    title: 'gate',
+    columns: [textColumn(), textColumn(), ...['BASE', 'HEAD', 'change', 'interval', 'rounds'].map(numberColumn), textColumn()],
+    rows: bySeriousness(subjects).map((each) => ({
+      cells: [
+        // The metric has its own column, so that it stays visible when a long name is cut.
+        quote(contestOf(each)),
+        quote(each.id.slice(contestOf(each).length).trim()),
+        quantityText(each, each.base),
+        quantityText(each, each.head),
+        changeText(each.first.ratio),
+        intervalText(each.first),
+        roundsText(each),
+        { text: wordText(each), ...MARKS[each.verdict] },
+      ],
+      note: { name: each.id, text: remarkText(each) },
+      detail: each.acceptance && acceptanceText(each.acceptance),
+      foldedUnder: isQuiet(each) ? foldedUnder : undefined,
+    })),
+  };
+}
+
+/** Such as '2 same, 1 undecided, probably not slower by more than 20%'. */
+function quietText(quiet: readonly GateSubject[]): string {
+  const same = quiet.filter((each) => each.verdict === 'same').length;
+  const undecided = quiet.length - same;
+  return [
+    ...(same === 0 ? [] : [`${same} same`]),
+    ...(undecided === 0 ? [] : [`${undecided} undecided, probably not slower by more than 20%`]),
+  ].join(', ');
+}
+
+/** Such as '10', or '20+10' with a rerun of 10 rounds. */
+function roundsText({ first, rerun }: GateSubject): string {
+  return `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
+}
+
+function acceptanceText({ ratio, commit, reason }: Acceptance): string {
+  return `up to ${changeText(ratio)}, by ${commit.slice(0, 7)}: ${reason}`;
+}
+
+/** Lists the functions that grew in the profiles of slower subjects. */
+function grownFunctionsTable(subjects: readonly GateSubject[]): Table {
+  const rows = subjects.flatMap(({ id, grown = [] }): Row['cells'][] => {
+    const functions = grown.map(({ name, base, head }) => [
+      phrase`  ${quote(name)}`,
+      formatNanoseconds(base),
+      formatNanoseconds(head),
+    ]);
+    return grown.length === 0 ? [] : [[{ text: quote(id), tone: 'strong' }, '', ''], ...functions];
+  });
+  return {
+    kind: 'table',
+    title: 'functions that take more time, per operation',
+    columns: [textColumn(), numberColumn('BASE'), numberColumn('HEAD')],
+    rows: rows.map((cells) => ({ cells, foldedUnder: 'Profiles of what got slower' })),
+  };
+}
+
+function remarks({ subjects, unused, counting, lapsed = [], skipped = [], added, removed, broken }: Gate): Block[] {
+  const remark = (label: string, text: Phrase): Paragraph => paragraph(text, { label, tone: 'doubtful' });
+  const timed = counting?.timed ?? [];
+  const whyTimed = phrase`Timed, because only synchronous functions can be counted: ${series(timed.map(quote))}`;
+  return [
+    // Markdown has room for an acceptance in the row of its subject.
+    ...subjects.flatMap(({ id, acceptance }): Block[] =>
+      acceptance === undefined ? [] : [{ ...remark('accepted', quote(`${id} ${acceptanceText(acceptance)}`)), only: 'terminal' }],
+    ),
+    ...unused.map(({ benchmark, commit }) =>
+      remark('unused acceptance', phrase`${quote(benchmark)} (${quote(commit.slice(0, 7))}) is not slower: it can be removed`),
+    ),
+    ...(timed.length === 0 ? [] : [paragraph(whyTimed, { indent: 0, tone: 'doubtful' })]),
+    ...lapsed.map(({ benchmark, commit }) =>
+      remark(
+        'lapsed acceptance',
+        phrase`${quote(benchmark)} names ${quote(commit.slice(0, 7))}, which is not part of HEAD: after a rebase, name the new commit`,
+      ),
+    ),
+    ...skipped.map(({ file, reason }) => remark('not run', quote(`${file}: ${reason}`))),
+    remark('only in HEAD', series(added.map(quote))),
+    remark('only in BASE', series(removed.map(quote))),
+    ...broken.map(({ error }) => remark('not measured', quote(error))),
+  ];
+}
+
+function verdict(gate: Gate, path: string | undefined): Block[] {
+  const { subjects, counts, exit } = gate;
+  const growth = subjects.flatMap((each) => each.growth ?? []).map(growthPhrase);
+  // A comment on a pull request gives no advice on subjects that it folds away.
+  const isAdviceFolded = subjects.length > 0 && subjects.every((each) => each.verdict !== 'undecided' || isQuiet(each));
+  return [
+    drawing((style, width) => [fixedLines([rule('verdict', style, width)])]),
+    paragraph(subjects.length === 0 ? 'nothing was measured' : series(gateCounts(gate)), { place: 'title' }),
+    paragraph(counts.length === 0 ? '' : countsText(counts), { place: 'title' }),
+    paragraph(quote(injectionText(gate) ?? ''), { place: 'top', tone: 'doubtful' }),
+    paragraph(methodText(gate), { place: 'footer', tone: 'faint' }),
+    // The path is not wrapped, so that it can be copied.
+    drawing((style) => [fixedLines(path === undefined ? [] : [`  ${style.faint(path)}`])]),
+    outcome(gate),
+    { kind: 'list', marker: '-', place: 'top', items: [...exit.reasons.map(quote), ...growth].map((text) => ({ text })) },
+    paragraph(quote(adviceText(gate) ?? ''), { only: isAdviceFolded ? 'terminal' : undefined }),
+  ];
+}
+
+function outcome(gate: Gate): Block {
+  const { code } = gate.exit;
+  const common = { kind: 'outcome', words: outcomeText(gate), exitCode: code } as const;
+  if (code === EXIT.passed) return { ...common, symbol: '✓', tone: 'good', emoji: '✅' };
+  return { ...common, symbol: '✗', tone: 'bad', emoji: code === EXIT.invalid ? '❔' : '❌' };
+}

@@ -1,0 +1,53 @@
+// The text inside a block. It keeps our own words apart from text that comes from a result, which
+// each format must escape in its own way.
+
+/** A string is our own words. An array is its parts, one after the other. */
+export type Phrase = string | Quote | Series | readonly Phrase[];
+
+export interface Quote {
+  readonly quoted: string;
+  readonly isName: boolean;
+}
+
+export interface Series {
+  readonly series: readonly Phrase[];
+}
+
+/** Marks text that comes from a result, such as a server's message. Markdown shows it as code. */
+export function quote(text: string): Quote {
+  return { quoted: text, isName: false };
+}
+
+/** Like `quote`, for a name in the middle of a sentence. The terminal puts it in backticks. */
+export function quoteName(name: string): Quote {
+  return { quoted: name, isName: true };
+}
+
+/** Joins items with commas. The terminal prefers to break lines between the items. */
+export function series(items: readonly Phrase[]): Series {
+  return { series: items };
+}
+
+/** A template tag, as in phrase`${quote(id)} is slower`. */
+export function phrase(words: readonly string[], ...values: readonly Phrase[]): Phrase {
+  return words.flatMap((text, at) => [text, values[at] ?? '']);
+}
+
+export function isSeries(text: Phrase): text is Series {
+  return typeof text === 'object' && 'series' in text;
+}
+
+/** Makes a string of a phrase. `renderPart` gets each of our own strings and each quote. */
+export function renderPhrase(text: Phrase, renderPart: (part: string | Quote) => string): string {
+  if (typeof text === 'string' || 'quoted' in text) return renderPart(text);
+  const [parts, separator] = isSeries(text) ? [text.series, ', '] : [text, ''];
+  return parts.map((part) => renderPhrase(part, renderPart)).join(separator);
+}
+
+/** Returns the phrase as the terminal shows it, without colours and line breaks. */
+export function plainText(text: Phrase): string {
+  return renderPhrase(text, (part) => {
+    if (typeof part === 'string') return part;
+    return part.isName ? `\`${part.quoted}\`` : part.quoted;
+  });
+}

@@ -1,0 +1,114 @@
+// The blocks of a run's short report, which the screen and Markdown show.
+
+import { dirname } from 'node:path';
+import { formatCount, formatNanoseconds, formatRate, plural } from '../../../../runtime/numbers.ts';
+import type { Microbenchmark, Run } from '../../../result/schema.ts';
+import { fixedLines, RANK, type ScreenPart } from '../fit-screen.ts';
+import { commandLine } from '../next-steps.ts';
+import { outcomeOf } from '../outcome.ts';
+import { slowestLink, tracePlaces } from '../path-table.ts';
+import { commitText } from '../summary.ts';
+import { plainDeep, type Style, wrapFacts } from '../text.ts';
+import { type Block, drawing, GAP, type List, numberColumn, OPTIONAL_GAP, paragraph, textColumn } from './block.ts';
+import { phrase, quote } from './phrase.ts';
+import { scenarioBlocks } from './scenario.ts';
+
+/** The files of a run, as shown to the user. */
+export interface RunFiles {
+  /** Path of run.json. */
+  readonly path: string;
+  /** Path of the result's page, if there is one. */
+  readonly page?: string;
+}
+
+const MAX_REASON_LINES = 4;
+const MAX_MARKDOWN_BENCHMARKS = 500;
+
+/** @param files only the terminal shows paths, because a reader of Markdown is on another machine */
+export function runBlocks(original: Run, files?: RunFiles): Block[] {
+  const run = plainDeep(original);
+  const { path = '', page } = plainDeep(files) ?? {};
+  return [
+    ...microbenchmarks(run.microbenchmarks),
+    ...run.scenarios.flatMap((scenario) => [GAP, ...scenarioBlocks(scenario, dirname(path))]),
+    GAP,
+    ...verdict(run),
+    OPTIONAL_GAP,
+    drawing((style) => [places(run, path, page, style)]),
+    footer(run),
+  ];
+}
+
+/** The screen has room for one benchmark from each suite. Markdown folds a table of all away. */
+function microbenchmarks(all: readonly Microbenchmark[]): Block[] {
+  if (all.length === 0) return [];
+  const rows = all.map(({ id, status, nanoseconds, operationsPerSecond = 0 }) => ({
+    cells:
+      nanoseconds === undefined
+        ? [quote(id), status === 'idle' ? 'no work' : 'failed', '']
+        : [quote(id), formatNanoseconds(nanoseconds.median), formatRate(operationsPerSecond)],
+    foldedUnder: `Microbenchmarks: ${formatCount(all.length)}`,
+  }));
+  const columns = [textColumn('benchmark'), numberColumn('median'), numberColumn('ops/s')];
+  return [
+    drawing((style, width) => firstOfEachSuite(all, style, width)),
+    { kind: 'table', only: 'markdown', columns, rows, maxMarkdownRows: MAX_MARKDOWN_BENCHMARKS },
+  ];
+}
+
+/** Benchmarks that failed are left out, because the reasons for the exit code name them. */
+function firstOfEachSuite(all: readonly Microbenchmark[], style: Style, width: number): ScreenPart[] {
+  const measured = all.filter(({ nanoseconds }) => nanoseconds !== undefined);
+  const facts = [...Map.groupBy(measured, ({ id }) => id.split('/')[0]).values()].flatMap(([first]) =>
+    first?.nanoseconds === undefined ? [] : [`${first.id} ${formatNanoseconds(first.nanoseconds.median)}`],
+  );
+  const words = `${formatCount(measured.length)} measured · medians of the first of each suite`;
+  return [
+    fixedLines(['', `  ${style.strong('microbenchmarks')}  ${style.faint(words)}`]),
+    { rank: RANK.aside, items: wrapFacts(facts, ' ·', width - 4).map((line) => [`    ${line}`]), keep: 2 },
+  ];
+}
+
+function verdict(run: Run): Block[] {
+  const { passed, words, reasons } = outcomeOf(run);
+  const marks = passed
+    ? ({ symbol: '✓', tone: 'good', emoji: '✅' } as const)
+    : ({ symbol: '✗', tone: 'bad', emoji: '❌' } as const);
+  return [
+    { kind: 'outcome', ...marks, words, exitCode: run.exit.code },
+    // On the screen, the missed thresholds are right above the verdict, so they are not repeated.
+    { ...reasonList(outcomeOf(run, 'threshold').reasons), only: 'terminal' },
+    { ...reasonList(reasons), only: 'markdown' },
+  ];
+}
+
+function reasonList(reasons: readonly string[]): List {
+  return {
+    kind: 'list',
+    marker: '-',
+    place: 'top',
+    items: reasons.map((reason) => ({ text: quote(reason) })),
+    maxLines: MAX_REASON_LINES,
+    shortening: { rank: RANK.verdict, keep: 1, more: (count) => `and ${formatCount(count)} more` },
+  };
+}
+
+/** Paths and commands are not wrapped, so that they can be copied. */
+function places({ scenarios }: Run, path: string, page: string | undefined, style: Style): ScreenPart {
+  const traced = scenarios.flatMap(({ traces }) => traces ?? []);
+  const [link] = traced.flatMap((traces) => slowestLink(traces) ?? []);
+  const rows = [
+    page === undefined ? ['result', path] : ['page', page],
+    ...[...new Set(traced.flatMap(tracePlaces))].map((where) => ['traces', where]),
+    ...(link === undefined ? [] : [['trace', link]]),
+    ['more', commandLine(['report', dirname(path)])],
+  ];
+  return fixedLines(rows.map(([label = '', text]) => `  ${style.faint(label.padEnd('result'.length))}  ${text}`));
+}
+
+/** Tells a reader of Markdown which run this was. */
+function footer({ id, exit, environment: { git, cores } }: Run): Block {
+  const commit = git === undefined ? '' : phrase` · ${quote(commitText(git))}`;
+  const text = phrase`exit code ${String(exit.code)} · ${quote(id)}${commit} · ${plural(cores, 'core')}`;
+  return paragraph(text, { only: 'markdown', place: 'footer' });
+}

@@ -1,0 +1,232 @@
+// The blocks of one scenario in a run's short report. The reasons for the exit code follow after
+// all scenarios.
+
+import { join } from 'node:path';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
+import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
+import { type FailureRow, failureRows } from '../failures.ts';
+import { figuresOf, timesLegend } from '../figures.ts';
+import { findingList, openQuestionList } from '../finding-lines.ts';
+import { clip, RANK, type ScreenPart } from '../fit-screen.ts';
+import { memberScreenParts } from '../member-sections.ts';
+import { ownFigureList } from '../own-metric-lines.ts';
+import { describeWarnings } from '../reason-sentences.ts';
+import { briefReasonsOf, faultDoubts } from '../reasons.ts';
+import { redirectedLoads } from '../redirects.ts';
+import { saturationTable } from '../saturation-table.ts';
+import { unsteadyLoads } from '../steadiness.ts';
+import { fold, type Style } from '../text.ts';
+import { askedThresholds, observedText, thresholdMarks, thresholdNote, thresholdRows } from '../threshold-table.ts';
+import { askedVerdicts } from '../verdict-lines.ts';
+import {
+  type Block,
+  drawing,
+  type List,
+  type MarkedCell,
+  type Marker,
+  numberColumn,
+  OPTIONAL_GAP,
+  paragraph,
+  type Shortening,
+  textColumn,
+} from './block.ts';
+import { phrase, quote } from './phrase.ts';
+
+/** Limits on the screen for one sentence, and for a drawing or a program's output. */
+const MAX_SENTENCE_LINES = 3;
+const MAX_QUOTED_LINES = 12;
+
+/** @param folder folder of run.json, as shown to the user */
+export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[] {
+  const redirected = redirectedLoads(scenario).map((text) => `redirected: ${text}`);
+  const unsteady = unsteadyLoads(scenario).map((text) => `not steady: ${text}`);
+  const skipped = (scenario.skippedFaults ?? []).map(({ kind, target, reason }) => `${kind} of ${target} skipped: ${reason}`);
+  const moreWarnings = (count: number): string => `${plural(count, 'more warning')} on the page`;
+  return [
+    { kind: 'heading', text: quote(scenario.name), facts: scenarioFacts(scenario) },
+    ...alarm(scenario),
+    OPTIONAL_GAP,
+    ...figures(scenario),
+    OPTIONAL_GAP,
+    ...thresholds(scenario),
+    verdicts(scenario),
+    { ...sentences('!', describeWarnings(scenario), { rank: RANK.cause, keep: 1, more: moreWarnings }), tone: 'doubtful' },
+    { ...sentences('!', [...redirected, ...faultDoubts(scenario)], { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
+    { ...ownFigureList(scenario), shortening: { rank: RANK.figure, keep: 1 } },
+    failures(scenario),
+    sentences('·', briefReasonsOf(scenario), { rank: RANK.figure, keep: 1 }),
+    ...findings(scenario),
+    drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
+    sentences('!', [...unsteady, ...(scenario.notes ?? []), ...skipped], { rank: RANK.detail, keep: 1 }),
+    drawing((_, width) => quotations(scenario, width, folder)),
+  ];
+}
+
+function sentences(marker: Marker, texts: readonly string[], shortening: Shortening): List {
+  return { kind: 'list', marker, items: texts.map((text) => ({ text: quote(text) })), maxLines: MAX_SENTENCE_LINES, shortening };
+}
+
+/** Returns the duration, seed, members and traffic, the most important first. */
+function scenarioFacts({ durationMs, seed, nodes, network = [], simulatedDisks }: ScenarioResult): string[] {
+  const connections = sum(network, (each) => each.connections);
+  const bytesReceived = sum(network, (each) => each.bytesReceived);
+  return [
+    formatDuration(durationMs),
+    `seed ${seed}`,
+    ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
+    ...(simulatedDisks === undefined ? [] : ['simulated disks']),
+    ...(connections === 0 ? [] : [plural(connections, 'connection')]),
+    ...(bytesReceived === 0 ? [] : [`${formatBytes(bytesReceived)} received`]),
+  ];
+}
+
+function alarm({ status, invalid }: ScenarioResult): Block[] {
+  if (invalid.length > 0)
+    return [{ kind: 'alarm', label: 'INVALID', text: 'do not use these numbers', pointer: 'the reasons are below' }];
+  return status === 'complete' ? [] : [{ kind: 'alarm', label: status.toUpperCase(), text: 'not all of it was run' }];
+}
+
+function figures(scenario: ScenarioResult): Block[] {
+  const { heads, rows, totals } = figuresOf(scenario);
+  const [nameHead, ...valueHeads] = heads;
+  // A flow's requests are its main figures. The loads of other scenarios are a detail.
+  const shortening: Shortening = scenario.steps
+    ? { rank: RANK.figure, more: (count) => `and ${formatCount(count)} more` }
+    : { rank: RANK.aside };
+  return [
+    {
+      kind: 'table',
+      indent: 4,
+      columns: [textColumn(nameHead), ...valueHeads.map(numberColumn)],
+      rows: rows.map(({ name, values, hasFailures }) => ({
+        cells: [
+          quote(name),
+          ...values.map((text, at): MarkedCell => ({
+            text,
+            tone: valueHeads[at] === 'failed' && hasFailures ? 'bad' : undefined,
+          })),
+        ],
+      })),
+      shortening: { ...shortening, fixedRows: totals },
+    },
+    paragraph(quote(timesLegend(scenario)), { indent: 4, tone: 'faint', shortening: { rank: RANK.figure } }),
+    drawing((style, width) => {
+      const lines = saturationTable(scenario, style, width);
+      return [{ rank: RANK.figure, items: lines.length === 0 ? [] : [lines] }];
+    }),
+  ];
+}
+
+/**
+ * Markdown gets a table. The screen gets the rows of the whole summary, which have no heads, take a
+ * second line in a narrow terminal, and give way in two groups.
+ */
+function thresholds(scenario: ScenarioResult): Block[] {
+  const asked = askedThresholds(scenario);
+  const missedFirst = asked.toSorted((a, b) => Number(a.passed) - Number(b.passed));
+  return [
+    drawing((style, width) => thresholdScreenParts(asked, style, width)),
+    {
+      kind: 'table',
+      only: 'markdown',
+      columns: [textColumn('threshold'), numberColumn('observed'), textColumn('note')],
+      rows: missedFirst.map((each) => ({
+        cells: [
+          { text: quote(`${each.metric} ${each.threshold}`), emoji: thresholdMarks(each).emoji },
+          observedText(each),
+          quote(thresholdNote(each) ?? ''),
+        ],
+      })),
+    },
+  ];
+}
+
+function thresholdScreenParts(asked: readonly ThresholdResult[], style: Style, width: number): ScreenPart[] {
+  const rows = thresholdRows(asked, style, width);
+  const held = rows.filter((_, at) => asked[at]?.passed === true);
+  const missed = rows.filter((_, at) => asked[at]?.passed === false);
+  const others = (count: number, all: readonly unknown[]): string =>
+    plural(count, count < all.length ? 'more threshold' : 'threshold');
+  return [
+    { rank: RANK.detail, items: held, more: (count) => `    ${style.good('✓')} ${others(count, held)} held` },
+    { rank: RANK.verdict, items: missed, keep: 1, more: (count) => style.bad(`    ✗ ${others(count, missed)} did not hold`) },
+  ];
+}
+
+function verdicts(scenario: ScenarioResult): List {
+  const items = askedVerdicts(scenario).map(({ symbol, mood, words }) => ({
+    text: quote(words),
+    marker: symbol,
+    markerTone: mood,
+  }));
+  return { kind: 'list', marker: '·', items, maxLines: MAX_SENTENCE_LINES, shortening: { rank: RANK.cause } };
+}
+
+function failures(scenario: ScenarioResult): List {
+  const rows = shownFailures(scenario);
+  // The reason for the exit code already names the only failure of a load that had no success.
+  const isInReason = rows.length === 1 && loadsWithoutSuccess(scenario).some(({ load }) => load === rows[0]?.load);
+  const items = (isInReason ? [] : rows).map((row) => {
+    const message = row.sample === undefined ? '' : phrase`: ${quote(row.sample)}`;
+    return { text: phrase`${formatCount(row.count)} failed with ${quote(failureName(row, scenario))}${message}` };
+  });
+  const more = (count: number): string => {
+    const failed = sum(rows.slice(-count), (row) => row.count);
+    return `${formatCount(failed)} failed with ${plural(count, count < rows.length ? 'other error' : 'error')}`;
+  };
+  const shortening = { rank: RANK.cause, keep: 1, more };
+  return { kind: 'list', marker: '✗', tone: 'doubtful', items, maxLines: MAX_SENTENCE_LINES, shortening };
+}
+
+/** Returns the most frequent errors first. Errors that a flow caught follow, unless it also failed with them. */
+function shownFailures(scenario: ScenarioResult): FailureRow[] {
+  const own = failureRows(scenario);
+  const caught = failureRows({ ...scenario, failures: scenario.stepFailures ?? [] }).filter(
+    ({ load, code }) => !own.some((row) => row.load === load && row.code === code),
+  );
+  return [own, caught].flatMap((rows) => rows.toSorted((a, b) => b.count - a.count));
+}
+
+/** Such as 'HTTP_500 in buyers, maybe applied'. */
+function failureName({ load, code, outcome }: FailureRow, { loads = [] }: ScenarioResult): string {
+  return `${code}${loads.length > 1 && load !== undefined ? ` in ${load}` : ''}${outcome === 'info' ? ', maybe applied' : ''}`;
+}
+
+/** Open questions are shown only if a threshold on speed was missed. */
+function findings({ diagnosis, thresholds: all }: ScenarioResult): List[] {
+  if (diagnosis === undefined) return [];
+  const isFastEnough = all.every((each) => each.passed || isAboutFailures(each));
+  const more = (count: number): string =>
+    `${plural(count, count < diagnosis.findings.length ? 'more finding' : 'finding')} on the page`;
+  return [
+    { ...findingList(diagnosis.findings), shortening: { rank: RANK.cause, keep: 1, more } },
+    { ...openQuestionList(isFastEnough ? [] : diagnosis.notKnown), shortening: { rank: RANK.aside } },
+  ];
+}
+
+/** Shows drawings of violations and the last output of programs, with their line breaks. */
+function quotations({ checks, casualties = [], statusReason = '' }: ScenarioResult, width: number, folder: string): ScreenPart[] {
+  const quoted = (lines: readonly string[], head: readonly string[] = []): ScreenPart => ({
+    rank: RANK.figure,
+    head,
+    items: lines
+      .filter((line) => line.trim() !== '')
+      .map((line) => clip(fold(`      ${line}`, width), MAX_SENTENCE_LINES, width)),
+  });
+  const [reason = '', ...output] = statusReason.split('\n');
+  // The verdict shows the whole reason. Only its last sentence, which names the output, is repeated.
+  const source = fold(`    ${reason.split(/(?<=\.) (?=[A-Z])/).at(-1)}`, width);
+  return [
+    ...checks.flatMap(({ explanation = '', explanationFile: file }): ScreenPart[] => [
+      quoted(explanation.split('\n').slice(0, MAX_QUOTED_LINES), ['']),
+      { rank: RANK.cause, items: file === undefined ? [] : [[`      ${join(folder, file)}`]] },
+    ]),
+    ...casualties.map(({ member, lastLines }) =>
+      quoted(lastLines.slice(-MAX_QUOTED_LINES), [`    the last lines of ${member}:`]),
+    ),
+    quoted(output.slice(-MAX_QUOTED_LINES), source),
+  ];
+}

@@ -1,0 +1,195 @@
+// Lays out the blocks of a report as Markdown for GitHub. Text from a result never becomes markup,
+// a link, a mention or a column.
+
+import { formatCount } from '../../../runtime/numbers.ts';
+import { fit } from '../../../runtime/plain-text.ts';
+import { sum } from '../../../runtime/sum.ts';
+import {
+  asMarkedCell,
+  type Block,
+  type Drawing,
+  type Gap,
+  type List,
+  type Marker,
+  type Outcome,
+  type Row,
+  type Table,
+} from './blocks/block.ts';
+import { type Phrase, phrase, quote, renderPhrase } from './blocks/phrase.ts';
+
+/** The rules of one place where GitHub shows Markdown. */
+export interface Destination {
+  readonly title: (outcome: Outcome) => string;
+  /** Formats text from a result as code, in which mentions and issue numbers have no effect. */
+  readonly code: (text: string) => string;
+  /** Limit for the rows of a table and the items of a list. */
+  readonly maxRows: number;
+}
+
+/**
+ * A comment on a pull request. The action that posts it (.github/actions/gate/comment.mjs) cuts it
+ * to size, and accepts only `<code>` with entities, `<details>`, `<summary>` and `<sub>`.
+ */
+export const COMMENT: Destination = {
+  title: ({ emoji, words }) => `**Windtunnel ${emoji} ${words}**`,
+  code: codeElement,
+  maxRows: Infinity,
+};
+
+const MAX_QUOTE_LENGTH = 400;
+
+/** The summary of a job. GitHub refuses one of more than 1 MiB. */
+export const JOB_SUMMARY: Destination = {
+  title: ({ emoji, words }) => `## ${emoji} Windtunnel: ${words}`,
+  code: (text) => codeSpan(fit(text, MAX_QUOTE_LENGTH)),
+  maxRows: 50,
+};
+
+/** Our own words never have these. A string that has one is treated as text from a result. */
+const MARKUP = /[<>@#&[\]\\`$|*_~\p{C}]|:\/\/|www\.|GH-\d/iu;
+
+/** Follows the bullet of an item. */
+const MARKERS: Readonly<Record<Marker, string>> = {
+  '-': '',
+  '–': '',
+  '·': '',
+  '✓': '✓ ',
+  '✗': '✗ ',
+  '?': '? ',
+  '!': '⚠️ ',
+  '▸': '**Finding:** ',
+};
+
+type Shown = Exclude<Block, Gap | Drawing>;
+
+/** Returns the title, the open blocks, the folded rows of tables, and the footer. Ends in a newline. */
+export function renderMarkdown(blocks: readonly Block[], to: Destination): string {
+  const shown = blocks
+    .filter((block) => block.kind !== 'gap' && block.kind !== 'drawing')
+    .filter(({ only }) => only !== 'terminal');
+  const placed = Map.groupBy(shown, (block) => (block.kind === 'outcome' ? 'title' : (block.place ?? 'body')));
+  const renderPlace = (place: 'title' | 'top' | 'body' | 'footer'): string[] => renderBlocks(placed.get(place) ?? [], to);
+  const footer = renderPlace('footer').join(' ');
+  const parts = [
+    renderPlace('title').join(' · '),
+    ...renderPlace('top'),
+    ...renderPlace('body'),
+    ...foldedSections(shown, to),
+    ...(footer === '' ? [] : [`<sub>${footer}</sub>`]),
+  ];
+  return `${parts.join('\n\n')}\n`;
+}
+
+/** Lists that follow each other become one list. The outcome leads its line. */
+function renderBlocks(blocks: readonly Shown[], to: Destination): string[] {
+  const parts: string[] = [];
+  let lists: List[] = [];
+  for (const [at, block] of blocks.entries()) {
+    if (block.kind === 'outcome') parts.unshift(to.title(block));
+    else if (block.kind !== 'list') parts.push(...renderBlock(block, to));
+    else {
+      lists.push(block);
+      if (blocks[at + 1]?.kind === 'list') continue;
+      parts.push(...renderLists(lists, to));
+      lists = [];
+    }
+  }
+  return parts.filter((part) => part !== '');
+}
+
+function renderBlock(block: Exclude<Shown, Outcome | List>, to: Destination): string[] {
+  switch (block.kind) {
+    case 'sides':
+      return [escape(phrase`${quote(block.base)} → ${quote(block.head)}`, to)];
+    case 'heading':
+      return [`### ${escape(block.text, to)}`, escape(block.facts.join(' · '), to)];
+    case 'alarm':
+      return [`**${block.label}:** ${escape(block.text, to)}.`];
+    case 'paragraph': {
+      const text = escape(block.text, to);
+      return [text === '' || block.label === undefined ? text : `${capitalise(block.label)}: ${text}`];
+    }
+    case 'table':
+      return renderTable(block, undefined, to);
+  }
+}
+
+function renderLists(lists: readonly List[], to: Destination): string[] {
+  const lines = lists.flatMap((list) =>
+    list.items
+      .slice(0, to.maxRows)
+      .flatMap(({ text, marker = list.marker, detail }) => [
+        `- ${MARKERS[marker]}${escape(text, to)}`,
+        ...(detail === undefined ? [] : [`  - ${escape(detail, to)}`]),
+      ]),
+  );
+  return [lines.join('\n'), ...leftOut(sum(lists, ({ items }) => Math.max(0, items.length - to.maxRows)))];
+}
+
+/** Returns a closed section for each title under which rows are folded. Several tables may share one. */
+function foldedSections(blocks: readonly Shown[], to: Destination): string[] {
+  const tables = blocks.filter((block) => block.kind === 'table');
+  const titles = new Set(tables.flatMap(({ rows }) => rows.flatMap(({ foldedUnder }) => foldedUnder ?? [])));
+  return [...titles].map((title) => {
+    const content = tables.flatMap((table) => renderTable(table, title, to));
+    return [`<details><summary>${escape(title, COMMENT)}</summary>`, ...content, '</details>'].join('\n\n');
+  });
+}
+
+/** @param section selects the rows that are folded under this title, or else the open rows */
+function renderTable(table: Table, section: string | undefined, to: Destination): string[] {
+  const { title, columns, caption, maxMarkdownRows: maxRows = to.maxRows } = table;
+  const rows = table.rows.filter(({ foldedUnder }) => foldedUnder === section);
+  if (rows.length === 0) return [];
+  const heads = columns.map(({ head }, at) => escape(at === 0 ? (title ?? head) : head, to));
+  const alignments = columns.map(({ align }) => (align === 'left' ? '---' : '--:'));
+  const body = rows.slice(0, maxRows).map((row) => renderCells(row, to));
+  const isUsed = (_: string, at: number): boolean => heads[at] !== '' || body.some((cells) => cells[at] !== '');
+  // The caption follows the open rows. It is folded only if the whole table is.
+  const hasCaption = caption !== undefined && (section === undefined || rows.length === table.rows.length);
+  return [
+    [heads, alignments, ...body].map((cells) => `| ${cells.filter(isUsed).join(' | ')} |`).join('\n'),
+    ...leftOut(rows.length - maxRows),
+    ...(hasCaption ? [`<sub>${escape(caption, to)}</sub>`] : []),
+  ];
+}
+
+function renderCells({ cells, note, detail }: Row, to: Destination): string[] {
+  const remark = [detail, note?.text].filter((text) => text !== undefined).join('; ');
+  return cells.map(asMarkedCell).map(({ text, tone, emoji }, at) => {
+    const content = escape(at === cells.length - 1 && remark !== '' ? phrase`${text}: ${quote(remark)}` : text, to);
+    return `${emoji === undefined ? '' : `${emoji} `}${tone === 'strong' ? `**${content}**` : content}`;
+  });
+}
+
+function leftOut(count: number): string[] {
+  return count > 0 ? [`The page has ${formatCount(count)} more.`] : [];
+}
+
+function capitalise(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+function escape(text: Phrase, to: Destination): string {
+  return renderPhrase(text, (part) => {
+    if (typeof part !== 'string') return part.quoted === '' ? '' : to.code(part.quoted);
+    return MARKUP.test(part) ? to.code(part) : part;
+  });
+}
+
+/** Special characters become entities, so they cannot be markup or links. */
+function codeElement(text: string): string {
+  const escaped = text.replaceAll(
+    /[^\p{L}\p{N} ,%()/–·→-]|\.(?!\d)|(?<!\d)\./gu,
+    (character) => `&#${character.codePointAt(0)};`,
+  );
+  return `<code>${escaped}</code>`;
+}
+
+/**
+ * Like `codeElement`, but readable as raw text. The result must not be used in a block of HTML.
+ * Text that could end the span, its line or its table cell gets a `codeElement`.
+ */
+function codeSpan(text: string): string {
+  return /^\s*$|[`|\\\p{C}\p{Zl}\p{Zp}]/u.test(text) ? codeElement(text) : `\`${text}\``;
+}

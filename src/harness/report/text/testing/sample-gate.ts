@@ -1,0 +1,75 @@
+// A gate that has one of everything that its report can show.
+
+import type { Gate, GateSubject } from '../../../result/gate.ts';
+import { sampleRun } from '../../../result/testing/sample-run.ts';
+
+function subject(id: string, verdict: GateSubject['verdict'], ratio: number, more: Partial<GateSubject> = {}): GateSubject {
+  const rounds = Array.from({ length: 10 }, () => Math.log(ratio));
+  return {
+    kind: 'microbenchmark',
+    id,
+    measure: 'time',
+    unit: 'ns',
+    better: 'lower',
+    verdict,
+    base: 100,
+    head: 100 * ratio,
+    first: { rounds, judged: 10, ratio, interval: [0.97 * ratio, 1.03 * ratio], confidence: 0.99, pSlower: 0.5, pFaster: 0.5 },
+    seconds: 8,
+    ...more,
+  };
+}
+
+/** @param name is added to every text that a user or a benchmark chooses */
+export function sampleGate(name = ''): Gate {
+  const acceptance = { benchmark: `log/append${name}`, ratio: 1.2, reason: `checksums${name}`, commit: '0123456' };
+  const parts = [{ part: `api: SELECT ?${name}`, baseMs: 5, headMs: 25 }];
+  return {
+    schema: 'windtunnel-gate',
+    schemaVersion: 2,
+    id: '20261128T000000Z-0123456-gate',
+    status: 'complete',
+    startedAt: '2026-11-28T00:00:00.000Z',
+    finishedAt: '2026-11-28T00:01:00.000Z',
+    command: ['gate', '--base', 'main'],
+    environment: sampleRun().environment,
+    base: { ref: `main${name}`, commit: '89abcdef', dirty: false },
+    head: { commit: '01234567', dirty: true },
+    seed: 7,
+    budgetSeconds: 600,
+    pinnedTo: [0, 1],
+    injected: { kind: `work${name}`, share: 0.2 },
+    counting: { valgrind: `3.19.0${name}`, timed: [`pool/with${name}`] },
+    subjects: [
+      subject(`pricing/vat${name}`, 'same', 1),
+      subject(`pricing/total${name}`, 'slower', 3, {
+        edited: true,
+        grown: [{ name: `total index.ts${name}`, base: 90, head: 290 }],
+      }),
+      subject(`steady p50${name}`, 'slower', 1.2, {
+        kind: 'scenario',
+        unit: 'ms',
+        growth: [{ scenario: `steady${name}`, phase: 'baseline', bucket: 'p50', baseMs: 100, headMs: 120, parts }],
+      }),
+      subject(acceptance.benchmark, 'accepted', 1.15, { acceptance }),
+      subject(`log/replay${name}`, 'undecided', 1.3, { reason: `cut short by the budget${name}` }),
+      subject(`log/trim${name}`, 'undecided', 1.02, { reason: `cut short by the budget${name}`, harmless: true }),
+    ],
+    counts: [
+      {
+        benchmark: `raft/propose${name}`,
+        count: `messages${name}`,
+        base: { counted: 4, operations: 1 },
+        head: { counted: 5, operations: 1 },
+        verdict: 'more',
+      },
+    ],
+    added: [`search/new${name}`, 'search/newer'],
+    removed: [`search/old${name}`],
+    broken: [{ side: 'base', file: 'bench/x.ts', error: `bench/x.ts cannot be loaded${name}` }],
+    skipped: [{ file: `bench/y.ts${name}`, reason: `it exports no suite${name}` }],
+    lapsed: [{ ...acceptance, benchmark: `log/sync${name}` }],
+    unused: [{ ...acceptance, benchmark: `log/read${name}` }],
+    exit: { code: 94, reasons: [`pricing/total is slower: x3${name}`] },
+  };
+}
