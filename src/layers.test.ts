@@ -78,7 +78,7 @@ describe('layers', () => {
   test.each([
     ['report', 'formats page text'],
     ['benchmarks', 'micro compare formats'],
-    ['observe', 'findings otlp profiles resources stack logs metrics traces'],
+    ['observe', 'findings profiles resources stack traces otlp logs metrics'],
     ['load', 'generators users statistics'],
   ])('the folders of %s import each other in the order %s', (layer, order) => {
     const inside = (file: string) => file.startsWith(`src/harness/${layer}/`);

@@ -11,7 +11,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { resourceOf } from '../../../telemetry/readable-span.ts';
 import { formatFamilies } from '../metrics/exposition.ts';
-import { OtlpError } from '../traces/otlp-error.ts';
+import { OtlpError } from './otlp-error.ts';
 import { MemberSignals } from './member-signals.ts';
 import { PushedMetrics } from './pushed-metrics.ts';
 

@@ -9,9 +9,10 @@ import type { Scrape } from '../metrics/scraper.ts';
 import { LogFile } from '../../systems/members/log-file.ts';
 import { MEMBER_ATTRIBUTE } from '../../systems/members/tracing-environment.ts';
 import type { Member } from '../../systems/running-system.ts';
+import type { Format } from './encoding.ts';
 import { linesOf } from './log-lines.ts';
 import { PushedMetrics } from './pushed-metrics.ts';
-import { type Format, logsIn, metricsIn } from './requests.ts';
+import { logsIn, metricsIn } from './requests.ts';
 
 export interface MemberSignalsOptions {
   readonly members: readonly Member[];

@@ -1,18 +1,13 @@
 // Decodes and checks OTLP requests with metrics or logs, in protobuf or JSON.
 
-import { fileURLToPath } from 'node:url';
-import { loadSync, type MessageTypeDefinition, type PackageDefinition } from '@grpc/proto-loader';
 import { z } from 'zod';
-import { errorMessage } from '../../../runtime/error-message.ts';
-import { OtlpError } from '../traces/otlp-error.ts';
-import { decodeJson } from '../traces/otlp-json.ts';
-
-export type Format = 'protobuf' | 'json';
+import { decodeRequest, type Format, REQUEST_NAMES, type Signal } from './encoding.ts';
+import { OtlpError } from './otlp-error.ts';
 
 const LONGEST_VALUE = 8_192;
 const DEEPEST_VALUE = 4;
 
-/** An AnyValue as text. */
+/** Formats an AnyValue of OTLP as text. */
 function textOf(value: unknown, depth = 0): string {
   if (typeof value !== 'object' || value === null || depth > DEEPEST_VALUE) return '';
   const { stringValue, intValue, doubleValue, boolValue, arrayValue, kvlistValue } = value as Record<string, unknown>;
@@ -26,7 +21,7 @@ function textOf(value: unknown, depth = 0): string {
   return values.map(item).join(' ').slice(0, LONGEST_VALUE);
 }
 
-// In OTLP's JSON, a field with its default value may be absent or null, and numbers may be text.
+// A field with its default value may be absent, or null in JSON. Numbers may be text.
 const list = <T extends z.ZodType>(item: T) =>
   z
     .array(item)
@@ -109,7 +104,7 @@ const logsRequest = z.object({
   resourceLogs: list(z.object({ resource, scopeLogs: list(z.object({ logRecords: list(logRecord) })) })),
 });
 
-/** What one process sent. */
+/** The metrics or log records that one process sent. */
 export interface Batch<Item> {
   readonly resource: ReadonlyMap<string, string>;
   readonly items: readonly Item[];
@@ -117,7 +112,7 @@ export interface Batch<Item> {
 
 /** @throws OtlpError */
 export function metricsIn(body: Buffer, format: Format): Batch<Metric>[] {
-  const { resourceMetrics } = read('ExportMetricsServiceRequest', metricsRequest, body, format);
+  const { resourceMetrics } = parseRequest('metrics', metricsRequest, body, format);
   return resourceMetrics.map(({ resource, scopeMetrics }) => ({
     resource,
     items: scopeMetrics.flatMap(({ metrics }) => metrics),
@@ -126,24 +121,13 @@ export function metricsIn(body: Buffer, format: Format): Batch<Metric>[] {
 
 /** @throws OtlpError */
 export function logsIn(body: Buffer, format: Format): Batch<LogRecord>[] {
-  const { resourceLogs } = read('ExportLogsServiceRequest', logsRequest, body, format);
+  const { resourceLogs } = parseRequest('logs', logsRequest, body, format);
   return resourceLogs.map(({ resource, scopeLogs }) => ({ resource, items: scopeLogs.flatMap(({ logRecords }) => logRecords) }));
 }
 
-let definitions: PackageDefinition | undefined;
-
-function read<Schema extends z.ZodType>(message: string, schema: Schema, body: Buffer, format: Format): z.output<Schema> {
-  const parsed = schema.safeParse(format === 'json' ? decodeJson(body.toString('utf8')) : decodeProtobuf(message, body));
+function parseRequest<Schema extends z.ZodType>(signal: Signal, schema: Schema, body: Buffer, format: Format): z.output<Schema> {
+  const parsed = schema.safeParse(decodeRequest(signal, body, format));
   if (parsed.success) return parsed.data;
-  const [{ path, message: why } = { path: [], message: '' }] = parsed.error.issues;
-  throw new OtlpError(`not an ${message}: ${path.join('.') || 'the request'}: ${why}`);
-}
-
-function decodeProtobuf(message: string, bytes: Buffer): object {
-  definitions ??= loadSync(fileURLToPath(new URL('./signals.proto', import.meta.url)), { longs: Number });
-  try {
-    return (definitions[`windtunnel.otlp.${message}`] as MessageTypeDefinition<object, object>).deserialize(bytes);
-  } catch (error) {
-    throw new OtlpError(`not an ${message} in protobuf (${bytes.length} bytes): ${errorMessage(error)}`, { cause: error });
-  }
+  const [{ path, message } = { path: [], message: '' }] = parsed.error.issues;
+  throw new OtlpError(`not an ${REQUEST_NAMES[signal]}: ${path.join('.') || 'the request'}: ${message}`);
 }

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { OtlpError } from './otlp-error.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
 
 export interface ReceiverLimits {
   /** Limits for one request, compressed and uncompressed. */

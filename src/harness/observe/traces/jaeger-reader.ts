@@ -6,7 +6,7 @@ import { ConfigurationError } from '../../../runtime/exit-code.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { spansOfJaeger } from './jaeger-spans.ts';
-import { decodeJson } from './otlp-json.ts';
+import { decodeJson } from '../otlp/encoding.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import { isForeign } from './span-names.ts';
 import type { SpanSource } from './span-sources.ts';

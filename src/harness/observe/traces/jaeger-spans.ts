@@ -2,7 +2,7 @@
 // same checks and limits as spans that are sent to us.
 
 import { z } from 'zod';
-import { OtlpError } from './otlp-error.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
 import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
 

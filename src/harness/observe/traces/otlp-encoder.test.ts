@@ -5,7 +5,7 @@ import { encodeOtlp } from '../../../telemetry/otlp-encoder.ts';
 import { type OutgoingSpan, readableSpan, resourceOf } from '../../../telemetry/readable-span.ts';
 import type { Span } from '../../../telemetry/span.ts';
 import { seededIds } from '../../../telemetry/trace-ids.ts';
-import { decodeProtobuf } from './otlp-protobuf.ts';
+import { decodeRequest } from '../otlp/encoding.ts';
 import { spansOf } from './otlp-spans.ts';
 
 function randomSpan(random: Random): OutgoingSpan {
@@ -34,7 +34,7 @@ function randomSpan(random: Random): OutgoingSpan {
 }
 
 test("our encoder says the same as OpenTelemetry's", () => {
-  const read = (bytes: Uint8Array | undefined) => spansOf(decodeProtobuf(Buffer.from(bytes ?? [])));
+  const read = (bytes: Uint8Array | undefined) => spansOf(decodeRequest('traces', Buffer.from(bytes ?? []), 'protobuf'));
   for (let count = 0; count < 30; count++) {
     const random = new Random(count);
     const spans = Array.from({ length: count }, () => randomSpan(random));

@@ -3,7 +3,7 @@ import { Client, compressionAlgorithms, credentials, status } from '@grpc/grpc-j
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import { SimpleSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { OtlpError } from './otlp-error.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
 import { startTraceReceiver, type TraceReceiver } from './receiver.ts';
 
 let receiver: TraceReceiver;

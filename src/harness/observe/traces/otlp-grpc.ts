@@ -3,12 +3,9 @@
 
 import { createServer, type Http2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { systemClock } from '../../../runtime/clock.ts';
+import { encodeResponse, type Format, type Signal } from '../otlp/encoding.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
 import { type BodyReader, Refusal, refusalOf } from './body-reader.ts';
-import { OtlpError } from './otlp-error.ts';
-import { encodeResponse } from './otlp-protobuf.ts';
-
-export type Signal = 'traces' | 'metrics' | 'logs';
-export type Format = 'protobuf' | 'json';
 
 /** Takes the unpacked body of a request, and returns OTLP's response. @throws OtlpError */
 export type Accept = (signal: Signal, body: Buffer, format: Format) => object;
@@ -28,12 +25,12 @@ const HEADERS = { ':status': 200, 'content-type': 'application/grpc', 'grpc-acce
 const STATUS_CODES: Readonly<Record<number, number>> = { 404: 12, 413: 8, 500: 13, 503: 14 };
 const INVALID_ARGUMENT = 3;
 
-/** The google.rpc.Code of a refusal. */
+/** Returns the google.rpc.Code of a refusal. */
 export function statusCodeOf(httpStatus: number): number {
   return STATUS_CODES[httpStatus] ?? INVALID_ARGUMENT;
 }
 
-/** A server that does not listen. It serves the sockets that it gets as `connection` events. */
+/** Returns a server that does not listen. It serves the sockets that it gets as `connection` events. */
 export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number): Http2Server {
   return createServer({ settings: { maxConcurrentStreams: MAX_STREAMS } }).on('stream', (stream: ServerHttp2Stream, headers) => {
     // A sender that goes away is no error of the run.

@@ -3,7 +3,7 @@
 // JSON, null is the same as an absent field.
 
 import type { AttributeValue, Span, SpanContext, SpanEvent } from '../../../telemetry/span.ts';
-import { OtlpError } from './otlp-error.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
 /** Meaning of OTLP's numbers 0 to 5. */

@@ -14,7 +14,7 @@ import type { ReceiverLimits } from './body-reader.ts';
 import { startTraceReceiver, type TraceReceiver } from './receiver.ts';
 import { addWrite, TraceBuilder } from '../../../../bench/traces/trace-builder.ts';
 
-const definitions = loadSync(new URL('./otlp.proto', import.meta.url).pathname, { longs: String });
+const definitions = loadSync(new URL('../otlp/otlp.proto', import.meta.url).pathname, { longs: String });
 const message = (name: string) =>
   definitions[`windtunnel.otlp.${name}`] as unknown as MessageTypeDefinition<object, Record<string, unknown>>;
 

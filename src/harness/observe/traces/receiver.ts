@@ -6,10 +6,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { isIPv6, type Socket } from 'node:net';
 import { systemClock } from '../../../runtime/clock.ts';
 import { closeNow, listen } from '../../../runtime/listen.ts';
+import { decodeRequest, encodeProblem, encodeResponse, type Format, type Signal } from '../otlp/encoding.ts';
 import { BodyReader, RECEIVER_LIMITS, type ReceiverLimits, Refusal, refusalOf } from './body-reader.ts';
-import { type Accept, type Format, grpcServer, type Signal, statusCodeOf } from './otlp-grpc.ts';
-import { decodeJson } from './otlp-json.ts';
-import { decodeProtobuf, encodeProblem, encodeResponse } from './otlp-protobuf.ts';
+import { type Accept, grpcServer, statusCodeOf } from './otlp-grpc.ts';
 import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -75,14 +74,14 @@ function acceptor({ onSpans, onSignal }: ReceiverOptions): Accept {
       onSignal?.(signal, body, format);
       return {};
     }
-    const spans = spansOf(format === 'json' ? decodeJson(body.toString('utf8')) : decodeProtobuf(body));
+    const spans = spansOf(decodeRequest(signal, body, format));
     const rejected = onSpans(spans);
     const errorMessage = `no room for ${rejected} of ${spans.length} spans`;
     return rejected === 0 ? {} : { partialSuccess: { rejectedSpans: String(rejected), errorMessage } };
   };
 }
 
-/** How a connection of HTTP/2 begins. No method of HTTP/1 does (RFC 9113, section 3.4). */
+/** The first bytes of an HTTP/2 connection. No method of HTTP/1 begins with them (RFC 9113, section 3.4). */
 const PREFACE = 'PRI';
 
 /** Passes connections that speak HTTP/2 to `serve`. Returns all open sockets. */

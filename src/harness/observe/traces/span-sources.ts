@@ -1,7 +1,7 @@
 // Asks processes for spans of the traces worth keeping. They keep spans for a short time.
 
 import type { GeneratorSpans } from '../../load/generators/generators.ts';
-import { decodeProtobuf } from './otlp-protobuf.ts';
+import { decodeRequest } from '../otlp/encoding.ts';
 import { spansOf } from './otlp-spans.ts';
 import { kindOf, type ReceivedSpan, receivedSpans } from './received-span.ts';
 
@@ -15,7 +15,7 @@ export function otlpSource(kept: { take(traceIds: readonly string[]): AsyncItera
   return {
     async take(traceIds) {
       const spans: ReceivedSpan[] = [];
-      for await (const otlp of kept.take(traceIds)) spans.push(...spansOf(decodeProtobuf(otlp)));
+      for await (const otlp of kept.take(traceIds)) spans.push(...spansOf(decodeRequest('traces', otlp, 'protobuf')));
       return spans;
     },
   };

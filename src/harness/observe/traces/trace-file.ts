@@ -5,8 +5,9 @@ import { createInterface } from 'node:readline';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { writeWhole } from '../../result/whole-file.ts';
 import { type AssembledTrace, assemble } from './assembly.ts';
-import { OtlpError } from './otlp-error.ts';
-import { decodeJson, encodeJson } from './otlp-json.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
+import { decodeJson } from '../otlp/encoding.ts';
+import { encodeJson } from './otlp-json.ts';
 import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
