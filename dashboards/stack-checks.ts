@@ -2,6 +2,7 @@
 
 import type { ScenarioResult } from '../src/harness/result/schema.ts';
 import { type Clock, sleep } from '../src/runtime/clock.ts';
+import { sum } from '../src/runtime/sum.ts';
 import { ApiError, findTraces, type Grafana, type Point } from './grafana-api.ts';
 
 export interface StackCheck {
@@ -27,7 +28,7 @@ export async function checkStack(result: ScenarioResult, stack: Stack): Promise<
   const { grafana } = stack;
   const startMs = Date.parse(result.startedAt);
   const load = { fromMs: startMs, toMs: startMs + Math.floor(result.durationMs) };
-  const failed = result.errors.reduce((sum, { count }) => sum + count, 0);
+  const failed = sum(result.errors, ({ count }) => count);
   const crashed = result.faults.flatMap(({ nodes }) => nodes).length;
 
   const check = async (what: string, look: () => Promise<Omit<StackCheck, 'what'>>): Promise<StackCheck> => ({

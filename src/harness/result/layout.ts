@@ -1,5 +1,7 @@
 // Formats run.json: small enough to commit, with a record per line for people and `git diff`.
 
+import { sum } from '../../runtime/sum.ts';
+
 /** Objects and lists up to this length stay on one line. */
 const LINE = 160;
 
@@ -26,7 +28,7 @@ function render(value: unknown, indent: string, exact: readonly string[] | undef
         ([key, item]) => `${JSON.stringify(key)}: ${render(item, inner, exact?.includes(key) ? undefined : exact)}`,
       );
   if (parts.length === 0) return isList ? '[]' : '{}';
-  const length = parts.reduce((sum, part) => sum + part.length + 2, indent.length);
+  const length = indent.length + sum(parts, (part) => part.length + 2);
   const isFlat = length <= LINE && parts.every((part) => !part.includes('\n'));
   if (isFlat) return isList ? `[${parts.join(', ')}]` : `{ ${parts.join(', ')} }`;
   const lines = parts.map((part) => `${inner}${part}`).join(',\n');

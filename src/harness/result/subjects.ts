@@ -1,5 +1,6 @@
 // The subjects of a scenario in run.json: everything that can fail, with its counts over time.
 
+import { sum } from '../../runtime/sum.ts';
 import { z } from 'zod';
 import { count, ms, phase } from './fields.ts';
 
@@ -45,8 +46,8 @@ export interface Tally {
 }
 
 export function tally(periods: readonly Pick<Period, 'succeeded' | 'failures'>[]): Tally {
-  const succeeded = periods.reduce((sum, each) => sum + each.succeeded, 0);
-  const failed = periods.flatMap(({ failures }) => failures).reduce((sum, each) => sum + each.count, 0);
+  const succeeded = sum(periods, (each) => each.succeeded);
+  const failed = sum(periods, ({ failures }) => sum(failures, (each) => each.count));
   return { succeeded, failed, tried: succeeded + failed };
 }
 

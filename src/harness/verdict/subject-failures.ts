@@ -1,6 +1,7 @@
 // Judges each subject by itself, so that the successes of others cannot hide its failures.
 
 import { EXIT } from '../../runtime/exit-code.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { ReasonOf } from '../result/reasons.ts';
 import { CUT_OFF, identify, isDisturbed, type Period, type Subject, tally } from '../result/subjects.ts';
 import { exceeds } from './chance.ts';
@@ -75,7 +76,7 @@ export function withoutUnfinished(period: Period): Period {
 /** Counts the failures, but not those of requests and steps whose errors a flow caught. */
 function countUncaught({ kind }: Subject, periods: readonly Period[]): number {
   if (kind !== 'request' && kind !== 'step') return tally(periods).failed;
-  return periods.reduce((sum, period) => sum + Math.min(tally([period]).failed, period.uncaught ?? 0), 0);
+  return sum(periods, (period) => Math.min(tally([period]).failed, period.uncaught ?? 0));
 }
 
 function allowedShare(ofBaseline: Limit | undefined): number {

@@ -1,5 +1,7 @@
 // Arithmetic on stretches of time.
 
+import { sum } from '../../../runtime/sum.ts';
+
 /** Milliseconds from the start of the scenario. */
 export interface Interval {
   readonly fromMs: number;
@@ -10,12 +12,8 @@ export function lengthOf({ fromMs, toMs }: Interval): number {
   return toMs - fromMs;
 }
 
-export function sumOf(numbers: readonly number[]): number {
-  return numbers.reduce((sum, each) => sum + each, 0);
-}
-
 export function totalMs(intervals: readonly Interval[]): number {
-  return sumOf(intervals.map(lengthOf));
+  return sum(intervals.map(lengthOf));
 }
 
 /** 0 if there are no numbers. Unlike `Math.max`, it takes any count of them. */
@@ -77,8 +75,8 @@ export function firstAfter(sorted: ArrayLike<number>, ms: number): number {
 export function overlapWith(windows: readonly Interval[]): (interval: Interval) => number {
   const union = unionOf(windows);
   const starts = union.map(({ fromMs }) => fromMs);
-  let sum = 0;
-  const sums = union.map((window) => (sum += lengthOf(window)));
+  let soFarMs = 0;
+  const sums = union.map((window) => (soFarMs += lengthOf(window)));
   const coveredUntil = (ms: number): number => {
     const at = firstAfter(starts, ms) - 1;
     return at < 0 ? 0 : (sums[at] ?? 0) - Math.max(0, (union[at]?.toMs ?? 0) - ms);
@@ -88,7 +86,7 @@ export function overlapWith(windows: readonly Interval[]): (interval: Interval) 
 
 /** How many of `intervals` were under way during `windows`, on average. */
 export function meanAtOnce(intervals: readonly Interval[], windows: readonly Interval[]): number {
-  return sumOf(intervals.map(overlapWith(windows))) / (totalMs(unionOf(windows)) || 1);
+  return sum(intervals.map(overlapWith(windows))) / (totalMs(unionOf(windows)) || 1);
 }
 
 /** Some SDKs round a span's start to the millisecond, so that neighbours seem to overlap. */

@@ -1,5 +1,6 @@
 // Decides whether a statement, call or span is slow by itself.
 
+import { plural } from '../../../runtime/numbers.ts';
 import type { MemberResources } from '../../result/members.ts';
 import {
   costOf,
@@ -15,7 +16,7 @@ import {
 import { type Interval, lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs } from './intervals.ts';
 import type { Step } from './samples.ts';
 import { isStarved, isStrained, othersShareOf } from './usage.ts';
-import { counted, time } from './words.ts';
+import { time } from './words.ts';
 
 export interface Slowness {
   /** Such as '152ms' or 'up to 400ms at times'. */
@@ -51,7 +52,7 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
     const range = `from ${time(fastestMs)} to ${time(quantileOf(lengths, 1))}`;
     return {
       takes: time(medianMs),
-      evidence: [`That is the median of ${counted(lengths.length, 'time')}, which range ${range}.`],
+      evidence: [`That is the median of ${plural(lengths.length, 'time')}, which range ${range}.`],
     };
   }
   if (!matters(steps, sample) || !isBeyondNoise(steps, evidence) || !isTrusted(group, evidence)) return undefined;
@@ -63,7 +64,7 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
   return {
     takes: `up to ${time(lengthOf(worst))} at times`,
     evidence: [
-      `It took over ${time(slowMs)} in ${slow.length} of ${counted(lengths.length, 'time')}. Its median is ${time(medianMs)}.`,
+      `It took over ${time(slowMs)} in ${slow.length} of ${plural(lengths.length, 'time')}. Its median is ${time(medianMs)}.`,
     ],
   };
 }

@@ -1,8 +1,9 @@
 // Reads the members' figures for a stretch of a run.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberFigure, MemberResources } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { type Interval, lengthOf, overlapMs, sumOf, totalMs } from './intervals.ts';
+import { type Interval, lengthOf, overlapMs, totalMs } from './intervals.ts';
 
 export interface Reading extends Interval {
   readonly value: number;
@@ -20,7 +21,7 @@ export function readingsOf({ at, figures }: MemberResources, figure: MemberFigur
 /** 0 if the figure is unknown. */
 export function meanOf(member: MemberResources, figure: MemberFigure, windows: readonly Interval[]): number {
   const readings = readingsOf(member, figure, windows);
-  return sumOf(readings.map((each) => each.value * lengthOf(each))) / (totalMs(readings) || 1);
+  return sum(readings.map((each) => each.value * lengthOf(each))) / (totalMs(readings) || 1);
 }
 
 export function membersOf({ memberResources = [] }: ScenarioResult, service: string | undefined): MemberResources[] {
@@ -41,8 +42,8 @@ export function isStarved(member: MemberResources, windows: readonly Interval[])
 export function othersShareOf({ machineUse, memberResources = [], instrument }: ScenarioResult, during: Interval): number {
   const busy = machineUse?.busyCores.filter((_, at) => isWithin(machineUse.at[at] ?? -1, during)) ?? [];
   if (machineUse === undefined || busy.length === 0) return 0;
-  const ours = instrument.cpu + sumOf(memberResources.map((member) => meanOf(member, 'cpu', [during])));
-  return Math.max(0, sumOf(busy) / busy.length - ours) / machineUse.cores;
+  const ours = instrument.cpu + sum(memberResources.map((member) => meanOf(member, 'cpu', [during])));
+  return Math.max(0, sum(busy) / busy.length - ours) / machineUse.cores;
 }
 
 function isWithin(ms: number, { fromMs, toMs }: Interval): boolean {

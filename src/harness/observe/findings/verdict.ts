@@ -1,5 +1,6 @@
 // The verdict `explained`: complete only if findings or named parts account for most of each tail.
 
+import { plural } from '../../../runtime/numbers.ts';
 import { gapOf } from '../traces/trace-gap.ts';
 import type { Diagnosis } from '../../result/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
@@ -7,7 +8,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { costOf, type Evidence, MIN_MS, shareOf } from './detector.ts';
 import { overlapMs } from './intervals.ts';
 import type { Step } from './samples.ts';
-import { counted, percent, time, whereWords } from './words.ts';
+import { percent, time, whereWords } from './words.ts';
 
 interface Verdict {
   readonly explained: ScenarioResult['verdicts']['explained'];
@@ -47,7 +48,7 @@ export function verdictOf(
         : `${percent(share)} of ${of} has no known cause`,
     );
   }
-  const by = findings.length === 0 ? 'named parts' : `${counted(findings.length, 'finding')} and named parts`;
+  const by = findings.length === 0 ? 'named parts' : `${plural(findings.length, 'finding')} and named parts`;
   const summary = `${by} account for ${percent(1 - share)} of ${of}`;
   return notKnown.length > 0 || isUndecided ? partial(`${summary}, but not all is known`) : { explained: 'complete', summary };
 }

@@ -1,13 +1,13 @@
 // Words that findings share.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { formatCount, formatPercent } from '../../../runtime/numbers.ts';
+import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import type { MemberProfile } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { Evidence } from './detector.ts';
-import { sumOf } from './intervals.ts';
 import type { Sample } from './samples.ts';
 
 const MAX_NAME = 140;
@@ -23,25 +23,20 @@ export function percent(share: number): string {
   return share < 0.0005 ? '0%' : formatPercent(share);
 }
 
-/** Such as '1 worker' or '4 workers'. */
-export function counted(count: number, noun: string): string {
-  return `${formatCount(count)} ${noun}${Math.round(count) === 1 ? '' : 's'}`;
-}
-
 /** How many requests of a sample's load and phase failed with its code. */
 export function failureCount({ result, sample: { load, phase, code } }: Evidence): number {
   const own = (result.failures ?? []).filter((each) => each.load === load && each.phase === phase && each.code === code);
-  return sumOf(own.map(({ count }) => count));
+  return sum(own.map(({ count }) => count));
 }
 
 /** Such as '24 of 120 requests failed with HTTP_500'. */
 export function failureWords(evidence: Evidence): string {
   const { load, phase, code = '' } = evidence.sample;
   const countIn = (which: Sample['phase']): number =>
-    sumOf(evidence.result.statistics.filter((each) => each.load === load && each.phase === which).map(({ count }) => count));
+    sum(evidence.result.statistics.filter((each) => each.load === load && each.phase === which).map(({ count }) => count));
   // The run's totals include the warm-up.
   const when = phase === 'baseline' && countIn('warmup') > 0 ? ' after the warm-up' : '';
-  return `${formatCount(failureCount(evidence))} of ${counted(countIn(phase), 'request')}${when} failed with ${named(code)}`;
+  return `${formatCount(failureCount(evidence))} of ${plural(countIn(phase), 'request')}${when} failed with ${named(code)}`;
 }
 
 export function profileOf({ profiles = [] }: ScenarioResult, service: string): MemberProfile | undefined {

@@ -1,5 +1,6 @@
 // Groups the errors of one log by their pattern, and counts when each was logged.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { LogEntry } from './log-entries.ts';
 import type { Level } from './trouble.ts';
 
@@ -80,7 +81,7 @@ export class PatternTally {
       if (parts.length < MIN_VARIANTS) continue;
       for (const part of parts) left.delete(part);
       const [first] = parts.toSorted((a, b) => (a.times[0] ?? Infinity) - (b.times[0] ?? Infinity)) as [Tally];
-      const countBefore = parts.reduce((sum, part) => sum + part.countBefore, 0);
+      const countBefore = sum(parts, (part) => part.countBefore);
       joined.push({ ...first, pattern: group[0]?.general ?? '', countBefore, times: parts.flatMap(({ times }) => times) });
     }
     const all = [...left, ...joined].filter(({ times }) => times.length > 0);

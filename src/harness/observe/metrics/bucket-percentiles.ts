@@ -1,6 +1,7 @@
 // Percentiles of what a member's histogram counted between its scrapes, estimated within a bucket as
 // Prometheus's histogram_quantile does.
 
+import { sum } from '../../../runtime/sum.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';
 import type { MemberSeries, Series } from './member-series.ts';
 import { numberOf, parseLabels } from './sample-line.ts';
@@ -26,7 +27,7 @@ export function bucketPercentiles(
   for (const [at, { moment, toMs }] of steps.entries()) {
     let first = at;
     while (first > 1 && toMs - (steps[first]?.fromMs ?? 0) < SHORTEST_STEP_MS) first--;
-    const counts = columns.map(([bound, sums]) => ({ bound, below: sums.slice(first, at + 1).reduce((a, b) => a + b) }));
+    const counts = columns.map(([bound, sums]) => ({ bound, below: sum(sums.slice(first, at + 1)) }));
     for (const [place, values] of all.entries()) values[moment] = quantileOf(counts, quantiles[place] as number);
   }
   return all;

@@ -2,6 +2,8 @@
 // lie in a range. The threshold is then decided if the whole range agrees, and otherwise undecided.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
 import { holds, type ThresholdExpression } from '../../scenario/thresholds.ts';
 import { growthOf, type Step, stepsOf } from './counter-growth.ts';
@@ -172,7 +174,7 @@ function isWithin(periods: readonly Period[], ms: number): boolean {
 }
 
 function firstOf([first = '', ...others]: readonly string[]): string {
-  return others.length === 0 ? first : `${first} (and ${others.length} more ${others.length === 1 ? 'gap' : 'gaps'})`;
+  return others.length === 0 ? first : `${first} (and ${plural(others.length, 'more gap')})`;
 }
 
 function because(problem: string | undefined): string {
@@ -181,8 +183,4 @@ function because(problem: string | undefined): string {
 
 function timeText(ms: number): string {
   return formatDuration(Math.max(0, ms));
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

@@ -1,5 +1,6 @@
 // Gives the metrics of runtimes and pools one name each, whichever library reports them.
 
+import { sum } from '../../../runtime/sum.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, type Series, valuesOf } from './member-series.ts';
 import type { MemberFigure } from '../../result/members.ts';
@@ -133,8 +134,4 @@ function ratesOf(member: MemberSeries, sources: readonly Source[], at: readonly 
     }
     return seenMs < (toMs - fromMs) / 2 || seenMs === 0 ? null : (grown * 1_000) / seenMs;
   });
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

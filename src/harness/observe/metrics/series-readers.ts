@@ -1,6 +1,7 @@
 // Metrics that are read at every scrape. The harness scrapes itself once a second. The detour
 // through prom-client's text took half a millisecond, which shows in the p99 on two cores.
 
+import { sum } from '../../../runtime/sum.ts';
 import { type CounterName, type GaugeName, type HistogramName, type LabelsOf, METRICS } from '../../../telemetry/catalogue.ts';
 import { Histogram, type Series } from '../../../telemetry/histogram.ts';
 import { LabelGuard } from '../../../telemetry/label-guard.ts';
@@ -43,7 +44,7 @@ export class SeriesReaders {
     this.#metrics.forEach((metric, name) => {
       const samples: Sample[] = [];
       metric.series.forEach((readers, labels) => {
-        samples.push({ name, labels, value: String(readers.reduce((sum, read) => sum + read(), 0)), exemplar: undefined });
+        samples.push({ name, labels, value: String(sum(readers, (read) => read())), exemplar: undefined });
       });
       if (samples.length > 0) families.push({ name: metric.name, type: metric.type, help: metric.help, samples });
     });

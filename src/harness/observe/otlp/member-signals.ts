@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberLog } from '../logs/log-patterns.ts';
 import { MAX_SAMPLES } from '../metrics/exposition.ts';
 import type { Scrape } from '../metrics/scraper.ts';
@@ -60,7 +61,7 @@ export class MemberSignals {
         this.#metrics.set(member, metrics);
         metrics.add(batch, atMs);
         const families = metrics.families();
-        const isTooMuch = families.reduce((sum, { samples }) => sum + samples.length, 0) > MAX_SAMPLES;
+        const isTooMuch = sum(families, ({ samples }) => samples.length) > MAX_SAMPLES;
         this.#options.onMetrics(member, {
           atMs,
           answer: isTooMuch ? { problem: `more than ${MAX_SAMPLES} series` } : { families, tookMs: 0 },

@@ -1,6 +1,7 @@
 // One OTLP metric as Prometheus would store it: 'http.server.request.duration' in seconds becomes
 // 'http_server_request_duration_seconds'.
 
+import { sum } from '../../../runtime/sum.ts';
 import { joinLabels } from '../metrics/exposition.ts';
 import { labelText } from '../metrics/sample-line.ts';
 import type { Metric } from './requests.ts';
@@ -93,7 +94,7 @@ function withFixedBuckets(point: NonNullable<Metric['exponentialHistogram']>['da
   const { offset = 0, bucketCounts: own = [] } = point.positive ?? {};
   const bucketCounts = POWERS_OF_TWO.map(() => 0);
   // Zeros and negative values lie in the first bucket.
-  bucketCounts[0] = point.count - own.reduce((sum, count) => sum + count, 0);
+  bucketCounts[0] = point.count - sum(own);
   for (const [at, count] of own.entries()) {
     const upper = 2 ** ((offset + at + 1) * 2 ** -point.scale);
     const place = POWERS_OF_TWO.findIndex((bound) => bound >= upper);

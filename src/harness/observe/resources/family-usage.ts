@@ -1,5 +1,6 @@
 // Adds up what the processes of one member use, while they come and go.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Usage } from '../../systems/members/seen-member.ts';
 import {
   type DiskBytes,
@@ -53,7 +54,7 @@ export class FamilyUsage {
       memoryBytes: sum(memory, ({ own }) => own) + Math.max(0, ...memory.map(({ shared }) => shared)),
       processes: living.length,
       threads: sum(living, ([, { stat }]) => stat.threads),
-      openFiles: files.length === 0 ? undefined : sum(files, (count) => count),
+      openFiles: files.length === 0 ? undefined : sum(files),
       limits: fileLimit > 0 ? { openFiles: fileLimit } : undefined,
     };
   }
@@ -106,8 +107,4 @@ function readingOf(pid: number, stat: ProcessStat, last: Reading | undefined): R
       if (own !== undefined) times.set(thread, own);
     }
   return { stat, times, disk: diskOf(pid) ?? last?.disk, fileLimit: last === undefined ? fileLimitOf(pid) : last.fileLimit };
-}
-
-function sum<T>(all: readonly T[], of: (each: T) => number): number {
-  return all.reduce((total, each) => total + of(each), 0);
 }

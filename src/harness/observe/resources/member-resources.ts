@@ -1,5 +1,6 @@
 // Puts what members used and what their runtimes reported on the run's clock, for the result.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberSeries } from '../metrics/member-series.ts';
 import type { MachineUse, MemberFigure, MemberResources } from '../../result/members.ts';
 import type { MachineReading } from './resource-watch.ts';
@@ -70,7 +71,7 @@ export function thinned(resources: MemberResources): MemberResources {
     groupsOf(values, each).map((group) => {
       const known = group.filter((value) => value !== null);
       if (known.length === 0) return null;
-      return rounded(PEAKS.has(figure) ? Math.max(...known) : known.reduce((sum, value) => sum + value) / known.length);
+      return rounded(PEAKS.has(figure) ? Math.max(...known) : sum(known) / known.length);
     }),
   ]);
   const at = groupsOf(resources.at, each).map((group) => group.at(-1) as number);

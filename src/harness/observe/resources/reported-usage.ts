@@ -1,5 +1,6 @@
 // What a member uses, as its own metrics say. It is the last resort, for members that run elsewhere.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Family } from '../metrics/exposition.ts';
 import { numberOf } from '../metrics/sample-line.ts';
 import type { Usage } from '../../systems/members/seen-member.ts';
@@ -32,10 +33,10 @@ export function reportedUsage(families: readonly Family[]): Usage | undefined {
   const byName = new Map(families.map((family) => [family.name.replace(/_total$/, ''), family]));
   const total = (names: readonly string[], label = ''): number | undefined => {
     const samples = names.map((name) => byName.get(name)).find((family) => family !== undefined)?.samples;
-    const sum = samples
-      ?.filter(({ name, labels }) => !name.endsWith('_created') && labels.includes(label))
-      .reduce((all, { value }) => all + numberOf(value), 0);
-    return sum !== undefined && Number.isFinite(sum) && sum >= 0 ? sum : undefined;
+    if (samples === undefined) return undefined;
+    const selected = samples.filter(({ name, labels }) => !name.endsWith('_created') && labels.includes(label));
+    const result = sum(selected, ({ value }) => numberOf(value));
+    return Number.isFinite(result) && result >= 0 ? result : undefined;
   };
   const usage = {
     cpuSeconds: total(NAMES.cpuSeconds),

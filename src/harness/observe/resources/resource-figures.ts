@@ -1,6 +1,7 @@
 // Judges thresholds on what members use, such as 'memory{member:api}': ['max<500MB'].
 
 import { medianOf } from '../../../runtime/median.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberResources } from '../../result/members.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import { RESOURCE_METRICS } from '../../scenario/resource-metrics.ts';
@@ -58,5 +59,5 @@ function slopeOf(samples: readonly Sample[]): number | undefined {
 }
 
 function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
+  return sum(values) / values.length;
 }

@@ -7,6 +7,7 @@ import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { FaultWindow, KeptTrace, ScenarioTraces, Statistic } from '../../result/schema.ts';
 import { assemble, type AssembledTrace } from './assembly.ts';
 import { addressesWithSpans, BatchDelay, requestsWithoutSpans, USUAL_DELAY_MS } from './awaited-batches.ts';
@@ -253,7 +254,7 @@ async function writeKept(
     if (traces.length > 0) await writeTraces(path, traces);
     return undefined;
   } catch (error) {
-    const spansLost = traces.reduce((sum, { spans }) => sum + spans.length, 0);
+    const spansLost = sum(traces, ({ spans }) => spans.length);
     return { spansLost, lostBecause: `${TRACES_FILE} could not be written: ${errorMessage(error)}` };
   }
 }

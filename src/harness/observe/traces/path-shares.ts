@@ -1,6 +1,7 @@
 // Breaks response time down by part, averaged over the requests near each percentile, and over
 // those that failed in the same way.
 
+import { sum } from '../../../runtime/sum.ts';
 import { inOrder, isKnownPart } from '../../result/path-parts.ts';
 import { type CriticalPath, type FailedPath, PATH_BUCKETS, type PathPart, type PathShare, PHASES } from '../../result/schema.ts';
 import type { AssembledTrace } from './assembly.ts';
@@ -72,12 +73,12 @@ function byLoadAndPhase(all: readonly PathOfTrace[]): (Pick<PathOfTrace, 'load' 
 function meanOf(all: readonly Tallied[]): Omit<CriticalPath, 'load' | 'phase' | 'bucket'> {
   const shares = sharesOf(all.map(({ tallies }) => tallies));
   const likeness = ({ tallies }: Tallied): number =>
-    sumOf(shares, ({ part, share }) => Math.min(share, tallies.get(part)?.share ?? 0));
+    sum(shares, ({ part, share }) => Math.min(share, tallies.get(part)?.share ?? 0));
   const typical = all.reduce((best, each) => (likeness(each) > likeness(best) ? each : best));
   const exceptions = exceptionsOf(all.map(({ trace }) => trace));
   return {
     traces: all.length,
-    responseMs: sumOf(all, ({ responseMs }) => responseMs) / all.length,
+    responseMs: sum(all, ({ responseMs }) => responseMs) / all.length,
     shares,
     traceId: typical.trace.traceId,
     ...(exceptions.length > 0 && { exceptions }),
@@ -99,7 +100,7 @@ function talliesOf(trace: AssembledTrace): Tallies {
     pausedUs -= skippedUs;
     tallyOf(label).share += toUs - fromUs - skippedUs;
   }
-  const [root, totalUs] = [awaitedSpans(trace), sumOf([...tallies.values()], ({ share }) => share)];
+  const [root, totalUs] = [awaitedSpans(trace), sum([...tallies.values()], ({ share }) => share)];
   if (root === undefined || totalUs === 0) return new Map();
   for (const tally of tallies.values()) tally.share /= totalUs;
   countCalls(root, undefined, tallyOf);
@@ -131,24 +132,20 @@ function sharesOf(all: readonly Tallies[]): PathShare[] {
   const isRest = (each: PathShare): boolean => each.part === 'other' || dropped.includes(each);
   const rest = Math.min(
     1,
-    sumOf(shares.filter(isRest), ({ share }) => share),
+    sum(shares.filter(isRest), ({ share }) => share),
   );
   return inOrder([...shares.filter((each) => !isRest(each)), ...(rest > 0 ? [{ part: 'other' as const, share: rest }] : [])]);
 }
 
 function meanShare(tallies: readonly Tally[], requests: number): PathShare {
-  const sum = (field: Exclude<keyof Tally, 'label'>): number => sumOf(tallies, (tally) => tally[field]);
-  const [calls, failedCalls] = [sum('calls'), sum('failedCalls')];
+  const total = (field: Exclude<keyof Tally, 'label'>): number => sum(tallies, (tally) => tally[field]);
+  const [calls, failedCalls] = [total('calls'), total('failedCalls')];
   const { part, ...details } = (tallies[0] as Tally).label;
   return {
     part,
-    share: sum('share') / requests,
+    share: total('share') / requests,
     ...details,
-    ...(calls > 0 && { calls: calls / requests, callMs: sum('callsMs') / calls }),
+    ...(calls > 0 && { calls: calls / requests, callMs: total('callsMs') / calls }),
     ...(failedCalls > 0 && { failedCalls: failedCalls / requests }),
   };
-}
-
-function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
-  return items.reduce((sum, item) => sum + valueOf(item), 0);
 }

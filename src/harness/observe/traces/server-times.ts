@@ -1,5 +1,6 @@
 // Divides a request's time by its Server-Timing header (W3C), for services that send no spans.
 
+import { sum } from '../../../runtime/sum.ts';
 import { parseServerTiming, type Timing } from '../../../telemetry/server-timing.ts';
 
 export interface ServerTimes {
@@ -29,15 +30,11 @@ export function serverTimesOf(header: string, requestMs: number): ServerTimes {
 function nested(all: readonly Timing[], roomMs: number): Timing[] {
   const [longest, ...rest] = all;
   if (longest === undefined) return [];
-  const sumMs = sumOf(all);
+  const sumMs = sum(all, (each) => each.ms);
   if (!TOTAL.test(longest.name) && sumMs <= roomMs * ROUNDING)
     return all.map(({ name, ms }) => ({ name, ms: ms * Math.min(1, roomMs / sumMs) }));
   const outerMs = Math.min(longest.ms, roomMs);
   const inner = nested(rest, outerMs);
   const name = TOTAL.test(longest.name) && inner.length > 0 ? `rest of ${longest.name}` : longest.name;
-  return [{ name, ms: Math.max(0, outerMs - sumOf(inner)) }, ...inner];
-}
-
-function sumOf(timings: readonly Timing[]): number {
-  return timings.reduce((sum, { ms }) => sum + ms, 0);
+  return [{ name, ms: Math.max(0, outerMs - sum(inner, (each) => each.ms)) }, ...inner];
 }

@@ -4,6 +4,7 @@
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { noSuccessWords } from '../text/loads-table.ts';
 import { formatNanoseconds } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { outcomeOf } from '../text/outcome.ts';
 import { describeReason } from '../text/reason-sentences.ts';
 import { nameSubject } from '../text/subject-sentences.ts';
@@ -155,7 +156,7 @@ function faultName({ kind, target }: Pick<FaultWindow, 'kind' | 'target'>): stri
 
 function microSuites({ microbenchmarks, startedAt }: Run): Suite[] {
   const cases = microbenchmarks.map(microCase);
-  const durationMs = cases.reduce((sum, each) => sum + (each.durationMs ?? 0), 0);
+  const durationMs = sum(cases, (each) => each.durationMs ?? 0);
   return cases.length === 0 ? [] : [{ name: 'microbenchmarks', startedAt, durationMs, cases }];
 }
 

@@ -1,5 +1,6 @@
 // Lays the results of one scenario over each other: their distributions, and their courses.
 
+import { sum } from '../../../runtime/sum.ts';
 import { Distribution, edgeMs } from '../../result/distribution.ts';
 import { roundNumber } from '../../result/layout.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -58,7 +59,7 @@ function distributionChart(sides: readonly Side[]): ChartData[] {
   const buckets = Array.from({ length: to - from + 1 }, (_, at) => from + at);
   const series = sides.map((side, number): ChartSeries => {
     const own = counts[number] as number[];
-    const total = own.reduce((sum, count) => sum + count, 0);
+    const total = sum(own);
     return { ...sideLook(side), style: 'area', values: buckets.map((bucket) => roundNumber((own[bucket] as number) / total)) };
   });
   const at = buckets.map((bucket) => roundNumber(Math.sqrt(edgeMs(bucket) * edgeMs(bucket + 1))));

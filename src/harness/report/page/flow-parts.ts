@@ -1,6 +1,7 @@
 // What user flows measure: their requests, checks, own metrics and streamed answers.
 
 import { formatCount, formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { successTimes } from './key-figures.ts';
@@ -16,7 +17,7 @@ export function stepsInShort({ steps = [] }: ScenarioResult): Part {
   if (byName.length === 0) return undefined;
   const rows = byName.slice(0, MAX_STEPS).map(([name, statistics]) => {
     const times = successTimes({ statistics });
-    const failed = statistics.reduce((sum, { outcome, count }) => sum + (outcome === 'ok' ? 0 : count), 0);
+    const failed = sum(statistics, ({ outcome, count }) => (outcome === 'ok' ? 0 : count));
     const at = (percentile: number): string => {
       const us = times.percentile(percentile);
       if (us !== undefined) return formatLatency(us / 1_000);

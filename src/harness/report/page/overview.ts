@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { formatBytes } from '../../../runtime/numbers.ts';
+import { formatBytes, plural } from '../../../runtime/numbers.ts';
 import { outcomeOf } from '../text/outcome.ts';
 import { commitText } from '../text/summary.ts';
 import { type ShownVerdict, verdictsOf } from '../text/verdict-lines.ts';
@@ -20,7 +20,7 @@ export function pageHeader({ id, profile, startedAt, finishedAt, environment: on
     ...(on.git === undefined ? [] : [commitText(on.git)]),
     `${startedAt.slice(0, 19).replace('T', ' ')} UTC`,
     `${isRunning ? 'running for' : 'took'} ${formatDuration(Math.max(0, Date.parse(finishedAt) - Date.parse(startedAt)))}`,
-    `${on.cpuModel}, ${on.cores} ${on.cores === 1 ? 'core' : 'cores'}, ${formatBytes(on.memoryBytes)}`,
+    `${on.cpuModel}, ${plural(on.cores, 'core')}, ${formatBytes(on.memoryBytes)}`,
   ];
   return markup`<header class="page"><h1><span>Windtunnel</span> ${id}</h1>
 <ul class="facts">${facts.map((fact) => markup`<li>${fact}</li>`)}</ul></header>`;

@@ -1,7 +1,7 @@
 // What the members used, as a table and as charts on the run's clock.
 
 import { resourceRows } from '../text/member-words.ts';
-import { formatBytes, formatCount } from '../../../runtime/numbers.ts';
+import { formatBytes, formatCount, plural } from '../../../runtime/numbers.ts';
 import type { MemberFigure, MemberResources } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { anchorOf } from './anchors.ts';
@@ -98,7 +98,7 @@ ${limits.length > 0 && markup`<p class="note">Limits: ${limits.join('; ')}.</p>`
 function limitWords({ member, limits = {}, figures }: MemberResources): string[] {
   const { cores, memoryBytes, openFiles = Infinity } = limits;
   const words = [
-    ...(cores === undefined ? [] : [`${cores} ${cores === 1 ? 'core' : 'cores'}`]),
+    ...(cores === undefined ? [] : [plural(cores, 'core')]),
     ...(memoryBytes === undefined ? [] : [formatBytes(memoryBytes)]),
     ...(figures.openFiles?.some((count) => 2 * (count ?? 0) >= openFiles)
       ? [`${formatCount(openFiles)} open files a process`]

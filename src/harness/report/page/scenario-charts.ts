@@ -1,6 +1,7 @@
 // Data for the charts of a scenario.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { namesInShort } from '../text/reasons.ts';
 import { percentileOf } from '../text/seconds.ts';
 import { nameOfCheck } from '../../result/evidence.ts';
@@ -293,7 +294,7 @@ export function worst({ seconds: all }: Point, name: 'p50' | 'p95' | 'p99' | 'ma
 }
 
 export function rate({ seconds: all }: Point, count: (second: Second) => number): number {
-  return roundNumber(all.reduce((sum, second) => sum + count(second), 0) / all.length);
+  return roundNumber(sum(all, count) / all.length);
 }
 
 export function onLog(ms: number | null | undefined): number | null {

@@ -1,7 +1,7 @@
 // Explains slow requests: where the time went, and the kept traces with waterfalls.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { formatCount } from '../../../runtime/numbers.ts';
+import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { mostOf, traceFacts } from '../text/path-table.ts';
 import { plainDeep } from '../text/text.ts';
 import type { FaultWindow, KeptTrace, ScenarioResult } from '../../result/schema.ts';
@@ -76,7 +76,7 @@ export function shownTraces(scenario: ScenarioResult, { spans, mostBytes }: Trac
   const open = order.includes('fault') ? 'fault' : order[0];
   const groups = order.map((phase) => {
     const own = shown.filter(({ kept }) => kept.phase === phase).sort((a, b) => b.kept.responseMs - a.kept.responseMs);
-    return markup`<details class="phase"${phase === open && trusted(' open')}><summary><strong>${phase}</strong> <span class="note">${formatCount(own.length)} ${own.length === 1 ? 'trace' : 'traces'}</span></summary>
+    return markup`<details class="phase"${phase === open && trusted(' open')}><summary><strong>${phase}</strong> <span class="note">${plural(own.length, 'trace')}</span></summary>
 ${own.map(({ part }) => part)}</details>`;
   });
   return { groups, kept: shown.map(({ kept }) => kept) };

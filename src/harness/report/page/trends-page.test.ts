@@ -49,7 +49,7 @@ test('what may have changed is plotted first, with its levels and the band of th
   expect(to?.[11]).toBeGreaterThan(from?.[11] as number);
   expect(body(text)).toMatch(/x2\.0\d from 2026-01-07 eb14d2c on, p = 0\.00\d/);
   expect(body(text)).toContain('old/run.json has schema version 0');
-  expect(body(text)).toContain('at most 1 % show one');
+  expect(body(text)).toContain('at most 1% show one');
 });
 
 test('single points are in the table, and not plotted', () => {

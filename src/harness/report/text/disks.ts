@@ -1,7 +1,7 @@
 // What members did with their simulated disks, and which of them did not survive a fault.
 
 import type { Casualty, ScenarioResult, SimulatedDisksResult } from '../../result/schema.ts';
-import { formatBytes, formatCount, formatRate } from '../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatRate, plural } from '../../../runtime/numbers.ts';
 import { fold, hang, type Style, table } from './text.ts';
 
 export const DISK_COLUMNS = ['fsyncs', 'fsyncs/s', 'written'] as const;
@@ -26,7 +26,7 @@ export function neverSyncedWords({ simulatedDisks }: Pick<ScenarioResult, 'simul
   const { members, acknowledgedWrites } = simulatedDisks;
   const careless = members.filter(({ fsyncs, writtenBytes }) => fsyncs === 0 && writtenBytes > 0);
   if (careless.length === 0) return undefined;
-  const writes = `${formatCount(acknowledgedWrites)} ${acknowledgedWrites === 1 ? 'write' : 'writes'}`;
+  const writes = plural(acknowledgedWrites, 'write');
   const names = careless.map(({ member }) => member).join(', ');
   // If others synced, they may be the ones that keep the data.
   return members.every(({ fsyncs }) => fsyncs === 0)

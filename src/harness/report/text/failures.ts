@@ -3,7 +3,8 @@
 import { STATUS_CODES } from 'node:http';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { type Failure, PHASES, type Phase, type ScenarioResult } from '../../result/schema.ts';
-import { formatCount } from '../../../runtime/numbers.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 export interface FailureRow {
   /** Absent in results of older versions. */
@@ -139,15 +140,12 @@ function rowOf({ load, code, outcome }: Failure, same: readonly Failure[]) {
   const isCut = messages.delete(undefined);
   const [first, ...others] = [...messages].sort(([, a], [, b]) => b - a).map(([message]) => message);
   const stack = same.find(({ message, stack: of }) => message === first && of !== undefined)?.stack;
-  const more =
-    others.length === 0
-      ? ''
-      : ` (and ${isCut ? 'at least ' : ''}${formatCount(others.length)} other ${others.length === 1 ? 'message' : 'messages'})`;
+  const more = others.length === 0 ? '' : ` (and ${isCut ? 'at least ' : ''}${plural(others.length, 'other message')})`;
   return {
     load,
     code,
     outcome,
-    count: same.reduce((sum, { count }) => sum + count, 0),
+    count: sum(same, ({ count }) => count),
     phases: sums(same, ({ phase }) => phase),
     ...(first !== undefined && { sample: `${first}${more}` }),
     ...(stack !== undefined && { stack }),

@@ -7,6 +7,7 @@ import type { Headline, ScenarioResult, Statistic } from '../../result/schema.ts
 import { headlineRows, headlineTitle, percentileText } from './headline.ts';
 import { countOf } from './latency-table.ts';
 import { formatCount, formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 export interface Figures {
   /** The first stands above the names of the rows. */
@@ -72,7 +73,7 @@ function entriesOf(all: readonly Statistic[], nameOf: (each: Statistic) => strin
       ended: countOf(own),
       failed: countOf(own) - countOf(ok),
       dropped: 0,
-      okPerSecond: ok.reduce((sum, each) => sum + rateOf(each, scenario), 0),
+      okPerSecond: sum(ok, (each) => rateOf(each, scenario)),
       ...percentilesMs(times, 'p50', 'p95', 'p99'),
       ...(times.count > 0 && { max: times.max / 1_000 }),
     };

@@ -4,6 +4,7 @@ import { LatencyHistogram } from '../../result/histogram.ts';
 import { SHOWN_PERCENTILES } from '../../result/latency.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../../result/schema.ts';
 import { formatCount, formatLatency } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { type Cell, shownLength, type Style, table, wrap } from './text.ts';
 
 /** Columns that the table needs besides its labels, with both times side by side and with one. */
@@ -156,5 +157,5 @@ export function numbers({ statistics, isLowerBound }: Group, time: Time): string
 }
 
 export function countOf(statistics: readonly Statistic[]): number {
-  return statistics.reduce((sum, { count }) => sum + count, 0);
+  return sum(statistics, ({ count }) => count);
 }

@@ -4,10 +4,11 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { LogPattern, MemberFigure, MemberResources, ProfiledFunction } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { formatBytes, formatCount, formatShare } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 type Known = readonly [number, ...number[]];
 
-const mean = (values: Known) => values.reduce((sum, value) => sum + value) / values.length;
+const mean = (values: Known) => sum(values) / values.length;
 const most = (values: Known) => Math.max(...values);
 const traffic = (values: Known) => `${formatBytes(Math.round(mean(values)))}/s`;
 

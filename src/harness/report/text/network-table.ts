@@ -1,7 +1,7 @@
 // Table of network times and bytes.
 
 import type { NetworkResult, ScenarioResult } from '../../result/schema.ts';
-import { formatBytes, formatCount, formatLatency } from '../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatLatency, plural } from '../../../runtime/numbers.ts';
 import { type Cell, type Style, table, wrapFacts } from './text.ts';
 
 const PARTS = [
@@ -34,10 +34,8 @@ function factsOf(load: NetworkResult, all: readonly NetworkResult[]): string[] {
   return [
     label(`${formatBytes(bytesSent)} sent`, load, all),
     `${formatBytes(bytesReceived)} received`,
-    ...(connections === 0 ? [] : [`${formatCount(connections)} ${connections === 1 ? 'connection' : 'connections'} made`]),
-    ...(redirects === undefined
-      ? []
-      : [`${formatCount(redirects.followed)} ${redirects.followed === 1 ? 'redirect' : 'redirects'} followed`]),
+    ...(connections === 0 ? [] : [`${plural(connections, 'connection')} made`]),
+    ...(redirects === undefined ? [] : [`${plural(redirects.followed, 'redirect')} followed`]),
     ...(resent === 0
       ? []
       : [`${formatCount(resent)} sent again, because the server had closed the idle connection before they arrived`]),

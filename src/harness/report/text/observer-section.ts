@@ -2,7 +2,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../../result/schema.ts';
-import { formatCount } from '../../../runtime/numbers.ts';
+import { formatCount, formatShare } from '../../../runtime/numbers.ts';
 import { rule, type Style, table, wrap } from './text.ts';
 
 export function observerSection(cost: ObserverCost | undefined, style: Style, width: number): string[] {
@@ -14,7 +14,7 @@ export function observerSection(cost: ObserverCost | undefined, style: Style, wi
     changeText(toOff?.okPerSecond),
   ]);
   const confidence = cost.observers.find(({ toOff }) => toOff !== undefined)?.toOff?.okPerSecond.confidence ?? 0;
-  const note = `Medians of ${cost.rounds} rounds. Changes compare within a round, with ${(confidence * 100).toFixed(1)}% intervals.`;
+  const note = `Medians of ${cost.rounds} rounds. Changes compare within a round, with ${formatShare(confidence)} intervals.`;
   return [
     rule('observer cost', style, width),
     ...table([['', ...heads], ...rows], { align: 'lrl', indent: 2, width }),

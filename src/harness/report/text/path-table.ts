@@ -10,7 +10,7 @@ import {
   type ScenarioTraces,
 } from '../../result/schema.ts';
 import { partsOf } from '../../result/path-parts.ts';
-import { formatCount, formatLatency, formatPercent } from '../../../runtime/numbers.ts';
+import { formatCount, formatLatency, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { pathNotes } from './path-notes.ts';
 import { type Cell, hang, shownLength, type Style, table, wrapFacts } from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
@@ -154,7 +154,7 @@ export function mostOf(shares: CriticalPath['shares'], afterFirstShare = ''): st
 
 export function traceFacts({ kept, incomplete, spansDropped, spansLost }: ScenarioTraces): string[] {
   return [
-    `${formatCount(kept)} ${kept === 1 ? 'trace' : 'traces'} kept`,
+    `${plural(kept, 'trace')} kept`,
     ...(kept === 0 ? [] : [incomplete === 0 ? 'all complete' : `${formatCount(incomplete)} incomplete`]),
     ...(spansDropped > 0 ? [`${formatCount(spansDropped)} spans dropped by the receiver`] : []),
     ...(spansLost > 0 ? [`${formatCount(spansLost)} spans lost by the processes`] : []),

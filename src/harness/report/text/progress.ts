@@ -7,6 +7,7 @@ import { formatCount } from '../../../runtime/numbers.ts';
 import { tailOf } from './seconds.ts';
 import { type Cell, type Style, styleOf } from './text.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 const REDRAW_MS = 200;
 const LINE_MS = 10_000;
@@ -207,7 +208,7 @@ class LoggedProgress implements Progress {
 /** Such as 'leader-crash ━━━━━━──────  12.0s/25.0s'. A long title is cut to leave room for the bar. */
 function liveLine({ title, totalMs }: Work, state: ProgressState, style: Style, columns: number): string {
   const facts: Cell[] = [{ text: timeOf(state, totalMs) }, ...factsOf(state, totalMs, style)];
-  const free = columns - 1 - facts.reduce((sum, { text }) => sum + text.length + 2, 0);
+  const free = columns - 1 - sum(facts, ({ text }) => text.length + 2);
   const shown = fit(title, Math.max(SHORTEST_TITLE, free - SHORTEST_BAR));
   const length = Math.max(SHORTEST_BAR, Math.min(LONGEST_BAR, free - shown.length));
   const bar = totalMs > 0 ? [{ text: ' ' }, ...barOf(state.elapsedMs / totalMs, length, style)] : [];

@@ -2,6 +2,7 @@
 
 import type { ScenarioResult } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 const MAX_NAMED = 3;
 
@@ -10,7 +11,7 @@ export function redirectedLoads({ network = [], loads = [] }: Pick<ScenarioResul
   return network.flatMap(({ load, redirects }) => {
     if (redirects === undefined || redirects.endings.length === 0) return [];
     const { requests, endings } = redirects;
-    const moved = endings.reduce((sum, { count }) => sum + count, 0);
+    const moved = sum(endings, ({ count }) => count);
     const share = `${moved === requests ? 'all' : `${formatCount(moved)} of`} ${formatCount(requests)} requests`;
     const places = endings
       .slice(0, MAX_NAMED)

@@ -11,7 +11,7 @@ import { describeCosts } from './fault-cost.ts';
 import { findingLines } from './finding-lines.ts';
 import { loadsTable, noSuccessWords } from './loads-table.ts';
 import { latencyTable } from './latency-table.ts';
-import { formatCount, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { formatCount, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
 import { hottestLines, logLines, resourceTable } from './member-sections.ts';
 import { networkTable } from './network-table.ts';
 import { ownMetricSection } from './own-metric-lines.ts';
@@ -23,6 +23,7 @@ import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads, warmUpWords } from './steadiness.ts';
 import { type Cell, fold, hang, rule, type Style, table, wrap, wrapFacts } from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { thresholdTable } from './threshold-table.ts';
 import { timelineChart } from './timeline-chart.ts';
 
@@ -60,7 +61,7 @@ function heading(scenario: ScenarioResult, style: Style, width: number): string[
   const facts = [
     `${target} system`,
     // Only the address of an external service is known.
-    ...(nodes.length === 0 ? [] : [`${nodes.length} ${nodes.length === 1 ? 'member' : 'members'}`]),
+    ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
     ...(scenario.memberNetwork === 'private' ? ['private network'] : []),
     `seed ${seed}`,
@@ -322,7 +323,7 @@ function errors(scenario: ScenarioResult, style: Style, width: number): string[]
   const heads = ['', '', '', 'all', ...phases].map((text) => ({ text, paint: style.faint }));
   const [head = '', ...lines] = table([heads, ...rows], { align: `lllr${'r'.repeat(phases.length)}`, width, elastic: 1 });
   const samples = all.map(({ sample }) => (sample === undefined ? [] : hang('        ', sample, width).map(style.faint)));
-  const others = formatCount(rest.reduce((sum, { count }) => sum + count, 0));
+  const others = formatCount(sum(rest, ({ count }) => count));
   return [
     `  ${style.strong('errors')}`,
     head,

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './headline.ts';
 import { type NextStep, nextSteps } from './next-steps.ts';
-import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
 import { observerSection } from './observer-section.ts';
 import { outcomeOf } from './outcome.ts';
 import { reasonsOf } from './reasons.ts';
@@ -52,7 +52,7 @@ export function renderSummary(original: Run, options: SummaryOptions): string {
 function heading({ id, profile, status, unfinished, environment: on }: Run, style: Style, width: number): string[] {
   const facts = [
     on.cpuModel,
-    `${on.cores} ${on.cores === 1 ? 'core' : 'cores'}`,
+    plural(on.cores, 'core'),
     formatBytes(on.memoryBytes),
     `${on.platform} ${on.kernel}`,
     `node ${on.nodeVersion}`,

@@ -2,6 +2,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { fit, plain } from '../../../runtime/plain-text.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 const LINES = ['explanation', 'statusReason', 'example'];
 
@@ -171,7 +172,7 @@ export function table(
 ): string[] {
   const cells = rows.map((row) => row.map((cell): Cell => (typeof cell === 'string' ? { text: cell } : cell)));
   const widths = Array.from(align, (_, column) => Math.max(0, ...cells.map((row) => row[column]?.text.length ?? 0)));
-  const excess = indent + widths.reduce((sum, each) => sum + each + 2, -2) - width;
+  const excess = indent + sum(widths) + 2 * (widths.length - 1) - width;
   if (excess > 0) widths[elastic] = Math.max(8, (widths[elastic] ?? 0) - excess);
   const names = fitDistinct(
     cells.map((row) => row[elastic]?.text ?? ''),

@@ -4,6 +4,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { ScenarioResult, Second } from '../../result/schema.ts';
 import { bar } from './bars.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { percentileOf, tailNameOf, windowWords } from './seconds.ts';
 import type { Style } from './text.ts';
 
@@ -18,7 +19,7 @@ export function timelineChart({ timeline, durationMs }: ScenarioResult, style: S
   const whole = timeline.filter(({ atMs }) => atMs + 1_000 <= durationMs);
   if (whole.length < 2) return [];
   const columns = inColumns(whole, Math.max(10, width - 4 - LABEL - RANGE));
-  const ok = columns.map((seconds) => seconds.reduce((sum, second) => sum + second.ok, 0) / seconds.length);
+  const ok = columns.map((seconds) => sum(seconds, (second) => second.ok) / seconds.length);
   const name = tailNameOf(whole);
   const tail = columns.map((seconds) => Math.max(0, ...seconds.map((second) => (name && percentileOf(second, name)) ?? 0)));
   const faulty = columns.map((seconds) => (seconds.some(({ phase }) => phase === 'fault') ? '▔' : ' '));

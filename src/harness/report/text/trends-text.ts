@@ -1,5 +1,6 @@
 // Renders the trends of all results for the terminal.
 
+import { plural, formatPercent } from '../../../runtime/numbers.ts';
 import type { Trend, Trends } from '../../result/trends.ts';
 import { bar } from './bars.ts';
 import { stepText } from './comparison-words.ts';
@@ -38,11 +39,7 @@ function ofMachine({ machines, results, series: all }: Trends, machine: number, 
     standing(each, style),
   ]);
   return [
-    rule(
-      `${own.length} ${own.length === 1 ? 'result' : 'results'} ${counted.size > 0 ? 'with counted instructions' : 'of one machine'}`,
-      style,
-      width,
-    ),
+    rule(`${plural(own.length, 'result')} ${counted.size > 0 ? 'with counted instructions' : 'of one machine'}`, style, width),
     ...hang('  ', facts, width).map(style.faint),
     ...hang('  ', range ?? '', width).map(style.faint),
     ...table([heads, ...rows], { align: 'llrrl', indent: 2, width }),
@@ -96,7 +93,7 @@ function howToRead({ series: all, falseRate, leastPoints }: Trends, style: Style
   const found =
     looked === 0
       ? `No series has the ${least} that it takes to look for changes.`
-      : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Of series that only scatter, at most ${falseRate * 100}% show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while makes more.`;
+      : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Of series that only scatter, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while makes more.`;
   return [
     ...hang('  ', found, width),
     ...hang(

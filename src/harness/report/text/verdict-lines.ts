@@ -3,6 +3,7 @@
 import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../../result/evidence.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../result/schema.ts';
 import { formatCount, formatPercent } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { Marker } from './blocks/block.ts';
 import { hang, type Paint, type Style } from './text.ts';
 
@@ -95,12 +96,8 @@ function unjudgedWords({ status }: ScenarioResult): string {
 
 /** Such as '150 of 200 operations succeeded'. Empty for results of older versions. */
 function successWords({ loads = [] }: ScenarioResult): string[] {
-  const [ended, failed] = [sumOf(loads, ({ ended: each }) => each), sumOf(loads, ({ failed: each }) => each)];
+  const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
   return loads.length === 0 ? [] : [`${formatCount(ended - failed)} of ${formatCount(ended)} operations succeeded`];
-}
-
-function sumOf<T>(all: readonly T[], of: (each: T) => number): number {
-  return all.reduce((sum, each) => sum + of(each), 0);
 }
 
 function correctWords(scenario: ScenarioResult): string {
@@ -133,8 +130,8 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
   const judged = loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
   if (judged.length === 0) return [];
   const isWrong = ({ load, code }: Failure) => code === CHECK_FAILED && judged.some((each) => each.load === load);
-  const wrong = sumOf(failures.filter(isWrong), ({ count }) => count);
-  const right = sumOf(judged, ({ ok }) => ok);
+  const wrong = sum(failures.filter(isWrong), ({ count }) => count);
+  const right = sum(judged, ({ ok }) => ok);
   return [
     wrong > 0 ? `check found ${formatCount(wrong)} wrong answers` : `check found nothing wrong in ${formatCount(right)} answers`,
   ];
@@ -145,7 +142,7 @@ function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOper
   const sizes = new Map<string, number>();
   for (const { workload, operations } of checks)
     if (workload !== undefined) sizes.set(workload, Math.max(sizes.get(workload) ?? 0, operations));
-  const all = sumOf([...sizes.values()], (size) => size);
+  const all = sum(sizes.values());
   return verdicts.correct === 'violated' && all > checked.operations
     ? `; ${formatCount(all)} with those outside the load, such as final reads`
     : '';
@@ -159,7 +156,7 @@ export function checkedWords({ operations, of, succeeded }: CheckedOperations): 
 
 function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
   const own = checks.filter(isAboutNodes);
-  const events = sumOf(own, ({ operations }) => operations);
+  const events = sum(own, ({ operations }) => operations);
   if (nodes === 'valid')
     return [`they kept Raft's invariants in ${formatCount(events)} events`, ...own.flatMap(databaseWords)].join('; ');
   const reasons = own.flatMap(({ reason }) => reason ?? []).join('; ');

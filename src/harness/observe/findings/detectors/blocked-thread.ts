@@ -1,8 +1,9 @@
 // A service with one thread computes for so long at a stretch that all its requests wait.
 
+import { sum } from '../../../../runtime/sum.ts';
 import type { MemberResources } from '../../../result/members.ts';
 import { type Detection, type Detector, type Evidence, isBeyondNoise, matters, silentSteps } from '../detector.ts';
-import { largestOf, lengthOf, quantileOf, sumOf } from '../intervals.ts';
+import { largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { readingsOf } from '../usage.ts';
 import { hotFunction, named, profileOf, time } from '../words.ts';
 
@@ -25,7 +26,7 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   const stalls = silentSteps(own, evidence)
     .map((step) => ({ step, stillMs: activity.silenceMs({ service, process: step.process }, step) }))
     .filter(({ step, stillMs }) => {
-      const computedMs = sumOf(readingsOf(member, 'busiestThread', [step]).map((each) => (each.value - usual) * lengthOf(each)));
+      const computedMs = sum(readingsOf(member, 'busiestThread', [step]).map((each) => (each.value - usual) * lengthOf(each)));
       return computedMs >= Math.max(MIN_STALL_MS, stillMs) * 0.7;
     });
   const steps = stalls.map(({ step }) => step);

@@ -1,9 +1,11 @@
 // The exception behind failed requests, from their spans or else from the logs.
 
+import { sum } from '../../../../runtime/sum.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import { exceptionsOf } from '../../traces/exceptions.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
 import { overlapMs } from '../intervals.ts';
-import { counted, failureCount, failureWords, named } from '../words.ts';
+import { failureCount, failureWords, named } from '../words.ts';
 
 /** Codes with which a server says that it failed, and not why. */
 export const SERVER_ERROR = /^(HTTP_5\d\d|(GRPC_)?(INTERNAL|UNKNOWN))$/;
@@ -35,7 +37,7 @@ function fromSpans(evidence: Evidence): Detection[] {
       service,
       subject: text.replaceAll(/\d+/g, '0'),
       sentence: `${named(service)} fails with ${named(text)}${at === undefined ? '' : ` at ${named(at.replace(FOLDERS, ''))}`}: ${failureWords(evidence)}${whose}`,
-      evidence: [`It was recorded in ${named(part)}, in ${traces} of ${counted(requests.length, 'trace')} of these failures.`],
+      evidence: [`It was recorded in ${named(part)}, in ${traces} of ${plural(requests.length, 'trace')} of these failures.`],
       steps: [],
       link: { to: 'trace', traceId },
       explainsFailures: true,
@@ -47,7 +49,8 @@ function fromSpans(evidence: Evidence): Detection[] {
 function fromLogs(evidence: Evidence): Detection[] {
   const { result, sample } = evidence;
   if (!SERVER_ERROR.test(sample.code ?? '')) return [];
-  const failures = (result.failures ?? []).filter(({ code }) => code === sample.code).reduce((sum, { count }) => sum + count, 0);
+  const withSameCode = (result.failures ?? []).filter(({ code }) => code === sample.code);
+  const failures = sum(withSameCode, ({ count }) => count);
   const distance = (count: number): number => Math.abs(Math.log(count / failures));
   const [best] = (result.logPatterns ?? [])
     .filter(({ level, count, firstMs, lastMs }) => {
@@ -63,7 +66,7 @@ function fromLogs(evidence: Evidence): Detection[] {
       service: member,
       subject: pattern,
       sentence: `${named(member)} logs ${named(pattern)}: ${failureWords(evidence)}`,
-      evidence: [`It logged that ${counted(count, 'time')}, about once for each such failure. No span recorded an exception.`],
+      evidence: [`It logged that ${plural(count, 'time')}, about once for each such failure. No span recorded an exception.`],
       steps: [],
       link: { to: 'log', member },
       explainsFailures: true,

@@ -1,5 +1,7 @@
 // Requests wait for a connection of a pool, or give up waiting.
 
+import { sum } from '../../../../runtime/sum.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import type { MemberResources } from '../../../result/members.ts';
 import type { RecordedException } from '../../../result/path-details.ts';
 import { exceptionsOf } from '../../traces/exceptions.ts';
@@ -15,10 +17,10 @@ import {
   matters,
   windowsOf,
 } from '../detector.ts';
-import { type Interval, largestOf, lengthOf, meanAtOnce, mostAtOnce, sumOf } from '../intervals.ts';
+import { type Interval, largestOf, lengthOf, meanAtOnce, mostAtOnce } from '../intervals.ts';
 import { hiddenQueueOf, hiddenQueueWords, holderOf, holderWords, limitOf } from '../queues.ts';
 import { isStrained, meanOf, membersOf, readingsOf } from '../usage.ts';
-import { counted, failureWords, named, time } from '../words.ts';
+import { failureWords, named, time } from '../words.ts';
 
 /** How pools say that they gave up: pg, SQLAlchemy, psycopg, HikariCP, Knex, Prisma, Rails and others. */
 const GAVE_UP =
@@ -112,14 +114,14 @@ function reportedPool(member: MemberResources, { sample, result, steps: all }: E
   const steps = all.filter((step) => step.part === 'other' || (step.service === service && step.kind === 'own'));
   if (waiting < 1 || used === 0 || !matters(steps, sample) || isStrained(member, windows)) return [];
   // Little's law: the wait is the length of the queue, divided by the rate.
-  const requests = sumOf(result.statistics.filter(({ phase }) => phase === sample.phase).map(({ count }) => count));
+  const requests = sum(result.statistics.filter(({ phase }) => phase === sample.phase).map(({ count }) => count));
   const waitMs = (waiting * membersOf(result, service).length * lengthOf(sample.during)) / requests;
   if (waitMs < costOf(steps, sample) / 2) return [];
   return [
     {
       service,
       sentence: `${named(service)} has no free connection in its pool`,
-      evidence: [`It reports ${counted(used, 'connection')} in use, and ${counted(waiting, 'request')} waiting for one.`],
+      evidence: [`It reports ${plural(used, 'connection')} in use, and ${plural(waiting, 'request')} waiting for one.`],
       steps,
     },
   ];
@@ -135,9 +137,7 @@ function useOfPool(service: string, waits: readonly Interval[], { activity, resu
   if (size === 0 || waits.length === 0 || !waits.every((wait) => activity.covers(wait))) return [];
   const holder = holderWords(holderOf(activity, { service, kind: 'statement' }, waits), size);
   return [
-    reported === size
-      ? `It reports ${counted(size, 'connection')} in use.`
-      : `At most ${counted(size, 'statement')} ran at once.`,
+    reported === size ? `It reports ${plural(size, 'connection')} in use.` : `At most ${plural(size, 'statement')} ran at once.`,
     ...(meanAtOnce(statements, waits) < 0.3 * size
       ? ['They were mostly idle in that time: they are held during other work, or never given back.']
       : holder),

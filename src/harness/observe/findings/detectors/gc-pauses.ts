@@ -6,6 +6,7 @@ import { largestOf, lengthOf } from '../intervals.ts';
 import type { Step } from '../samples.ts';
 import { isStrained, meanOf, readingsOf } from '../usage.ts';
 import { formatBytes } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import { stepsHeldUpBy } from './saturated-cpu.ts';
 import { named, percent, profileOf, time } from '../words.ts';
 
@@ -26,11 +27,9 @@ function pausesOf(member: MemberResources, evidence: Evidence): Detection[] {
   const { service } = member;
   const reported = meanOf(member, 'gcMsPerSecond', [sample.during]) / 1_000;
   const profile = profileOf(result, service);
-  const collecting = profile?.hottest
-    .filter(({ name }) => COLLECTOR.test(name))
-    .reduce((sum, { selfShare }) => sum + selfShare, 0);
-  const profiled =
-    profile === undefined || (collecting ?? 0) < 0.4 ? 0 : ((collecting ?? 0) * profile.busyMs) / profile.durationMs;
+  const collectors = profile?.hottest.filter(({ name }) => COLLECTOR.test(name)) ?? [];
+  const collecting = sum(collectors, ({ selfShare }) => selfShare);
+  const profiled = profile === undefined || collecting < 0.4 ? 0 : (collecting * profile.busyMs) / profile.durationMs;
   const share = Math.max(reported, profiled);
   if (share === 0) return [];
   const busy = meanOf(member, 'busiestThread', [sample.during]) + meanOf(member, 'cpuWait', [sample.during]);

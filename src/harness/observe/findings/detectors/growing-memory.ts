@@ -1,9 +1,10 @@
 // A service's memory grows throughout a steady load.
 
 import { formatBytes } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import type { MemberResources } from '../../../result/members.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
-import { type Interval, largestOf, lengthOf, quantileOf, sumOf } from '../intervals.ts';
+import { type Interval, largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { isStore } from '../service-names.ts';
 import { type Reading, readingsOf } from '../usage.ts';
 import { named, time } from '../words.ts';
@@ -62,7 +63,7 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
       service,
       sentence: `The memory of ${named(member.member)} keeps growing, by ${formatBytes(perSecond)} a second: from ${formatBytes(first.value)} to ${formatBytes(last.value)} in ${time(last.toMs - first.toMs)}`,
       evidence: [
-        `It rose in every fifth of that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sumOf(rates))} for each request.`,
+        `It rose in every fifth of that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sum(rates))} for each request.`,
         ...(heap.length === 0
           ? []
           : [

@@ -1,8 +1,9 @@
 // A request repeats one statement or call for each item, instead of asking once for all.
 
+import { sum } from '../../../../runtime/sum.ts';
 import { hasFailed } from '../../traces/span-names.ts';
 import { costOf, type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE } from '../detector.ts';
-import { extentOf, lengthOf, overlapMs, quantileOf, sumOf, totalMs } from '../intervals.ts';
+import { extentOf, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
 import { named, time } from '../words.ts';
@@ -67,7 +68,7 @@ function detectionOf(same: readonly Repetition[], { sample }: Evidence): Detecti
   const { service, name, kind } = first;
   // The mean, as below the table of parts.
   const lengthsMs = same.flatMap((each) => each.lengthsMs);
-  const eachMs = sumOf(lengthsMs) / lengthsMs.length;
+  const eachMs = sum(lengthsMs) / lengthsMs.length;
   // That table counts the time between the calls as the service's own, not as the calls'.
   const betweenMs = totalMs(steps.filter((step) => step.kind === 'own' && step.service === service));
   const isMuchBetween = betweenMs >= NOTABLE_SHARE * totalMs(steps);

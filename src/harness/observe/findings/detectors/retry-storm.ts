@@ -1,13 +1,15 @@
 // A service repeats failed calls so often that it multiplies the load on what already fails.
 
+import { sum } from '../../../../runtime/sum.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import type { ReceivedSpan } from '../../traces/received-span.ts';
 import { hasFailed, isForeign } from '../../traces/span-names.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
-import { extentOf, largestOf, overlapMs, quantileOf, sumOf } from '../intervals.ts';
+import { extentOf, largestOf, overlapMs, quantileOf } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
 import type { Execution } from '../span-log.ts';
-import { counted, named, percent, time } from '../words.ts';
+import { named, percent, time } from '../words.ts';
 
 /** Occasional retries are what they are for. A storm adds at least this share to the calls. */
 const MIN_EXTRA = 0.3;
@@ -53,14 +55,14 @@ function stormOf({ service, name, kind, part, caller }: Call, evidence: Evidence
   if (pauses.length < Math.max(MIN_RETRIES, MIN_EXTRA * firstCalls) || mostAttempts < 3) return [];
   // A loop over items that goes on after a failure makes as many calls whatever fails.
   if (isLoop(calls)) return [];
-  const failedShare = sumOf(calls.map((each) => Number(each.hasFailed))) / calls.length;
+  const failedShare = sum(calls.map((each) => Number(each.hasFailed))) / calls.length;
   return [
     {
       service: caller,
       subject: name,
       sentence: `${named(caller)} retries ${named(name)}${caller === service ? '' : ` of ${named(service)}`} with up to ${mostAttempts} attempts, which multiplies those calls by ${(calls.length / firstCalls).toFixed(1)}`,
       evidence: [
-        `${percent(failedShare)} of ${counted(calls.length, 'call')} failed.`,
+        `${percent(failedShare)} of ${plural(calls.length, 'call')} failed.`,
         `The median pause before a retry is ${time(quantileOf(pauses, 0.5))}.`,
       ],
       steps: sample.requests.flatMap((request) => stepsOfAttempts(request, part, evidence)),

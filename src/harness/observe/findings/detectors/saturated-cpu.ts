@@ -1,13 +1,15 @@
 // A service has no processor time left, or computes for most of a request's time.
 
+import { sum } from '../../../../runtime/sum.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import type { MemberResources } from '../../../result/members.ts';
 import { type Detection, type Detector, type Evidence, MIN_MS, matters, windowsOf } from '../detector.ts';
-import { holesOf, lengthOf, overlapMs, quantileOf, sumOf, totalMs } from '../intervals.ts';
+import { holesOf, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { holderOf } from '../queues.ts';
 import type { Step } from '../samples.ts';
 import { isStore } from '../service-names.ts';
 import { isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
-import { counted, hotFunction, named, percent, profileOf, time } from '../words.ts';
+import { hotFunction, named, percent, profileOf, time } from '../words.ts';
 
 /** Processor time for one request that no starved but healthy service reaches. */
 const HEAVY_REQUEST_MS = 30;
@@ -82,7 +84,7 @@ function limitWords(member: MemberResources, { result, sample }: Evidence): stri
   if (quota !== undefined && cpu >= 0.7 * quota && (cpu >= 0.9 * quota || meanOf(member, 'throttled', windows) >= 0.5))
     return `It used ${cpu.toFixed(2)} cores, and its limit is ${quota}.`;
   const cores = result.machineUse?.cores ?? Infinity;
-  if (cores > 1 && cpu >= 0.7 * cores) return `It used ${cpu.toFixed(1)} of the machine's ${counted(cores, 'core')}.`;
+  if (cores > 1 && cpu >= 0.7 * cores) return `It used ${cpu.toFixed(1)} of the machine's ${plural(cores, 'core')}.`;
   if (isStrained(member, windows) && thread >= 0.7) {
     const wait = meanOf(member, 'cpuWait', windows);
     return `Its busiest thread ran for ${percent(thread)} of the time${wait >= 0.05 ? `, and waited for a core for ${percent(wait)}` : ''}.`;
@@ -103,16 +105,16 @@ function limitWords(member: MemberResources, { result, sample }: Evidence): stri
 function isHeavyAndStarved(member: MemberResources, requestMs: number, { sample, steps }: Evidence): boolean {
   const windows = windowsOf(sample);
   const threadMs = (requestMs * meanOf(member, 'busiestThread', windows)) / (meanOf(member, 'cpu', windows) || 1);
-  const isUntouched = steps.length === sumOf(sample.requests.map((request) => request.steps.length));
+  const isUntouched = steps.length === sum(sample.requests.map((request) => request.steps.length));
   return isUntouched && isStrained(member, windows) && threadMs >= HEAVY_REQUEST_MS;
 }
 
 function cpuPerRequestMs(service: string, { result, sample, activity }: Evidence): number {
   const { during, phase } = sample;
   const served = activity.executions({ service, kind: 'own' }).filter(({ toMs }) => toMs >= during.fromMs && toMs <= during.toMs);
-  const sent = sumOf(result.statistics.filter((each) => each.phase === phase).map(({ count }) => count));
+  const sent = sum(result.statistics.filter((each) => each.phase === phase).map(({ count }) => count));
   const requests = served.length > 0 && activity.covers(during) ? served.length : sent;
-  const cores = sumOf(membersOf(result, service).map((member) => meanOf(member, 'cpu', [during])));
+  const cores = sum(membersOf(result, service).map((member) => meanOf(member, 'cpu', [during])));
   return (cores * lengthOf(during)) / (requests || Infinity);
 }
 
@@ -133,7 +135,7 @@ function computingSteps(member: MemberResources, requestMs: number, { activity, 
   const runnableMs = (requestMs * (cpu + wait)) / (cpu || 1);
   // At a low rate, background work alone makes much processor time for each request.
   const isComputing =
-    quantileOf(ownMs, 0.25) >= HEAVY_REQUEST_MS && runnableMs >= (0.7 * sumOf(ownMs)) / ownMs.length && cpu >= 0.1;
+    quantileOf(ownMs, 0.25) >= HEAVY_REQUEST_MS && runnableMs >= (0.7 * sum(ownMs)) / ownMs.length && cpu >= 0.1;
   return isComputing ? steps.filter((step) => step.service === service && (step.kind === 'own' || step.kind === 'internal')) : [];
 }
 

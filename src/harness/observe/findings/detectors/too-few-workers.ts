@@ -1,5 +1,7 @@
 // Requests wait in front of a service, because it handles only so many at once.
 
+import { sum } from '../../../../runtime/sum.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import {
   costOf,
   type Detection,
@@ -13,7 +15,7 @@ import {
 import { lengthOf, quantileOf } from '../intervals.ts';
 import { holderOf, holderWords, limitOf } from '../queues.ts';
 import { isStrained, membersOf } from '../usage.ts';
-import { counted, named, time } from '../words.ts';
+import { named, time } from '../words.ts';
 
 const WORKER_OR_LOOP =
   'Its kind of server would tell which. If that is asynchronous, look for a blocking call in the handler, such as a sleep or a synchronous client. If not, add workers.';
@@ -36,7 +38,7 @@ function detectionOf({ service, steps, worst }: Group, evidence: Evidence): Dete
   const limit = limitOf(served, waits);
   // An event loop takes any number of requests. If it handles one at a time, that one blocks it.
   if (limit === undefined || (limit === 1 && worst.waitsFor?.resource['telemetry.sdk.language'] === 'nodejs')) return [];
-  const eachMs = served.reduce((sum, each) => sum + lengthOf(each), 0) / served.length;
+  const eachMs = sum(served, lengthOf) / served.length;
   const holder = holderOf(activity, { service }, waits);
   // The calling service may have set the limit, with its pool of connections.
   const or = worst.caller === undefined ? '' : `, or ${named(worst.caller)} has too few connections to it`;
@@ -46,7 +48,7 @@ function detectionOf({ service, steps, worst }: Group, evidence: Evidence): Dete
   return [
     {
       service,
-      sentence: `${named(service)} has too few workers${orLoop}${or}: it handles ${counted(limit, 'request')} at once, and others wait ${time(waitMs)} in front of it`,
+      sentence: `${named(service)} has too few workers${orLoop}${or}: it handles ${plural(limit, 'request')} at once, and others wait ${time(waitMs)} in front of it`,
       evidence: [
         `It never had more, and had that many while they waited. One takes ${time(quantileOf(served.map(lengthOf), 0.5))}, so it manages about ${Math.round((limit * 1_000) / eachMs)} a second.`,
         ...holderWords(holder, limit),

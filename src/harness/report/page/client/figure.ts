@@ -2,7 +2,7 @@
 
 import type Plot from 'uplot';
 import { edgeMs } from '../../../result/distribution.ts';
-import { formatCount } from '../../../../runtime/numbers.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import { chartNumbers, createChart } from './chart.ts';
 import type { ChartData, HeatMap, Moments, Shown } from './chart-data.ts';
 import { createHeatLegend } from './heat-legend.ts';
@@ -168,7 +168,7 @@ function columnText(map: HeatMap, at: number): string {
   const { count, shortest, mostOften, longest } = spreadOf(map, at);
   if (shortest === undefined || longest === undefined || mostOften === undefined) return 'nothing ended';
   const [from = '', to = ''] = [rangeText(shortest).split(' to ')[0], rangeText(longest).split(' to ')[1]];
-  return `${formatCount(count)} ${count === 1 ? 'operation' : 'operations'}, ${from} to ${to}, most often ${rangeText(mostOften)}`;
+  return `${plural(count, 'operation')}, ${from} to ${to}, most often ${rangeText(mostOften)}`;
 }
 
 function underCursor(plot: Plot, map: HeatMap): string {

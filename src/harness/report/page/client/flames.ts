@@ -1,5 +1,6 @@
 // Draws the flame graphs of profiles with d3-flame-graph. Only pages that have one contain it.
 
+import { formatShare } from '../../../../runtime/numbers.ts';
 import type { FlameData } from './chart-data.ts';
 
 interface Frame {
@@ -48,14 +49,13 @@ function drawAll(): void {
 }
 
 function draw(place: HTMLElement, data: FlameData, width: number): void {
-  const share = (ms: number) => `${((100 * ms) / data.busyMs).toFixed(1)}%`;
   const graph = flamegraph()
     .width(width)
     .cellHeight(ROW_PIXELS)
     .minFrameSize(2)
     .transitionDuration(0)
     .inverted(true)
-    .label(({ data: frame }) => `${frame.name}  ${share(frame.value)}  ${frame.place}`)
+    .label(({ data: frame }) => `${frame.name}  ${formatShare(frame.value / data.busyMs)}  ${frame.place}`)
     .setColorMapper(({ data: frame }) => colourOf(frame))
     .setDetailsElement(place.nextElementSibling);
   place.replaceChildren();

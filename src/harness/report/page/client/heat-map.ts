@@ -2,7 +2,7 @@
 
 import type Plot from 'uplot';
 import { Distribution, edgeMs } from '../../../result/distribution.ts';
-import { formatCount } from '../../../../runtime/numbers.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import type { HeatMap, Shown } from './chart-data.ts';
 import { frameOf, timeScale, xAxis, yAxis } from './chart.ts';
 import { markMoments, shadeMoments } from './moments.ts';
@@ -55,7 +55,7 @@ export function rowOf({ lowest, highest }: HeatMap, ms: number): number {
 /** Such as '2.51ms to 3.16ms: 14 operations'. */
 export function cellText(data: HeatMap, at: number, row: number): string {
   const count = columnOf(data, at).counts[row] ?? 0;
-  return `${rangeText(row)}: ${formatCount(count)} ${count === 1 ? 'operation' : 'operations'}`;
+  return `${rangeText(row)}: ${plural(count, 'operation')}`;
 }
 
 function fillCells(plot: Plot, data: HeatMap): void {

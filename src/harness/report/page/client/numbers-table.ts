@@ -1,6 +1,7 @@
 // Creates the table of a chart's numbers on demand, because it may be long.
 
 import { formatCount } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import type { ChartData, HeatMap } from './chart-data.ts';
 import { columnOf } from './heat-map.ts';
 import { positionText, rangeText, valueText } from './values.ts';
@@ -42,7 +43,7 @@ export function spreadOf(map: HeatMap, at: number) {
   const rows = [...counts.keys()].filter((row) => counts[row] !== 0);
   const most = Math.max(...counts);
   return {
-    count: counts.reduce((sum, count) => sum + count, 0),
+    count: sum(counts),
     shortest: rows[0],
     longest: rows.at(-1),
     mostOften: rows.find((row) => counts[row] === most),
