@@ -1,8 +1,9 @@
 // Checks that Grafana's panels and Jaeger's traces show a run with a crash correctly.
 
 import type { ScenarioResult } from '../src/harness/result/schema.ts';
-import { type Clock, sleep } from '../src/runtime/clock.ts';
+import type { Clock } from '../src/runtime/clock.ts';
 import { sum } from '../src/runtime/sum.ts';
+import { poll } from '../src/runtime/wait.ts';
 import { ApiError, findTraces, type Grafana, type Point } from './grafana-api.ts';
 
 export interface StackCheck {
@@ -53,22 +54,22 @@ export async function checkStack(result: ScenarioResult, stack: Stack): Promise<
     await panel('windtunnel-overview', 'Errors', (values) => Math.max(...values) > 0),
     await counted('Succeeded', result.totals.ok),
     await counted('Failed', failed),
-    await check('a trace from the load to the nodes', () => lookForTrace(stack, load)),
+    await check('a trace from the load to the nodes', () => checkTrace(stack, load)),
   ];
 }
 
-async function lookForTrace({ grafana, jaegerUrl, clock, patienceMs = 60_000 }: Stack, range: { fromMs: number; toMs: number }) {
-  const untilMs = clock.now() + patienceMs;
-  for (;;) {
+/** Waits until Jaeger has a trace of several services, and checks that Grafana shows all of them. */
+async function checkTrace(stack: Stack, range: { fromMs: number; toMs: number }): Promise<Omit<StackCheck, 'what'>> {
+  const { grafana, jaegerUrl, clock, patienceMs = 60_000 } = stack;
+  let traceCount = 0;
+  const whole = await poll(clock, { intervalMs: 1_000, timeoutMs: patienceMs }, async () => {
     const traces = await findTraces(jaegerUrl, 'windtunnel', range);
-    const whole = traces.find(({ services }) => services.length > 1);
-    if (whole !== undefined) {
-      const shown = await grafana.servicesOfTrace(whole.traceId);
-      return { seen: `${whole.traceId}: ${shown.join(', ')}`, isRight: shown.length === whole.services.length };
-    }
-    if (clock.now() > untilMs) return { seen: `${traces.length} traces, none of several services`, isRight: false };
-    await sleep(clock, 1_000);
-  }
+    traceCount = traces.length;
+    return traces.find(({ services }) => services.length > 1);
+  });
+  if (whole === undefined) return { seen: `${traceCount} traces, none of several services`, isRight: false };
+  const shown = await grafana.servicesOfTrace(whole.traceId);
+  return { seen: `${whole.traceId}: ${shown.join(', ')}`, isRight: shown.length === whole.services.length };
 }
 
 /** Such as '1, 0, 1': the values without repetition. Shows the last eight. */

@@ -1,12 +1,12 @@
 // Describes what a run ran on, which decides whether results can be compared.
 
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import * as os from 'node:os';
-import { promisify } from 'node:util';
 import { version } from '../../runtime/version.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { runProgram } from '../../runtime/program.ts';
+import { withTimeout } from '../../runtime/wait.ts';
 import type { Environment } from './schema.ts';
 
 /** A git that hangs (a lock, a network file system) must not hang the run. */
@@ -54,18 +54,13 @@ async function describeCheckout(folder: string, clock: Clock): Promise<Environme
   return { commit, ...(branch ? { branch } : {}), dirty: changes !== '' };
 }
 
-/** Trimmed output of git; undefined if it failed, is missing or was too slow. */
-export async function git(folder: string, clock: Clock, ...words: readonly string[]): Promise<string | undefined> {
-  const controller = new AbortController();
-  const cancel = clock.schedule(GIT_TIMEOUT_MS, () => controller.abort());
-  try {
-    const options = { cwd: folder, signal: controller.signal, env: { ...process.env, GIT_OPTIONAL_LOCKS: '0' } };
-    return (await promisify(execFile)('git', words, options)).stdout.trim();
-  } catch {
-    return undefined;
-  } finally {
-    cancel();
-  }
+/** Returns the trimmed output of git. Undefined if git failed, is missing or was too slow. */
+export async function git(folder: string, clock: Clock, ...args: readonly string[]): Promise<string | undefined> {
+  const stop = new AbortController();
+  const env = { ...process.env, GIT_OPTIONAL_LOCKS: '0' };
+  const output = runProgram(['git', ...args], { cwd: folder, env, signal: stop.signal }).catch(() => undefined);
+  // The exit is not awaited after the timeout, because a git that hangs in the file system cannot exit.
+  return (await withTimeout(clock, GIT_TIMEOUT_MS, output, () => void stop.abort()))?.trim();
 }
 
 function usableMemory(): number {

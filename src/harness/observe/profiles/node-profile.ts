@@ -6,9 +6,10 @@ import type { Profiler } from 'node:inspector';
 import { isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { attempt } from '../../../runtime/attempt.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { ProfiledFunction } from '../../result/members.ts';
 import { CallTree } from './call-tree.ts';
 import type { Period, Taken } from './taken.ts';
@@ -21,7 +22,7 @@ export interface WrittenProfile extends Profiler.Profile {
 }
 
 const WAIT_MS = 10_000;
-const LOOK_EVERY_MS = 25;
+const POLL_MS = 25;
 
 export class NodeProfile {
   readonly #folder: string;
@@ -42,9 +43,8 @@ export class NodeProfile {
   /** Asks the processes for their profiles, and waits for those that still run. */
   async stop(clock: Clock): Promise<void> {
     writeFileSync(join(this.#folder, 'stop'), '');
-    const untilMs = clock.now() + WAIT_MS;
     const isAwaited = (pid: number) => !existsSync(this.#pathOf(pid)) && isRunning(pid, startTimeOf(pid) ?? 0);
-    while (this.#pids().some(isAwaited) && clock.now() < untilMs) await sleep(clock, LOOK_EVERY_MS);
+    await poll(clock, { intervalMs: POLL_MS, timeoutMs: WAIT_MS }, () => !this.#pids().some(isAwaited));
   }
 
   /**

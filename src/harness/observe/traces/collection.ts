@@ -8,6 +8,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
+import { abortable, withTimeout } from '../../../runtime/wait.ts';
 import type { FaultWindow, KeptTrace, ScenarioTraces, Statistic } from '../../result/schema.ts';
 import { assemble, type AssembledTrace } from './assembly.ts';
 import { addressesWithSpans, BatchDelay, requestsWithoutSpans, USUAL_DELAY_MS } from './awaited-batches.ts';
@@ -145,12 +146,12 @@ export class TraceCollection {
     let [received, quietSinceMs] = [-1, 0];
     for (let open = chosen; open.length > 0;) {
       const traceIds = open.map(({ traceId }) => traceId);
-      await atMost(this.#clock, untilMs - this.#clock.now(), ask(traceIds), signal);
+      await waitAtMost(this.#clock, untilMs - this.#clock.now(), ask(traceIds), signal);
       // Nothing in a trace shows that a service has not sent its part yet.
       const lastBatchMs = Math.min(untilMs, beganMs + (this.#delay.longestMs ?? (expectsSpans ? USUAL_DELAY_MS : 0)));
       if (this.#clock.now() < lastBatchMs) await sleep(this.#clock, lastBatchMs - this.#clock.now(), signal);
       const before = new Map(traceIds.map((traceId) => [traceId, this.#store.spansOf(traceId).length]));
-      if (read !== undefined) await atMost(this.#clock, untilMs - this.#clock.now(), read(traceIds), signal);
+      if (read !== undefined) await waitAtMost(this.#clock, untilMs - this.#clock.now(), read(traceIds), signal);
       const nowMs = this.#clock.now();
       const { counts } = this.#store;
       if (counts.received !== received) [received, quietSinceMs] = [counts.received, nowMs];
@@ -259,17 +260,12 @@ async function writeKept(
   }
 }
 
-/** Waits for `what`, but at most `longestMs`. Rejects like `what`, or with the signal's reason. */
-async function atMost(clock: Clock, longestMs: number, what: Promise<void>, signal?: AbortSignal): Promise<void> {
-  const over = new AbortController();
-  try {
-    await Promise.race([what, sleep(clock, Math.max(0, longestMs), AbortSignal.any([over.signal, ...(signal ? [signal] : [])]))]);
-  } finally {
-    over.abort();
-  }
+/** Waits for `work`, but at most `timeoutMs`. Rejects like `work`, or with the signal's reason. */
+function waitAtMost(clock: Clock, timeoutMs: number, work: Promise<void>, signal?: AbortSignal): Promise<void> {
+  return withTimeout(clock, Math.max(0, timeoutMs), signal === undefined ? work : abortable(work, signal), () => {});
 }
 
-/** What is missing, and which processes were killed at that time. */
+/** Says which spans are missing, and which processes were killed at that time. */
 function explainedMissing(
   { missing }: AssembledTrace,
   { startMs, responseMs }: EndedOperation,

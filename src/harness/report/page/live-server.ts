@@ -5,6 +5,7 @@ import { type Listen, listen as listenHere } from '../../../runtime/listen.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import type { Run } from '../../result/schema.ts';
 import type { LiveEvent } from './client/chart-data.ts';
 import type { LiveState } from './live-part.ts';
@@ -112,10 +113,7 @@ export class LiveServer {
     const viewers = [...this.#viewers];
     this.#send(() => view);
     const taken = Promise.all(viewers.map((viewer) => new Promise((done) => viewer.end(done).once('close', done))));
-    const timedOut = Promise.withResolvers<void>();
-    const cancel = this.#clock.schedule(FAREWELL_MS, timedOut.resolve);
-    await Promise.race([taken, timedOut.promise]);
-    cancel();
+    await withTimeout(this.#clock, FAREWELL_MS, taken, () => {});
     this.close();
   }
 
