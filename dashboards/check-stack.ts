@@ -16,10 +16,10 @@ The ports are those of docker-compose.yml: WINDTUNNEL_GRAFANA_PORT (3000), WINDT
 
 const at = (variable: string, port: number) => `http://127.0.0.1:${process.env[variable] ?? port}`;
 
-const [word = 'latest'] = process.argv.slice(2);
-if (word.startsWith('-')) process.stdout.write(HELP);
+const [arg = 'latest'] = process.argv.slice(2);
+if (arg.startsWith('-')) process.stdout.write(HELP);
 else {
-  const path = await findRun(word, 'results', { clock: systemClock });
+  const path = await findRun(arg, 'results', { clock: systemClock });
   const [result] = (await readRun(path)).scenarios;
   if (result === undefined) throw new Error(`${path} has no scenario`);
   const checks = await checkStack(result, {

@@ -32,9 +32,9 @@ export async function checkStack(result: ScenarioResult, stack: Stack): Promise<
   const failed = sum(result.errors, ({ count }) => count);
   const crashed = result.faults.flatMap(({ nodes }) => nodes).length;
 
-  const check = async (what: string, look: () => Promise<Omit<StackCheck, 'what'>>): Promise<StackCheck> => ({
+  const check = async (what: string, observe: () => Promise<Omit<StackCheck, 'what'>>): Promise<StackCheck> => ({
     what,
-    ...(await look().catch((error: unknown) => {
+    ...(await observe().catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error;
       return { seen: error.message, isRight: false };
     })),

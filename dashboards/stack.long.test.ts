@@ -36,16 +36,16 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
   const servers: Server[] = [];
   const spans: Buffer[] = [];
 
-  async function windtunnel(words: string[], env: Record<string, string> = {}) {
+  async function windtunnel(args: string[], env: Record<string, string> = {}) {
     const PATH = `${join(folder, 'bin')}${delimiter}${process.env['PATH']}`;
-    const running = start(words, { cwd: folder, env: { PATH, WINDTUNNEL_STACK: join(folder, 'stack.json'), ...env } });
+    const running = start(args, { cwd: folder, env: { PATH, WINDTUNNEL_STACK: join(folder, 'stack.json'), ...env } });
     const { code } = await running.ended;
     return { code, said: running.out() + running.err() };
   }
 
-  async function run(words: string[], env: Record<string, string> = {}) {
+  async function run(args: string[], env: Record<string, string> = {}) {
     const results = mkdtempSync(join(folder, 'results-'));
-    const { code, said } = await windtunnel([...words, '--results', results], env);
+    const { code, said } = await windtunnel([...args, '--results', results], env);
     // A busy machine may make the run invalid or fail, but it still has metrics.
     expect([0, 96, 99], said).toContain(code);
     const [id = ''] = readdirSync(results);
@@ -124,14 +124,14 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
 
   test('--push-metrics needs no stack, and a receiver that takes nothing stops the run before it begins', async () => {
     const address = `http://127.0.0.1:${ports.prometheus}`;
-    const words = ['http', `http://127.0.0.1:${ports.grafana}/`, '--rate', '20', '--duration', '3s', '--push-metrics'];
-    const { id, said, range } = await run([...words, address], { WINDTUNNEL_STACK: 'off' });
+    const args = ['http', `http://127.0.0.1:${ports.grafana}/`, '--rate', '20', '--duration', '3s', '--push-metrics'];
+    const { id, said, range } = await run([...args, address], { WINDTUNNEL_STACK: 'off' });
     expect(said).toContain(`metrics went to ${address}/api/v1/otlp/v1/metrics, with run="${id}"`);
     await using prometheus = await pushed.loaded(folder);
     const panels = await shownPanels(home, prometheus, { ...range, chosen: { run: id } });
     // The run knows no members of such a service.
     expect(emptyPanels(panels)).toEqual(['CPU', 'Memory', 'Threads', 'Open files', 'Disk']);
-    expect(await windtunnel([...words, `${address}/nowhere`])).toEqual({
+    expect(await windtunnel([...args, `${address}/nowhere`])).toEqual({
       code: 1,
       said: expect.stringContaining(`no metrics can be pushed to ${address}/nowhere`),
     });

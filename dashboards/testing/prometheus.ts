@@ -16,10 +16,10 @@ export function prometheusMissing(): string | undefined {
 }
 
 /** Runs promtool and returns its output. Rejects with the output if it fails. */
-export async function promtool(...words: readonly string[]): Promise<string> {
-  const { stdout, stderr } = await run('promtool', words, { maxBuffer: 1 << 26 }).catch(
+export async function promtool(...args: readonly string[]): Promise<string> {
+  const { stdout, stderr } = await run('promtool', args, { maxBuffer: 1 << 26 }).catch(
     (error: { stdout?: string; stderr?: string }) => {
-      throw new Error(`promtool ${words.join(' ')}: ${error.stdout ?? ''}${error.stderr ?? ''}`);
+      throw new Error(`promtool ${args.join(' ')}: ${error.stdout ?? ''}${error.stderr ?? ''}`);
     },
   );
   return stdout + stderr;

@@ -15,7 +15,7 @@ afterEach(() => rm(folder, { recursive: true, force: true }));
 const nothing = { readSystemFile: () => undefined, variables: {} };
 
 describe('checkout', () => {
-  const git = (...words: string[]) => execFileSync('git', words, { cwd: folder, encoding: 'utf8' }).trim();
+  const git = (...args: string[]) => execFileSync('git', args, { cwd: folder, encoding: 'utf8' }).trim();
 
   test('commit, branch and whether it has changes', async () => {
     git('init', '--quiet', '--initial-branch', 'topic');

@@ -16,7 +16,7 @@ let second: string;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'windtunnel-find-'));
   root = join(folder, 'results');
-  const git = (...words: string[]) => execFileSync('git', words, { cwd: folder, encoding: 'utf8' }).trim();
+  const git = (...args: string[]) => execFileSync('git', args, { cwd: folder, encoding: 'utf8' }).trim();
   const commit = (name: string) =>
     git('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--allow-empty', '--no-gpg-sign', '-m', name);
   git('init', '--quiet', '--initial-branch', 'main');

@@ -57,8 +57,8 @@ test.each([
     ['localhost:1', 'a.B/C', '-d', '{"id": 7}'],
     ['run', './my?.scenario.ts', '--target', 'etcd', '--threshold', 'errors{code:HTTP_500}:count==0'],
   ].map((harmless) => [harmless, harmless]),
-])('%j', (words, kept) => {
-  expect(commandWithoutSecrets(words)).toEqual(kept);
+])('%j', (args, kept) => {
+  expect(commandWithoutSecrets(args)).toEqual(kept);
 });
 
 test('a result hides a secret where it quotes a server, and keeps its own words', () => {

@@ -78,32 +78,32 @@ const FLAGS: readonly (readonly [RegExp, Shown])[] = [
 ];
 
 /** Hides the secrets of a command line, and remembers them. */
-export function commandWithoutSecrets(words: readonly string[]): string[] {
+export function commandWithoutSecrets(args: readonly string[]): string[] {
   const found = secretsOfEnvironment(process.env);
   const onSecret: OnSecret = (secret) => void found.push(secret);
   let ofNext: Shown | undefined;
-  const kept = words.map((word) => {
+  const kept = args.map((arg) => {
     const ofThis = ofNext;
     ofNext = undefined;
-    if (ofThis !== undefined) return ofThis(word, onSecret);
+    if (ofThis !== undefined) return ofThis(arg, onSecret);
     for (const [pattern, shown] of FLAGS) {
-      const [, flag, value = ''] = pattern.exec(word) ?? [];
+      const [, flag, value = ''] = pattern.exec(arg) ?? [];
       if (flag === undefined) continue;
       if (value === '' && !flag.endsWith('=')) ofNext = shown;
-      return value === '' ? word : flag + shown(value, onSecret);
+      return value === '' ? arg : flag + shown(value, onSecret);
     }
     // Also 'otlp=URL' and '--traces=otlp=URL'. Globs and thresholds are no URLs.
-    const [, start = '', url] = /^((?:[\w-]+=)*)([a-z\d+.-]+:\/\/.*)$/is.exec(word) ?? [];
+    const [, start = '', url] = /^((?:[\w-]+=)*)([a-z\d+.-]+:\/\/.*)$/is.exec(arg) ?? [];
     if (url !== undefined) return start + shownUrl(url, onSecret);
-    return words[0] === 'http' && !word.startsWith('-') ? shownUrl(word, onSecret) : word;
+    return args[0] === 'http' && !arg.startsWith('-') ? shownUrl(arg, onSecret) : arg;
   });
   rememberSecrets(found);
-  return kept.map((word) => hideSecrets(word));
+  return kept.map((arg) => hideSecrets(arg));
 }
 
 /** Whether a command line of a result lacks values, so that it cannot be repeated as it is. */
-export function hasHiddenValues(words: readonly string[]): boolean {
-  return words.some((word) => word.includes(HIDDEN));
+export function hasHiddenValues(args: readonly string[]): boolean {
+  return args.some((arg) => arg.includes(HIDDEN));
 }
 
 /** Fields of a result that may quote a server, a program or a user's function. */

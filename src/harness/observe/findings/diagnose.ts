@@ -16,7 +16,7 @@ import { isDisturbed, type Sample, samplesOf } from './samples.ts';
 import { withNamesOf } from './service-names.ts';
 import type { SpanLog } from './span-log.ts';
 import { verdictOf } from './verdict.ts';
-import { percent, whereWords } from './words.ts';
+import { percent, whereWords } from './format.ts';
 
 const MAX_FINDINGS = 10;
 const MAX_QUESTIONS = 3;

@@ -7,7 +7,7 @@ import { SERVER_ERROR } from './detectors/exception.ts';
 import { totalMs } from './intervals.ts';
 import { isDisturbed, type Step } from './samples.ts';
 import { isStarved, meanOf, membersOf, othersShareOf } from './usage.ts';
-import { failureWords, named, percent, time, whereWords } from './words.ts';
+import { failureWords, named, percent, time, whereWords } from './format.ts';
 
 type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
 

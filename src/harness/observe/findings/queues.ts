@@ -4,7 +4,7 @@ import type { Activity, Visit, Which } from './activity.ts';
 import { type Evidence, type Group, isTrusted } from './detector.ts';
 import { gapsOf, type Interval, lengthOf, meanAtOnce, mostAtOnce, overlapWith, quantileOf, unionOf } from './intervals.ts';
 import type { Execution } from './span-log.ts';
-import { named, percent, time } from './words.ts';
+import { named, percent, time } from './format.ts';
 
 /** A place is empty for a moment when it changes hands. */
 const FULL = 0.8;

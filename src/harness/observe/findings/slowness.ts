@@ -16,7 +16,7 @@ import {
 import { type Interval, lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs } from './intervals.ts';
 import type { Step } from './samples.ts';
 import { isStarved, isStrained, othersShareOf } from './usage.ts';
-import { time } from './words.ts';
+import { time } from './format.ts';
 
 export interface Slowness {
   /** Such as '152ms' or 'up to 400ms at times'. */

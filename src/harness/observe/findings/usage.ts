@@ -5,12 +5,12 @@ import type { MemberFigure, MemberResources } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { type Interval, lengthOf, overlapMs, totalMs } from './intervals.ts';
 
-export interface Reading extends Interval {
+export interface UsageReading extends Interval {
   readonly value: number;
 }
 
 /** The values of a figure whose intervals touch any of `windows`. */
-export function readingsOf({ at, figures }: MemberResources, figure: MemberFigure, windows: readonly Interval[]): Reading[] {
+export function readingsOf({ at, figures }: MemberResources, figure: MemberFigure, windows: readonly Interval[]): UsageReading[] {
   return (figures[figure] ?? []).flatMap((value, index) => {
     const toMs = at[index] ?? 0;
     const interval = { fromMs: at[index - 1] ?? toMs - 1_000, toMs };

@@ -8,7 +8,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { costOf, type Evidence, MIN_MS, shareOf } from './detector.ts';
 import { overlapMs } from './intervals.ts';
 import type { Step } from './samples.ts';
-import { percent, time, whereWords } from './words.ts';
+import { percent, time, whereWords } from './format.ts';
 
 interface Verdict {
   readonly explained: ScenarioResult['verdicts']['explained'];

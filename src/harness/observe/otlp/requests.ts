@@ -8,7 +8,7 @@ const LONGEST_VALUE = 8_192;
 const DEEPEST_VALUE = 4;
 
 /** Formats an AnyValue of OTLP as text. */
-function textOf(value: unknown, depth = 0): string {
+function formatAnyValue(value: unknown, depth = 0): string {
   if (typeof value !== 'object' || value === null || depth > DEEPEST_VALUE) return '';
   const { stringValue, intValue, doubleValue, boolValue, arrayValue, kvlistValue } = value as Record<string, unknown>;
   const plain = stringValue ?? intValue ?? doubleValue ?? boolValue;
@@ -17,7 +17,7 @@ function textOf(value: unknown, depth = 0): string {
   const values = ((arrayValue ?? kvlistValue) as { values?: unknown } | null | undefined)?.values;
   if (!Array.isArray(values)) return '';
   const item = (each: { key?: unknown; value?: unknown } | null) =>
-    typeof each?.key === 'string' ? `${each.key}=${textOf(each.value, depth + 1)}` : textOf(each, depth + 1);
+    typeof each?.key === 'string' ? `${each.key}=${formatAnyValue(each.value, depth + 1)}` : formatAnyValue(each, depth + 1);
   return values.map(item).join(' ').slice(0, LONGEST_VALUE);
 }
 
@@ -36,7 +36,7 @@ const text = z
 const anyValue = z
   .unknown()
   .optional()
-  .transform((value) => textOf(value));
+  .transform((value) => formatAnyValue(value));
 /** Requests consist mostly of attributes and buckets. A schema for each would double their cost. */
 const attributes = z
   .unknown()
@@ -45,7 +45,7 @@ const attributes = z
     const found = new Map<string, string>();
     if (Array.isArray(all))
       for (const each of all as ({ key?: unknown; value?: unknown } | null)[])
-        if (typeof each?.key === 'string') found.set(each.key, textOf(each.value));
+        if (typeof each?.key === 'string') found.set(each.key, formatAnyValue(each.value));
     return found;
   });
 const buckets = z

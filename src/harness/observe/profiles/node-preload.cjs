@@ -8,7 +8,7 @@ const { existsSync, renameSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 
 const SAMPLE_EVERY_US = 2_000;
-const LOOK_EVERY_MS = 100;
+const POLL_MS = 100;
 
 function profile() {
   const path = (ending) => join(__dirname, `${process.pid}.${ending}`);
@@ -20,7 +20,7 @@ function profile() {
   session.post('Profiler.enable');
   session.post('Profiler.setSamplingInterval', { interval: SAMPLE_EVERY_US });
   session.post('Profiler.start');
-  const timer = setInterval(() => isOver() && finish(), LOOK_EVERY_MS).unref();
+  const timer = setInterval(() => isOver() && finish(), POLL_MS).unref();
   process.once('exit', finish);
 
   function finish() {

@@ -15,7 +15,7 @@ import {
   threadTimesOf,
 } from './proc-files.ts';
 
-interface Reading {
+interface ProcessReading {
   readonly stat: ProcessStat;
   readonly disk: DiskBytes | undefined;
   /** By thread. It has the main thread, and the others while they are busy. */
@@ -28,15 +28,15 @@ const BUSY_THREADS_SECONDS = 0.1;
 const MAX_THREADS = 64;
 
 export class FamilyUsage {
-  #last = new Map<number, Reading>();
+  #last = new Map<number, ProcessReading>();
   readonly #totals = { cpuSeconds: 0, diskReadBytes: 0, diskWrittenBytes: 0, threadSeconds: 0, threadWaitSeconds: 0 };
 
   /** Undefined if none of the processes is left. */
   read(pids: readonly number[]): Usage | undefined {
-    const now = new Map<number, Reading>();
+    const now = new Map<number, ProcessReading>();
     for (const pid of pids) {
       const stat = statOf(pid);
-      if (stat !== undefined) now.set(pid, readingOf(pid, stat, this.#last.get(pid)));
+      if (stat !== undefined) now.set(pid, readProcess(pid, stat, this.#last.get(pid)));
     }
     this.#count(now);
     this.#last = now;
@@ -59,13 +59,13 @@ export class FamilyUsage {
     };
   }
 
-  #count(now: ReadonlyMap<number, Reading>): void {
+  #count(now: ReadonlyMap<number, ProcessReading>): void {
     const [last, totals] = [this.#last, this.#totals];
     const gone = [...last].flatMap(([pid, reading]) => (now.has(pid) ? [] : [reading]));
-    const growth = (of: (reading: Reading) => number) =>
-      sum([...now], ([pid, reading]) => of(reading) - (last.has(pid) ? of(last.get(pid) as Reading) : 0));
+    const growth = (of: (reading: ProcessReading) => number) =>
+      sum([...now], ([pid, reading]) => of(reading) - (last.has(pid) ? of(last.get(pid) as ProcessReading) : 0));
     // A parent inherits the totals of a child that ends. Their older part is counted already.
-    const inherited = gone.filter((reading) => heirOf(reading, last, now));
+    const inherited = gone.filter((reading) => hasLivingAncestor(reading, last, now));
     const ofChildren = growth(({ stat }) => stat.childSeconds) - sum(inherited, ({ stat }) => stat.seconds + stat.childSeconds);
     totals.cpuSeconds +=
       Math.max(
@@ -91,12 +91,16 @@ export class FamilyUsage {
 }
 
 /** Whether an ancestor of an ended process still belongs to the member. */
-function heirOf({ stat: { parent } }: Reading, last: ReadonlyMap<number, Reading>, now: ReadonlyMap<number, Reading>): boolean {
+function hasLivingAncestor(
+  { stat: { parent } }: ProcessReading,
+  last: ReadonlyMap<number, ProcessReading>,
+  now: ReadonlyMap<number, ProcessReading>,
+): boolean {
   const ended = last.get(parent);
-  return now.has(parent) || (ended !== undefined && heirOf(ended, last, now));
+  return now.has(parent) || (ended !== undefined && hasLivingAncestor(ended, last, now));
 }
 
-function readingOf(pid: number, stat: ProcessStat, last: Reading | undefined): Reading {
+function readProcess(pid: number, stat: ProcessStat, last: ProcessReading | undefined): ProcessReading {
   const main = threadTimesOf(pid, pid);
   const times = new Map(main === undefined ? [] : [[pid, main]]);
   const ofMain = (main?.seconds ?? 0) - (last?.times.get(pid)?.seconds ?? 0);

@@ -4,14 +4,14 @@ import type { Family } from '../metrics/exposition.ts';
 import type { TargetName } from '../metrics/record.ts';
 import type { Scrape } from '../metrics/scraper.ts';
 import type { MetricsReceiver } from './metrics-receiver.ts';
-import { otlpMetricsOf, type Reading } from './otlp-metrics.ts';
+import { otlpMetricsOf, type TargetSnapshot } from './otlp-metrics.ts';
 
 /** After its last scrape, a target is shown for this long. Prometheus would keep it for five minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
 
 /** The scrapes of one target in one scenario. Prometheus takes them only in their order. */
 interface Line {
-  latest: Reading;
+  latest: TargetSnapshot;
   /** Whether `latest` has not been sent yet. */
   isWaiting: boolean;
   sending: Promise<void> | undefined;

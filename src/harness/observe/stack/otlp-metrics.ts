@@ -14,7 +14,7 @@ const KIND = { histogram: 0, gauge: 2, sum: 3 } as const;
 const CUMULATIVE = 1;
 const DOUBLE = 1;
 
-export interface Reading {
+export interface TargetSnapshot {
   readonly target: TargetName;
   readonly families: readonly Family[];
   /**
@@ -28,7 +28,7 @@ export interface Reading {
 }
 
 /** Metrics have no unit, because Prometheus would append it to names that end in it already. */
-export function otlpMetricsOf({ target, families, labels, sinceMs, atMs }: Reading): OtlpMetrics {
+export function otlpMetricsOf({ target, families, labels, sinceMs, atMs }: TargetSnapshot): OtlpMetrics {
   const times = { startTime: timeOf(sinceMs), endTime: timeOf(atMs) };
   const attributesOf = (own: string): Attributes => attributes(own, labels);
   const metric = (name: string, help: string, dataPointType: number, points: readonly { labels: string; value: unknown }[]) => ({

@@ -48,7 +48,7 @@ export function spansOfJaeger(json: unknown): ReceivedSpan[] {
       scopeSpans: spans
         .filter(({ processID }) => processID === id)
         .map((own) => ({
-          scope: { name: textOf(own.tags, 'otel.scope.name') ?? textOf(own.tags, 'otel.library.name') },
+          scope: { name: findTag(own.tags, 'otel.scope.name') ?? findTag(own.tags, 'otel.library.name') },
           spans: [otlpOf(own)],
         })),
     })),
@@ -57,7 +57,7 @@ export function spansOfJaeger(json: unknown): ReceivedSpan[] {
 }
 
 function otlpOf({ traceID, spanID, operationName, references, startTime, duration, tags, logs }: z.infer<typeof span>): object {
-  const hasFailed = textOf(tags, 'error') === 'true' || textOf(tags, 'otel.status_code') === 'ERROR';
+  const hasFailed = findTag(tags, 'error') === 'true' || findTag(tags, 'otel.status_code') === 'ERROR';
   const inTrace = references.filter((each) => each.traceID === traceID);
   const parent = inTrace.find(({ refType }) => refType === 'CHILD_OF') ?? inTrace[0];
   return {
@@ -66,16 +66,16 @@ function otlpOf({ traceID, spanID, operationName, references, startTime, duratio
     spanId: spanID.padStart(16, '0'),
     parentSpanId: parent?.spanID.padStart(16, '0'),
     name: operationName,
-    kind: `SPAN_KIND_${textOf(tags, 'span.kind') ?? 'internal'}`,
+    kind: `SPAN_KIND_${findTag(tags, 'span.kind') ?? 'internal'}`,
     startTimeUnixNano: `${startTime}000`,
     endTimeUnixNano: `${startTime + duration}000`,
     attributes: attributesOf(tags.filter(({ key }) => !FIELDS.test(key))),
     events: logs.map(({ timestamp, fields }) => ({
       timeUnixNano: `${timestamp}000`,
-      name: textOf(fields, 'event'),
+      name: findTag(fields, 'event'),
       attributes: attributesOf(fields.filter(({ key }) => key !== 'event')),
     })),
-    status: hasFailed ? { code: 2, message: textOf(tags, 'otel.status_description') } : {},
+    status: hasFailed ? { code: 2, message: findTag(tags, 'otel.status_description') } : {},
   };
 }
 
@@ -87,7 +87,7 @@ function attributesOf(all: Tags): object[] {
   });
 }
 
-function textOf(all: Tags, name: string): string | undefined {
+function findTag(all: Tags, name: string): string | undefined {
   const value = all.find(({ key }) => key === name)?.value;
   return typeof value === 'string' || typeof value === 'boolean' ? String(value) : undefined;
 }

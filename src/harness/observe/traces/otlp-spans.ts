@@ -38,7 +38,7 @@ export function spansOf(request: unknown): ReceivedSpan[] {
     const service = String(resource['service.name'] ?? 'unknown_service');
     const instance = String(resource['service.instance.id'] ?? '');
     for (const [scopeSpans, below] of itemsOf(resourceSpans, 'scopeSpans', `${at}.`)) {
-      const scope = textOf(objectOf(scopeSpans['scope'] ?? {}, `${below}.scope`)['name'] ?? '', `${below}.scope.name`);
+      const scope = parseText(objectOf(scopeSpans['scope'] ?? {}, `${below}.scope`)['name'] ?? '', `${below}.scope.name`);
       for (const [span, place] of itemsOf(scopeSpans, 'spans', `${below}.`))
         spans.push({ ...spanOf(span, place), service, instance, resource, scope });
     }
@@ -59,7 +59,7 @@ function spanOf(fields: Fields, at: string): Span {
   const error = errorOf(fields, at);
   return {
     ...contextOf(fields, at),
-    name: textOf(fields['name'] ?? '', `${at}.name`),
+    name: parseText(fields['name'] ?? '', `${at}.name`),
     kind: kindOf(fields['kind'] ?? 0, `${at}.kind`),
     random: (smallIntegerOf(fields['flags'] ?? 0, `${at}.flags`) & RANDOM) !== 0,
     ...(!isEmptyId(parent) && { parentSpanId: idOf(parent, 8, `${at}.parentSpanId`) }),
@@ -79,7 +79,7 @@ function contextOf(fields: Fields, at: string): SpanContext {
 
 function eventOf(fields: Fields, at: string, startMs: number): SpanEvent {
   return {
-    name: textOf(fields['name'] ?? '', `${at}.name`),
+    name: parseText(fields['name'] ?? '', `${at}.name`),
     timeMs: timeOf(fields['timeUnixNano'] ?? 0, `${at}.timeUnixNano`) || startMs,
     attributes: attributesOf(fields, at),
   };
@@ -88,7 +88,7 @@ function eventOf(fields: Fields, at: string, startMs: number): SpanEvent {
 function errorOf(fields: Fields, at: string): string | undefined {
   const status = objectOf(fields['status'] ?? {}, `${at}.status`);
   if (!STATUS_ERRORS.has(status['code'])) return undefined;
-  return textOf(status['message'] ?? '', `${at}.status.message`) || 'error';
+  return parseText(status['message'] ?? '', `${at}.status.message`) || 'error';
 }
 
 /** A later version of OTLP may have more kinds. */
@@ -129,14 +129,14 @@ function timeOf(value: unknown, at: string): number {
   return Number(text.slice(0, -6)) + Number(text.slice(-6)) / 1e6;
 }
 
-function textOf(value: unknown, at: string): string {
+function parseText(value: unknown, at: string): string {
   if (typeof value !== 'string') throw new OtlpError(`${at} must be text, not ${shown(value)}`);
   return cut(value);
 }
 
 function attributesOf(fields: Fields, at: string): Record<string, AttributeValue> {
   const entries = itemsOf(fields, 'attributes', `${at}.`, MAX_ITEMS).map(([attribute, place]): [string, AttributeValue] => [
-    textOf(attribute['key'] ?? '', `${place}.key`),
+    parseText(attribute['key'] ?? '', `${place}.key`),
     valueOf(attribute['key'], objectOf(attribute['value'] ?? {}, `${place}.value`), `${place}.value`),
   ]);
   const cuts = ['attributes', 'events', 'links'].filter((name) => Array.isArray(fields[name]) && fields[name].length > MAX_ITEMS);
@@ -156,12 +156,12 @@ function valueOf(key: unknown, any: Fields, at: string): AttributeValue {
 /** Accepts lists and maps too, which are shown as JSON. */
 function plainOf(any: Fields, at: string, depth: number): AttributeValue | object {
   const { stringValue, boolValue, intValue, doubleValue, arrayValue, kvlistValue, bytesValue } = any;
-  if (isGiven(stringValue)) return textOf(stringValue, `${at}.stringValue`);
+  if (isGiven(stringValue)) return parseText(stringValue, `${at}.stringValue`);
   if (isGiven(boolValue)) return boolValue === true;
   if (isGiven(intValue)) return integerOf(intValue, `${at}.intValue`);
   if (isGiven(doubleValue)) return numberOf(doubleValue, `${at}.doubleValue`);
   if (isGiven(bytesValue))
-    return cut(Buffer.isBuffer(bytesValue) ? bytesValue.toString('base64') : textOf(bytesValue, `${at}.bytesValue`));
+    return cut(Buffer.isBuffer(bytesValue) ? bytesValue.toString('base64') : parseText(bytesValue, `${at}.bytesValue`));
   if (depth === 0) return '…';
   if (isGiven(arrayValue))
     return itemsOf(objectOf(arrayValue, `${at}.arrayValue`), 'values', `${at}.`, MAX_CHARACTERS / 2).map(([item, place]) =>
@@ -171,7 +171,7 @@ function plainOf(any: Fields, at: string, depth: number): AttributeValue | objec
   const entries = itemsOf(objectOf(kvlistValue, `${at}.kvlistValue`), 'values', `${at}.`, MAX_CHARACTERS / 2);
   return Object.fromEntries(
     entries.map(([entry, place]) => [
-      textOf(entry['key'] ?? '', `${place}.key`),
+      parseText(entry['key'] ?? '', `${place}.key`),
       plainOf(objectOf(entry['value'] ?? {}, place), place, depth - 1),
     ]),
   );

@@ -65,23 +65,23 @@ export function statementOf(span: ReceivedSpan): string | undefined {
   // A query in JSON has its values everywhere.
   if (query !== undefined && !/^\s*[[{]/.test(query)) return sqlWithoutLiterals(query, database);
   if (database === undefined && query === undefined) return undefined;
-  const operation = textOf(span, 'db.operation.name', 'db.operation');
-  const collection = textOf(span, 'db.collection.name', 'db.sql.table', 'db.mongodb.collection');
+  const operation = firstAttribute(span, 'db.operation.name', 'db.operation');
+  const collection = firstAttribute(span, 'db.collection.name', 'db.sql.table', 'db.mongodb.collection');
   const both = operation !== undefined && collection !== undefined ? `${operation} ${collection}` : undefined;
-  return nameWithoutLiterals(textOf(span, 'db.query.summary') ?? both ?? span.name);
+  return nameWithoutLiterals(firstAttribute(span, 'db.query.summary') ?? both ?? span.name);
 }
 
 /** What a server span handled, such as 'GET /orders/:id' or 'shop.Cart/Add'. */
 export function routeOf(span: ReceivedSpan): string {
   const [method, path] = [methodOf(span), pathOf(span)];
-  const route = textOf(span, 'http.route') ?? (path && pathWithoutLiterals(path));
+  const route = firstAttribute(span, 'http.route') ?? (path && pathWithoutLiterals(path));
   return procedureOf(span) ?? (route === undefined ? nameWithoutLiterals(span.name) : `${method ?? ''} ${route}`.trim());
 }
 
 /** Addresses and ports differ from run to run, so only the name of a host is a part of the name. */
 function callOf(span: ReceivedSpan): string {
   const path = pathOf(span);
-  const route = textOf(span, 'url.template') ?? (path && pathWithoutLiterals(path));
+  const route = firstAttribute(span, 'url.template') ?? (path && pathWithoutLiterals(path));
   if (route === undefined) return procedureOf(span) ?? nameWithoutLiterals(span.name);
   const host = hostOf(span) ?? '';
   const isName = host !== 'localhost' && isIP(host.replaceAll(/[[\]]/g, '')) === 0;
@@ -89,41 +89,41 @@ function callOf(span: ReceivedSpan): string {
 }
 
 function procedureOf(span: ReceivedSpan): string | undefined {
-  const [service, method] = [textOf(span, 'rpc.service'), textOf(span, 'rpc.method')];
+  const [service, method] = [firstAttribute(span, 'rpc.service'), firstAttribute(span, 'rpc.method')];
   return service === undefined || method === undefined ? method : `${service}/${method}`;
 }
 
 function peerOf(span: ReceivedSpan): string | undefined {
-  const [host, port] = [hostOf(span), textOf(span, 'server.port', 'net.peer.port') ?? urlOf(span)?.port];
-  return textOf(span, 'service.peer.name', 'peer.service') ?? (host && port ? `${host}:${port}` : host);
+  const [host, port] = [hostOf(span), firstAttribute(span, 'server.port', 'net.peer.port') ?? urlOf(span)?.port];
+  return firstAttribute(span, 'service.peer.name', 'peer.service') ?? (host && port ? `${host}:${port}` : host);
 }
 
 function hostOf(span: ReceivedSpan): string | undefined {
-  return textOf(span, 'server.address', 'net.peer.name') ?? urlOf(span)?.hostname;
+  return firstAttribute(span, 'server.address', 'net.peer.name') ?? urlOf(span)?.hostname;
 }
 
 function pathOf(span: ReceivedSpan): string | undefined {
-  return textOf(span, 'url.path', 'http.target') ?? urlOf(span)?.pathname;
+  return firstAttribute(span, 'url.path', 'http.target') ?? urlOf(span)?.pathname;
 }
 
 function urlOf(span: ReceivedSpan): URL | undefined {
-  return URL.parse(textOf(span, 'url.full', 'http.url') ?? '') ?? undefined;
+  return URL.parse(firstAttribute(span, 'url.full', 'http.url') ?? '') ?? undefined;
 }
 
 function methodOf(span: ReceivedSpan): string | undefined {
-  return textOf(span, 'http.request.method', 'http.method');
+  return firstAttribute(span, 'http.request.method', 'http.method');
 }
 
 function databaseOf(span: ReceivedSpan): string | undefined {
-  return textOf(span, 'db.system.name', 'db.system');
+  return firstAttribute(span, 'db.system.name', 'db.system');
 }
 
 function queryOf(span: ReceivedSpan): string | undefined {
-  return textOf(span, 'db.query.text', 'db.statement');
+  return firstAttribute(span, 'db.query.text', 'db.statement');
 }
 
 function httpStatusOf(span: ReceivedSpan): number {
-  return Number(textOf(span, 'http.response.status_code', 'http.status_code') ?? 0);
+  return Number(firstAttribute(span, 'http.response.status_code', 'http.status_code') ?? 0);
 }
 
 export function hasFailed(span: ReceivedSpan): boolean {
@@ -136,13 +136,13 @@ const UNANSWERED: ReadonlySet<string> = new Set(['1', '4', '14', 'CANCELLED', 'D
 /** Whether a call failed without an answer, so that the other side may have gone on working. */
 export function wasGivenUp(span: ReceivedSpan): boolean {
   if (span.kind !== 'client' || !hasFailed(span) || httpStatusOf(span) > 0) return false;
-  const status = textOf(span, 'rpc.status_code', 'rpc.response.status_code', 'rpc.grpc.status_code');
+  const status = firstAttribute(span, 'rpc.status_code', 'rpc.response.status_code', 'rpc.grpc.status_code');
   return status === undefined || UNANSWERED.has(status);
 }
 
 /** The layer of a web framework that a span stands for, if any. */
 export function layerOf(span: ReceivedSpan): 'middleware' | 'routing' | undefined {
-  const type = textOf(span, ...FRAMEWORKS);
+  const type = firstAttribute(span, ...FRAMEWORKS);
   if (type === undefined || span.kind !== 'internal') return undefined;
   return type === 'middleware' && !/anonymous|patched/.test(span.name) ? 'middleware' : 'routing';
 }
@@ -160,7 +160,7 @@ const FRAMEWORKS: readonly string[] = [
 ].map((name) => `${name}.type`);
 
 /** The first of these attributes that the span has, unless it is empty. */
-function textOf({ attributes }: ReceivedSpan, ...names: readonly string[]): string | undefined {
+function firstAttribute({ attributes }: ReceivedSpan, ...names: readonly string[]): string | undefined {
   const value = names.map((name) => attributes[name]).find((each) => each !== undefined && each !== '');
   return value === undefined ? undefined : String(value);
 }

@@ -197,7 +197,7 @@ function suiteLines({ name, startedAt, durationMs, properties = {}, ...suite }: 
     time: seconds(durationMs),
   });
   // Ant's schema has no place in a case for what a passed one observed.
-  const observed = having('passed').map((each) => `${each.name}: ${textOf(each) || 'yes'}`);
+  const observed = having('passed').map((each) => `${each.name}: ${joinCaseLines(each) || 'yes'}`);
   return [
     `  <testsuite${head}>`,
     '    <properties>',
@@ -217,12 +217,12 @@ function caseLine(each: Case, classname: string): string {
   const { name, outcome, durationMs = 0 } = each;
   const head = `    <testcase${attributes({ classname, name, time: seconds(durationMs) })}`;
   if (outcome === 'passed') return `${head}/>`;
-  const text = textOf(each);
+  const text = joinCaseLines(each);
   const details = attributes({ message: text.split('\n', 1).join(''), ...(outcome !== 'skipped' && { type: outcome }) });
   return `${head}><${outcome}${details}>${escaped(text)}</${outcome}></testcase>`;
 }
 
-function textOf({ lines }: Case): string {
+function joinCaseLines({ lines }: Case): string {
   return lines.filter((line) => line !== undefined).join('\n');
 }
 

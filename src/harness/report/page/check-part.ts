@@ -8,7 +8,7 @@ import type { CheckResult, ScenarioResult } from '../../result/schema.ts';
 import type { FileLink } from './file-link.ts';
 import { markup, type Part } from './markup.ts';
 import { dataTable, numberColumns, type Row } from './tables.ts';
-import { LOOKS } from '../text/verdict-lines.ts';
+import { VERDICT_MARKS } from '../text/verdict-lines.ts';
 
 export function checkPart({ checks, historyFiles }: ScenarioResult, link: FileLink): Part {
   if (checks.length === 0) return undefined;
@@ -21,7 +21,7 @@ ${historyFiles.length > 0 && markup`<p class="note">Histories: ${historyFiles.ma
 
 function checkRow(check: CheckResult): Row {
   const { verdict, operations, durationMs, counts, reason } = check;
-  const { symbol, mood } = LOOKS[verdict];
+  const { symbol, mood } = VERDICT_MARKS[verdict];
   return {
     mood,
     cells: [

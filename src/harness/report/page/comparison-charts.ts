@@ -9,7 +9,7 @@ import type { ChartData, ChartSeries } from './client/chart-data.ts';
 import { successTimes } from './key-figures.ts';
 import { markup, type Part } from './markup.ts';
 import { momentsOf, percentileChart, type Point, pointsEvery, rate, worst } from './scenario-charts.ts';
-import { lookOf } from './shades.ts';
+import { seriesStyle } from './shades.ts';
 
 export interface Side {
   /** Such as 'base'. */
@@ -22,13 +22,13 @@ export interface Side {
 const MAX_POINTS = 600;
 
 /** The base is grey, so that the heads stand out. */
-function sideLook({ label, number }: Side): Omit<ChartSeries, 'values'> {
-  return { label, ...(number === 0 ? { colour: 'e', style: 'dashed' } : lookOf(number - 1)) };
+function sideStyle({ label, number }: Side): Omit<ChartSeries, 'values'> {
+  return { label, ...(number === 0 ? { colour: 'e', style: 'dashed' } : seriesStyle(number - 1)) };
 }
 
 /** @param sides the base first */
 export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
-  const curves = sides.map((side) => ({ ...sideLook(side), times: successTimes(side.scenario) }));
+  const curves = sides.map((side) => ({ ...sideStyle(side), times: successTimes(side.scenario) }));
   const spread = [
     ...distributionChart(sides).map((chart) => charts.add(chart, 'share of the successes after the warm-up')),
     ...percentileChart('Response time by percentile', curves).map((chart) => charts.add(chart)),
@@ -60,7 +60,7 @@ function distributionChart(sides: readonly Side[]): ChartData[] {
   const series = sides.map((side, number): ChartSeries => {
     const own = counts[number] as number[];
     const total = sum(own);
-    return { ...sideLook(side), style: 'area', values: buckets.map((bucket) => roundNumber((own[bucket] as number) / total)) };
+    return { ...sideStyle(side), style: 'area', values: buckets.map((bucket) => roundNumber((own[bucket] as number) / total)) };
   });
   const at = buckets.map((bucket) => roundNumber(Math.sqrt(edgeMs(bucket) * edgeMs(bucket + 1))));
   return [{ title: 'Response times', x: 'duration', unit: 'share', scale: 'linear', height: 250, at, series }];
@@ -76,7 +76,7 @@ function courseCharts(sides: readonly Side[], charts: ChartPlaces): ChartData[] 
   const group = charts.addGroup({ ...moments, endS: longestMs / 1_000, leaders: [] });
   const chart = (title: string, unit: 'ms' | 'per second', value: (point: Point) => number | null): ChartData[] => {
     const series = sides.map((side, number) => ({
-      ...sideLook(side),
+      ...sideStyle(side),
       values: at.map((_, place) => {
         const point = points[number]?.[place];
         return point === undefined ? null : value(point);

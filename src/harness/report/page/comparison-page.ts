@@ -12,9 +12,9 @@ import {
   sideText,
   speedText,
   verdictCounts,
-} from '../text/comparison-words.ts';
+} from '../text/comparison-format.ts';
 import { plainDeep } from '../text/text.ts';
-import { LOOKS } from '../text/verdict-lines.ts';
+import { VERDICT_MARKS } from '../text/verdict-lines.ts';
 import type { Comparison, Measurement } from '../../result/comparison.ts';
 import type { Run } from '../../result/schema.ts';
 import { ChartPlaces } from './chart-places.ts';
@@ -129,7 +129,7 @@ ${dataTable(`Times of ${label}`, columns, rows)}</section>`;
 function verdictOf({ verdict, reason }: Measurement): Part {
   const isChange = verdict === 'slower' || verdict === 'faster';
   return [
-    isChange ? markup`<strong class="${LOOKS[verdict].mood}">${verdict}</strong>` : verdict,
+    isChange ? markup`<strong class="${VERDICT_MARKS[verdict].mood}">${verdict}</strong>` : verdict,
     reason !== undefined && markup`<span class="note">: ${reason}</span>`,
   ];
 }

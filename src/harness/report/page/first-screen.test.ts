@@ -9,7 +9,7 @@ import { renderComparisonPage } from './comparison-page.ts';
 import { findingsPart } from './findings-part.ts';
 import { markup } from './markup.ts';
 import { renderContent } from './page.ts';
-import { lookOf } from './shades.ts';
+import { seriesStyle } from './shades.ts';
 import { HARM, troubledRun } from './testing/runs.ts';
 
 const [STEADY] = sampleRun().scenarios as [ScenarioResult];
@@ -114,7 +114,7 @@ describe('charts', () => {
   });
 
   test('no two lines of one look the same', () => {
-    expect(new Set(Array.from({ length: 24 }, (_, number) => JSON.stringify(lookOf(number)))).size).toBe(24);
+    expect(new Set(Array.from({ length: 24 }, (_, number) => JSON.stringify(seriesStyle(number)))).size).toBe(24);
     for (const { title, series } of shown({}, troubledRun().scenarios[1]).data.charts)
       expect(new Set(series.map(({ colour, style }) => colour + style)).size, title).toBe(series.length);
   });

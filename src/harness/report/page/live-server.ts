@@ -42,14 +42,14 @@ export interface LiveView {
 }
 
 /** Returns the current state of the run. */
-export type Look = () => LiveView;
+export type GetLiveView = () => LiveView;
 
 export class LiveServer {
   readonly #server: Server;
   readonly #port: number;
   readonly #clock: Clock;
   readonly #viewers = new Set<ServerResponse>();
-  #look: Look | undefined;
+  #getView: GetLiveView | undefined;
   #page = { text: '', madeAtMs: -Infinity };
   #stop: Cancel = () => {};
   #isHeld = false;
@@ -84,9 +84,9 @@ export class LiveServer {
     return `http://${HOST}:${this.#port}/`;
   }
 
-  /** @param look called at most once per second, and only while a page is open */
-  show(look: Look): void {
-    this.#look = look;
+  /** @param getView called at most once per second, and only while a page is open */
+  show(getView: GetLiveView): void {
+    this.#getView = getView;
     const wait = (delayMs: number) => {
       this.#stop = this.#clock.scheduleBackground(delayMs, () => {
         const beganMs = this.#clock.now();
@@ -99,7 +99,7 @@ export class LiveServer {
 
   /** Sends the current state to all open pages. */
   update(): void {
-    if (this.#look !== undefined && this.#viewers.size > 0) this.#send(this.#look);
+    if (this.#getView !== undefined && this.#viewers.size > 0) this.#send(this.#getView);
   }
 
   /** Pauses regular updates, so that they do not disturb a measurement. `update` still works. */
@@ -128,8 +128,8 @@ export class LiveServer {
     // Blocks DNS rebinding: a foreign page sends its own host name.
     if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and answers to no other name`);
     else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'only GET');
-    else if (this.#look === undefined) refuse(response, 503, 'the run has not begun');
-    else if (url === '/') this.#sendPage(this.#look, response);
+    else if (this.#getView === undefined) refuse(response, 503, 'the run has not begun');
+    else if (url === '/') this.#sendPage(this.#getView, response);
     else if (url === '/events') this.#follow(response);
     else refuse(response, 404, `there is only ${this.address}`);
   }
@@ -140,10 +140,10 @@ export class LiveServer {
   }
 
   /** Builds at most one page per second, because the load needs this machine too. */
-  #sendPage(look: Look, response: ServerResponse): void {
+  #sendPage(getView: GetLiveView, response: ServerResponse): void {
     const nowMs = this.#clock.now();
     try {
-      if (nowMs - this.#page.madeAtMs >= PERIOD_MS) this.#page = { text: renderPage(...optionsOf(look())), madeAtMs: nowMs };
+      if (nowMs - this.#page.madeAtMs >= PERIOD_MS) this.#page = { text: renderPage(...optionsOf(getView())), madeAtMs: nowMs };
     } catch (error) {
       refuse(response, 500, `the page cannot be made: ${errorMessage(error)}`);
       return;
@@ -163,9 +163,9 @@ export class LiveServer {
     response.on('close', () => this.#viewers.delete(response));
   }
 
-  #send(look: Look): void {
+  #send(getView: GetLiveView): void {
     try {
-      const view = look();
+      const view = getView();
       const isOver = view.live.kind === 'over';
       const event: LiveEvent = { ...renderContent(...optionsOf(view)), isOver };
       const text = `data: ${JSON.stringify(event)}\n\n`;

@@ -1,6 +1,6 @@
 // The errors and warnings that members logged, by pattern.
 
-import { logTimesWords } from '../text/member-words.ts';
+import { logTimesWords } from '../text/member-format.ts';
 import type { LogPattern } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { FileLink } from './file-link.ts';

@@ -7,7 +7,7 @@ import type { ChartData } from './client/chart-data.ts';
 import { markup, type Part } from './markup.ts';
 import { onLog } from './scenario-charts.ts';
 import type { ScenarioContext } from './scenario-context.ts';
-import { lookOf } from './shades.ts';
+import { seriesStyle } from './shades.ts';
 
 /** Absent if the scenario has one operation only. An operation looks the same in every chart. */
 export function operationsPart({ operationTimelines, durationMs }: ScenarioResult, { charts, group }: ScenarioContext): Part {
@@ -34,7 +34,7 @@ export function operationsPart({ operationTimelines, durationMs }: ScenarioResul
       at: Array.from({ length }, (_, at) => ((at + 0.5) * intervalMs) / 1_000),
       series: operations.map((each, number) => ({
         label: `${hasLoads ? `${each.load}: ` : ''}${each.isStep === true ? 'step ' : ''}${each.operation}`,
-        ...lookOf(number),
+        ...seriesStyle(number),
         values: Array.from({ length }, (_, at) => shown(each[of][at])),
       })),
     };

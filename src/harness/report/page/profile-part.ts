@@ -1,7 +1,7 @@
 // The CPU profiles of members: their hottest functions, and a place for a flame graph.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { placeOf } from '../text/member-words.ts';
+import { placeOf } from '../text/member-format.ts';
 import { formatShare } from '../../../runtime/numbers.ts';
 import type { MemberProfile } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';

@@ -1,6 +1,6 @@
 // What the members used, as a table and as charts on the run's clock.
 
-import { resourceRows } from '../text/member-words.ts';
+import { resourceRows } from '../text/member-format.ts';
 import { formatBytes, formatCount, plural } from '../../../runtime/numbers.ts';
 import type { MemberFigure, MemberResources } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -8,7 +8,7 @@ import { anchorOf } from './anchors.ts';
 import type { ChartData, ChartSeries } from './client/chart-data.ts';
 import { markup, type Part } from './markup.ts';
 import type { ScenarioContext } from './scenario-context.ts';
-import { lookOf } from './shades.ts';
+import { seriesStyle } from './shades.ts';
 import { dataTable, numberColumns } from './tables.ts';
 
 interface Drawing {
@@ -68,7 +68,7 @@ export function resourcePart(scenario: ScenarioResult, { charts, group, number, 
   const drawings = (Object.entries(DRAWINGS) as [MemberFigure, Drawing][]).map(([figure, drawing]) => {
     // A member has the same colour in every chart.
     const series = all.flatMap(({ member, at: own, figures: { [figure]: values } }, place) =>
-      values === undefined ? [] : [{ label: member, ...lookOf(place), values: valuesAt(at, own, values) }],
+      values === undefined ? [] : [{ label: member, ...seriesStyle(place), values: valuesAt(at, own, values) }],
     );
     return draw(figure, drawing, series);
   });

@@ -16,7 +16,7 @@ import {
   type Second,
 } from '../../result/schema.ts';
 import type { ChartData, ChartRequest, ChartSeries, ColourName, Moments } from './client/chart-data.ts';
-import { lookOf } from './shades.ts';
+import { seriesStyle } from './shades.ts';
 import { violationMs } from './violation-part.ts';
 
 /** Minimum value on a log axis: one microsecond, in milliseconds. */
@@ -167,8 +167,8 @@ export function percentileChart(
   const doublings = Math.floor(Math.log2(Math.max(1, most / SAMPLES_ABOVE)) * POINTS_PER_DOUBLING);
   if (doublings < POINTS_PER_DOUBLING) return [];
   const rarities = Array.from({ length: doublings + 1 }, (_, step) => 2 ** (step / POINTS_PER_DOUBLING));
-  const series = curves.map(({ times, ...look }) => ({
-    ...look,
+  const series = curves.map(({ times, ...appearance }) => ({
+    ...appearance,
     values: rarities.map((rarity) => onLog(toMs(times.percentile(100 * (1 - 1 / rarity))))),
   }));
   const at = rarities.map((rarity) => Number(rarity.toPrecision(5)));
@@ -220,7 +220,7 @@ export function instrumentCharts(
       const byStart = new Map(moments.map((moment) => [moment.atMs, moment]));
       return {
         label: generators.length === 1 ? label : `${label}, generator ${generator}`,
-        colour: lookOf(label.startsWith('event') && generators.length === 1 ? 1 : number).colour,
+        colour: seriesStyle(label.startsWith('event') && generators.length === 1 ? 1 : number).colour,
         style: label.startsWith('event') ? 'dashed' : 'line',
         values: starts.map((start) => rounded(value(byStart.get(start) ?? NO_MOMENT))),
       };
@@ -253,7 +253,7 @@ export function memberCharts({ memberMetrics = [] }: Pick<ScenarioResult, 'membe
       at: at.map(seconds),
       series: all.map(({ member, labels, values }, number) => ({
         label: labels === undefined ? member : `${member} ${labels}`,
-        ...lookOf(number),
+        ...seriesStyle(number),
         values: values.map((value) => rounded(value ?? undefined)),
       })),
     }));

@@ -6,8 +6,8 @@ import type { ChartSeries, Shade } from './client/chart-data.ts';
 const SHADES: readonly Shade[] = ['a', 'b', 'd', 'c', 'g', 'f', 'h', 'e'];
 const STYLES = ['line', 'dashed', 'dotted'] as const;
 
-/** Returns the look of a chart's series with this index. The first 24 all differ. */
-export function lookOf(number: number): Pick<ChartSeries, 'colour' | 'style'> {
+/** Returns the colour and line style of a chart's series with this index. The first 24 all differ. */
+export function seriesStyle(number: number): Pick<ChartSeries, 'colour' | 'style'> {
   return {
     colour: SHADES[number % SHADES.length] as Shade,
     style: STYLES[Math.floor(number / SHADES.length) % STYLES.length] as ChartSeries['style'],

@@ -2,9 +2,9 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { formatPercent } from '../../../runtime/numbers.ts';
-import { stepText } from '../text/comparison-words.ts';
+import { stepText } from '../text/comparison-format.ts';
 import { plainDeep } from '../text/text.ts';
-import { trendName, trendValueText } from '../text/trend-words.ts';
+import { trendName, trendValueText } from '../text/trend-format.ts';
 import type { Trend, TrendPoint, Trends } from '../../result/trends.ts';
 import { ChartPlaces } from './chart-places.ts';
 import type { ChartData } from './client/chart-data.ts';

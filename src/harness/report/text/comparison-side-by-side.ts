@@ -2,7 +2,7 @@
 
 import type { Comparison, Measurement } from '../../result/comparison.ts';
 import type { ComparisonTextOptions } from './comparison-text.ts';
-import { quantityText, ratioText, sideText } from './comparison-words.ts';
+import { quantityText, ratioText, sideText } from './comparison-format.ts';
 import { type Cell, hang, layoutOf, plainDeep, rule, table } from './text.ts';
 
 /** Effects below this are shown only on request. */

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { RANK, type ScreenPart } from './fit-screen.ts';
-import { logTimesWords, placeOf, resourceRows } from './member-words.ts';
+import { logTimesWords, placeOf, resourceRows } from './member-format.ts';
 import { formatShare } from '../../../runtime/numbers.ts';
 import { hang, type Style, table } from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';

@@ -70,23 +70,23 @@ const REPEATABLE: readonly (string | undefined)[] = ['run', 'http', 'grpc'];
 
 /** Returns a command that repeats a scenario with the same seed. */
 export function runAgain(
-  { command: [name = '', ...words] }: Pick<Run, 'command'>,
+  { command: [name = '', ...args] }: Pick<Run, 'command'>,
   scenario: Pick<ScenarioResult, 'name' | 'seed'>,
 ): string {
-  const same = REPEATABLE.includes(name) ? [name, ...withoutSeedAndFile(words)] : ['run', scenario.name];
+  const same = REPEATABLE.includes(name) ? [name, ...withoutSeedAndFile(args)] : ['run', scenario.name];
   return commandLine([...same, '--seed', String(scenario.seed)]);
 }
 
 /** Returns a windtunnel command that can be pasted into a shell. */
-export function commandLine(words: readonly string[]): string {
-  return ['npx --no-install windtunnel', ...words.map(quoted)].join(' ');
+export function commandLine(args: readonly string[]): string {
+  return ['npx --no-install windtunnel', ...args.map(quoted)].join(' ');
 }
 
 /** The file that --write created exists now, so the flag would fail. */
-function withoutSeedAndFile(words: readonly string[]): string[] {
-  return words.filter((word, at) => !/^--(seed|write)(=|$)/.test(word) && !/^--(seed|write)$/.test(words[at - 1] ?? ''));
+function withoutSeedAndFile(args: readonly string[]): string[] {
+  return args.filter((arg, at) => !/^--(seed|write)(=|$)/.test(arg) && !/^--(seed|write)$/.test(args[at - 1] ?? ''));
 }
 
-function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+function quoted(arg: string): string {
+  return /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`;
 }

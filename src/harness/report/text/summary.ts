@@ -1,7 +1,7 @@
 // The terminal summary of a run: the measurements in k6's order, the verdicts, and what to do next.
 
 import { medianOf } from '../../../runtime/median.ts';
-import { instructionsText } from './comparison-words.ts';
+import { instructionsText } from './comparison-format.ts';
 import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './headline.ts';

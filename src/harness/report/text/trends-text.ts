@@ -3,9 +3,9 @@
 import { plural, formatPercent } from '../../../runtime/numbers.ts';
 import type { Trend, Trends } from '../../result/trends.ts';
 import { bar } from './bars.ts';
-import { stepText } from './comparison-words.ts';
+import { stepText } from './comparison-format.ts';
 import { type Cell, hang, joinSections, layoutOf, plainDeep, rule, type Style, table, type TextOptions } from './text.ts';
-import { trendName, trendValueText } from './trend-words.ts';
+import { trendName, trendValueText } from './trend-format.ts';
 
 /** Maximum number of points in a sparkline. Shows the latest. */
 const MAX_BARS = 24;

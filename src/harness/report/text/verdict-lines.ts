@@ -20,7 +20,7 @@ export interface ShownVerdict {
   readonly words: string;
 }
 
-export const LOOKS: Record<Verdict, { readonly symbol: Marker; readonly mood: Mood }> = {
+export const VERDICT_MARKS: Record<Verdict, { readonly symbol: Marker; readonly mood: Mood }> = {
   passed: { symbol: '✓', mood: 'good' },
   failed: { symbol: '✗', mood: 'bad' },
   invalid: { symbol: '!', mood: 'bad' },
@@ -43,13 +43,13 @@ const VERDICT_WIDTH = 'inconclusive'.length;
 export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
   const { fast, correct, nodes, explained, changed } = scenario.verdicts;
   return [
-    { question: 'fast?', verdict: fast, ...LOOKS[fast], words: fastWords(scenario) },
-    { question: 'correct?', verdict: correct, ...LOOKS[correct], words: correctWords(scenario) },
+    { question: 'fast?', verdict: fast, ...VERDICT_MARKS[fast], words: fastWords(scenario) },
+    { question: 'correct?', verdict: correct, ...VERDICT_MARKS[correct], words: correctWords(scenario) },
     ...(nodes === undefined
       ? []
-      : [{ question: 'nodes?', verdict: nodes, ...LOOKS[nodes], words: nodesWords(scenario) } as const]),
-    { question: 'explained?', verdict: explained, ...LOOKS[explained], words: explainedWords(scenario) },
-    { question: 'changed?', verdict: changed, ...LOOKS[changed], words: CHANGED[changed] },
+      : [{ question: 'nodes?', verdict: nodes, ...VERDICT_MARKS[nodes], words: nodesWords(scenario) } as const]),
+    { question: 'explained?', verdict: explained, ...VERDICT_MARKS[explained], words: explainedWords(scenario) },
+    { question: 'changed?', verdict: changed, ...VERDICT_MARKS[changed], words: CHANGED[changed] },
   ];
 }
 
@@ -57,7 +57,7 @@ export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
 export function askedVerdicts(scenario: ScenarioResult): Pick<ShownVerdict, 'symbol' | 'mood' | 'words'>[] {
   const { correct } = scenario.verdicts;
   if (correct === 'unchecked') return ownCheckWords(scenario).map((words) => ({ symbol: '·', mood: 'faint', words }));
-  return [{ ...LOOKS[correct], words: `${correct === 'valid' ? 'correct: ' : ''}${correctWords(scenario)}` }];
+  return [{ ...VERDICT_MARKS[correct], words: `${correct === 'valid' ? 'correct: ' : ''}${correctWords(scenario)}` }];
 }
 
 export function verdictLines(scenario: ScenarioResult, style: Style, width: number): string[] {

@@ -5,7 +5,7 @@ import type { MemberResources } from '../../../result/members.ts';
 import { type Detection, type Detector, type Evidence, isBeyondNoise, matters, silentSteps } from '../detector.ts';
 import { largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { readingsOf } from '../usage.ts';
-import { hotFunction, named, profileOf, time } from '../words.ts';
+import { hotFunction, named, profileOf, time } from '../format.ts';
 
 /** Processor time is known by the second, so a shorter stretch drowns in the ordinary work. */
 const MIN_STALL_MS = 100;

@@ -5,7 +5,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { exceptionsOf } from '../../traces/exceptions.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
 import { overlapMs } from '../intervals.ts';
-import { failureCount, failureWords, named } from '../words.ts';
+import { failureCount, failureWords, named } from '../format.ts';
 
 /** Codes with which a server says that it failed, and not why. */
 export const SERVER_ERROR = /^(HTTP_5\d\d|(GRPC_)?(INTERNAL|UNKNOWN))$/;

@@ -20,7 +20,7 @@ import {
 import { type Interval, largestOf, lengthOf, meanAtOnce, mostAtOnce } from '../intervals.ts';
 import { hiddenQueueOf, hiddenQueueWords, holderOf, holderWords, limitOf } from '../queues.ts';
 import { isStrained, meanOf, membersOf, readingsOf } from '../usage.ts';
-import { failureWords, named, time } from '../words.ts';
+import { failureWords, named, time } from '../format.ts';
 
 /** How pools say that they gave up: pg, SQLAlchemy, psycopg, HikariCP, Knex, Prisma, Rails and others. */
 const GAVE_UP =

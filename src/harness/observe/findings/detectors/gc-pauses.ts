@@ -8,7 +8,7 @@ import { isStrained, meanOf, readingsOf } from '../usage.ts';
 import { formatBytes } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { stepsHeldUpBy } from './saturated-cpu.ts';
-import { named, percent, profileOf, time } from '../words.ts';
+import { named, percent, profileOf, time } from '../format.ts';
 
 const HEAVY_OF_ALL_TIME = 0.2;
 /** A busy machine stretches a healthy service's collections, but its other work just as much. */

@@ -6,8 +6,8 @@ import type { MemberResources } from '../../../result/members.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
 import { type Interval, largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { isStore } from '../service-names.ts';
-import { type Reading, readingsOf } from '../usage.ts';
-import { named, time } from '../words.ts';
+import { type UsageReading, readingsOf } from '../usage.ts';
+import { named, time } from '../format.ts';
 
 const MIB = 2 ** 20;
 /** A young runtime grows by tens of megabytes while it compiles and sizes its heap. That ends. */
@@ -79,18 +79,20 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
   ];
 }
 
-function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', during: Interval): Reading[] {
+function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', during: Interval): UsageReading[] {
   return readingsOf(member, figure, [during]).filter(({ toMs }) => toMs <= during.toMs + 100);
 }
 
 /** Follows the lowest reading of each fifth, since garbage comes and goes above it. */
-function steadyGrowthOf(readings: readonly Reading[]): { first: Reading; last: Reading; bytes: number } | undefined {
+function steadyGrowthOf(
+  readings: readonly UsageReading[],
+): { first: UsageReading; last: UsageReading; bytes: number } | undefined {
   const floors = [...Map.groupBy(readings, (_, at) => Math.floor((5 * at) / readings.length)).values()].map((fifth) =>
     fifth.reduce((a, b) => (b.value < a.value ? b : a)),
   );
   const [first, last] = [floors[0], floors[4]];
   if (first === undefined || last === undefined) return undefined;
-  const slopeOf = (from: Reading, to: Reading): number => (to.value - from.value) / (to.toMs - from.toMs);
+  const slopeOf = (from: UsageReading, to: UsageReading): number => (to.value - from.value) / (to.toMs - from.toMs);
   const slope = slopeOf(first, last);
   const isSteady = slope > 0 && floors.slice(1).every((floor, at) => slopeOf(floors[at] ?? floor, floor) >= 0.3 * slope);
   return isSteady ? { first, last, bytes: last.value - first.value } : undefined;

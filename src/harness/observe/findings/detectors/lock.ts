@@ -17,7 +17,7 @@ import { hiddenQueueOf, hiddenQueueWords, holderOf, turnMs } from '../queues.ts'
 import type { Step } from '../samples.ts';
 import type { Execution } from '../span-log.ts';
 import { meanOf } from '../usage.ts';
-import { named, time } from '../words.ts';
+import { named, time } from '../format.ts';
 
 const ASKS_FOR_LOCK =
   /\bFOR (NO KEY |KEY )?(UPDATE|SHARE)\b|^LOCK\b|advisory_(xact_)?lock|\bGET_LOCK\b|\bUPDLOCK\b|^BEGIN (IMMEDIATE|EXCLUSIVE)/i;

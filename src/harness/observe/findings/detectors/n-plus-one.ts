@@ -6,7 +6,7 @@ import { costOf, type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE
 import { extentOf, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
-import { named, time } from '../words.ts';
+import { named, time } from '../format.ts';
 
 const MIN_CALLS = 10;
 /** So many calls are a mistake even where the database is next door, and answers at once. */

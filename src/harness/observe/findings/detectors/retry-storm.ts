@@ -9,7 +9,7 @@ import { extentOf, largestOf, overlapMs, quantileOf } from '../intervals.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Step } from '../samples.ts';
 import type { Execution } from '../span-log.ts';
-import { named, percent, time } from '../words.ts';
+import { named, percent, time } from '../format.ts';
 
 /** Occasional retries are what they are for. A storm adds at least this share to the calls. */
 const MIN_EXTRA = 0.3;

@@ -9,7 +9,7 @@ import { holderOf } from '../queues.ts';
 import type { Step } from '../samples.ts';
 import { isStore } from '../service-names.ts';
 import { isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
-import { hotFunction, named, percent, profileOf, time } from '../words.ts';
+import { hotFunction, named, percent, profileOf, time } from '../format.ts';
 
 /** Processor time for one request that no starved but healthy service reaches. */
 const HEAVY_REQUEST_MS = 30;

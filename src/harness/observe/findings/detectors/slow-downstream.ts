@@ -2,7 +2,7 @@
 
 import { type Detection, type Detector, type Evidence, type Group, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';
-import { named } from '../words.ts';
+import { named } from '../format.ts';
 
 export const slowDownstream: Detector = {
   kind: 'slow-downstream',

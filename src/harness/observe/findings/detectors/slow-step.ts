@@ -2,7 +2,7 @@
 
 import { type Detector, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';
-import { named } from '../words.ts';
+import { named } from '../format.ts';
 
 export const slowStep: Detector = {
   kind: 'slow-step',

@@ -15,7 +15,7 @@ import {
 import { lengthOf, quantileOf } from '../intervals.ts';
 import { holderOf, holderWords, limitOf } from '../queues.ts';
 import { isStrained, membersOf } from '../usage.ts';
-import { named, time } from '../words.ts';
+import { named, time } from '../format.ts';
 
 const WORKER_OR_LOOP =
   'Its kind of server would tell which. If that is asynchronous, look for a blocking call in the handler, such as a sleep or a synchronous client. If not, add workers.';

@@ -15,7 +15,7 @@ import {
   sideText,
   speedText,
   verdictCounts,
-} from '../comparison-words.ts';
+} from '../comparison-format.ts';
 import { plainDeep } from '../text.ts';
 import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from './block.ts';
 import { countsTable } from './counts.ts';

@@ -3,7 +3,7 @@
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import type { Acceptance, Gate, GateSubject } from '../../../result/gate.ts';
-import { countsText, quantityText } from '../comparison-words.ts';
+import { countsText, quantityText } from '../comparison-format.ts';
 import { fixedLines } from '../fit-screen.ts';
 import {
   adviceText,
@@ -18,7 +18,7 @@ import {
   remarkText,
   treeText,
   wordText,
-} from '../gate-words.ts';
+} from '../gate-format.ts';
 import { growthPhrase } from '../growth-words.ts';
 import { plainDeep, rule } from '../text.ts';
 import {

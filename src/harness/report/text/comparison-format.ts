@@ -5,7 +5,7 @@ import type { Trend } from '../../result/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from './blocks/phrase.ts';
 import { growthPhrase } from './growth-words.ts';
 import { formatCount, formatShare, plural } from '../../../runtime/numbers.ts';
-import { trendValueText } from './trend-words.ts';
+import { trendValueText } from './trend-format.ts';
 
 export function quantityText(
   { unit }: { readonly unit: Measurement['unit'] | 'bytes' | 'instructions' },
