@@ -1,0 +1,71 @@
+// Finds a subject that fails or hangs in the phase `after`, although it worked before the faults.
+
+import { EXIT } from '../../runtime/exit-code.ts';
+import type { ReasonOf } from '../result/reasons.ts';
+import type { FaultWindow } from '../result/schema.ts';
+import { identify, type Subject, type Tally, tally } from '../result/subjects.ts';
+import { canBeJudged, type Faulted, isWorse, lastToEnd, latest, tallyBefore, type Watched } from './recovery-evidence.ts';
+import { withoutUnfinished } from './subject-failures.ts';
+
+type NotRecovered = ReasonOf<'not-recovered'>;
+
+/** Minimum time for which an operation must have hung after the end of `recovery`. */
+const MIN_WAIT_MS = 1_000;
+
+/** Returns the reason for the first stretch of the phase `after` in which the subject did not work. */
+export function firstFailure(scenario: Faulted, watched: Watched): NotRecovered | undefined {
+  for (const { phase, startMs, endMs } of scenario.phases) {
+    const failure = phase === 'after' && canBeJudged(scenario, endMs) ? failureIn(scenario, watched, startMs, endMs) : undefined;
+    if (failure !== undefined) return failure;
+  }
+  return undefined;
+}
+
+/** Judges one stretch of the phase `after`. */
+function failureIn({ faults, loads = [] }: Faulted, watched: Watched, startMs: number, endMs: number): NotRecovered | undefined {
+  const { subject, operations } = watched;
+  const soFar = watched.periods.filter((period) => period.startMs < endMs);
+  const before = tallyBefore(soFar.filter((period) => period.startMs < startMs));
+  if (before.succeeded === 0) return undefined;
+  const ended = faults.filter((fault) => fault.endMs <= startMs);
+  const [lastSuccessMs, lastFailureMs] = [latest(soFar, 'lastSuccessMs'), latest(soFar, 'lastFailureMs')];
+  const loadEndMs = loads.find(({ load }) => load === subject.load)?.endMs ?? endMs;
+  const waitedMs = Math.min(lastFailureMs, loadEndMs, endMs) - startMs;
+  const hangs = lastSuccessMs < lastToEnd(ended).endMs && waitedMs >= patienceMs(subject);
+  const inside = soFar.filter((period) => period.startMs >= startMs);
+  const after = tally(hangs ? inside : inside.map(withoutUnfinished));
+  const found = { exitCode: EXIT.thresholds, subject: identify(subject), fault: faults.indexOf(blame(ended, lastSuccessMs)) };
+  if (isWorse(before, after)) {
+    const workedAgain = worksAgain(after, startMs, lastFailureMs, lastSuccessMs);
+    return {
+      kind: 'not-recovered',
+      ...found,
+      failed: after.failed,
+      tried: after.tried,
+      ...(workedAgain && { workedAgainMs: lastFailureMs }),
+    };
+  }
+  const isLoadBlocked = operations.every(({ periods }) => periods.every((period) => period.startMs !== startMs));
+  if (!hangs || !isLoadBlocked) return undefined;
+  const waiting = soFar.filter((period) => (period.lastFailureMs ?? 0) > startMs);
+  const { failed, tried } = tally(waiting);
+  // Even a healthy system may never respond to a request that was lost during the fault.
+  const isProven = waiting.some((period) => period.startMs >= lastToEnd(ended).endMs);
+  return { kind: 'still-waiting', ...found, failed, tried, exitCode: isProven ? EXIT.thresholds : EXIT.invalid };
+}
+
+/** Whether the successes at the end are too many for a subject that goes on failing now and then. */
+function worksAgain({ failed }: Tally, startMs: number, lastFailureMs: number, lastSuccessMs: number): boolean {
+  const meanGapMs = (lastFailureMs - startMs) / failed;
+  return lastSuccessMs - lastFailureMs > 10 * meanGapMs;
+}
+
+/** Returns how long an operation may go without a response before it counts as hanging. */
+function patienceMs({ longestMs }: Subject): number {
+  return Math.max(MIN_WAIT_MS, 2 * longestMs);
+}
+
+/** Returns the first fault that no success followed, or else the one that ended last. */
+function blame(ended: readonly FaultWindow[], lastSuccessMs: number): FaultWindow {
+  return ended.toSorted((a, b) => a.endMs - b.endMs).find(({ endMs }) => endMs > lastSuccessMs) ?? lastToEnd(ended);
+}
