@@ -25,7 +25,7 @@ export async function promtool(...args: readonly string[]): Promise<string> {
   return stdout + stderr;
 }
 
-/** Returns promtool's complaints about metrics in the text format, or ''. */
+/** Returns the problems that promtool finds in metrics in the text format, or ''. */
 export function lintMetrics(text: string): string {
   return spawnSync('promtool', ['check', 'metrics'], { input: text, encoding: 'utf8' }).stderr;
 }

@@ -1,4 +1,4 @@
-// Describes what a run ran on, which decides whether results can be compared.
+// Describes the machine and the checkout of a run, which decide whether results can be compared.
 
 import { readFileSync } from 'node:fs';
 import * as os from 'node:os';

@@ -68,7 +68,7 @@ export function tooManyFailures(
   return { kind: 'too-many-failures', exitCode: EXIT.thresholds, subject: identify(subject), ...counts, allowed };
 }
 
-/** The end of a load cuts off operations that might have succeeded. */
+/** Removes the failures of operations that the end of the load cut off, because they might have succeeded. */
 export function withoutUnfinished(period: Period): Period {
   return { ...period, failures: period.failures.filter(({ code }) => code !== CUT_OFF) };
 }

@@ -23,7 +23,7 @@ const MAX_QUESTIONS = 3;
 
 /**
  * Adds the diagnosis and the verdict `explained`. If that fails, the result gets a note instead.
- * @param folder that of run.json
+ * @param folder folder of run.json
  */
 export async function withDiagnosis(result: ScenarioResult, log: SpanLog, folder: string): Promise<ScenarioResult> {
   try {
@@ -34,7 +34,7 @@ export async function withDiagnosis(result: ScenarioResult, log: SpanLog, folder
   }
 }
 
-/** @param spans those of the kept traces, by trace */
+/** @param spans spans of the kept traces, by trace id */
 export function diagnose(
   result: ScenarioResult,
   spans: ReadonlyMap<string, readonly ReceivedSpan[]>,
@@ -54,7 +54,7 @@ export function diagnose(
 
 interface Found {
   readonly finding: Finding;
-  /** The same for one cause in several samples. */
+  /** Identifies the cause, so that its findings in several samples can be merged. */
   readonly key: string;
   readonly weight: number;
   readonly isUndecided: boolean;
@@ -66,7 +66,7 @@ function keyOf(kind: string, service: string, subject: string): string {
   return JSON.stringify([kind, service, subject]);
 }
 
-/** Each cause once, the most important first. A symptom becomes evidence of its cause. */
+/** Returns one finding for each cause, the most important first. A symptom becomes evidence of its cause. */
 function findingsOf(found: readonly Found[]): Finding[] {
   const sorted = found.toSorted((a, b) => b.weight - a.weight);
   const distinct = sorted.filter(({ key }, at) => sorted.findIndex((each) => each.key === key) === at);
@@ -79,7 +79,7 @@ function findingsOf(found: readonly Found[]): Finding[] {
     });
 }
 
-/** `left` has what no detector accounted for. */
+/** Runs the detectors on one sample. `left` has the steps that no detector accounted for. */
 function examine(sample: Sample, result: ScenarioResult, activity: Activity): { found: Found[]; left: Evidence } {
   let left: Evidence = {
     result,
@@ -119,7 +119,7 @@ function foundOf(kind: string, detection: Detection, { sample, result }: Evidenc
     phase,
     ...(share !== undefined && group === 'tail' && { share }),
   };
-  // What holds without faults comes first. Then failures, the tail, and the rest.
+  // Findings in phases without faults come first. Next, failures rank above the tail, and the tail above the rest.
   const rank = explainsFailures === true ? 2 : group === 'tail' ? 1 : 0;
   return [
     {

@@ -1,4 +1,4 @@
-// Words that findings share.
+// Formats the names, numbers and phrases that several findings use.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
@@ -12,7 +12,7 @@ import type { Sample } from './samples.ts';
 
 const MAX_NAME = 140;
 
-/** Text from the system under test, in backticks. */
+/** Makes text from the system under test safe to show, and puts it in backticks. */
 export function named(text: string): string {
   return `\`${fit(plain(hideSecrets(text)).replaceAll('`', '"'), MAX_NAME)}\``;
 }
@@ -23,7 +23,7 @@ export function percent(share: number): string {
   return share < 0.0005 ? '0%' : formatPercent(share);
 }
 
-/** How many requests of a sample's load and phase failed with its code. */
+/** Returns how many requests of a sample's load and phase failed with its error code. */
 export function failureCount({ result, sample: { load, phase, code } }: Evidence): number {
   const own = (result.failures ?? []).filter((each) => each.load === load && each.phase === phase && each.code === code);
   return sum(own.map(({ count }) => count));
@@ -43,7 +43,7 @@ export function profileOf({ profiles = [] }: ScenarioResult, service: string): M
   return profiles.filter((each) => each.service === service).toSorted((a, b) => b.busyMs - a.busyMs)[0];
 }
 
-/** Below this share, the time is spread and no function is to blame. */
+/** If the hottest function has less than this share of the profile, no function is named. */
 const HOT_SHARE = 0.2;
 
 /** `clause` continues a sentence about computing, such as ', mostly in `hash` (user.js:12)'. */
@@ -61,7 +61,7 @@ export function hotFunction(profile: MemberProfile | undefined): { readonly clau
   };
 }
 
-/** Such as ' (orders, recovery)'. Empty where a run has nothing else. */
+/** Such as ' (load `orders`, phase recovery)'. Empty for the baseline phase of a run with one load. */
 export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResult): string {
   const words = [...(loads.length > 1 ? [`load ${named(load)}`] : []), ...(phase === 'baseline' ? [] : [`phase ${phase}`])];
   return words.length === 0 ? '' : ` (${words.join(', ')})`;

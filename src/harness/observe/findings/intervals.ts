@@ -1,4 +1,4 @@
-// Arithmetic on stretches of time.
+// Arithmetic on time intervals.
 
 import { sum } from '../../../runtime/sum.ts';
 
@@ -16,17 +16,17 @@ export function totalMs(intervals: readonly Interval[]): number {
   return sum(intervals.map(lengthOf));
 }
 
-/** 0 if there are no numbers. Unlike `Math.max`, it takes any count of them. */
+/** Returns 0 if there are no numbers. Unlike `Math.max(...numbers)`, this works for a list of any length. */
 export function largestOf(numbers: readonly number[]): number {
   return numbers.reduce((most, each) => Math.max(most, each), 0);
 }
 
-/** The number that a `share` of the others lie below. 0 if there are none. */
+/** Returns the quantile for a `share` from 0 to 1. Returns 0 if there are no numbers. */
 export function quantileOf(numbers: readonly number[], share: number): number {
   return Float64Array.from(numbers).sort()[Math.min(numbers.length - 1, Math.floor(numbers.length * share))] ?? 0;
 }
 
-/** The times between neighbours. */
+/** Sorts the instants, and returns the time from each to the next. */
 export function gapsOf(instants: readonly number[]): number[] {
   const sorted = Float64Array.from(instants).sort();
   return Array.from(sorted.subarray(1), (ms, at) => ms - (sorted[at] ?? ms));
@@ -36,7 +36,7 @@ export function overlapMs(one: Interval, other: Interval): number {
   return Math.max(0, Math.min(one.toMs, other.toMs) - Math.max(one.fromMs, other.fromMs));
 }
 
-/** The same time as intervals that do not touch, in order. */
+/** Merges intervals that overlap or touch, and returns them in order. */
 export function unionOf(intervals: readonly Interval[]): Interval[] {
   const union: { fromMs: number; toMs: number }[] = [];
   for (const { fromMs, toMs } of intervals.toSorted((a, b) => a.fromMs - b.fromMs)) {
@@ -47,7 +47,7 @@ export function unionOf(intervals: readonly Interval[]): Interval[] {
   return union;
 }
 
-/** The stretches of `whole` that none of `covered` touches. */
+/** Returns the parts of `whole` that no interval of `covered` overlaps. */
 export function holesOf(whole: Interval, covered: readonly Interval[]): Interval[] {
   const union = unionOf(covered.filter((each) => overlapMs(each, whole) > 0));
   return [...union, { fromMs: whole.toMs, toMs: whole.toMs }]
@@ -55,12 +55,12 @@ export function holesOf(whole: Interval, covered: readonly Interval[]): Interval
     .filter((hole) => lengthOf(hole) > 0);
 }
 
-/** From the first start to the last end. Needs at least one interval. */
+/** Returns the interval from the first start to the last end. Needs at least one interval. */
 export function extentOf(intervals: readonly Interval[]): Interval {
   return intervals.reduce((all, { fromMs, toMs }) => ({ fromMs: Math.min(all.fromMs, fromMs), toMs: Math.max(all.toMs, toMs) }));
 }
 
-/** The position of the first number above `ms`. */
+/** Returns the index of the first number above `ms`. */
 export function firstAfter(sorted: ArrayLike<number>, ms: number): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
@@ -84,7 +84,7 @@ export function overlapWith(windows: readonly Interval[]): (interval: Interval) 
   return ({ fromMs, toMs }) => coveredUntil(toMs) - coveredUntil(fromMs);
 }
 
-/** How many of `intervals` were under way during `windows`, on average. */
+/** Returns how many of `intervals` were under way at the same time during `windows`, on average. */
 export function meanAtOnce(intervals: readonly Interval[], windows: readonly Interval[]): number {
   return sum(intervals.map(overlapWith(windows))) / (totalMs(unionOf(windows)) || 1);
 }
@@ -92,7 +92,7 @@ export function meanAtOnce(intervals: readonly Interval[], windows: readonly Int
 /** Some SDKs round a span's start to the millisecond, so that neighbours seem to overlap. */
 const ROUNDING_MS = 1;
 
-/** The most intervals that were ever under way together. */
+/** Returns the largest number of intervals that were under way at the same time. */
 export function mostAtOnce(intervals: readonly Interval[]): number {
   const long = intervals.filter((each) => lengthOf(each) > ROUNDING_MS);
   const starts = Float64Array.from(long, ({ fromMs }) => fromMs + ROUNDING_MS).sort();

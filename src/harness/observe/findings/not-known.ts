@@ -1,4 +1,4 @@
-// Says what the detectors left unexplained, and what would tell.
+// Describes what the detectors left unexplained, and how the user can find it out.
 
 import type { OpenQuestion } from '../../result/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
@@ -14,7 +14,7 @@ type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
 const NEEDS_SPANS =
   "Spans would tell: start it with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
 
-/** @param left what no detector accounted for */
+/** @param left the steps that no detector accounted for */
 export function questionsOf(left: Evidence): OpenQuestion[] {
   const { sample, result } = left;
   if (isDisturbed(sample) || sample.group === 'typical') return [];
@@ -39,7 +39,7 @@ function aboutFailures(left: Evidence): Question[] {
 
 function aboutStart({ sample, steps }: Evidence): Question[] {
   const { cold, requests, meanMs } = sample;
-  // With a lasting cause, the first requests are not the news.
+  // If findings already explain most of the time, slow first requests are not worth a mention.
   if (shareOf(steps, sample) < 0.5) return [];
   const coldMs = totalMs(cold) / (cold.length || 1);
   if (cold.length <= requests.length || coldMs < 2 * meanMs + MIN_MS) return [];

@@ -1,4 +1,4 @@
-// Recognises queues that no span shows, by what the other requests did meanwhile.
+// Recognises queues that have no span, from what the other requests did at the same time.
 
 import type { Activity, Visit, Which } from './activity.ts';
 import { type Evidence, type Group, isTrusted } from './detector.ts';
@@ -6,18 +6,19 @@ import { gapsOf, type Interval, lengthOf, meanAtOnce, mostAtOnce, overlapWith, q
 import type { Execution } from './span-log.ts';
 import { named, percent, time } from './format.ts';
 
-/** A place is empty for a moment when it changes hands. */
+/** Mean use from which a pool counts as full. It is below 1, because a slot is briefly empty between two holders. */
 const FULL = 0.8;
 
-/** The number of places, if `holders` never exceeded it and filled it during `waits`. */
+/** Returns the peak number of concurrent `holders`, if they stayed near that peak during `waits`. */
 export function limitOf(holders: readonly Interval[], waits: readonly Interval[]): number | undefined {
   const limit = mostAtOnce(holders);
   return limit > 0 && meanAtOnce(holders, waits) >= FULL * limit ? limit : undefined;
 }
 
 /**
- * The time between two ends, if `all` ended one after the other during `waits`, although some had
- * begun closer together. Requests that merely take long keep the distances of their starts.
+ * Returns the usual time between two ends, if `all` ended one after the other during `waits`,
+ * although some had started closer together. Requests that are only slow, without a queue, end as
+ * far apart as they started.
  */
 export function turnMs(all: readonly Interval[], waits: readonly Interval[]): number | undefined {
   const ends = all.map(({ toMs }) => toMs);
@@ -31,12 +32,15 @@ export function turnMs(all: readonly Interval[], waits: readonly Interval[]): nu
 export interface Holder {
   readonly kind: Execution['work']['kind'];
   readonly name: string;
-  /** Mean number of its executions under way. */
+  /** Mean number of concurrent executions. */
   readonly atOnce: number;
   readonly medianMs: number;
 }
 
-/** The statement, call or other span that took most time during `waits`, but not the one named `except`. */
+/**
+ * Returns the statement, call or other span that took the most time during `waits`, apart from the
+ * one named `except`.
+ */
 export function holderOf(activity: Activity, which: Which, waits: readonly Interval[], except?: string): Holder | undefined {
   const overlapOf = overlapWith(waits);
   const during = activity
@@ -52,7 +56,7 @@ export function holderOf(activity: Activity, which: Which, waits: readonly Inter
   return holders.toSorted((a, b) => b.atOnce - a.atOnce)[0];
 }
 
-/** Such as 'They spend 95% of their time in `SELECT …`, which takes 140ms.' */
+/** Such as '95% of that time went to `SELECT …`, which takes 140ms.' */
 export function holderWords(holder: Holder | undefined, places: number): string[] {
   if (holder === undefined || holder.atOnce < 0.3 * places) return [];
   const share = percent(Math.min(1, holder.atOnce / places));
@@ -60,15 +64,15 @@ export function holderWords(holder: Holder | undefined, places: number): string[
 }
 
 export interface HiddenQueue {
-  /** How many requests it lets in at a time. */
+  /** Number of requests that the queue admits at a time. */
   readonly limit: number;
-  /** What those do, if spans show it. */
+  /** The work of the admitted requests, if spans show it. */
   readonly holder: Holder | undefined;
   /** Mean number of requests that waited. */
   readonly waiting: number;
   readonly shortestMs: number;
   readonly longestMs: number;
-  /** The time from one request to the next, if that is all that shows the queue. */
+  /** Time from one request to the next. Set only if this regular spacing is the only evidence of the queue. */
   readonly turnMs?: number;
 }
 
@@ -85,7 +89,8 @@ export function hiddenQueueOf(group: Group, evidence: Evidence): HiddenQueue | u
   const holes = visits.flatMap(longestHole);
   const [shortestMs, longestMs] = [quantileOf(holes.map(lengthOf), 0), lengthOf(worst)];
   const waiting = meanAtOnce(holes, waits);
-  // Work takes its time whoever else is there. Only a wait is short for whoever comes first.
+  // Work takes the same time with or without other requests. A queue is short for the first request
+  // and long for later ones.
   if (waiting < 2 || shortestMs > longestMs / 4) return undefined;
   const queue = { waiting, shortestMs, longestMs };
   const holder = holderOf(activity, process, waits, name);
@@ -97,7 +102,8 @@ export function hiddenQueueOf(group: Group, evidence: Evidence): HiddenQueue | u
   const limit = candidates.map((holders) => limitOf(holders, waits)).find((each) => each !== undefined);
   if (limit !== undefined) return { ...queue, limit, holder };
   const turn = turnMs(holes, waits);
-  // Whoever came first spent one turn there. Several places would make turns shorter than that.
+  // If requests pass one at a time, the first one takes about one turn. With several slots, turns
+  // would be shorter than that.
   const isSerial = turn !== undefined && shortestMs <= 1.6 * turn && shortestMs >= turn / 4;
   return isSerial ? { ...queue, limit: 1, holder: undefined, turnMs: turn } : undefined;
 }

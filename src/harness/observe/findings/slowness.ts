@@ -24,14 +24,14 @@ export interface Slowness {
   readonly evidence: string[];
 }
 
-/** Work this slow is worth naming even where the queue behind it costs more. */
+/** Work that takes this long is reported even if the queue that it causes costs more. */
 const VERY_SLOW_MS = 250;
-/** A busy machine makes all spans long, but not the quickest one this long. */
+/** A busy machine slows all spans, but does not make even the fastest execution take this long. */
 const UNMISTAKABLE_MS = 100;
 
 /**
- * Undefined unless it is slow every time, or slow at times and beyond doubt. A busy machine makes
- * anything slow at times, but never every time.
+ * Returns undefined unless the work is slow every time, or slow at times by more than noise can
+ * explain. A busy machine makes anything slow at times, but never every time.
  */
 export function slownessOf(group: Group, evidence: Evidence): Slowness | undefined {
   const { sample } = evidence;
@@ -59,7 +59,7 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
   const slowMs = lengthOf(worst) / 2;
   if (lengths.length === 0) return { takes: `up to ${time(lengthOf(worst))}`, evidence: [] };
   const slow = lengths.filter((ms) => ms >= slowMs);
-  // Once is an accident.
+  // One or two slow executions may be chance.
   if (slow.length < 3 || slowMs < MIN_MS / 2) return undefined;
   return {
     takes: `up to ${time(lengthOf(worst))} at times`,
@@ -75,7 +75,10 @@ function isCalm(service: string, { result, sample: { during } }: Evidence): bool
   return othersShareOf(result, during) < 0.6 && !(result.memberResources ?? []).some(isTroubled);
 }
 
-/** The other time of a request in the generator, and in services that waited for a core. It must not hide a cause. */
+/**
+ * Returns the time of a request, outside this group, in the generator and in services that waited
+ * for a core. The caller subtracts it, so that a busy machine does not hide a cause.
+ */
 function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   const starved = (result.memberResources ?? [])
     .filter((member) => isStarved(member, windowsOf(sample)))
@@ -88,7 +91,7 @@ function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   );
 }
 
-/** Milliseconds of each execution in the phase, without the spans below it. */
+/** Returns the milliseconds of each execution in the phase. A service's own spans are counted without their children. */
 function lengthsOf({ service, name, worst: { kind } }: Group, { activity, sample }: Evidence): number[] {
   const isThen = (each: Interval): boolean => overlapMs(each, sample.during) > 0;
   if (kind !== 'own' && kind !== 'internal') return activity.executions({ service, kind, name }).filter(isThen).map(lengthOf);

@@ -1,4 +1,4 @@
-// Reads the members' figures for a stretch of a run.
+// Reads the members' resource figures for a part of a run.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { MemberFigure, MemberResources } from '../../result/members.ts';
@@ -9,7 +9,7 @@ export interface UsageReading extends Interval {
   readonly value: number;
 }
 
-/** The values of a figure whose intervals touch any of `windows`. */
+/** Returns the values of a figure whose intervals overlap any of `windows`. */
 export function readingsOf({ at, figures }: MemberResources, figure: MemberFigure, windows: readonly Interval[]): UsageReading[] {
   return (figures[figure] ?? []).flatMap((value, index) => {
     const toMs = at[index] ?? 0;
@@ -18,7 +18,7 @@ export function readingsOf({ at, figures }: MemberResources, figure: MemberFigur
   });
 }
 
-/** 0 if the figure is unknown. */
+/** Returns the mean, weighted by time. Returns 0 if the figure is unknown. */
 export function meanOf(member: MemberResources, figure: MemberFigure, windows: readonly Interval[]): number {
   const readings = readingsOf(member, figure, windows);
   return sum(readings.map((each) => each.value * lengthOf(each))) / (totalMs(readings) || 1);
@@ -28,17 +28,20 @@ export function membersOf({ memberResources = [] }: ScenarioResult, service: str
   return memberResources.filter((member) => member.service === service);
 }
 
-/** Whether its busiest thread ran, or wanted to, nearly all the time. */
+/** Whether the member's busiest thread ran, or waited for a core, nearly all the time. */
 export function isStrained(member: MemberResources, windows: readonly Interval[]): boolean {
   return meanOf(member, 'busiestThread', windows) + meanOf(member, 'cpuWait', windows) >= 0.85;
 }
 
-/** Whether its busiest thread often waited for a core. */
+/** Whether the member's busiest thread often waited for a core. */
 export function isStarved(member: MemberResources, windows: readonly Interval[]): boolean {
   return meanOf(member, 'cpuWait', windows) >= 0.3;
 }
 
-/** The share of the machine's cores that other programs than the members used. 0 if unknown. */
+/**
+ * Returns the share of the machine's cores that was used by neither the members nor the harness.
+ * Returns 0 if unknown.
+ */
 export function othersShareOf({ machineUse, memberResources = [], instrument }: ScenarioResult, during: Interval): number {
   const busy = machineUse?.busyCores.filter((_, at) => isWithin(machineUse.at[at] ?? -1, during)) ?? [];
   if (machineUse === undefined || busy.length === 0) return 0;

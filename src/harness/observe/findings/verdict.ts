@@ -1,4 +1,4 @@
-// The verdict `explained`: complete only if findings or named parts account for most of each tail.
+// Decides the verdict `explained`. It is complete only if findings or named parts account for most of each tail.
 
 import { plural } from '../../../runtime/numbers.ts';
 import { gapOf } from '../traces/trace-gap.ts';
@@ -16,8 +16,8 @@ interface Verdict {
 }
 
 /**
- * @param left for each sample, what no detector accounted for
- * @param isUndecided whether a finding leaves the choice between two causes
+ * @param left for each sample, the steps that no detector accounted for
+ * @param isUndecided whether a finding cannot decide between two causes
  */
 export function verdictOf(
   result: ScenarioResult,
@@ -53,7 +53,7 @@ export function verdictOf(
   return notKnown.length > 0 || isUndecided ? partial(`${summary}, but not all is known`) : { explained: 'complete', summary };
 }
 
-/** A wait in or in front of a member that a fault is proven to have hit has its cause. */
+/** Whether a proven fault explains the step, because it hit a member of the step's service at that time. */
 function isOfFault(step: Step, { faults, memberResources = [] }: ScenarioResult): boolean {
   const members = memberResources.filter(({ service }) => service === step.service).map(({ member }) => member);
   return faults.some(

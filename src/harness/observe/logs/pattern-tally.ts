@@ -7,10 +7,10 @@ import type { Level } from './trouble.ts';
 export interface Tally {
   readonly pattern: string;
   readonly level: Level;
-  /** Lines of its first entry during the load. Empty if it had none then. */
+  /** Lines of the pattern's first entry during the load. Empty if there was none. */
   example: readonly string[];
   countBefore: number;
-  /** Milliseconds from the start of the scenario, of each entry during the load. */
+  /** Time of each entry during the load, in milliseconds from the start of the scenario. */
   times: number[];
 }
 
@@ -21,7 +21,10 @@ const MAX_PATTERNS = 2_000;
 /** Patterns that differ in one word are one pattern, if there are this many of them. */
 const MIN_VARIANTS = 4;
 
-/** A word with a digit in it: a number, id, address or time. HTTP statuses say too much to hide. */
+/**
+ * Matches a word with a digit in it: a number, id, address or time. HTTP statuses are kept, because
+ * they tell errors apart.
+ */
 const VARIABLE = /(?<![\w.:+-])(?<!\b(?:HTTP|status|code)[ =])[\w.:+-]*\d(?:[\w.:+-]*\w)?/g;
 
 export function patternOf(message: string): string {
@@ -44,7 +47,7 @@ export class PatternTally {
   readonly #endMs: number;
   readonly #tallies = new Map<string, Tally>();
 
-  /** @param endMs later entries are left out: members complain when their peers are stopped */
+  /** @param endMs later entries are left out, because members log errors when their peers are stopped */
   constructor(startedWallMs: number, endMs: number) {
     this.#startedWallMs = startedWallMs;
     this.#endMs = endMs;
@@ -64,14 +67,15 @@ export class PatternTally {
     else if (tally.times.push(atMs) === 1) tally.example = lines;
   }
 
-  /** Those that were logged during the load. Their times ascend. */
+  /** Returns the patterns that were logged during the load, each with its times in ascending order. */
   all(): Tally[] {
     const left = new Set(this.#tallies.values());
     const variants = [...left].flatMap((tally) => {
       const words = tally.pattern.split(' ');
-      // The first word often names the exception, and two words are too few to be alike.
+      // The first word is never replaced, because it often names the exception. Patterns of two
+      // words are too short to merge.
       const generals = words.length < 3 ? [] : words.slice(1).map((_, at) => words.with(at + 1, ANY).join(' '));
-      // Each word that is variable already gives the pattern itself, which must count once.
+      // Replacing a word that is already variable gives the same pattern again, which must count only once.
       return [...new Set(generals)].map((general) => ({ tally, general }));
     });
     const groups = [...Map.groupBy(variants, ({ tally, general }) => `${tally.level} ${general}`).values()];

@@ -9,7 +9,7 @@ import { numberOf, parseLabels } from './sample-line.ts';
 /** Scrapes at the edge of a fault may follow others at once. */
 const SHORTEST_STEP_MS = 500;
 
-/** For each quantile, a value for each scrape. Null where nothing was counted. */
+/** Returns a value for each quantile and scrape. A value is null if nothing was counted. */
 export function bucketPercentiles(
   buckets: readonly Series[],
   member: MemberSeries,
@@ -47,7 +47,7 @@ function wholeHistograms(buckets: readonly Series[]): { readonly bound: number; 
   return histograms.filter((own) => boundsOf(own) === boundsOf(histograms[0] ?? [])).flat();
 }
 
-/** Beyond the last bound, that bound is all that is known. */
+/** A quantile in the +Inf bucket is reported as the last finite bound. */
 function quantileOf(counts: readonly { readonly bound: number; readonly below: number }[], quantile: number): number | null {
   const rank = quantile * (counts.at(-1)?.below ?? 0);
   const at = counts.findIndex(({ below }) => below >= rank);

@@ -17,9 +17,9 @@ export interface Period {
 }
 
 export interface FigureQuestion {
-  /** Members that may have the metric, each with only the series that are meant. */
+  /** Members that may have the metric, each with only the series that the threshold selects. */
   readonly members: readonly MemberSeries[];
-  /** The times that are meant, at least one. No two touch. */
+  /** The periods that the threshold selects. There is at least one, and no two touch. */
   readonly periods: readonly Period[];
   /** End of the load. Later scrapes count as if they were made just before it. */
   readonly endMs: number;
@@ -33,7 +33,7 @@ const EDGE_MS = 10;
 interface Piece extends Period {
   readonly least: number;
   readonly most: number;
-  /** Why `least` and `most` differ. */
+  /** Explains why `least` and `most` differ. */
   readonly doubt?: string;
 }
 
@@ -42,7 +42,7 @@ export function growthFigure({ members, periods, endMs, expression }: FigureQues
   let [least, likely, most] = [0, 0, 0];
   const doubts: string[] = [];
   for (const piece of members.flatMap((member) => piecesOf(member, endMs))) {
-    // What was counted before a first scrape that precedes the load is no part of the run.
+    // If the first scrape precedes the load, the counts up to that scrape are not part of the run.
     if (piece.startMs === -Infinity && piece.endMs < 0) continue;
     const [from, to] = [clamped(piece.startMs, 0, endMs - 1), clamped(piece.endMs, 0, endMs)];
     const slackMs = Math.min(EDGE_MS, (to - from) / 2);
@@ -105,12 +105,12 @@ export function levelFigure(question: FigureQuestion): Observation | undefined {
   if (!isDecided)
     return { ...(Number.isFinite(level) && { observed: level }), ...(bound && { bound }), note: firstOf(gaps), undecided: true };
   if (Number.isFinite(level)) return { observed: level, ...(bound && { bound, note: firstOf(gaps) }) };
-  // A result has no number for infinity.
+  // run.json cannot store infinity.
   const note = `a value was infinite, so the ${kind} is ${level}`;
   return holds(level, expression) && !Number.isNaN(level) ? { observed: Math.sign(level) * Number.MAX_VALUE, note } : { note };
 }
 
-/** How often each value was seen. NaN says that nothing was measured, as in an empty summary. */
+/** Returns how often each value was seen. NaN means that nothing was measured, as in an empty summary. */
 function samplesOf({ members, periods, endMs }: FigureQuestion): Map<number, number> {
   const samples = new Map<number, number>();
   for (const member of members) {
@@ -142,7 +142,7 @@ function gapsOf(member: MemberSeries, { periods, endMs }: FigureQuestion): strin
   return isCut ? [...gaps, silenceAfter(member, lastMs)] : gaps;
 }
 
-/** False if the record was cut, because a whole one has a scrape from after the load. */
+/** Whether the scrapes reach the end of the load. They do not if the record was truncated. */
 function isSeenToTheEnd({ scrapes }: MemberSeries, endMs: number): boolean {
   return (scrapes.at(-1)?.atMs ?? -Infinity) >= endMs - EDGE_MS;
 }

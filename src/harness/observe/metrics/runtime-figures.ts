@@ -13,7 +13,7 @@ interface Source {
 
 const named = (...names: string[]): Source[] => names.map((name) => ({ name }));
 
-/** Gauges, whose series are added up. Of several sources, the first that a member has counts. */
+/** Gauges whose series are added up. If a member has several of the sources, the first is used. */
 const SUMS = {
   heapBytes: [
     ...named('nodejs_heap_size_used_bytes', 'v8js_memory_heap_used_bytes', 'go_memstats_heap_alloc_bytes'),
@@ -64,7 +64,7 @@ export const RUNTIME_SERIES: ReadonlySet<string> = new Set(
 
 type Values = (number | null)[];
 
-/** A value older than this says nothing of now. */
+/** A value older than this is no longer used as the current value. */
 const STALE_MS = 2_500;
 
 /** @param at ends of the intervals, milliseconds from the start of the scenario */
@@ -106,7 +106,7 @@ function seriesOf({ series }: MemberSeries, sources: readonly Source[]): Series[
   return [];
 }
 
-/** Position of the nearest scrape for each time, or -1. */
+/** Returns the index of the nearest scrape for each time, or -1. */
 function nearestScrapes({ scrapes }: MemberSeries, at: readonly number[]): number[] {
   let moment = 0;
   return at.map((ms) => {
@@ -116,7 +116,7 @@ function nearestScrapes({ scrapes }: MemberSeries, at: readonly number[]): numbe
   });
 }
 
-/** Growth per second in each interval. What grew between two scrapes is spread evenly over that time. */
+/** Returns the growth per second in each interval. The growth between two scrapes is spread evenly over that time. */
 function ratesOf(member: MemberSeries, sources: readonly Source[], at: readonly number[]): Values {
   const steps = stepsOf(member);
   const all = seriesOf(member, sources).map((series) => growthOf(series, member, steps));

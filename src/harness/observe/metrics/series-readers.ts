@@ -1,5 +1,5 @@
-// Metrics that are read at every scrape. The harness scrapes itself once a second. The detour
-// through prom-client's text took half a millisecond, which shows in the p99 on two cores.
+// Metrics that are read at every scrape. The harness scrapes itself once a second. Going through
+// prom-client's text format costs half a millisecond, which shows in the p99 on two cores.
 
 import { sum } from '../../../runtime/sum.ts';
 import { type CounterName, type GaugeName, type HistogramName, type LabelsOf, METRICS } from '../../../telemetry/catalogue.ts';
@@ -12,14 +12,17 @@ type Name = CounterName | GaugeName;
 
 interface Metric extends Omit<Family, 'samples'> {
   readonly guard: LabelGuard;
-  /** By labels. Labels over their cardinality limit share a series that sums its readers. */
+  /** Readers by their labels. Labels over their cardinality limit share one series, which sums its readers. */
   readonly series: Map<string, (() => number)[]>;
 }
 
 export class SeriesReaders {
   readonly #metrics = new Map<Name, Metric>();
   readonly #histograms: Histogram[] = [];
-  /** The lines of a histogram's series. Making them anew would take ten times as long as the rest. */
+  /**
+   * Caches the names and labels of a histogram's samples. Building them at each scrape would take
+   * ten times as long as the rest.
+   */
   readonly #heads = new Map<Series, Pick<Sample, 'name' | 'labels'>[]>();
 
   histogram(name: HistogramName): Histogram {
@@ -28,7 +31,7 @@ export class SeriesReaders {
     return histogram;
   }
 
-  /** Returns a function that removes a gauge's series. A counter stays. */
+  /** Returns a function that removes a gauge's series. A counter's series is never removed. */
   collect<N extends Name>(name: N, labels: LabelsOf<N>, read: () => number): () => void {
     const { type, guard, series } = this.#metricOf(name);
     const text = labelsText(guard.fold(labels));

@@ -1,4 +1,4 @@
-// Takes the metrics and logs that members send by OTLP, and finds out whose they are.
+// Receives the metrics and logs that members send by OTLP, and assigns them to their members.
 
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -17,7 +17,7 @@ import { logsIn, metricsIn } from './requests.ts';
 
 export interface MemberSignalsOptions {
   readonly members: readonly Member[];
-  /** Receives the logs. */
+  /** Folder to which the logs are written. */
   readonly folder: string;
   readonly clock: Clock;
   /** Receives all that a member has sent so far, after each of its requests with metrics. */
@@ -25,7 +25,7 @@ export interface MemberSignalsOptions {
   readonly onNote: (note: string) => void;
 }
 
-/** Senders that are no members of the scenario, such as a service that already runs. */
+/** Limit for senders that are not members of the scenario, such as a service that was already running. */
 const MAX_STRANGERS = 32;
 
 export class MemberSignals {
@@ -69,12 +69,12 @@ export class MemberSignals {
       }
   }
 
-  /** Members of which a process has sent metrics, but none after this time. */
+  /** Returns the members with a process that has sent metrics, but none after this time. */
   behind(wallMs: number): string[] {
     return [...this.#metrics].flatMap(([member, metrics]) => (metrics.isBehind(wallMs) ? [member] : []));
   }
 
-  /** The next process of a member counts from 0. */
+  /** Forgets a member's metrics, because its next process counts from 0. */
   exited(member: string): void {
     this.#metrics.delete(member);
   }
@@ -89,7 +89,7 @@ export class MemberSignals {
     const { members, onNote } = this.#options;
     const named = members.find(({ id }) => id === resource.get(MEMBER_ATTRIBUTE));
     if (named !== undefined) return named.id;
-    // It becomes the name of a file.
+    // The name becomes part of a file name.
     const name =
       hideSecrets(resource.get('service.name') ?? '')
         .replaceAll(/[^\w.-]+|^\./g, '_')

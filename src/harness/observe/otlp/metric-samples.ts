@@ -1,5 +1,5 @@
-// One OTLP metric as Prometheus would store it: 'http.server.request.duration' in seconds becomes
-// 'http_server_request_duration_seconds'.
+// Converts an OTLP metric to the samples that Prometheus would store. For example,
+// 'http.server.request.duration' in seconds becomes 'http_server_request_duration_seconds'.
 
 import { sum } from '../../../runtime/sum.ts';
 import { joinLabels } from '../metrics/exposition.ts';
@@ -110,7 +110,7 @@ function nameOf(text: string): string {
     .replace(/^\d/, '_$&');
 }
 
-/** A member sends the same attributes every second. */
+/** Caches label texts, because a member sends the same attributes every second. */
 const written = new Map<string, string>();
 const MAX_REMEMBERED = 5_000;
 

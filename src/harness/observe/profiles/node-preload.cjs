@@ -1,6 +1,6 @@
-// Loaded into every Node process of a member by NODE_OPTIONS, from a copy in a folder of its own.
-// It samples the main thread until a file `stop` appears there, or the process exits. Node's own
-// --cpu-prof writes only at a clean exit, which SIGTERM is not.
+// NODE_OPTIONS loads a copy of this script into every Node process of a member. The script samples
+// the main thread until a file `stop` appears in its folder, or the process exits. Node's own
+// --cpu-prof writes a profile only at a clean exit, and not after SIGTERM.
 
 'use strict';
 

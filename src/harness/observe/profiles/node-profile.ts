@@ -1,4 +1,4 @@
-// Profiles the Node processes of one member, by the script that node-preload.cjs is.
+// Profiles the Node processes of one member with the script node-preload.cjs.
 
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -14,7 +14,7 @@ import type { ProfiledFunction } from '../../result/members.ts';
 import { CallTree } from './call-tree.ts';
 import type { Period, Taken } from './taken.ts';
 
-/** What the script writes. */
+/** The profile as node-preload.cjs writes it. */
 export interface WrittenProfile extends Profiler.Profile {
   readonly endedWallMs: number;
   /** Working directory of the process. */
@@ -27,7 +27,7 @@ const POLL_MS = 25;
 export class NodeProfile {
   readonly #folder: string;
 
-  /** @param folder is made. The member may run as another user, so all may write there */
+  /** @param folder is created writable for everybody, because the member may run as another user */
   constructor(folder: string) {
     this.#folder = folder;
     mkdirSync(folder);
@@ -35,7 +35,7 @@ export class NodeProfile {
     copyFileSync(new URL('./node-preload.cjs', import.meta.url), join(folder, 'preload.cjs'));
   }
 
-  /** To be added to NODE_OPTIONS. */
+  /** Returns the text to add to NODE_OPTIONS. */
   get nodeOptions(): string {
     return `--require ${JSON.stringify(join(this.#folder, 'preload.cjs'))}`;
   }
@@ -92,7 +92,7 @@ export function addSamples(profile: WrittenProfile, { fromWallMs, toWallMs }: Pe
   for (const [leaf, ms] of selfMs) {
     if (functions.get(leaf)?.name === '(idle)') continue;
     const stack: ProfiledFunction[] = [];
-    // The root has no caller, and is no function.
+    // The root has no caller, and is not a function.
     for (let id = leaf; callers.has(id); id = callers.get(id) as number) stack.push(functions.get(id) as ProfiledFunction);
     tree.add(stack.reverse(), ms);
     isBusy = true;

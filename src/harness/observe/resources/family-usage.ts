@@ -1,4 +1,4 @@
-// Adds up what the processes of one member use, while they come and go.
+// Adds up the resource use of one member's processes, including those that start and exit during the run.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Usage } from '../../systems/members/seen-member.ts';
@@ -18,12 +18,12 @@ import {
 interface ProcessReading {
   readonly stat: ProcessStat;
   readonly disk: DiskBytes | undefined;
-  /** By thread. It has the main thread, and the others while they are busy. */
+  /** Times by thread id. The main thread is always read, and the others only while they are busy. */
   readonly times: ReadonlyMap<number, ThreadTimes>;
   readonly fileLimit: number | undefined;
 }
 
-/** Processor time in one interval from which the further threads of a process are read singly. */
+/** If a process's other threads use this much CPU time in one interval, each of them is read separately. */
 const BUSY_THREADS_SECONDS = 0.1;
 const MAX_THREADS = 64;
 
@@ -44,7 +44,7 @@ export class FamilyUsage {
     if (living.length === 0) return undefined;
     const memory = living.flatMap(([pid]) => memoryOf(pid) ?? []);
     const files = living.flatMap(([pid]) => openFilesOf(pid) ?? []);
-    // Servers raise their own limit, and the shell in front of them does not.
+    // Take the highest limit, because a server may raise its own while the shell that started it does not.
     const fileLimit = Math.max(...living.map(([, reading]) => reading.fileLimit ?? 0));
     return {
       ...this.#totals,
@@ -64,7 +64,7 @@ export class FamilyUsage {
     const gone = [...last].flatMap(([pid, reading]) => (now.has(pid) ? [] : [reading]));
     const growth = (of: (reading: ProcessReading) => number) =>
       sum([...now], ([pid, reading]) => of(reading) - (last.has(pid) ? of(last.get(pid) as ProcessReading) : 0));
-    // A parent inherits the totals of a child that ends. Their older part is counted already.
+    // When a child exits, its totals are added to its parent's. The part that was counted earlier must be subtracted.
     const inherited = gone.filter((reading) => hasLivingAncestor(reading, last, now));
     const ofChildren = growth(({ stat }) => stat.childSeconds) - sum(inherited, ({ stat }) => stat.seconds + stat.childSeconds);
     totals.cpuSeconds +=

@@ -1,4 +1,4 @@
-// Puts what members used and what their runtimes reported on the run's clock, for the result.
+// Aligns the members' resource use and runtime figures with the run's clock, for the result.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { MemberSeries } from '../metrics/member-series.ts';
@@ -12,12 +12,12 @@ export interface RunTimes {
   readonly durationMs: number;
 }
 
-/** Points of a long run that its result keeps. */
+/** Maximum number of points that the result keeps. */
 const MAX_POINTS = 600;
 /** An interval that ends this soon after the start or the end lies mostly outside the load. */
 const EDGE_MS = 500;
 
-/** Figures of which a longer interval keeps the largest value. Of the others it keeps the mean. */
+/** When intervals are merged, these figures keep their maximum. All others keep their mean. */
 const PEAKS: ReadonlySet<string> = new Set<MemberFigure>([
   'memoryBytes',
   'processes',
@@ -31,7 +31,7 @@ const PEAKS: ReadonlySet<string> = new Set<MemberFigure>([
   'poolWaiting',
 ]);
 
-/** Has every interval. See `thinned`. */
+/** Returns every interval. `thinned` reduces them for the result. */
 export function resourcesOf(
   used: ReadonlyMap<string, UsageSeries>,
   reported: readonly MemberSeries[],

@@ -1,4 +1,4 @@
-// What a member uses, as its own metrics say. It is the last resort, for members that run elsewhere.
+// Reads a member's resource use from its own metrics. This is the fallback for members that run elsewhere.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Family } from '../metrics/exposition.ts';
@@ -28,7 +28,7 @@ const NAMES = {
   disk: ['process_disk_io_bytes'],
 } as const;
 
-/** Undefined if the metrics say nothing of it. */
+/** Returns undefined if the metrics have none of the figures. */
 export function reportedUsage(families: readonly Family[]): Usage | undefined {
   const byName = new Map(families.map((family) => [family.name.replace(/_total$/, ''), family]));
   const total = (names: readonly string[], label = ''): number | undefined => {

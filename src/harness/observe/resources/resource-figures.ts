@@ -13,7 +13,7 @@ interface Sample {
   readonly value: number;
 }
 
-/** Each member is judged by itself. The figure is that of the worst one. */
+/** Judges each member separately, and returns the figure of the worst one. */
 export function resourceFiguresOf(all: readonly MemberResources[], phases: readonly PhaseInterval[]): ResourceFigures {
   return (metric, tags, expression) => {
     const meant = all.filter(({ member, service }) => tags.member === undefined || [member, service].includes(tags.member));
@@ -50,7 +50,7 @@ function aggregate(samples: readonly Sample[], { kind }: Aggregation): number | 
   return kind === 'avg' ? meanOf(values) : values.reduce((a, b) => (kind === 'min' ? Math.min(a, b) : Math.max(a, b)));
 }
 
-/** Growth per second by least squares, so that one collection at the end hides no leak. */
+/** Returns the growth per second by least squares, so that one garbage collection at the end cannot hide a leak. */
 function slopeOf(samples: readonly Sample[]): number | undefined {
   if (samples.length < 2) return undefined;
   const [middleMs, mean] = [meanOf(samples.map(({ atMs }) => atMs)), meanOf(samples.map(({ value }) => value))];

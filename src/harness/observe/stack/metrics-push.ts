@@ -9,7 +9,10 @@ import { otlpMetricsOf, type TargetSnapshot } from './otlp-metrics.ts';
 /** After its last scrape, a target is shown for this long. Prometheus would keep it for five minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
 
-/** The scrapes of one target in one scenario. Prometheus takes them only in their order. */
+/**
+ * The scrapes of one target in one scenario. They are sent one at a time, because Prometheus
+ * accepts them only in order.
+ */
 interface Line {
   latest: TargetSnapshot;
   /** Whether `latest` has not been sent yet. */
@@ -17,7 +20,7 @@ interface Line {
   sending: Promise<void> | undefined;
 }
 
-/** A slow receiver gets fewer scrapes, and never holds up the run. Counters lose nothing by that. */
+/** A slow receiver gets fewer scrapes, and never delays the run. Counters stay correct, because they are cumulative. */
 export class MetricsPush {
   readonly #receiver: MetricsReceiver;
   readonly #run: string;
@@ -50,7 +53,7 @@ export class MetricsPush {
     this.#push(fresh, families, atMs);
   }
 
-  /** Sends what waits, and says that the targets are gone. Never rejects. */
+  /** Sends the pending scrapes, and then reports that the targets are gone. Never rejects. */
   async scenarioEnded(): Promise<void> {
     const lines = [...this.#lines.values()];
     this.#lines.clear();
@@ -82,7 +85,7 @@ export class MetricsPush {
   }
 }
 
-/** A Prometheus that scrapes adds this itself. The dashboards hide targets that are not up. */
+/** Returns the metric `up`, which Prometheus adds only when it scrapes. The dashboards hide targets that are not up. */
 function up(value: string): Family {
   const samples = [{ name: 'up', labels: '', value, exemplar: undefined }];
   return { name: 'up', type: 'gauge', help: 'Whether the target answered; NaN when nobody asks any more.', samples };

@@ -1,4 +1,4 @@
-// Turns a scrape into OpenTelemetry's metrics, so that Prometheus gives every series its old name.
+// Converts a scrape to OpenTelemetry's metrics, in a way that lets Prometheus keep the original name of every series.
 
 import type { ProtobufMetricsSerializer } from '@opentelemetry/otlp-transformer';
 import type { Family } from '../metrics/exposition.ts';
@@ -18,8 +18,8 @@ export interface TargetSnapshot {
   readonly target: TargetName;
   readonly families: readonly Family[];
   /**
-   * Go on every point. Prometheus makes labels of a resource's attributes only if its configuration
-   * says so.
+   * Labels that are added to every point. Prometheus turns a resource's attributes into labels only
+   * if it is configured to.
    */
   readonly labels: Attributes;
   /** Milliseconds since the Unix epoch: when the counting began, and when it was read. */
@@ -46,7 +46,7 @@ export function otlpMetricsOf({ target, families, labels, sinceMs, atMs }: Targe
       return metric(series, help, type === 'counter' && series.endsWith('_total') ? KIND.sum : KIND.gauge, points);
     });
   });
-  // Prometheus makes `job` and `instance` of these two.
+  // Prometheus derives `job` and `instance` from these two attributes.
   const resource = { attributes: { 'service.name': target.job, 'service.instance.id': target.instance } };
   const scopeMetrics = [{ scope: { name: 'windtunnel' }, metrics: metrics.filter(({ dataPoints }) => dataPoints.length > 0) }];
   return { resource, scopeMetrics } as unknown as OtlpMetrics;

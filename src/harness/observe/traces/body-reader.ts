@@ -41,14 +41,14 @@ export class Refusal extends Error {
 export class BodyReader {
   readonly #limits: ReceiverLimits;
   #pendingBytes = 0;
-  /** One request is unpacked at a time, because many small ones may each be large inside. */
+  /** Requests are decompressed one at a time, because each small request may expand to a large size. */
   #unpacking: Promise<unknown> = Promise.resolve();
 
   constructor(limits: ReceiverLimits) {
     this.#limits = limits;
   }
 
-  /** @param encoding as the sender names it */
+  /** @param encoding the compression, as the sender's header names it */
   async unpacked(packed: Buffer, encoding = 'identity'): Promise<Buffer> {
     if (encoding === 'identity') return packed;
     if (encoding !== 'gzip') throw new Refusal(415, `the content encoding is gzip or none, not '${encoding}'`);

@@ -40,9 +40,9 @@ export interface GatherOptions {
   readonly statistics: readonly Statistic[];
   /** Asks all processes for their spans of these traces, and adds them. May take long. */
   readonly ask: (traceIds: readonly string[]) => Promise<void>;
-  /** Like `ask`, for a store that has the spans only after the system has sent its last batch. */
+  /** Like `ask`, for a trace store such as Jaeger, which has the spans only after the system has sent its last batch. */
   readonly read?: ((traceIds: readonly string[]) => Promise<void>) | undefined;
-  /** Whether the user said that the system sends spans, so that even its first are awaited. */
+  /** Whether the user said that the system sends spans. If so, `gather` waits for them even if none has arrived yet. */
   readonly expectsSpans?: boolean;
   /** Returns spans of a chosen operation that are known without asking a process. Default: none. */
   readonly ownSpans?: (operation: EndedOperation) => readonly ReceivedSpan[];
@@ -60,18 +60,18 @@ export interface FinishOptions {
   readonly onKept?: (spans: readonly ReceivedSpan[]) => void;
 }
 
-/** Silence after which no more spans are expected. Other systems send them at any time. */
+/** After this time without a new span, no more are expected. Systems under test may send spans at any time. */
 const QUIET_MS = 1_500;
 const POLL_MS = 50;
 const READ_POLL_MS = 1_000;
-/** Age up to which a fault may kill spans with their process, because nobody asked for them yet. */
+/** Spans up to this age may not have been fetched yet, so they are lost if a fault kills their process. */
 const UNASKED_MS = 2_000;
 
 export class TraceCollection {
   readonly #clock: Clock;
   readonly #onSpans: CollectionOptions['onSpans'];
   readonly #receiving: ReceiverOptions;
-  /** One for each address of this machine. The first is on loopback. */
+  /** One receiver for each address of this machine. The first listens on loopback. */
   readonly #receivers: TraceReceiver[] = [];
   readonly #selection: TraceSelection;
   readonly #store: TraceStore;
@@ -224,7 +224,10 @@ export class TraceCollection {
     return this.#store.add(spans);
   }
 
-  /** A trace `isOpen` if a service that traces has not sent its span of a request. */
+  /**
+   * Assembles the chosen traces. `isOpen` is true if a service that sends spans has not yet sent
+   * its span for a request.
+   */
   #assembled(
     spansOf: (traceId: string) => readonly ReceivedSpan[],
   ): (ChosenTrace & { trace: AssembledTrace; isOpen: boolean })[] {
@@ -237,7 +240,7 @@ export class TraceCollection {
       const unserved = requestsWithoutSpans(trace, served);
       const missing = [
         ...trace.missing,
-        // A request that was given up may never have arrived.
+        // A request that was cancelled may never have reached the server.
         ...(unserved.some((request) => !wasGivenUp(request)) ? ["the service's span of the request"] : []),
         ...(this.#store.hasHoles(trace.traceId) ? ['spans that the receiver had no room for'] : []),
       ];

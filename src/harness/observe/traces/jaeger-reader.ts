@@ -1,4 +1,4 @@
-// Reads traces back from the Jaeger to which a service sends its spans anyway.
+// Reads traces from a Jaeger to which the services already send their spans.
 
 import { unescape } from 'node:querystring';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -32,7 +32,7 @@ export class JaegerReader implements SpanSource {
     this.#headers = username === '' && password === '' ? {} : { authorization: `Basic ${user}` };
   }
 
-  /** Why the latest trace that could not be read was not. */
+  /** Describes the latest failure to read a trace. */
   get problem(): string | undefined {
     return this.#problem;
   }
@@ -78,7 +78,7 @@ export class JaegerReader implements SpanSource {
     }
   }
 
-  /** Undefined if there is no such thing. */
+  /** Returns undefined if Jaeger does not have the resource. */
   async #get(path: string): Promise<unknown> {
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(TIMEOUT_MS)]);
     const { ok, status, body } = await fetch(`${this.origin}/api/${path}`, {

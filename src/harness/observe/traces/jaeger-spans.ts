@@ -1,5 +1,5 @@
-// Converts a trace as Jaeger's query API returns it. It goes by way of OTLP, so that it gets the
-// same checks and limits as spans that are sent to us.
+// Converts a trace from the format of Jaeger's query API. The trace is converted to OTLP first, so
+// that it gets the same checks and limits as spans that are sent to us.
 
 import { z } from 'zod';
 import { OtlpError } from '../otlp/otlp-error.ts';
@@ -37,7 +37,10 @@ type Tags = z.infer<typeof tags>;
 /** Tags that stand for fields of a span. */
 const FIELDS = /^(span\.kind|error|otel\.(status_|scope\.|library\.).*|internal\.span\.format)$/;
 
-/** @param json the answer to `GET /api/traces/ID` @throws OtlpError */
+/**
+ * @param json the response to `GET /api/traces/ID`
+ * @throws OtlpError
+ */
 export function spansOfJaeger(json: unknown): ReceivedSpan[] {
   const { data, error } = answer.safeParse(json);
   if (data === undefined)

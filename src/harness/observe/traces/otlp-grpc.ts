@@ -33,7 +33,7 @@ export function statusCodeOf(httpStatus: number): number {
 /** Returns a server that does not listen. It serves the sockets that it gets as `connection` events. */
 export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number): Http2Server {
   return createServer({ settings: { maxConcurrentStreams: MAX_STREAMS } }).on('stream', (stream: ServerHttp2Stream, headers) => {
-    // A sender that goes away is no error of the run.
+    // A sender that disconnects must not fail the run.
     stream.on('error', () => {});
     stream.once(
       'close',

@@ -16,7 +16,7 @@ const RANDOM = 2;
 
 /** Longer strings are truncated. */
 const MAX_CHARACTERS = 1_024;
-/** These have more room, because the table or the innermost frame may come last. */
+/** These attributes get a higher limit, because the table or the innermost frame may come last. */
 const LONG_TEXTS: ReadonlySet<unknown> = new Set(['db.query.text', 'db.statement', 'exception.stacktrace']);
 const MAX_OF_LONG_TEXT = 8_192;
 /** Limit for nested lists. Deeper ones are shown as '…'. */
@@ -118,8 +118,8 @@ function idOf(value: unknown, bytes: 8 | 16, at: string): string {
 }
 
 /**
- * Converts nanoseconds since the epoch to milliseconds. A JSON number has lost at most 128 ns, as
- * the result does anyway.
+ * Converts nanoseconds since the epoch to milliseconds. A JSON number is off by at most 128 ns,
+ * which is also the precision of the result.
  */
 function timeOf(value: unknown, at: string): number {
   const number = typeof value === 'string' && /^\d+(\.\d+)?e\+?\d+$/i.test(value) ? Number(value) : value;
@@ -203,7 +203,7 @@ function objectOf(value: unknown, at: string): Fields {
   return value as Fields;
 }
 
-/** The first `most` objects of a list, each with its path for error messages. */
+/** Returns the first `most` objects of a list, each with its path for error messages. */
 function itemsOf(fields: Fields, name: string, before: string, most = Infinity): [Fields, string][] {
   const list = fields[name] ?? [];
   if (!Array.isArray(list)) throw new OtlpError(`${before}${name} must be a list, not ${shown(list)}`);
@@ -216,7 +216,7 @@ function withoutMiddle(text: string): string {
 }
 
 function cut(text: string, most = MAX_CHARACTERS): string {
-  // A copy, because a slice keeps the whole text in memory.
+  // Copy the text, because a slice would keep the whole original in memory.
   return text.length <= most ? text : Buffer.from(`${text.slice(0, most - 1)}…`).toString();
 }
 

@@ -93,7 +93,7 @@ function talliesOf(trace: AssembledTrace): Tallies {
     tallies.set(label.part, tally);
     return tally;
   };
-  // Think time lies within the root, outside all requests, and is no response time.
+  // Think time lies within the root span but outside all requests, and does not count as response time.
   let pausedUs = 1_000 * (Number(trace.root?.attributes['windtunnel.paused_ms']) || 0);
   for (const { span, waitsFor: _, fromUs, toUs, ...label } of pathSteps(trace)) {
     const skippedUs = label.part === 'other' && span.kind !== 'client' ? Math.min(pausedUs, toUs - fromUs) : 0;

@@ -4,9 +4,9 @@ import { sum } from '../../../runtime/sum.ts';
 import { parseServerTiming, type Timing } from '../../../telemetry/server-timing.ts';
 
 export interface ServerTimes {
-  /** Each without the others that it contains. Their sum is at most the time of the request. */
+  /** Each timing excludes the others that it contains. Their sum is at most the time of the request. */
   readonly timings: readonly Timing[];
-  /** Whether one of them is the server's total, so that the rest passed outside the server. */
+  /** Whether one timing is the server's total, so that the rest of the time was spent outside the server. */
   readonly hasTotal: boolean;
 }
 
@@ -15,9 +15,9 @@ const TOTAL = /^total([_.-]?(time|duration))?$/i;
 const ROUNDING = 1.02;
 
 /**
- * The header does not say which metrics contain others. One named `total` does, and so does the
- * longest whenever all together would take longer than there was time. A metric that is longer
- * than the request is left out: it comes from a cache, or adds up work that ran side by side.
+ * The header does not say which metrics contain others. A metric named `total` is taken to contain
+ * the rest. So is the longest, if the sum of all exceeds the available time. A metric that is
+ * longer than the request is left out: it comes from a cache, or adds up work that ran in parallel.
  */
 export function serverTimesOf(header: string, requestMs: number): ServerTimes {
   const all = parseServerTiming(header)

@@ -18,7 +18,7 @@ export function isForeign({ scope }: ReceivedSpan): boolean {
 
 const labels = new WeakMap<ReceivedSpan, PartLabel>();
 
-/** The part to which the time of a foreign span belongs, without that of the spans below it. */
+/** Returns the part that a foreign span's own time belongs to. The time of its children is not included. */
 export function describeSpan(span: ReceivedSpan): PartLabel {
   const label = labels.get(span) ?? labelOf(span);
   labels.set(span, label);
@@ -44,7 +44,7 @@ function labelOf(span: ReceivedSpan): PartLabel {
   return label(span.kind === 'producer' ? 'call' : 'internal', nameWithoutLiterals(span.name));
 }
 
-/** No convention marks these waits, so the name decides. */
+/** No semantic convention marks these waits, so they are recognised by the span's name. */
 function waitOf({ name, scope }: ReceivedSpan): PartKind | undefined {
   const words = name
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')
@@ -62,7 +62,7 @@ function waitOf({ name, scope }: ReceivedSpan): PartKind | undefined {
 export function statementOf(span: ReceivedSpan): string | undefined {
   const [database, query] = [databaseOf(span), queryOf(span)];
   if (query !== undefined && /redis|valkey|memcached/.test(database ?? '')) return commandWithoutLiterals(query);
-  // A query in JSON has its values everywhere.
+  // A query in JSON is not used, because its literal values can be anywhere in it.
   if (query !== undefined && !/^\s*[[{]/.test(query)) return sqlWithoutLiterals(query, database);
   if (database === undefined && query === undefined) return undefined;
   const operation = firstAttribute(span, 'db.operation.name', 'db.operation');
@@ -71,14 +71,14 @@ export function statementOf(span: ReceivedSpan): string | undefined {
   return nameWithoutLiterals(firstAttribute(span, 'db.query.summary') ?? both ?? span.name);
 }
 
-/** What a server span handled, such as 'GET /orders/:id' or 'shop.Cart/Add'. */
+/** Returns the route of a server span, such as 'GET /orders/:id' or 'shop.Cart/Add'. */
 export function routeOf(span: ReceivedSpan): string {
   const [method, path] = [methodOf(span), pathOf(span)];
   const route = firstAttribute(span, 'http.route') ?? (path && pathWithoutLiterals(path));
   return procedureOf(span) ?? (route === undefined ? nameWithoutLiterals(span.name) : `${method ?? ''} ${route}`.trim());
 }
 
-/** Addresses and ports differ from run to run, so only the name of a host is a part of the name. */
+/** Addresses and ports differ from run to run, so a call's name includes only a host name. */
 function callOf(span: ReceivedSpan): string {
   const path = pathOf(span);
   const route = firstAttribute(span, 'url.template') ?? (path && pathWithoutLiterals(path));
@@ -130,10 +130,10 @@ export function hasFailed(span: ReceivedSpan): boolean {
   return span.error !== undefined || span.attributes['error.type'] !== undefined || httpStatusOf(span) >= 500;
 }
 
-/** gRPC statuses that a client makes by itself. */
+/** gRPC statuses that the client creates without a response from the server. */
 const UNANSWERED: ReadonlySet<string> = new Set(['1', '4', '14', 'CANCELLED', 'DEADLINE_EXCEEDED', 'UNAVAILABLE']);
 
-/** Whether a call failed without an answer, so that the other side may have gone on working. */
+/** Whether a call failed without a response, so that the server may have continued to work on it. */
 export function wasGivenUp(span: ReceivedSpan): boolean {
   if (span.kind !== 'client' || !hasFailed(span) || httpStatusOf(span) > 0) return false;
   const status = firstAttribute(span, 'rpc.status_code', 'rpc.response.status_code', 'rpc.grpc.status_code');
@@ -159,7 +159,7 @@ const FRAMEWORKS: readonly string[] = [
   'asgi.event',
 ].map((name) => `${name}.type`);
 
-/** The first of these attributes that the span has, unless it is empty. */
+/** Returns the first of these attributes that the span has, unless it is empty. */
 function firstAttribute({ attributes }: ReceivedSpan, ...names: readonly string[]): string | undefined {
   const value = names.map((name) => attributes[name]).find((each) => each !== undefined && each !== '');
   return value === undefined ? undefined : String(value);

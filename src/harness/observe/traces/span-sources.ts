@@ -1,4 +1,4 @@
-// Asks processes for spans of the traces worth keeping. They keep spans for a short time.
+// Asks processes for the spans of the traces that are worth keeping. A process keeps its spans only for a short time.
 
 import type { GeneratorSpans } from '../../load/generators/generators.ts';
 import { decodeRequest } from '../otlp/encoding.ts';
@@ -69,7 +69,7 @@ export class SpanSources {
 
   constructor(sources: readonly SpanSource[], onSpans: (spans: readonly ReceivedSpan[]) => void) {
     const receive = (spans: readonly ReceivedSpan[]) => {
-      // A paused leader answers, and informs its followers, many calls after it was asked.
+      // A paused leader may respond, and inform its followers, only many calls of `ask` later.
       for (const span of spans) if (kindOf(span) === 'raft.replicate') this.#replicated.add(span.traceId);
       onSpans(spans);
     };

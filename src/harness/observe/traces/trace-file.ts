@@ -24,7 +24,7 @@ export async function writeTraces(path: string, traces: readonly AssembledTrace[
   });
 }
 
-/** The spans by trace. Rejects with OtlpError that names the line, or with a file error. */
+/** Returns the spans by trace id. Rejects with an OtlpError that names the line, or with a file error. */
 export async function readTraces(path: string): Promise<Map<string, ReceivedSpan[]>> {
   const lines: ReceivedSpan[][] = [];
   let number = 0;

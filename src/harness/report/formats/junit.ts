@@ -16,10 +16,10 @@ import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import type { Reporter } from './reporter.ts';
 
 interface Case {
-  /** Holds no measured value, because servers follow a case from run to run by its name. */
+  /** Contains no measured value, because CI servers track a case from run to run by its name. */
   readonly name: string;
   readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
-  /** What was observed. The first line is the message. */
+  /** The observations. The first line is the message. */
   readonly lines: readonly (string | undefined)[];
   readonly durationMs?: number;
 }
@@ -43,7 +43,7 @@ export const junit: Reporter = {
   },
 };
 
-/** Its one case follows the exit code, so no reason to fail can get lost. */
+/** Returns a suite with one case that follows the exit code, so that the report fails whenever the run does. */
 function runSuite(run: Run): Suite {
   const { passed, words, reasons } = outcomeOf(run);
   const isFailure = [EXIT.violated, EXIT.thresholds, EXIT.regression].some((code) => code === run.exit.code);
@@ -77,7 +77,7 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
       lines: [fault.reason],
     })),
   ];
-  // What held in such a scenario might not have held in a whole and valid one.
+  // A case that passed in an incomplete or invalid scenario might have failed in a complete and valid one.
   const doubt = status !== 'complete' ? 'the scenario ended early' : invalid.length > 0 ? 'the scenario is invalid' : undefined;
   const doubted = (each: Case): Case =>
     doubt === undefined || each.outcome !== 'passed'
@@ -196,7 +196,7 @@ function suiteLines({ name, startedAt, durationMs, properties = {}, ...suite }: 
     skipped: having('skipped').length,
     time: seconds(durationMs),
   });
-  // Ant's schema has no place in a case for what a passed one observed.
+  // Ant's schema does not allow output in a case that passed, so its observation goes into the suite.
   const observed = having('passed').map((each) => `${each.name}: ${joinCaseLines(each) || 'yes'}`);
   return [
     `  <testsuite${head}>`,

@@ -1,4 +1,4 @@
-// Lays the results of one scenario over each other: their distributions, and their courses.
+// Overlays the results of one scenario in charts of their distributions and of their values over time.
 
 import { sum } from '../../../runtime/sum.ts';
 import { Distribution, edgeMs } from '../../result/distribution.ts';
@@ -43,7 +43,7 @@ export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
   ];
 }
 
-/** Shares and not counts, because the runs may differ in length. Empty for old results. */
+/** Plots shares instead of counts, because the runs may differ in length. Empty for old results. */
 function distributionChart(sides: readonly Side[]): ChartData[] {
   const counts = sides.map(({ scenario: { timeline } }) => {
     const later = timeline.filter(({ phase }) => phase !== 'warmup');

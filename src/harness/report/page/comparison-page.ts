@@ -52,7 +52,7 @@ ${comparisons.map((each, at) => timesSection(each, labelOf(at + 1)))}</main>`.te
   );
 }
 
-/** A clear slowdown is the news, although recorded times never change the exit code. */
+/** Highlights a clear slowdown, although recorded times never change the exit code. */
 function board(comparison: Comparison, label: string): Markup {
   const { base, head, measurements, counts, exit } = comparison;
   const slower = byEffect(measurements).find(({ verdict }) => verdict === 'slower');

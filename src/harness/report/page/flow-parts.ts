@@ -1,4 +1,4 @@
-// What user flows measure: their requests, checks, own metrics and streamed answers.
+// Shows the measurements of user flows: their requests, checks, own metrics and streamed responses.
 
 import { formatCount, formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
@@ -8,7 +8,7 @@ import { successTimes } from './key-figures.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, numberColumns } from './tables.ts';
 
-/** The table of latencies has all of them. */
+/** Maximum number of steps in the short table. The table of latencies lists all steps. */
 const MAX_STEPS = 8;
 
 /** A row for each step and request of the flows, in their order. */

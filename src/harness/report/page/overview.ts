@@ -26,7 +26,7 @@ export function pageHeader({ id, profile, startedAt, finishedAt, environment: on
 <ul class="facts">${facts.map((fact) => markup`<li>${fact}</li>`)}</ul></header>`;
 }
 
-/** @param ofScenarios one stop for each scenario, or the sections of the only one */
+/** @param ofScenarios one link for each scenario, or for each section if there is only one scenario */
 export function navigation({ microbenchmarks }: Run, ofScenarios: readonly Stop[]): Markup {
   const stops: Stop[] = [
     ['verdicts', 'Overview'],
@@ -55,7 +55,7 @@ const UNDER_WAY = markup`<p class="note">under way: the verdicts come when its l
 
 function outcome(run: Run): Markup {
   const { exit, status, scenarios } = run;
-  // The only scenario begins with the reasons why it is invalid.
+  // With one scenario, its section already starts with the reasons why it is invalid.
   const { passed, words, reasons } = outcomeOf(run, scenarios.length === 1 ? 'invalid' : undefined);
   return outcomeBanner(passed ? 'good' : 'bad', words, exit.code, [
     reasonList(reasons),
@@ -95,7 +95,7 @@ function inShort(scenario: ScenarioResult, at: number): Markup {
 ${finding !== undefined && markup`<p>${withNames(finding.sentence)}</p>`}</div>`;
 }
 
-/** Whether a verdict says something. The others answer a question that nobody asked. */
+/** Whether the verdict belongs at the top of the page. Those that are 'unchecked' or 'partial' do not. */
 function isAsked({ mood }: ShownVerdict): boolean {
   return mood !== 'faint';
 }

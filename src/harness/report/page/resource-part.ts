@@ -1,4 +1,4 @@
-// What the members used, as a table and as charts on the run's clock.
+// Shows the members' resource use, as a table and as charts on the run's clock.
 
 import { resourceRows } from '../text/member-format.ts';
 import { formatBytes, formatCount, plural } from '../../../runtime/numbers.ts';
@@ -94,7 +94,7 @@ ${limits.length > 0 && markup`<p class="note">Limits: ${limits.join('; ')}.</p>`
 <div class="columns">${drawings}${machine}</div></section>`;
 }
 
-/** The limit of open files is named only when it is near. */
+/** The limit of open files is shown only if the member came close to it. */
 function limitWords({ member, limits = {}, figures }: MemberResources): string[] {
   const { cores, memoryBytes, openFiles = Infinity } = limits;
   const words = [
@@ -107,7 +107,10 @@ function limitWords({ member, limits = {}, figures }: MemberResources): string[]
   return words.length === 0 ? [] : [`${member} ${words.join(', ')}`];
 }
 
-/** Containers and scrapes each have their own times. A time far from any of those has no value. */
+/**
+ * Picks the nearest sample for each time, because containers and scrapes are sampled at different
+ * times. A time without a sample nearby has no value.
+ */
 function valuesAt(times: readonly number[], own: readonly number[], values: readonly (number | null)[]): (number | null)[] {
   const stepMs = Math.max(1_000, ((own.at(-1) ?? 0) - (own[0] ?? 0)) / Math.max(1, own.length - 1));
   let place = 0;

@@ -2,7 +2,7 @@
 
 import type { ChartSeries, Shade } from './client/chart-data.ts';
 
-/** Neighbours differ most. Grey comes last. */
+/** Ordered so that neighbouring colours differ most. Grey comes last. */
 const SHADES: readonly Shade[] = ['a', 'b', 'd', 'c', 'g', 'f', 'h', 'e'];
 const STYLES = ['line', 'dashed', 'dotted'] as const;
 

@@ -18,7 +18,7 @@ export type ScenarioSpans = ReadonlyMap<string, readonly ReceivedSpan[]>;
 
 export interface TraceContext {
   readonly spans: ScenarioSpans | undefined;
-  /** Space for waterfalls on the page. Others are only in the file. */
+  /** Limit for the size of all waterfalls on the page. Traces that do not fit are only in the file. */
   readonly mostBytes: number;
 }
 
@@ -70,7 +70,7 @@ export function shownTraces(scenario: ScenarioResult, { spans, mostBytes }: Trac
     if (bytes > mostBytes) break;
     shown.push({ kept, part });
   }
-  // The warm-up comes last, because nobody waited for it. The fault phase starts expanded.
+  // The warm-up comes last, because it matters least. The fault phase starts expanded.
   const order = [...new Set(phases.map(({ phase }) => phase))].filter((phase) => shown.some(({ kept }) => kept.phase === phase));
   order.sort((a, b) => Number(a === 'warmup') - Number(b === 'warmup'));
   const open = order.includes('fault') ? 'fault' : order[0];
@@ -82,7 +82,10 @@ ${own.map(({ part }) => part)}</details>`;
   return { groups, kept: shown.map(({ kept }) => kept) };
 }
 
-/** Those that findings link to come first, then one for each reason, load and phase, and so on. */
+/**
+ * Sorts traces that findings link to first. Then it takes one for each reason, load and phase in
+ * turn. The warm-up comes last.
+ */
 function byUse(list: readonly KeptTrace[], linked: readonly string[]): KeptTrace[] {
   const counts = new Map<string, number>();
   const ranked = list.map((kept) => {

@@ -1,4 +1,4 @@
-// What members did with their simulated disks, and which of them did not survive a fault.
+// Describes the members' use of their simulated disks, and which members did not survive a fault.
 
 import type { Casualty, ScenarioResult, SimulatedDisksResult } from '../../result/schema.ts';
 import { formatBytes, formatCount, formatRate, plural } from '../../../runtime/numbers.ts';
@@ -28,7 +28,7 @@ export function neverSyncedWords({ simulatedDisks }: Pick<ScenarioResult, 'simul
   if (careless.length === 0) return undefined;
   const writes = plural(acknowledgedWrites, 'write');
   const names = careless.map(({ member }) => member).join(', ');
-  // If others synced, they may be the ones that keep the data.
+  // If other members synced, they may be the ones that store the data.
   return members.every(({ fsyncs }) => fsyncs === 0)
     ? `${names} acknowledged ${writes} and never synced`
     : `${names} wrote to disk and never synced, while the system acknowledged ${writes}`;

@@ -16,7 +16,7 @@ export interface FailureRow {
   readonly phases: ReadonlyMap<Phase, number>;
   /** Most frequent message, and the number of others. */
   readonly sample?: string;
-  /** Where the first one was thrown, one frame per line. */
+  /** Stack of the first failure, one frame per line. */
   readonly stack?: string;
 }
 

@@ -10,16 +10,19 @@ import { formatCount, formatLatency, formatRate, formatShare } from '../../../ru
 import { sum } from '../../../runtime/sum.ts';
 
 export interface Figures {
-  /** The first stands above the names of the rows. */
+  /** The first head is that of the column with the row names. */
   readonly heads: readonly string[];
   readonly rows: readonly { readonly name: string; readonly values: readonly string[]; readonly hasFailures: boolean }[];
-  /** How many of the first rows are about all loads together. The others are parts of them. */
+  /** Number of leading rows that cover all loads together. The other rows break them down. */
   readonly totals: number;
 }
 
 type Entry = readonly [name: string, figures: Headline];
 
-/** With faults, a row for each phase. Without, one for all, then for each load or operation. */
+/**
+ * With faults, the table has a row for each phase. Without faults, it has a row for the total, and
+ * then one for each load or operation.
+ */
 export function figuresOf(scenario: ScenarioResult): Figures {
   const { headline = [], faults, statistics, steps = [] } = scenario;
   const phases = headline.filter(({ load }) => load === undefined);
@@ -81,7 +84,7 @@ function entriesOf(all: readonly Statistic[], nameOf: (each: Statistic) => strin
   });
 }
 
-/** Per second of the time in which its load was measured. */
+/** Returns the operations per second of the time in which their load was measured. */
 function rateOf({ load, phase, count }: Statistic, { loads, statistics, durationMs }: ScenarioResult): number {
   if (phase === 'warmup' && statistics.some((each) => each.load === load && each.phase !== 'warmup')) return 0;
   const runningMs = loads?.find((each) => each.load === load)?.runningMs ?? durationMs;

@@ -97,7 +97,7 @@ export function adviceText({ subjects, added, command, budgetSeconds, startedAt,
   return `--budget ${needed}m gives every benchmark the rounds that it may need.`;
 }
 
-/** Maximum number of rounds of a benchmark. The gate's decision rule judges for the last time after these. */
+/** Maximum number of rounds that the gate runs for one benchmark. */
 const MAX_ROUNDS = 30;
 
 export function methodText(gate: Gate): string {

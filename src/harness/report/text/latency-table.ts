@@ -89,7 +89,10 @@ export function groupsOf({
     }));
 }
 
-/** All failures count, so what always fails has a row. Times of the warm-up are a last resort. */
+/**
+ * Returns a row that counts all failures, so that an operation that always fails is listed too.
+ * Times of the warm-up are used only if there are no others.
+ */
 function named(group: string, name: string, own: readonly Statistic[]): Omit<Group, 'isLowerBound'> {
   const ok = own.filter(({ outcome }) => outcome === 'ok');
   const failed = countOf(own) - countOf(ok);

@@ -1,4 +1,4 @@
-// What members used and logged, in words that the text and the page share.
+// Formats the members' resource use and log patterns, for the text and the page.
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { LogPattern, MemberFigure, MemberResources, ProfiledFunction } from '../../result/members.ts';
@@ -23,7 +23,7 @@ const COLUMNS: readonly (readonly [head: string, figure: MemberFigure, text: (va
   ['in GC', 'gcMsPerSecond', (values) => formatShare(mean(values) / 1_000)],
 ];
 
-/** A row for each member, with the columns that any of them has. It leaves out the warm-up. */
+/** Returns a row for each member, with the columns that any member has. The warm-up is left out. */
 export function resourceRows({ memberResources = [], phases }: ScenarioResult): { heads: string[]; rows: string[][] } {
   const warmMs = phases.find(({ phase }) => phase !== 'warmup')?.startMs ?? 0;
   const known = ({ at, figures }: MemberResources, figure: MemberFigure): Known | undefined => {

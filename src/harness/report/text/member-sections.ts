@@ -1,4 +1,4 @@
-// The members in the summary: what they used, their errors, and their hottest functions.
+// The summary's sections on members: their resource use, their errors, and their hottest functions.
 
 import { join } from 'node:path';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -20,7 +20,10 @@ export function resourceTable(scenario: ScenarioResult, style: Style, width: num
   return table([top, ...rows.map(([member, ...cells]) => [`  ${member}`, ...cells])], { align, indent: 2, width });
 }
 
-/** Only errors that go with a fault, failures or a slow stretch. @param folder of run.json */
+/**
+ * Lists only errors that coincide with a fault, failures or a slow period.
+ * @param folder folder of run.json
+ */
 export function logLines({ logPatterns = [] }: ScenarioResult, style: Style, width: number, folder: string): string[] {
   const shown = logPatterns.filter(({ around }) => around !== undefined).slice(0, MAX_PATTERNS);
   if (shown.length === 0) return [];
@@ -49,7 +52,7 @@ export function hottestLines({ profiles = [] }: ScenarioResult, style: Style, wi
   ];
 }
 
-/** For the one screen: each member's hottest function, and the errors that go with a trouble. */
+/** Returns the screen's lines on members: each one's hottest function, and the errors that coincide with a problem. */
 export function memberScreenParts(
   { logPatterns = [], profiles = [] }: ScenarioResult,
   style: Style,

@@ -27,7 +27,7 @@ const GAP = '    ';
 const MIN_NAME_WIDTH = 32;
 const MAX_HEAD_WIDTH = 24;
 
-/** A breakdown under the head of its column. */
+/** A breakdown of time, with the head of its column. */
 type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
 
 /** Empty if nothing was traced. */
@@ -64,7 +64,7 @@ export function isNamed({ shares, exceptions }: Pick<CriticalPath, 'shares' | 'e
   return exceptions !== undefined || shares.some(({ part, share }) => part !== 'other' && share >= MIN_SHARE);
 }
 
-/** Without the usual phases, the first one. */
+/** Returns the paths of the usual phases. If there are none, returns those of the first phase. */
 function shownPhases<Path extends Pick<CriticalPath, 'phase'>>(paths: readonly Path[]): Path[] {
   const shown = paths.filter(({ phase }) => PHASES_SHOWN.includes(phase));
   return shown.length > 0 ? shown : paths.filter(({ phase }) => phase === paths[0]?.phase);

@@ -44,7 +44,7 @@ export interface ProgressState {
   readonly phase?: string | undefined;
   /** Active fault, such as 'crash n2'. */
   readonly fault?: string;
-  /** What that fault waits for, such as 'api-1 (CrashLoopBackOff)'. */
+  /** The thing that the fault waits for, such as 'api-1 (CrashLoopBackOff)'. */
   readonly awaited?: string | undefined;
 }
 
@@ -241,7 +241,7 @@ function timeOf({ elapsedMs }: ProgressState, totalMs: number): string {
 
 function factsOf(state: ProgressState, totalMs: number, style: Style): Cell[] {
   const { elapsedMs, second, failed, dropped, phase, fault, awaited } = state;
-  // The load is over, so its last figures give way to the reason why the run is not.
+  // The load has ended, so show what the run is waiting for instead of the last figures.
   if (fault !== undefined && totalMs > 0 && elapsedMs > totalMs)
     return [{ text: plain(`waiting for ${awaited ?? `the end of ${fault}`}`), paint: style.doubtful }];
   const facts: Cell[] = [];

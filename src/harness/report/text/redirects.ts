@@ -1,4 +1,4 @@
-// Says where requests ended that followed redirects. A login page answers with 200 too.
+// Says where redirected requests ended, because a login page also responds with 200.
 
 import type { ScenarioResult } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';

@@ -217,7 +217,7 @@ function faults(scenario: ScenarioResult, style: Style, width: number): string[]
   ];
 }
 
-/** Whether the result was saved while the scenario ran, before anybody looked for an effect. */
+/** Whether the result was saved while the scenario ran, before the fault's effect was checked. */
 function isUnjudged({ proof, windowEndMs }: FaultWindow): boolean {
   return !proof.proven && proof.observations.length === 0 && windowEndMs === undefined;
 }
@@ -304,7 +304,7 @@ function orNever(ms: number | undefined): string {
   return ms === undefined ? 'not seen' : formatDuration(ms);
 }
 
-/** Most error codes to show for each load. */
+/** Maximum number of error codes to show for each load. */
 const MAX_ERROR_ROWS = 20;
 
 function errors(scenario: ScenarioResult, style: Style, width: number): string[] {

@@ -79,7 +79,7 @@ function sgr(on: string, off: string): Paint {
   return (text) => (text === '' ? '' : `\u001b[${on}m${text}\u001b[${off}m`);
 }
 
-/** Cuts texts to `width`. Those that would then look alike lose a part that they share instead. */
+/** Cuts texts to `width`. Texts that would then be equal lose a part that they share instead. */
 export function fitDistinct(texts: readonly string[], width: number): Map<string, string> {
   const shown = new Map(texts.map((text) => [text, fit(text, width)]));
   const separate = (all: readonly string[]) => {
@@ -99,7 +99,7 @@ export function fitDistinct(texts: readonly string[], width: number): Map<string
     }
   };
   separate([...shown.keys()]);
-  // Where no cut helps, numbers do.
+  // Number the texts that are still equal.
   for (const alike of Map.groupBy(shown.keys(), (text) => shown.get(text)).values())
     for (const [at, text] of alike.length === 1 ? [] : alike.entries())
       shown.set(text, `${fit(shown.get(text) ?? '', width - `#${at + 1}`.length)}#${at + 1}`);

@@ -137,7 +137,10 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
   ];
 }
 
-/** The explanation of a violation counts a whole history, which has more than the load. */
+/**
+ * Adds the size of the whole history, which the explanation of a violation counts. It has more
+ * operations than the load.
+ */
 function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOperations): string {
   const sizes = new Map<string, number>();
   for (const { workload, operations } of checks)

@@ -1,4 +1,4 @@
-// A service with one thread computes for so long at a stretch that all its requests wait.
+// Detects a service with one thread that computes for so long without a break that all its requests wait.
 
 import { sum } from '../../../../runtime/sum.ts';
 import type { MemberResources } from '../../../result/members.ts';
@@ -7,7 +7,7 @@ import { largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { readingsOf } from '../usage.ts';
 import { hotFunction, named, profileOf, time } from '../format.ts';
 
-/** Processor time is known by the second, so a shorter stretch drowns in the ordinary work. */
+/** CPU time is sampled once a second, so a shorter stall cannot be told from the ordinary work. */
 const MIN_STALL_MS = 100;
 const MAX_USUAL = 0.15;
 
@@ -20,7 +20,8 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   const { activity, result, sample } = evidence;
   const { service } = member;
   const own = evidence.steps.filter((step) => step.service === service);
-  // Its ordinary work must not count. If it stalls in every second, the quietest has a stall too.
+  // Subtract the ordinary load, which is that of a quiet second. MAX_USUAL caps it, because a
+  // service may stall in every second.
   const seconds = readingsOf(member, 'busiestThread', [sample.during]).map(({ value }) => value);
   const usual = Math.min(MAX_USUAL, quantileOf(seconds, 0.1));
   const stalls = silentSteps(own, evidence)
@@ -32,7 +33,7 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   const steps = stalls.map(({ step }) => step);
   const longestMs = largestOf(stalls.map(({ stillMs }) => stillMs));
   if (longestMs < MIN_STALL_MS || !matters(steps, sample) || !isBeyondNoise(steps, evidence)) return [];
-  // A service that waits for its database is silent too, and may compute before and after.
+  // A service that waits for its database also has no span activity, and may compute before and after.
   if (!steps.some(({ kind }) => kind === 'queue' || kind === 'own' || kind === 'internal')) return [];
   const profile = profileOf(result, service);
   const hot = hotFunction(profile);

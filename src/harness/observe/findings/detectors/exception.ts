@@ -1,4 +1,4 @@
-// The exception behind failed requests, from their spans or else from the logs.
+// Finds the exception that caused failed requests, in their spans or else in the logs.
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -7,7 +7,7 @@ import type { Detection, Detector, Evidence } from '../detector.ts';
 import { overlapMs } from '../intervals.ts';
 import { failureCount, failureWords, named } from '../format.ts';
 
-/** Codes with which a server says that it failed, and not why. */
+/** Error codes that say that the server failed, but not why. */
 export const SERVER_ERROR = /^(HTTP_5\d\d|(GRPC_)?(INTERNAL|UNKNOWN))$/;
 
 /** The folders of an absolute path in a frame of a stack. */
@@ -25,7 +25,7 @@ export const exception: Detector = {
 
 function fromSpans(evidence: Evidence): Detection[] {
   const { requests, code = '' } = evidence.sample;
-  // A request that the generator gave up may fail later for that very reason.
+  // If the generator cancelled a request, a later exception in the server may be the effect and not the cause.
   if (/TIMEOUT|DEADLINE|ABORT|CANCEL/.test(code)) return [];
   const all = exceptionsOf(requests.map(({ trace }) => trace)).filter(({ service }) =>
     evidence.activity.services.includes(service),
@@ -45,7 +45,7 @@ function fromSpans(evidence: Evidence): Detection[] {
   });
 }
 
-/** An error that a member logged about as often as requests failed. */
+/** Finds an error that a member logged about as often as requests failed. */
 function fromLogs(evidence: Evidence): Detection[] {
   const { result, sample } = evidence;
   if (!SERVER_ERROR.test(sample.code ?? '')) return [];
@@ -58,7 +58,7 @@ function fromLogs(evidence: Evidence): Detection[] {
       return level === 'error' && isThen && distance(count) <= Math.log(1.25);
     })
     .toSorted((a, b) => distance(a.count) - distance(b.count));
-  // Two or three of each may be chance.
+  // With fewer than three failures, the two counts may match by chance.
   if (best === undefined || failureCount(evidence) < 3) return [];
   const { member, pattern, count } = best;
   return [

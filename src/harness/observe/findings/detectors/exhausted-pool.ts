@@ -1,4 +1,4 @@
-// Requests wait for a connection of a pool, or give up waiting.
+// Detects requests that wait for a connection from a pool, or time out while waiting.
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -22,7 +22,7 @@ import { hiddenQueueOf, hiddenQueueWords, holderOf, holderWords, limitOf } from 
 import { isStrained, meanOf, membersOf, readingsOf } from '../usage.ts';
 import { failureWords, named, time } from '../format.ts';
 
-/** How pools say that they gave up: pg, SQLAlchemy, psycopg, HikariCP, Knex, Prisma, Rails and others. */
+/** Timeout messages of the pools of pg, SQLAlchemy, psycopg, HikariCP, Knex, Prisma, Rails and others. */
 const GAVE_UP =
   /timeout exceeded when trying to connect|connection is not available|could(n't| not) (get|obtain|acquire) a connection|pool.{0,60}(exhausted|time[d ]*out|limit|is (probably )?full)|time[d ]*out.{0,80}(pool|acquir\w+ (a )?connection)|acquire.?timeout|ResourceRequest timed out/i;
 
@@ -72,7 +72,8 @@ function shownPool(group: Group, evidence: Evidence): Detection[] {
   );
   const all = activity.executions({ ...process, kind: worst.kind, name });
   const waiting = meanAtOnce(all, waits);
-  // Some pools call taking a connection 'connect'. Making one is never quick, and has no limit.
+  // Some pools name the span for taking a connection 'connect'. Unlike opening a new connection,
+  // that is sometimes fast, and the number in use has a limit.
   const isQueue = isFull && waiting >= 1.5 && all.some(({ work }) => work.fastestMs < lengthOf(worst) / 4);
   if (worst.kind === 'connect' && !isQueue) return [];
   const isCalm = !membersOf(evidence.result, service).some((member) => isStrained(member, steps));
@@ -106,7 +107,7 @@ function hiddenPool(group: Group, evidence: Evidence): Detection[] {
   ];
 }
 
-/** By the pool's own metrics, for services without spans of it. */
+/** Detects an exhausted pool from its own metrics, for services that have no spans for it. */
 function reportedPool(member: MemberResources, { sample, result, steps: all }: Evidence): Detection[] {
   const { service } = member;
   const windows = windowsOf(sample);

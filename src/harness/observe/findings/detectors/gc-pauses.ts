@@ -1,4 +1,4 @@
-// Garbage collections stop a service for long, or take much of its time.
+// Detects garbage collections that stop a service for a long time, or take much of its time.
 
 import type { MemberResources } from '../../../result/members.ts';
 import { type Detection, type Detector, type Evidence, MIN_MS, matters, noiseMs, silentSteps, windowsOf } from '../detector.ts';
@@ -11,7 +11,10 @@ import { stepsHeldUpBy } from './saturated-cpu.ts';
 import { named, percent, profileOf, time } from '../format.ts';
 
 const HEAVY_OF_ALL_TIME = 0.2;
-/** A busy machine stretches a healthy service's collections, but its other work just as much. */
+/**
+ * Share of the service's busy time. A busy machine slows collections and other work alike, so it
+ * does not change this share.
+ */
 const HEAVY_OF_BUSY_TIME = 0.4;
 /** Runtimes report a collection after it has ended. */
 const REPORT_DELAY_MS = 1_500;
@@ -58,7 +61,7 @@ function pausesOf(member: MemberResources, evidence: Evidence): Detection[] {
   ];
 }
 
-/** The steps in which the service stood still for no longer than it reports to have collected. */
+/** Returns the steps in which the service paused for about as long as its reported collections, or less. */
 function stoppedSteps(member: MemberResources, isHeavy: boolean, evidence: Evidence): Step[] {
   const { service } = member;
   const isTraced = evidence.activity.services.includes(service);

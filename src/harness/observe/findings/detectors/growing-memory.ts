@@ -1,4 +1,4 @@
-// A service's memory grows throughout a steady load.
+// Detects a service whose memory grows throughout a steady load.
 
 import { formatBytes } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
@@ -10,7 +10,10 @@ import { type UsageReading, readingsOf } from '../usage.ts';
 import { named, time } from '../format.ts';
 
 const MIB = 2 ** 20;
-/** A young runtime grows by tens of megabytes while it compiles and sizes its heap. That ends. */
+/**
+ * Limits for a short run. A runtime that has just started grows by tens of megabytes while it
+ * compiles and sizes its heap.
+ */
 const SHORT = { leastBytes: 80 * MIB, leastShare: 0.5 };
 const LONG = { leastBytes: 20 * MIB, leastShare: 0.2 };
 const LONG_MS = 120_000;
@@ -21,7 +24,8 @@ export const growingMemory: Detector = {
   kind: 'growing-memory',
   detect(evidence) {
     const { result, activity, sample } = evidence;
-    // A database is meant to grow with its data. Services have routes, or at least speak HTTP or gRPC.
+    // Leave out databases, which are meant to grow with their data. A service has spans, or at
+    // least serves HTTP or gRPC.
     const isService = ({ service }: MemberResources): boolean =>
       activity.services.length > 0
         ? activity.services.includes(service)
@@ -48,7 +52,7 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
   const heapGrowth = steadyGrowthOf(heap);
   const hasCollected = heap.some(({ value }, at) => value < (heap[at - 1]?.value ?? 0));
   if (LAZY_COLLECTORS.includes(String(language)) && (heapGrowth === undefined || !hasCollected)) return [];
-  // Requests that pile up, and a load that rises, need memory too.
+  // A backlog of requests or a rising load also needs more memory, and is not a leak.
   let waiting = 0;
   const backlog = largestOf(seconds.map(({ started, ok, fail, info }) => (waiting += started - ok - fail - info)));
   const rates = seconds.map(({ started }) => started).filter((count) => count > 0);
@@ -83,7 +87,7 @@ function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', du
   return readingsOf(member, figure, [during]).filter(({ toMs }) => toMs <= during.toMs + 100);
 }
 
-/** Follows the lowest reading of each fifth, since garbage comes and goes above it. */
+/** Uses the lowest reading in each fifth of the time, because uncollected garbage makes the others vary. */
 function steadyGrowthOf(
   readings: readonly UsageReading[],
 ): { first: UsageReading; last: UsageReading; bytes: number } | undefined {

@@ -1,4 +1,4 @@
-// Requests wait for a lock in the database, or pass through a part of a service one at a time.
+// Detects requests that wait for a lock in the database, or pass through a part of a service one at a time.
 
 import {
   costOf,
@@ -79,7 +79,7 @@ function databaseLock(group: Group, evidence: Evidence): Detection[] {
   ];
 }
 
-/** Says what tells a lock from a database that is slow under load. Undefined if nothing does. */
+/** Describes the evidence that this is a lock, and not a database that is slow under load. Undefined if there is none. */
 function signOfLock(
   { service, name, steps, worst }: Group,
   all: readonly Execution[],
@@ -87,7 +87,7 @@ function signOfLock(
   evidence: Evidence,
 ): string | undefined {
   const asks = ASKS_FOR_LOCK.test(name);
-  // Statements that share a busy processor also wait for each other.
+  // Statements also wait for each other if the database's CPU is busy.
   const isDatabaseBusy = (evidence.result.memberResources ?? []).some(
     (member) => member.service !== service && meanOf(member, 'cpu', steps) >= 0.7,
   );
@@ -103,13 +103,13 @@ function signOfLock(
   const others = evidence.activity
     .executions({ service, kind: 'statement' })
     .filter(({ fromMs, toMs }) => fromMs > worst.fromMs + marginMs && toMs < worst.toMs - marginMs);
-  // If no other statement got through, the whole database may have stood still.
+  // If no other statement finished meanwhile, the whole database may have been stalled.
   return released.length >= Math.max(3, 0.8 * piled.length) && spreadMs >= 2 * marginMs && others.length > 0
     ? `${released.length} of them piled up and ended together, while other statements were answered.`
     : undefined;
 }
 
-/** The waits for connections and workers that the statement keeps busy. */
+/** Returns the waits for connections and workers that this statement occupies. */
 function waitsBehind({ service, name }: Group, { steps, activity }: Evidence): Step[] {
   const waits = steps.filter((step) => step.service === service && (step.kind === 'pool' || step.kind === 'queue'));
   const holder = holderOf(activity, { service }, waits);

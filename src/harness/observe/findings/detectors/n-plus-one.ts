@@ -1,4 +1,4 @@
-// A request repeats one statement or call for each item, instead of asking once for all.
+// Detects a request that repeats one statement or call for each item, instead of fetching all items at once.
 
 import { sum } from '../../../../runtime/sum.ts';
 import { hasFailed } from '../../traces/span-names.ts';
@@ -9,12 +9,12 @@ import type { Request, Step } from '../samples.ts';
 import { named, time } from '../format.ts';
 
 const MIN_CALLS = 10;
-/** So many calls are a mistake even where the database is next door, and answers at once. */
+/** From this many calls on, report an N+1 even if each call is fast. */
 const MANY_CALLS = 20;
 const MIN_MS_OF_MANY = 5;
-/** Of the loop. Less time between its calls is not mentioned. */
+/** Smallest share of the loop's time that is reported as time between calls. */
 const NOTABLE_SHARE = 0.05;
-/** Statements that only frame others. */
+/** Statements that only control a transaction or a session. Repeating them is not an N+1. */
 const FRAMING = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|START TRANSACTION|SET)\b/i;
 
 interface Repetition extends Label {
@@ -38,12 +38,13 @@ function repetitionsOf({ trace, kept }: Request, { steps, result, activity }: Ev
     const described = spans[0] && labelOf(spans[0]);
     if (described === undefined || spans.length < MIN_CALLS || FRAMING.test(described.name)) return [];
     if (described.kind !== 'statement' && described.kind !== 'call') return [];
-    // One statement in each of many calls of this service is the caller's loop.
+    // If the service is called many times and runs the statement once per call, the loop is in its caller.
     if (trace.spans.filter((span) => span.kind === 'server' && span.service === described.service).length > spans.length / 2)
       return [];
     const intervals = spans.map(({ startMs, endMs }) => ({ fromMs: startMs - originMs, toMs: endMs - originMs }));
     const loop = extentOf(intervals);
-    // Other slow work may lie between the calls. The loop costs only what is not much longer than them.
+    // Other slow work may run between the calls. So only steps that are not much longer than a call
+    // count as the loop's cost.
     const longestMs = Math.max(MIN_MS, 5 * quantileOf(intervals.map(lengthOf), 0.9));
     const own = steps.filter(
       (step) => step.traceId === kept.traceId && overlapMs(step, loop) > lengthOf(step) / 2 && lengthOf(step) <= longestMs,
@@ -59,17 +60,18 @@ function detectionOf(same: readonly Repetition[], { sample }: Evidence): Detecti
     same.map((each) => each.lengthsMs.length),
     0.5,
   );
-  // Its own load may make requests wait in front of the service, or for a connection. That must not hide it.
+  // The load of an N+1 may make requests queue for the service or for a connection. Those waits are
+  // left out of the total, so that they do not hide the N+1.
   const working = sample.requests
     .flatMap((request) => request.steps)
     .filter(({ kind, caller }) => kind !== 'pool' && (kind !== 'queue' || caller !== undefined));
   const leastMs = calls >= MANY_CALLS ? MIN_MS_OF_MANY : MIN_MS;
   if (first === undefined || costOf(steps, sample) < leastMs || totalMs(steps) < MIN_SHARE * totalMs(working)) return [];
   const { service, name, kind } = first;
-  // The mean, as below the table of parts.
+  // Use the mean, to match the figure below the table of parts.
   const lengthsMs = same.flatMap((each) => each.lengthsMs);
   const eachMs = sum(lengthsMs) / lengthsMs.length;
-  // That table counts the time between the calls as the service's own, not as the calls'.
+  // The table of parts shows the time between the calls as the service's own time.
   const betweenMs = totalMs(steps.filter((step) => step.kind === 'own' && step.service === service));
   const isMuchBetween = betweenMs >= NOTABLE_SHARE * totalMs(steps);
   const between = isMuchBetween ? `, of which ${time(betweenMs / same.length)} is own time between the calls` : '';

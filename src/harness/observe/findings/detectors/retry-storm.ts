@@ -1,4 +1,4 @@
-// A service repeats failed calls so often that it multiplies the load on what already fails.
+// Detects a service that retries failed calls so often that it multiplies the load on the failing dependency.
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -11,7 +11,7 @@ import type { Request, Step } from '../samples.ts';
 import type { Execution } from '../span-log.ts';
 import { named, percent, time } from '../format.ts';
 
-/** Occasional retries are what they are for. A storm adds at least this share to the calls. */
+/** Smallest share of extra calls that counts as a storm. Occasional retries are normal. */
 const MIN_EXTRA = 0.3;
 const MIN_RETRIES = 10;
 
@@ -28,7 +28,10 @@ interface Call extends Label {
   readonly caller: string;
 }
 
-/** Some clients and all proxies retry below their own span. Then only the other side shows it. */
+/**
+ * Returns the failed calls. Some clients and all proxies retry inside one span, so only the
+ * server's spans show each attempt.
+ */
 function failedCallsOf(spans: readonly ReceivedSpan[]): Call[] {
   return spans
     .filter((span) => isForeign(span) && hasFailed(span))
@@ -53,7 +56,7 @@ function stormOf({ service, name, kind, part, caller }: Call, evidence: Evidence
   const mostAttempts = 1 + largestOf(byRequest.map(({ length }) => length));
   const firstCalls = calls.length - pauses.length;
   if (pauses.length < Math.max(MIN_RETRIES, MIN_EXTRA * firstCalls) || mostAttempts < 3) return [];
-  // A loop over items that goes on after a failure makes as many calls whatever fails.
+  // A loop over items also calls again after a failure, but those calls are not retries.
   if (isLoop(calls)) return [];
   const failedShare = sum(calls.map((each) => Number(each.hasFailed))) / calls.length;
   return [
@@ -70,7 +73,7 @@ function stormOf({ service, name, kind, part, caller }: Call, evidence: Evidence
   ];
 }
 
-/** For each call of one request that follows a failed one, the time between the two. */
+/** Returns the time between each failed call of one request and the next call. */
 function pausesOf(calls: readonly Execution[]): number[] {
   const sorted = calls.toSorted((a, b) => a.fromMs - b.fromMs);
   return sorted.flatMap(({ fromMs }, at) => {
@@ -79,14 +82,14 @@ function pausesOf(calls: readonly Execution[]): number[] {
   });
 }
 
-/** Whether all requests made as many calls, and some went on after a success. */
+/** Whether all requests made the same number of calls, and some request had more than one success. */
 function isLoop(calls: readonly Execution[]): boolean {
   const requests = [...Map.groupBy(calls, ({ trace }) => trace).values()];
   const successes = new Set(requests.map((own) => own.filter((each) => !each.hasFailed).length));
   return new Set(requests.map(({ length }) => length)).size === 1 && largestOf([...successes]) > 1;
 }
 
-/** From the first failed attempt to the last attempt's start, or its end if it failed too. */
+/** Returns the steps from the first failed attempt to the start of the last attempt, or to its end if it failed too. */
 function stepsOfAttempts({ trace, kept }: Request, part: string, { steps, result }: Evidence): Step[] {
   const originMs = Date.parse(result.startedAt);
   const attempts = trace.spans.filter((span) => isForeign(span) && labelOf(span).part === part);

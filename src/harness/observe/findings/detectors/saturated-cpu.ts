@@ -1,4 +1,4 @@
-// A service has no processor time left, or computes for most of a request's time.
+// Detects a service that has no CPU left, or computes for most of a request's time.
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -11,7 +11,7 @@ import { isStore } from '../service-names.ts';
 import { isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
 import { hotFunction, named, percent, profileOf, time } from '../format.ts';
 
-/** Processor time for one request that no starved but healthy service reaches. */
+/** CPU time per request that a healthy service does not reach, even on a busy machine. */
 const HEAVY_REQUEST_MS = 30;
 /** Interpreters that run one thread of a process at a time. */
 const GLOBAL_LOCKS = ['python', 'ruby'];
@@ -51,7 +51,7 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
   ];
 }
 
-/** Whether it is a database or another program without spans, and the requests wait for it. */
+/** Whether the service is a database or another program without spans, and requests spend much time waiting for it. */
 function isCalledMuch(service: string, { activity, steps, sample }: Evidence): boolean {
   const isToIt = ({ kind, peer = '' }: Step): boolean =>
     kind === 'call'
@@ -60,7 +60,7 @@ function isCalledMuch(service: string, { activity, steps, sample }: Evidence): b
   return !activity.services.includes(service) && matters(steps.filter(isToIt), sample);
 }
 
-/** It accounts for no steps, so that a later detector can name the statement. */
+/** Returns a detection that claims no steps, so that a later detector can still name the statement. */
 function ofCalled({ member, service }: MemberResources, limit: string, { activity, sample }: Evidence): Detection {
   const holders = activity.services.flatMap((caller) => holderOf(activity, { service: caller }, windowsOf(sample)) ?? []);
   const [most] = holders.filter(({ kind }) => kind === 'statement').toSorted((a, b) => b.atOnce - a.atOnce);
@@ -76,7 +76,10 @@ function ofCalled({ member, service }: MemberResources, limit: string, { activit
   };
 }
 
-/** Says which limit the member has reached. Undefined if none, or if others kept it from running. */
+/**
+ * Says which CPU limit the member has reached. Undefined if it reached none, or if other programs
+ * kept it from running.
+ */
 function limitWords(member: MemberResources, { result, sample }: Evidence): string | undefined {
   const windows = windowsOf(sample);
   const [cpu, thread] = [meanOf(member, 'cpu', windows), meanOf(member, 'busiestThread', windows)];
@@ -91,7 +94,7 @@ function limitWords(member: MemberResources, { result, sample }: Evidence): stri
   }
   const language = sample.requests.flatMap(({ trace }) => trace.spans).find(({ service }) => service === member.service)
     ?.resource['telemetry.sdk.language'];
-  // Of several processes, one only supervises the others.
+  // If there are several processes, one is assumed to be a supervisor that serves no requests.
   const workers = Math.max(1, Math.round(meanOf(member, 'processes', windows)) - 1);
   return GLOBAL_LOCKS.includes(String(language)) && cpu >= 0.85 * workers
     ? `It used ${cpu.toFixed(2)} cores, and each of its processes can use one.`
@@ -99,8 +102,8 @@ function limitWords(member: MemberResources, { result, sample }: Evidence): stri
 }
 
 /**
- * Whether the member shares its core with other programs, and would be slow without them too. Not
- * if an earlier finding, such as an N+1, says where its work comes from.
+ * Whether the member shares its core with other programs, and would be slow without them too. False
+ * if an earlier finding, such as an N+1, already explains its work.
  */
 function isHeavyAndStarved(member: MemberResources, requestMs: number, { sample, steps }: Evidence): boolean {
   const windows = windowsOf(sample);
@@ -118,7 +121,7 @@ function cpuPerRequestMs(service: string, { result, sample, activity }: Evidence
   return (cores * lengthOf(during)) / (requests || Infinity);
 }
 
-/** The service's own steps, if its processor time is about as long as all of them together. */
+/** Returns the service's own steps, if its CPU time is about as long as all of them together. */
 function computingSteps(member: MemberResources, requestMs: number, { activity, sample, steps }: Evidence): Step[] {
   const { service } = member;
   if (requestMs < HEAVY_REQUEST_MS) return [];
@@ -133,16 +136,17 @@ function computingSteps(member: MemberResources, requestMs: number, { activity, 
   );
   const [cpu, wait] = [meanOf(member, 'cpu', [sample.during]), meanOf(member, 'cpuWait', [sample.during])];
   const runnableMs = (requestMs * (cpu + wait)) / (cpu || 1);
-  // At a low rate, background work alone makes much processor time for each request.
+  // At a low request rate, background work alone adds much CPU time per request.
   const isComputing =
     quantileOf(ownMs, 0.25) >= HEAVY_REQUEST_MS && runnableMs >= (0.7 * sum(ownMs)) / ownMs.length && cpu >= 0.1;
   return isComputing ? steps.filter((step) => step.service === service && (step.kind === 'own' || step.kind === 'internal')) : [];
 }
 
-/** The steps that a service without processor time makes long. */
+/** Returns the steps that take longer because the service has no CPU left. */
 export function stepsHeldUpBy(service: string, { steps, activity, sample }: Evidence): Step[] {
   if (!activity.services.includes(service)) return steps.filter(({ part }) => part === 'other');
-  // It reads answers late, so all its calls seem slow. One that is far slower than the rest is so.
+  // The service reads responses late, so all its calls seem slow. Only a call that is far slower
+  // than the rest is really slow.
   const calls = activity.executions({ service }).filter((each) => each.work.kind !== 'own' && overlapMs(each, sample.during) > 0);
   const usualMs = 3 * quantileOf(calls.map(lengthOf), 0.9);
   return steps.filter((step) => {

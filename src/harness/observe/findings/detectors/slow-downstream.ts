@@ -1,4 +1,4 @@
-// A service waits for another one that is slow.
+// Detects a service that waits for another, slow service.
 
 import { type Detection, type Detector, type Evidence, type Group, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';

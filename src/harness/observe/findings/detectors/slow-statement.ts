@@ -1,4 +1,4 @@
-// One statement takes much of the time.
+// Detects one statement that takes much of the time.
 
 import { type Detector, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';

@@ -1,4 +1,4 @@
-// Any other span of a service takes much of the time: a step of its code, or making connections.
+// Detects any other span that takes much of the time, such as a step of the service's code or opening a connection.
 
 import { type Detector, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';

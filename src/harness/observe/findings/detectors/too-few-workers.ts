@@ -1,4 +1,4 @@
-// Requests wait in front of a service, because it handles only so many at once.
+// Detects requests that queue in front of a service, because it handles only a limited number at once.
 
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -30,13 +30,14 @@ function detectionOf({ service, steps, worst }: Group, evidence: Evidence): Dete
   if (!matters(steps, sample) || !isBeyondNoise(steps, evidence)) return [];
   if (membersOf(result, service).some((member) => isStrained(member, steps))) return [];
   const waitMs = costOf(steps, sample);
-  // A far network or a slow proxy delays every request. Workers are free for those that come first.
+  // A distant network or a slow proxy delays every request. With too few workers, the first requests are still fast.
   const fastest = result.statistics.filter(({ load, outcome }) => load === sample.load && outcome === 'ok');
   if (fastest.every(({ responseTime }) => responseTime.min > sample.meanMs - waitMs / 2)) return [];
   const waits = steps.filter((step) => activity.covers(step));
   const served = activity.executions({ service, kind: 'own' });
   const limit = limitOf(served, waits);
-  // An event loop takes any number of requests. If it handles one at a time, that one blocks it.
+  // An event loop accepts any number of requests. If it handles one at a time, it is blocked and
+  // does not lack workers.
   if (limit === undefined || (limit === 1 && worst.waitsFor?.resource['telemetry.sdk.language'] === 'nodejs')) return [];
   const eachMs = sum(served, lengthOf) / served.length;
   const holder = holderOf(activity, { service }, waits);

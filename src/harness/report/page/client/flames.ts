@@ -6,7 +6,7 @@ import type { FlameData } from './chart-data.ts';
 interface Frame {
   readonly name: string;
   readonly place: string;
-  /** Milliseconds, with all that it calls. */
+  /** Milliseconds in this function and the functions that it calls. */
   readonly value: number;
   readonly children: Frame[];
 }
@@ -74,7 +74,10 @@ function treeOf({ name, busyMs, functions, stacks }: FlameData): Frame {
   return root;
 }
 
-/** The service's own code is warm, all else is cool. Neighbours differ a little. */
+/**
+ * The service's own code gets warm colours, and all other code cool ones. The shade varies with the
+ * name, to set neighbours apart.
+ */
 function colourOf({ name, place }: Frame): string {
   const shade = (name.length * 7 + name.charCodeAt(name.length - 1)) % 12;
   return LIBRARY_FILE.test(place) || (/\.(go|s)(:|$)/.test(place) && GO_FUNCTION.test(name))
