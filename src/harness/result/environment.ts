@@ -60,7 +60,10 @@ export async function git(folder: string, clock: Clock, ...args: readonly string
   const env = { ...process.env, GIT_OPTIONAL_LOCKS: '0' };
   const output = runProgram(['git', ...args], { cwd: folder, env, signal: stop.signal }).catch(() => undefined);
   // The exit is not awaited after the timeout, because a git that hangs in the file system cannot exit.
-  return (await withTimeout(clock, GIT_TIMEOUT_MS, output, () => void stop.abort()))?.trim();
+  const text = await withTimeout(clock, GIT_TIMEOUT_MS, output, (): undefined => {
+    stop.abort();
+  });
+  return text?.trim();
 }
 
 function usableMemory(): number {

@@ -9,7 +9,7 @@ import { phrase, quote, series } from './blocks/phrase.ts';
 import { terminalLines } from './terminal-renderer.ts';
 import type { Style } from './text.ts';
 
-export interface OwnFigure {
+interface OwnFigure {
   /** ✓ or ✗ for a check, · for all else. */
   readonly symbol: '✓' | '✗' | '·';
   readonly name: string;
@@ -17,7 +17,7 @@ export interface OwnFigure {
 }
 
 /** Checks that failed come first. */
-export function ownFigures({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): OwnFigure[] {
+function ownFigures({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): OwnFigure[] {
   const named = (name: string, load: string): string => (loads.length > 1 ? `${name} (${load})` : name);
   const all = [
     ...streams.map((each): OwnFigure => ({ symbol: '·', name: named(each.operation, each.load), facts: streamFacts(each) })),
