@@ -16,16 +16,16 @@ export function prometheusMissing(): string | undefined {
 }
 
 /** Runs promtool and returns its output. Rejects with the output if it fails. */
-export async function promtool(...words: readonly string[]): Promise<string> {
-  const { stdout, stderr } = await run('promtool', words, { maxBuffer: 1 << 26 }).catch(
+export async function promtool(...args: readonly string[]): Promise<string> {
+  const { stdout, stderr } = await run('promtool', args, { maxBuffer: 1 << 26 }).catch(
     (error: { stdout?: string; stderr?: string }) => {
-      throw new Error(`promtool ${words.join(' ')}: ${error.stdout ?? ''}${error.stderr ?? ''}`);
+      throw new Error(`promtool ${args.join(' ')}: ${error.stdout ?? ''}${error.stderr ?? ''}`);
     },
   );
   return stdout + stderr;
 }
 
-/** Returns promtool's complaints about metrics in the text format, or ''. */
+/** Returns the problems that promtool finds in metrics in the text format, or ''. */
 export function lintMetrics(text: string): string {
   return spawnSync('promtool', ['check', 'metrics'], { input: text, encoding: 'utf8' }).stderr;
 }

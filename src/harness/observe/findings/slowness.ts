@@ -1,5 +1,6 @@
 // Decides whether a statement, call or span is slow by itself.
 
+import { plural } from '../../../runtime/numbers.ts';
 import type { MemberResources } from '../../result/members.ts';
 import {
   costOf,
@@ -15,7 +16,7 @@ import {
 import { type Interval, lengthOf, meanAtOnce, overlapMs, quantileOf, totalMs } from './intervals.ts';
 import type { Step } from './samples.ts';
 import { isStarved, isStrained, othersShareOf } from './usage.ts';
-import { counted, time } from './words.ts';
+import { time } from './format.ts';
 
 export interface Slowness {
   /** Such as '152ms' or 'up to 400ms at times'. */
@@ -23,14 +24,14 @@ export interface Slowness {
   readonly evidence: string[];
 }
 
-/** Work this slow is worth naming even where the queue behind it costs more. */
+/** Work that takes this long is reported even if the queue that it causes costs more. */
 const VERY_SLOW_MS = 250;
-/** A busy machine makes all spans long, but not the quickest one this long. */
+/** A busy machine slows all spans, but does not make even the fastest execution take this long. */
 const UNMISTAKABLE_MS = 100;
 
 /**
- * Undefined unless it is slow every time, or slow at times and beyond doubt. A busy machine makes
- * anything slow at times, but never every time.
+ * Returns undefined unless the work is slow every time, or slow at times by more than noise can
+ * explain. A busy machine makes anything slow at times, but never every time.
  */
 export function slownessOf(group: Group, evidence: Evidence): Slowness | undefined {
   const { sample } = evidence;
@@ -51,19 +52,19 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
     const range = `from ${time(fastestMs)} to ${time(quantileOf(lengths, 1))}`;
     return {
       takes: time(medianMs),
-      evidence: [`That is the median of ${counted(lengths.length, 'time')}, which range ${range}.`],
+      evidence: [`That is the median of ${plural(lengths.length, 'time')}, which range ${range}.`],
     };
   }
   if (!matters(steps, sample) || !isBeyondNoise(steps, evidence) || !isTrusted(group, evidence)) return undefined;
   const slowMs = lengthOf(worst) / 2;
   if (lengths.length === 0) return { takes: `up to ${time(lengthOf(worst))}`, evidence: [] };
   const slow = lengths.filter((ms) => ms >= slowMs);
-  // Once is an accident.
+  // One or two slow executions may be chance.
   if (slow.length < 3 || slowMs < MIN_MS / 2) return undefined;
   return {
     takes: `up to ${time(lengthOf(worst))} at times`,
     evidence: [
-      `It took over ${time(slowMs)} in ${slow.length} of ${counted(lengths.length, 'time')}. Its median is ${time(medianMs)}.`,
+      `It took over ${time(slowMs)} in ${slow.length} of ${plural(lengths.length, 'time')}. Its median is ${time(medianMs)}.`,
     ],
   };
 }
@@ -74,7 +75,10 @@ function isCalm(service: string, { result, sample: { during } }: Evidence): bool
   return othersShareOf(result, during) < 0.6 && !(result.memberResources ?? []).some(isTroubled);
 }
 
-/** The other time of a request in the generator, and in services that waited for a core. It must not hide a cause. */
+/**
+ * Returns the time of a request, outside this group, in the generator and in services that waited
+ * for a core. The caller subtracts it, so that a busy machine does not hide a cause.
+ */
 function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   const starved = (result.memberResources ?? [])
     .filter((member) => isStarved(member, windowsOf(sample)))
@@ -87,7 +91,7 @@ function starvedMs(group: Group, { result, sample, steps }: Evidence): number {
   );
 }
 
-/** Milliseconds of each execution in the phase, without the spans below it. */
+/** Returns the milliseconds of each execution in the phase. A service's own spans are counted without their children. */
 function lengthsOf({ service, name, worst: { kind } }: Group, { activity, sample }: Evidence): number[] {
   const isThen = (each: Interval): boolean => overlapMs(each, sample.during) > 0;
   if (kind !== 'own' && kind !== 'internal') return activity.executions({ service, kind, name }).filter(isThen).map(lengthOf);

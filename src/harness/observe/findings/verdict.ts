@@ -1,5 +1,6 @@
-// The verdict `explained`: complete only if findings or named parts account for most of each tail.
+// Decides the verdict `explained`. It is complete only if findings or named parts account for most of each tail.
 
+import { plural } from '../../../runtime/numbers.ts';
 import { gapOf } from '../traces/trace-gap.ts';
 import type { Diagnosis } from '../../result/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
@@ -7,7 +8,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { costOf, type Evidence, MIN_MS, shareOf } from './detector.ts';
 import { overlapMs } from './intervals.ts';
 import type { Step } from './samples.ts';
-import { counted, percent, time, whereWords } from './words.ts';
+import { percent, time, whereWords } from './format.ts';
 
 interface Verdict {
   readonly explained: ScenarioResult['verdicts']['explained'];
@@ -15,8 +16,8 @@ interface Verdict {
 }
 
 /**
- * @param left for each sample, what no detector accounted for
- * @param isUndecided whether a finding leaves the choice between two causes
+ * @param left for each sample, the steps that no detector accounted for
+ * @param isUndecided whether a finding cannot decide between two causes
  */
 export function verdictOf(
   result: ScenarioResult,
@@ -47,12 +48,12 @@ export function verdictOf(
         : `${percent(share)} of ${of} has no known cause`,
     );
   }
-  const by = findings.length === 0 ? 'named parts' : `${counted(findings.length, 'finding')} and named parts`;
+  const by = findings.length === 0 ? 'named parts' : `${plural(findings.length, 'finding')} and named parts`;
   const summary = `${by} account for ${percent(1 - share)} of ${of}`;
   return notKnown.length > 0 || isUndecided ? partial(`${summary}, but not all is known`) : { explained: 'complete', summary };
 }
 
-/** A wait in or in front of a member that a fault is proven to have hit has its cause. */
+/** Whether a proven fault explains the step, because it hit a member of the step's service at that time. */
 function isOfFault(step: Step, { faults, memberResources = [] }: ScenarioResult): boolean {
   const members = memberResources.filter(({ service }) => service === step.service).map(({ member }) => member);
   return faults.some(

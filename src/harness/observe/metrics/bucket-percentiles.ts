@@ -1,6 +1,7 @@
 // Percentiles of what a member's histogram counted between its scrapes, estimated within a bucket as
 // Prometheus's histogram_quantile does.
 
+import { sum } from '../../../runtime/sum.ts';
 import { growthOf, stepsOf } from './counter-growth.ts';
 import type { MemberSeries, Series } from './member-series.ts';
 import { numberOf, parseLabels } from './sample-line.ts';
@@ -8,7 +9,7 @@ import { numberOf, parseLabels } from './sample-line.ts';
 /** Scrapes at the edge of a fault may follow others at once. */
 const SHORTEST_STEP_MS = 500;
 
-/** For each quantile, a value for each scrape. Null where nothing was counted. */
+/** Returns a value for each quantile and scrape. A value is null if nothing was counted. */
 export function bucketPercentiles(
   buckets: readonly Series[],
   member: MemberSeries,
@@ -26,7 +27,7 @@ export function bucketPercentiles(
   for (const [at, { moment, toMs }] of steps.entries()) {
     let first = at;
     while (first > 1 && toMs - (steps[first]?.fromMs ?? 0) < SHORTEST_STEP_MS) first--;
-    const counts = columns.map(([bound, sums]) => ({ bound, below: sums.slice(first, at + 1).reduce((a, b) => a + b) }));
+    const counts = columns.map(([bound, sums]) => ({ bound, below: sum(sums.slice(first, at + 1)) }));
     for (const [place, values] of all.entries()) values[moment] = quantileOf(counts, quantiles[place] as number);
   }
   return all;
@@ -46,7 +47,7 @@ function wholeHistograms(buckets: readonly Series[]): { readonly bound: number; 
   return histograms.filter((own) => boundsOf(own) === boundsOf(histograms[0] ?? [])).flat();
 }
 
-/** Beyond the last bound, that bound is all that is known. */
+/** A quantile in the +Inf bucket is reported as the last finite bound. */
 function quantileOf(counts: readonly { readonly bound: number; readonly below: number }[], quantile: number): number | null {
   const rank = quantile * (counts.at(-1)?.below ?? 0);
   const at = counts.findIndex(({ below }) => below >= rank);

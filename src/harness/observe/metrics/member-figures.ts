@@ -2,6 +2,8 @@
 // lie in a range. The threshold is then decided if the whole range agrees, and otherwise undecided.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
 import { holds, type ThresholdExpression } from '../../scenario/thresholds.ts';
 import { growthOf, type Step, stepsOf } from './counter-growth.ts';
@@ -15,9 +17,9 @@ export interface Period {
 }
 
 export interface FigureQuestion {
-  /** Members that may have the metric, each with only the series that are meant. */
+  /** Members that may have the metric, each with only the series that the threshold selects. */
   readonly members: readonly MemberSeries[];
-  /** The times that are meant, at least one. No two touch. */
+  /** The periods that the threshold selects. There is at least one, and no two touch. */
   readonly periods: readonly Period[];
   /** End of the load. Later scrapes count as if they were made just before it. */
   readonly endMs: number;
@@ -31,7 +33,7 @@ const EDGE_MS = 10;
 interface Piece extends Period {
   readonly least: number;
   readonly most: number;
-  /** Why `least` and `most` differ. */
+  /** Explains why `least` and `most` differ. */
   readonly doubt?: string;
 }
 
@@ -40,7 +42,7 @@ export function growthFigure({ members, periods, endMs, expression }: FigureQues
   let [least, likely, most] = [0, 0, 0];
   const doubts: string[] = [];
   for (const piece of members.flatMap((member) => piecesOf(member, endMs))) {
-    // What was counted before a first scrape that precedes the load is no part of the run.
+    // If the first scrape precedes the load, the counts up to that scrape are not part of the run.
     if (piece.startMs === -Infinity && piece.endMs < 0) continue;
     const [from, to] = [clamped(piece.startMs, 0, endMs - 1), clamped(piece.endMs, 0, endMs)];
     const slackMs = Math.min(EDGE_MS, (to - from) / 2);
@@ -103,12 +105,12 @@ export function levelFigure(question: FigureQuestion): Observation | undefined {
   if (!isDecided)
     return { ...(Number.isFinite(level) && { observed: level }), ...(bound && { bound }), note: firstOf(gaps), undecided: true };
   if (Number.isFinite(level)) return { observed: level, ...(bound && { bound, note: firstOf(gaps) }) };
-  // A result has no number for infinity.
+  // run.json cannot store infinity.
   const note = `a value was infinite, so the ${kind} is ${level}`;
   return holds(level, expression) && !Number.isNaN(level) ? { observed: Math.sign(level) * Number.MAX_VALUE, note } : { note };
 }
 
-/** How often each value was seen. NaN says that nothing was measured, as in an empty summary. */
+/** Returns how often each value was seen. NaN means that nothing was measured, as in an empty summary. */
 function samplesOf({ members, periods, endMs }: FigureQuestion): Map<number, number> {
   const samples = new Map<number, number>();
   for (const member of members) {
@@ -140,7 +142,7 @@ function gapsOf(member: MemberSeries, { periods, endMs }: FigureQuestion): strin
   return isCut ? [...gaps, silenceAfter(member, lastMs)] : gaps;
 }
 
-/** False if the record was cut, because a whole one has a scrape from after the load. */
+/** Whether the scrapes reach the end of the load. They do not if the record was truncated. */
 function isSeenToTheEnd({ scrapes }: MemberSeries, endMs: number): boolean {
   return (scrapes.at(-1)?.atMs ?? -Infinity) >= endMs - EDGE_MS;
 }
@@ -172,7 +174,7 @@ function isWithin(periods: readonly Period[], ms: number): boolean {
 }
 
 function firstOf([first = '', ...others]: readonly string[]): string {
-  return others.length === 0 ? first : `${first} (and ${others.length} more ${others.length === 1 ? 'gap' : 'gaps'})`;
+  return others.length === 0 ? first : `${first} (and ${plural(others.length, 'more gap')})`;
 }
 
 function because(problem: string | undefined): string {
@@ -181,8 +183,4 @@ function because(problem: string | undefined): string {
 
 function timeText(ms: number): string {
   return formatDuration(Math.max(0, ms));
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

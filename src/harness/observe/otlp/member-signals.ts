@@ -1,21 +1,23 @@
-// Takes the metrics and logs that members send by OTLP, and finds out whose they are.
+// Receives the metrics and logs that members send by OTLP, and assigns them to their members.
 
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberLog } from '../logs/log-patterns.ts';
 import { MAX_SAMPLES } from '../metrics/exposition.ts';
 import type { Scrape } from '../metrics/scraper.ts';
 import { LogFile } from '../../systems/members/log-file.ts';
 import { MEMBER_ATTRIBUTE } from '../../systems/members/tracing-environment.ts';
 import type { Member } from '../../systems/running-system.ts';
+import type { Format } from './encoding.ts';
 import { linesOf } from './log-lines.ts';
 import { PushedMetrics } from './pushed-metrics.ts';
-import { type Format, logsIn, metricsIn } from './requests.ts';
+import { logsIn, metricsIn } from './requests.ts';
 
 export interface MemberSignalsOptions {
   readonly members: readonly Member[];
-  /** Receives the logs. */
+  /** Folder to which the logs are written. */
   readonly folder: string;
   readonly clock: Clock;
   /** Receives all that a member has sent so far, after each of its requests with metrics. */
@@ -23,7 +25,7 @@ export interface MemberSignalsOptions {
   readonly onNote: (note: string) => void;
 }
 
-/** Senders that are no members of the scenario, such as a service that already runs. */
+/** Limit for senders that are not members of the scenario, such as a service that was already running. */
 const MAX_STRANGERS = 32;
 
 export class MemberSignals {
@@ -59,7 +61,7 @@ export class MemberSignals {
         this.#metrics.set(member, metrics);
         metrics.add(batch, atMs);
         const families = metrics.families();
-        const isTooMuch = families.reduce((sum, { samples }) => sum + samples.length, 0) > MAX_SAMPLES;
+        const isTooMuch = sum(families, ({ samples }) => samples.length) > MAX_SAMPLES;
         this.#options.onMetrics(member, {
           atMs,
           answer: isTooMuch ? { problem: `more than ${MAX_SAMPLES} series` } : { families, tookMs: 0 },
@@ -67,12 +69,12 @@ export class MemberSignals {
       }
   }
 
-  /** Members of which a process has sent metrics, but none after this time. */
+  /** Returns the members with a process that has sent metrics, but none after this time. */
   behind(wallMs: number): string[] {
     return [...this.#metrics].flatMap(([member, metrics]) => (metrics.isBehind(wallMs) ? [member] : []));
   }
 
-  /** The next process of a member counts from 0. */
+  /** Forgets a member's metrics, because its next process counts from 0. */
   exited(member: string): void {
     this.#metrics.delete(member);
   }
@@ -87,7 +89,7 @@ export class MemberSignals {
     const { members, onNote } = this.#options;
     const named = members.find(({ id }) => id === resource.get(MEMBER_ATTRIBUTE));
     if (named !== undefined) return named.id;
-    // It becomes the name of a file.
+    // The name becomes part of a file name.
     const name =
       hideSecrets(resource.get('service.name') ?? '')
         .replaceAll(/[^\w.-]+|^\./g, '_')

@@ -1,6 +1,6 @@
-// Loaded into every Node process of a member by NODE_OPTIONS, from a copy in a folder of its own.
-// It samples the main thread until a file `stop` appears there, or the process exits. Node's own
-// --cpu-prof writes only at a clean exit, which SIGTERM is not.
+// NODE_OPTIONS loads a copy of this script into every Node process of a member. The script samples
+// the main thread until a file `stop` appears in its folder, or the process exits. Node's own
+// --cpu-prof writes a profile only at a clean exit, and not after SIGTERM.
 
 'use strict';
 
@@ -8,7 +8,7 @@ const { existsSync, renameSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 
 const SAMPLE_EVERY_US = 2_000;
-const LOOK_EVERY_MS = 100;
+const POLL_MS = 100;
 
 function profile() {
   const path = (ending) => join(__dirname, `${process.pid}.${ending}`);
@@ -20,7 +20,7 @@ function profile() {
   session.post('Profiler.enable');
   session.post('Profiler.setSamplingInterval', { interval: SAMPLE_EVERY_US });
   session.post('Profiler.start');
-  const timer = setInterval(() => isOver() && finish(), LOOK_EVERY_MS).unref();
+  const timer = setInterval(() => isOver() && finish(), POLL_MS).unref();
   process.once('exit', finish);
 
   function finish() {

@@ -1,4 +1,4 @@
-// Profiles the Node processes of one member, by the script that node-preload.cjs is.
+// Profiles the Node processes of one member with the script node-preload.cjs.
 
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -6,14 +6,15 @@ import type { Profiler } from 'node:inspector';
 import { isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { attempt } from '../../../runtime/attempt.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { isRunning, startTimeOf } from '../../../runtime/process-identity.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { ProfiledFunction } from '../../result/members.ts';
 import { CallTree } from './call-tree.ts';
 import type { Period, Taken } from './taken.ts';
 
-/** What the script writes. */
+/** The profile as node-preload.cjs writes it. */
 export interface WrittenProfile extends Profiler.Profile {
   readonly endedWallMs: number;
   /** Working directory of the process. */
@@ -21,12 +22,12 @@ export interface WrittenProfile extends Profiler.Profile {
 }
 
 const WAIT_MS = 10_000;
-const LOOK_EVERY_MS = 25;
+const POLL_MS = 25;
 
 export class NodeProfile {
   readonly #folder: string;
 
-  /** @param folder is made. The member may run as another user, so all may write there */
+  /** @param folder is created writable for everybody, because the member may run as another user */
   constructor(folder: string) {
     this.#folder = folder;
     mkdirSync(folder);
@@ -34,7 +35,7 @@ export class NodeProfile {
     copyFileSync(new URL('./node-preload.cjs', import.meta.url), join(folder, 'preload.cjs'));
   }
 
-  /** To be added to NODE_OPTIONS. */
+  /** Returns the text to add to NODE_OPTIONS. */
   get nodeOptions(): string {
     return `--require ${JSON.stringify(join(this.#folder, 'preload.cjs'))}`;
   }
@@ -42,9 +43,8 @@ export class NodeProfile {
   /** Asks the processes for their profiles, and waits for those that still run. */
   async stop(clock: Clock): Promise<void> {
     writeFileSync(join(this.#folder, 'stop'), '');
-    const untilMs = clock.now() + WAIT_MS;
     const isAwaited = (pid: number) => !existsSync(this.#pathOf(pid)) && isRunning(pid, startTimeOf(pid) ?? 0);
-    while (this.#pids().some(isAwaited) && clock.now() < untilMs) await sleep(clock, LOOK_EVERY_MS);
+    await poll(clock, { intervalMs: POLL_MS, timeoutMs: WAIT_MS }, () => !this.#pids().some(isAwaited));
   }
 
   /**
@@ -92,7 +92,7 @@ export function addSamples(profile: WrittenProfile, { fromWallMs, toWallMs }: Pe
   for (const [leaf, ms] of selfMs) {
     if (functions.get(leaf)?.name === '(idle)') continue;
     const stack: ProfiledFunction[] = [];
-    // The root has no caller, and is no function.
+    // The root has no caller, and is not a function.
     for (let id = leaf; callers.has(id); id = callers.get(id) as number) stack.push(functions.get(id) as ProfiledFunction);
     tree.add(stack.reverse(), ms);
     isBusy = true;

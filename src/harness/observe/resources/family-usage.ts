@@ -1,5 +1,6 @@
-// Adds up what the processes of one member use, while they come and go.
+// Adds up the resource use of one member's processes, including those that start and exit during the run.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Usage } from '../../systems/members/seen-member.ts';
 import {
   type DiskBytes,
@@ -14,28 +15,28 @@ import {
   threadTimesOf,
 } from './proc-files.ts';
 
-interface Reading {
+interface ProcessReading {
   readonly stat: ProcessStat;
   readonly disk: DiskBytes | undefined;
-  /** By thread. It has the main thread, and the others while they are busy. */
+  /** Times by thread id. The main thread is always read, and the others only while they are busy. */
   readonly times: ReadonlyMap<number, ThreadTimes>;
   readonly fileLimit: number | undefined;
 }
 
-/** Processor time in one interval from which the further threads of a process are read singly. */
+/** If a process's other threads use this much CPU time in one interval, each of them is read separately. */
 const BUSY_THREADS_SECONDS = 0.1;
 const MAX_THREADS = 64;
 
 export class FamilyUsage {
-  #last = new Map<number, Reading>();
+  #last = new Map<number, ProcessReading>();
   readonly #totals = { cpuSeconds: 0, diskReadBytes: 0, diskWrittenBytes: 0, threadSeconds: 0, threadWaitSeconds: 0 };
 
   /** Undefined if none of the processes is left. */
   read(pids: readonly number[]): Usage | undefined {
-    const now = new Map<number, Reading>();
+    const now = new Map<number, ProcessReading>();
     for (const pid of pids) {
       const stat = statOf(pid);
-      if (stat !== undefined) now.set(pid, readingOf(pid, stat, this.#last.get(pid)));
+      if (stat !== undefined) now.set(pid, readProcess(pid, stat, this.#last.get(pid)));
     }
     this.#count(now);
     this.#last = now;
@@ -43,7 +44,7 @@ export class FamilyUsage {
     if (living.length === 0) return undefined;
     const memory = living.flatMap(([pid]) => memoryOf(pid) ?? []);
     const files = living.flatMap(([pid]) => openFilesOf(pid) ?? []);
-    // Servers raise their own limit, and the shell in front of them does not.
+    // Take the highest limit, because a server may raise its own while the shell that started it does not.
     const fileLimit = Math.max(...living.map(([, reading]) => reading.fileLimit ?? 0));
     return {
       ...this.#totals,
@@ -53,18 +54,18 @@ export class FamilyUsage {
       memoryBytes: sum(memory, ({ own }) => own) + Math.max(0, ...memory.map(({ shared }) => shared)),
       processes: living.length,
       threads: sum(living, ([, { stat }]) => stat.threads),
-      openFiles: files.length === 0 ? undefined : sum(files, (count) => count),
+      openFiles: files.length === 0 ? undefined : sum(files),
       limits: fileLimit > 0 ? { openFiles: fileLimit } : undefined,
     };
   }
 
-  #count(now: ReadonlyMap<number, Reading>): void {
+  #count(now: ReadonlyMap<number, ProcessReading>): void {
     const [last, totals] = [this.#last, this.#totals];
     const gone = [...last].flatMap(([pid, reading]) => (now.has(pid) ? [] : [reading]));
-    const growth = (of: (reading: Reading) => number) =>
-      sum([...now], ([pid, reading]) => of(reading) - (last.has(pid) ? of(last.get(pid) as Reading) : 0));
-    // A parent inherits the totals of a child that ends. Their older part is counted already.
-    const inherited = gone.filter((reading) => heirOf(reading, last, now));
+    const growth = (of: (reading: ProcessReading) => number) =>
+      sum([...now], ([pid, reading]) => of(reading) - (last.has(pid) ? of(last.get(pid) as ProcessReading) : 0));
+    // When a child exits, its totals are added to its parent's. The part that was counted earlier must be subtracted.
+    const inherited = gone.filter((reading) => hasLivingAncestor(reading, last, now));
     const ofChildren = growth(({ stat }) => stat.childSeconds) - sum(inherited, ({ stat }) => stat.seconds + stat.childSeconds);
     totals.cpuSeconds +=
       Math.max(
@@ -90,12 +91,16 @@ export class FamilyUsage {
 }
 
 /** Whether an ancestor of an ended process still belongs to the member. */
-function heirOf({ stat: { parent } }: Reading, last: ReadonlyMap<number, Reading>, now: ReadonlyMap<number, Reading>): boolean {
+function hasLivingAncestor(
+  { stat: { parent } }: ProcessReading,
+  last: ReadonlyMap<number, ProcessReading>,
+  now: ReadonlyMap<number, ProcessReading>,
+): boolean {
   const ended = last.get(parent);
-  return now.has(parent) || (ended !== undefined && heirOf(ended, last, now));
+  return now.has(parent) || (ended !== undefined && hasLivingAncestor(ended, last, now));
 }
 
-function readingOf(pid: number, stat: ProcessStat, last: Reading | undefined): Reading {
+function readProcess(pid: number, stat: ProcessStat, last: ProcessReading | undefined): ProcessReading {
   const main = threadTimesOf(pid, pid);
   const times = new Map(main === undefined ? [] : [[pid, main]]);
   const ofMain = (main?.seconds ?? 0) - (last?.times.get(pid)?.seconds ?? 0);
@@ -106,8 +111,4 @@ function readingOf(pid: number, stat: ProcessStat, last: Reading | undefined): R
       if (own !== undefined) times.set(thread, own);
     }
   return { stat, times, disk: diskOf(pid) ?? last?.disk, fileLimit: last === undefined ? fileLimitOf(pid) : last.fileLimit };
-}
-
-function sum<T>(all: readonly T[], of: (each: T) => number): number {
-  return all.reduce((total, each) => total + of(each), 0);
 }

@@ -1,5 +1,6 @@
-// Puts what members used and what their runtimes reported on the run's clock, for the result.
+// Aligns the members' resource use and runtime figures with the run's clock, for the result.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberSeries } from '../metrics/member-series.ts';
 import type { MachineUse, MemberFigure, MemberResources } from '../../result/members.ts';
 import type { MachineReading } from './resource-watch.ts';
@@ -11,12 +12,12 @@ export interface RunTimes {
   readonly durationMs: number;
 }
 
-/** Points of a long run that its result keeps. */
+/** Maximum number of points that the result keeps. */
 const MAX_POINTS = 600;
 /** An interval that ends this soon after the start or the end lies mostly outside the load. */
 const EDGE_MS = 500;
 
-/** Figures of which a longer interval keeps the largest value. Of the others it keeps the mean. */
+/** When intervals are merged, these figures keep their maximum. All others keep their mean. */
 const PEAKS: ReadonlySet<string> = new Set<MemberFigure>([
   'memoryBytes',
   'processes',
@@ -30,7 +31,7 @@ const PEAKS: ReadonlySet<string> = new Set<MemberFigure>([
   'poolWaiting',
 ]);
 
-/** Has every interval. See `thinned`. */
+/** Returns every interval. `thinned` reduces them for the result. */
 export function resourcesOf(
   used: ReadonlyMap<string, UsageSeries>,
   reported: readonly MemberSeries[],
@@ -70,7 +71,7 @@ export function thinned(resources: MemberResources): MemberResources {
     groupsOf(values, each).map((group) => {
       const known = group.filter((value) => value !== null);
       if (known.length === 0) return null;
-      return rounded(PEAKS.has(figure) ? Math.max(...known) : known.reduce((sum, value) => sum + value) / known.length);
+      return rounded(PEAKS.has(figure) ? Math.max(...known) : sum(known) / known.length);
     }),
   ]);
   const at = groupsOf(resources.at, each).map((group) => group.at(-1) as number);

@@ -7,6 +7,8 @@ import { sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { abortable, withTimeout } from '../../../runtime/wait.ts';
 import type { FaultWindow, KeptTrace, ScenarioTraces, Statistic } from '../../result/schema.ts';
 import { assemble, type AssembledTrace } from './assembly.ts';
 import { addressesWithSpans, BatchDelay, requestsWithoutSpans, USUAL_DELAY_MS } from './awaited-batches.ts';
@@ -38,9 +40,9 @@ export interface GatherOptions {
   readonly statistics: readonly Statistic[];
   /** Asks all processes for their spans of these traces, and adds them. May take long. */
   readonly ask: (traceIds: readonly string[]) => Promise<void>;
-  /** Like `ask`, for a store that has the spans only after the system has sent its last batch. */
+  /** Like `ask`, for a trace store such as Jaeger, which has the spans only after the system has sent its last batch. */
   readonly read?: ((traceIds: readonly string[]) => Promise<void>) | undefined;
-  /** Whether the user said that the system sends spans, so that even its first are awaited. */
+  /** Whether the user said that the system sends spans. If so, `gather` waits for them even if none has arrived yet. */
   readonly expectsSpans?: boolean;
   /** Returns spans of a chosen operation that are known without asking a process. Default: none. */
   readonly ownSpans?: (operation: EndedOperation) => readonly ReceivedSpan[];
@@ -58,18 +60,18 @@ export interface FinishOptions {
   readonly onKept?: (spans: readonly ReceivedSpan[]) => void;
 }
 
-/** Silence after which no more spans are expected. Other systems send them at any time. */
+/** After this time without a new span, no more are expected. Systems under test may send spans at any time. */
 const QUIET_MS = 1_500;
 const POLL_MS = 50;
 const READ_POLL_MS = 1_000;
-/** Age up to which a fault may kill spans with their process, because nobody asked for them yet. */
+/** Spans up to this age may not have been fetched yet, so they are lost if a fault kills their process. */
 const UNASKED_MS = 2_000;
 
 export class TraceCollection {
   readonly #clock: Clock;
   readonly #onSpans: CollectionOptions['onSpans'];
   readonly #receiving: ReceiverOptions;
-  /** One for each address of this machine. The first is on loopback. */
+  /** One receiver for each address of this machine. The first listens on loopback. */
   readonly #receivers: TraceReceiver[] = [];
   readonly #selection: TraceSelection;
   readonly #store: TraceStore;
@@ -144,12 +146,12 @@ export class TraceCollection {
     let [received, quietSinceMs] = [-1, 0];
     for (let open = chosen; open.length > 0;) {
       const traceIds = open.map(({ traceId }) => traceId);
-      await atMost(this.#clock, untilMs - this.#clock.now(), ask(traceIds), signal);
+      await waitAtMost(this.#clock, untilMs - this.#clock.now(), ask(traceIds), signal);
       // Nothing in a trace shows that a service has not sent its part yet.
       const lastBatchMs = Math.min(untilMs, beganMs + (this.#delay.longestMs ?? (expectsSpans ? USUAL_DELAY_MS : 0)));
       if (this.#clock.now() < lastBatchMs) await sleep(this.#clock, lastBatchMs - this.#clock.now(), signal);
       const before = new Map(traceIds.map((traceId) => [traceId, this.#store.spansOf(traceId).length]));
-      if (read !== undefined) await atMost(this.#clock, untilMs - this.#clock.now(), read(traceIds), signal);
+      if (read !== undefined) await waitAtMost(this.#clock, untilMs - this.#clock.now(), read(traceIds), signal);
       const nowMs = this.#clock.now();
       const { counts } = this.#store;
       if (counts.received !== received) [received, quietSinceMs] = [counts.received, nowMs];
@@ -222,7 +224,10 @@ export class TraceCollection {
     return this.#store.add(spans);
   }
 
-  /** A trace `isOpen` if a service that traces has not sent its span of a request. */
+  /**
+   * Assembles the chosen traces. `isOpen` is true if a service that sends spans has not yet sent
+   * its span for a request.
+   */
   #assembled(
     spansOf: (traceId: string) => readonly ReceivedSpan[],
   ): (ChosenTrace & { trace: AssembledTrace; isOpen: boolean })[] {
@@ -235,7 +240,7 @@ export class TraceCollection {
       const unserved = requestsWithoutSpans(trace, served);
       const missing = [
         ...trace.missing,
-        // A request that was given up may never have arrived.
+        // A request that was cancelled may never have reached the server.
         ...(unserved.some((request) => !wasGivenUp(request)) ? ["the service's span of the request"] : []),
         ...(this.#store.hasHoles(trace.traceId) ? ['spans that the receiver had no room for'] : []),
       ];
@@ -253,22 +258,17 @@ async function writeKept(
     if (traces.length > 0) await writeTraces(path, traces);
     return undefined;
   } catch (error) {
-    const spansLost = traces.reduce((sum, { spans }) => sum + spans.length, 0);
+    const spansLost = sum(traces, ({ spans }) => spans.length);
     return { spansLost, lostBecause: `${TRACES_FILE} could not be written: ${errorMessage(error)}` };
   }
 }
 
-/** Waits for `what`, but at most `longestMs`. Rejects like `what`, or with the signal's reason. */
-async function atMost(clock: Clock, longestMs: number, what: Promise<void>, signal?: AbortSignal): Promise<void> {
-  const over = new AbortController();
-  try {
-    await Promise.race([what, sleep(clock, Math.max(0, longestMs), AbortSignal.any([over.signal, ...(signal ? [signal] : [])]))]);
-  } finally {
-    over.abort();
-  }
+/** Waits for `work`, but at most `timeoutMs`. Rejects like `work`, or with the signal's reason. */
+function waitAtMost(clock: Clock, timeoutMs: number, work: Promise<void>, signal?: AbortSignal): Promise<void> {
+  return withTimeout(clock, Math.max(0, timeoutMs), signal === undefined ? work : abortable(work, signal), () => {});
 }
 
-/** What is missing, and which processes were killed at that time. */
+/** Says which spans are missing, and which processes were killed at that time. */
 function explainedMissing(
   { missing }: AssembledTrace,
   { startMs, responseMs }: EndedOperation,

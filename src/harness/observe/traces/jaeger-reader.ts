@@ -1,4 +1,4 @@
-// Reads traces back from the Jaeger to which a service sends its spans anyway.
+// Reads traces from a Jaeger to which the services already send their spans.
 
 import { unescape } from 'node:querystring';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -6,7 +6,7 @@ import { ConfigurationError } from '../../../runtime/exit-code.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { spansOfJaeger } from './jaeger-spans.ts';
-import { decodeJson } from './otlp-json.ts';
+import { decodeJson } from '../otlp/encoding.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import { isForeign } from './span-names.ts';
 import type { SpanSource } from './span-sources.ts';
@@ -32,7 +32,7 @@ export class JaegerReader implements SpanSource {
     this.#headers = username === '' && password === '' ? {} : { authorization: `Basic ${user}` };
   }
 
-  /** Why the latest trace that could not be read was not. */
+  /** Describes the latest failure to read a trace. */
   get problem(): string | undefined {
     return this.#problem;
   }
@@ -78,7 +78,7 @@ export class JaegerReader implements SpanSource {
     }
   }
 
-  /** Undefined if there is no such thing. */
+  /** Returns undefined if Jaeger does not have the resource. */
   async #get(path: string): Promise<unknown> {
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(TIMEOUT_MS)]);
     const { ok, status, body } = await fetch(`${this.origin}/api/${path}`, {

@@ -1,8 +1,8 @@
-// Converts a trace as Jaeger's query API returns it. It goes by way of OTLP, so that it gets the
-// same checks and limits as spans that are sent to us.
+// Converts a trace from the format of Jaeger's query API. The trace is converted to OTLP first, so
+// that it gets the same checks and limits as spans that are sent to us.
 
 import { z } from 'zod';
-import { OtlpError } from './otlp-error.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
 import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -37,7 +37,10 @@ type Tags = z.infer<typeof tags>;
 /** Tags that stand for fields of a span. */
 const FIELDS = /^(span\.kind|error|otel\.(status_|scope\.|library\.).*|internal\.span\.format)$/;
 
-/** @param json the answer to `GET /api/traces/ID` @throws OtlpError */
+/**
+ * @param json the response to `GET /api/traces/ID`
+ * @throws OtlpError
+ */
 export function spansOfJaeger(json: unknown): ReceivedSpan[] {
   const { data, error } = answer.safeParse(json);
   if (data === undefined)
@@ -48,7 +51,7 @@ export function spansOfJaeger(json: unknown): ReceivedSpan[] {
       scopeSpans: spans
         .filter(({ processID }) => processID === id)
         .map((own) => ({
-          scope: { name: textOf(own.tags, 'otel.scope.name') ?? textOf(own.tags, 'otel.library.name') },
+          scope: { name: findTag(own.tags, 'otel.scope.name') ?? findTag(own.tags, 'otel.library.name') },
           spans: [otlpOf(own)],
         })),
     })),
@@ -57,7 +60,7 @@ export function spansOfJaeger(json: unknown): ReceivedSpan[] {
 }
 
 function otlpOf({ traceID, spanID, operationName, references, startTime, duration, tags, logs }: z.infer<typeof span>): object {
-  const hasFailed = textOf(tags, 'error') === 'true' || textOf(tags, 'otel.status_code') === 'ERROR';
+  const hasFailed = findTag(tags, 'error') === 'true' || findTag(tags, 'otel.status_code') === 'ERROR';
   const inTrace = references.filter((each) => each.traceID === traceID);
   const parent = inTrace.find(({ refType }) => refType === 'CHILD_OF') ?? inTrace[0];
   return {
@@ -66,16 +69,16 @@ function otlpOf({ traceID, spanID, operationName, references, startTime, duratio
     spanId: spanID.padStart(16, '0'),
     parentSpanId: parent?.spanID.padStart(16, '0'),
     name: operationName,
-    kind: `SPAN_KIND_${textOf(tags, 'span.kind') ?? 'internal'}`,
+    kind: `SPAN_KIND_${findTag(tags, 'span.kind') ?? 'internal'}`,
     startTimeUnixNano: `${startTime}000`,
     endTimeUnixNano: `${startTime + duration}000`,
     attributes: attributesOf(tags.filter(({ key }) => !FIELDS.test(key))),
     events: logs.map(({ timestamp, fields }) => ({
       timeUnixNano: `${timestamp}000`,
-      name: textOf(fields, 'event'),
+      name: findTag(fields, 'event'),
       attributes: attributesOf(fields.filter(({ key }) => key !== 'event')),
     })),
-    status: hasFailed ? { code: 2, message: textOf(tags, 'otel.status_description') } : {},
+    status: hasFailed ? { code: 2, message: findTag(tags, 'otel.status_description') } : {},
   };
 }
 
@@ -87,7 +90,7 @@ function attributesOf(all: Tags): object[] {
   });
 }
 
-function textOf(all: Tags, name: string): string | undefined {
+function findTag(all: Tags, name: string): string | undefined {
   const value = all.find(({ key }) => key === name)?.value;
   return typeof value === 'string' || typeof value === 'boolean' ? String(value) : undefined;
 }

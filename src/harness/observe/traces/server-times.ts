@@ -1,11 +1,12 @@
 // Divides a request's time by its Server-Timing header (W3C), for services that send no spans.
 
+import { sum } from '../../../runtime/sum.ts';
 import { parseServerTiming, type Timing } from '../../../telemetry/server-timing.ts';
 
 export interface ServerTimes {
-  /** Each without the others that it contains. Their sum is at most the time of the request. */
+  /** Each timing excludes the others that it contains. Their sum is at most the time of the request. */
   readonly timings: readonly Timing[];
-  /** Whether one of them is the server's total, so that the rest passed outside the server. */
+  /** Whether one timing is the server's total, so that the rest of the time was spent outside the server. */
   readonly hasTotal: boolean;
 }
 
@@ -14,9 +15,9 @@ const TOTAL = /^total([_.-]?(time|duration))?$/i;
 const ROUNDING = 1.02;
 
 /**
- * The header does not say which metrics contain others. One named `total` does, and so does the
- * longest whenever all together would take longer than there was time. A metric that is longer
- * than the request is left out: it comes from a cache, or adds up work that ran side by side.
+ * The header does not say which metrics contain others. A metric named `total` is taken to contain
+ * the rest. So is the longest, if the sum of all exceeds the available time. A metric that is
+ * longer than the request is left out: it comes from a cache, or adds up work that ran in parallel.
  */
 export function serverTimesOf(header: string, requestMs: number): ServerTimes {
   const all = parseServerTiming(header)
@@ -29,15 +30,11 @@ export function serverTimesOf(header: string, requestMs: number): ServerTimes {
 function nested(all: readonly Timing[], roomMs: number): Timing[] {
   const [longest, ...rest] = all;
   if (longest === undefined) return [];
-  const sumMs = sumOf(all);
+  const sumMs = sum(all, (each) => each.ms);
   if (!TOTAL.test(longest.name) && sumMs <= roomMs * ROUNDING)
     return all.map(({ name, ms }) => ({ name, ms: ms * Math.min(1, roomMs / sumMs) }));
   const outerMs = Math.min(longest.ms, roomMs);
   const inner = nested(rest, outerMs);
   const name = TOTAL.test(longest.name) && inner.length > 0 ? `rest of ${longest.name}` : longest.name;
-  return [{ name, ms: Math.max(0, outerMs - sumOf(inner)) }, ...inner];
-}
-
-function sumOf(timings: readonly Timing[]): number {
-  return timings.reduce((sum, { ms }) => sum + ms, 0);
+  return [{ name, ms: Math.max(0, outerMs - sum(inner, (each) => each.ms)) }, ...inner];
 }

@@ -5,8 +5,9 @@ import { createInterface } from 'node:readline';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { writeWhole } from '../../result/whole-file.ts';
 import { type AssembledTrace, assemble } from './assembly.ts';
-import { OtlpError } from './otlp-error.ts';
-import { decodeJson, encodeJson } from './otlp-json.ts';
+import { OtlpError } from '../otlp/otlp-error.ts';
+import { decodeJson } from '../otlp/encoding.ts';
+import { encodeJson } from './otlp-json.ts';
 import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
@@ -23,7 +24,7 @@ export async function writeTraces(path: string, traces: readonly AssembledTrace[
   });
 }
 
-/** The spans by trace. Rejects with OtlpError that names the line, or with a file error. */
+/** Returns the spans by trace id. Rejects with an OtlpError that names the line, or with a file error. */
 export async function readTraces(path: string): Promise<Map<string, ReceivedSpan[]>> {
   const lines: ReceivedSpan[][] = [];
   let number = 0;

@@ -1,5 +1,6 @@
-// Lays the results of one scenario over each other: their distributions, and their courses.
+// Overlays the results of one scenario in charts of their distributions and of their values over time.
 
+import { sum } from '../../../runtime/sum.ts';
 import { Distribution, edgeMs } from '../../result/distribution.ts';
 import { roundNumber } from '../../result/layout.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -8,7 +9,7 @@ import type { ChartData, ChartSeries } from './client/chart-data.ts';
 import { successTimes } from './key-figures.ts';
 import { markup, type Part } from './markup.ts';
 import { momentsOf, percentileChart, type Point, pointsEvery, rate, worst } from './scenario-charts.ts';
-import { lookOf } from './shades.ts';
+import { seriesStyle } from './shades.ts';
 
 export interface Side {
   /** Such as 'base'. */
@@ -21,13 +22,13 @@ export interface Side {
 const MAX_POINTS = 600;
 
 /** The base is grey, so that the heads stand out. */
-function sideLook({ label, number }: Side): Omit<ChartSeries, 'values'> {
-  return { label, ...(number === 0 ? { colour: 'e', style: 'dashed' } : lookOf(number - 1)) };
+function sideStyle({ label, number }: Side): Omit<ChartSeries, 'values'> {
+  return { label, ...(number === 0 ? { colour: 'e', style: 'dashed' } : seriesStyle(number - 1)) };
 }
 
 /** @param sides the base first */
 export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
-  const curves = sides.map((side) => ({ ...sideLook(side), times: successTimes(side.scenario) }));
+  const curves = sides.map((side) => ({ ...sideStyle(side), times: successTimes(side.scenario) }));
   const spread = [
     ...distributionChart(sides).map((chart) => charts.add(chart, 'share of the successes after the warm-up')),
     ...percentileChart('Response time by percentile', curves).map((chart) => charts.add(chart)),
@@ -42,7 +43,7 @@ export function overlays(sides: readonly Side[], charts: ChartPlaces): Part {
   ];
 }
 
-/** Shares and not counts, because the runs may differ in length. Empty for old results. */
+/** Plots shares instead of counts, because the runs may differ in length. Empty for old results. */
 function distributionChart(sides: readonly Side[]): ChartData[] {
   const counts = sides.map(({ scenario: { timeline } }) => {
     const later = timeline.filter(({ phase }) => phase !== 'warmup');
@@ -58,8 +59,8 @@ function distributionChart(sides: readonly Side[]): ChartData[] {
   const buckets = Array.from({ length: to - from + 1 }, (_, at) => from + at);
   const series = sides.map((side, number): ChartSeries => {
     const own = counts[number] as number[];
-    const total = own.reduce((sum, count) => sum + count, 0);
-    return { ...sideLook(side), style: 'area', values: buckets.map((bucket) => roundNumber((own[bucket] as number) / total)) };
+    const total = sum(own);
+    return { ...sideStyle(side), style: 'area', values: buckets.map((bucket) => roundNumber((own[bucket] as number) / total)) };
   });
   const at = buckets.map((bucket) => roundNumber(Math.sqrt(edgeMs(bucket) * edgeMs(bucket + 1))));
   return [{ title: 'Response times', x: 'duration', unit: 'share', scale: 'linear', height: 250, at, series }];
@@ -75,7 +76,7 @@ function courseCharts(sides: readonly Side[], charts: ChartPlaces): ChartData[] 
   const group = charts.addGroup({ ...moments, endS: longestMs / 1_000, leaders: [] });
   const chart = (title: string, unit: 'ms' | 'per second', value: (point: Point) => number | null): ChartData[] => {
     const series = sides.map((side, number) => ({
-      ...sideLook(side),
+      ...sideStyle(side),
       values: at.map((_, place) => {
         const point = points[number]?.[place];
         return point === undefined ? null : value(point);

@@ -1,8 +1,9 @@
 // comparison.html: the outcome, each scenario's results laid over each other, and all times.
 
-import { byEffect } from '../text/comparison-text.ts';
+import { plainText } from '../text/blocks/phrase.ts';
 import {
-  causeTexts,
+  byEffect,
+  causePhrases,
   correctnessTexts,
   countsText,
   openingOf,
@@ -11,9 +12,9 @@ import {
   sideText,
   speedText,
   verdictCounts,
-} from '../text/comparison-words.ts';
+} from '../text/comparison-format.ts';
 import { plainDeep } from '../text/text.ts';
-import { LOOKS } from '../text/verdict-lines.ts';
+import { VERDICT_MARKS } from '../text/verdict-lines.ts';
 import type { Comparison, Measurement } from '../../result/comparison.ts';
 import type { Run } from '../../result/schema.ts';
 import { ChartPlaces } from './chart-places.ts';
@@ -51,7 +52,7 @@ ${comparisons.map((each, at) => timesSection(each, labelOf(at + 1)))}</main>`.te
   );
 }
 
-/** A clear slowdown is the news, although recorded times never change the exit code. */
+/** Highlights a clear slowdown, although recorded times never change the exit code. */
 function board(comparison: Comparison, label: string): Markup {
   const { base, head, measurements, counts, exit } = comparison;
   const slower = byEffect(measurements).find(({ verdict }) => verdict === 'slower');
@@ -61,7 +62,7 @@ function board(comparison: Comparison, label: string): Markup {
     ...exit.reasons,
     ...correctnessTexts(comparison),
     ...(slower === undefined ? [] : [changeText(slower)]),
-    ...causeTexts(comparison, (text) => text.replaceAll('`', '')),
+    ...causePhrases(comparison).map((cause) => plainText(cause).replaceAll('`', '')),
   ];
   const facts = [
     ['base', sideText(base)],
@@ -128,7 +129,7 @@ ${dataTable(`Times of ${label}`, columns, rows)}</section>`;
 function verdictOf({ verdict, reason }: Measurement): Part {
   const isChange = verdict === 'slower' || verdict === 'faster';
   return [
-    isChange ? markup`<strong class="${LOOKS[verdict].mood}">${verdict}</strong>` : verdict,
+    isChange ? markup`<strong class="${VERDICT_MARKS[verdict].mood}">${verdict}</strong>` : verdict,
     reason !== undefined && markup`<span class="note">: ${reason}</span>`,
   ];
 }

@@ -1,13 +1,14 @@
-// What user flows measure: their requests, checks, own metrics and streamed answers.
+// Shows the measurements of user flows: their requests, checks, own metrics and streamed responses.
 
 import { formatCount, formatLatency, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../result/own-metrics.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { successTimes } from './key-figures.ts';
 import { type Markup, markup, type Part } from './markup.ts';
 import { dataTable, numberColumns } from './tables.ts';
 
-/** The table of latencies has all of them. */
+/** Maximum number of steps in the short table. The table of latencies lists all steps. */
 const MAX_STEPS = 8;
 
 /** A row for each step and request of the flows, in their order. */
@@ -16,7 +17,7 @@ export function stepsInShort({ steps = [] }: ScenarioResult): Part {
   if (byName.length === 0) return undefined;
   const rows = byName.slice(0, MAX_STEPS).map(([name, statistics]) => {
     const times = successTimes({ statistics });
-    const failed = statistics.reduce((sum, { outcome, count }) => sum + (outcome === 'ok' ? 0 : count), 0);
+    const failed = sum(statistics, ({ outcome, count }) => (outcome === 'ok' ? 0 : count));
     const at = (percentile: number): string => {
       const us = times.percentile(percentile);
       if (us !== undefined) return formatLatency(us / 1_000);

@@ -5,6 +5,7 @@ import { type Listen, listen as listenHere } from '../../../runtime/listen.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { withTimeout } from '../../../runtime/wait.ts';
 import type { Run } from '../../result/schema.ts';
 import type { LiveEvent } from './client/chart-data.ts';
 import type { LiveState } from './live-part.ts';
@@ -41,14 +42,14 @@ export interface LiveView {
 }
 
 /** Returns the current state of the run. */
-export type Look = () => LiveView;
+export type GetLiveView = () => LiveView;
 
 export class LiveServer {
   readonly #server: Server;
   readonly #port: number;
   readonly #clock: Clock;
   readonly #viewers = new Set<ServerResponse>();
-  #look: Look | undefined;
+  #getView: GetLiveView | undefined;
   #page = { text: '', madeAtMs: -Infinity };
   #stop: Cancel = () => {};
   #isHeld = false;
@@ -83,9 +84,9 @@ export class LiveServer {
     return `http://${HOST}:${this.#port}/`;
   }
 
-  /** @param look called at most once per second, and only while a page is open */
-  show(look: Look): void {
-    this.#look = look;
+  /** @param getView called at most once per second, and only while a page is open */
+  show(getView: GetLiveView): void {
+    this.#getView = getView;
     const wait = (delayMs: number) => {
       this.#stop = this.#clock.scheduleBackground(delayMs, () => {
         const beganMs = this.#clock.now();
@@ -98,7 +99,7 @@ export class LiveServer {
 
   /** Sends the current state to all open pages. */
   update(): void {
-    if (this.#look !== undefined && this.#viewers.size > 0) this.#send(this.#look);
+    if (this.#getView !== undefined && this.#viewers.size > 0) this.#send(this.#getView);
   }
 
   /** Pauses regular updates, so that they do not disturb a measurement. `update` still works. */
@@ -112,10 +113,7 @@ export class LiveServer {
     const viewers = [...this.#viewers];
     this.#send(() => view);
     const taken = Promise.all(viewers.map((viewer) => new Promise((done) => viewer.end(done).once('close', done))));
-    const timedOut = Promise.withResolvers<void>();
-    const cancel = this.#clock.schedule(FAREWELL_MS, timedOut.resolve);
-    await Promise.race([taken, timedOut.promise]);
-    cancel();
+    await withTimeout(this.#clock, FAREWELL_MS, taken, () => {});
     this.close();
   }
 
@@ -130,8 +128,8 @@ export class LiveServer {
     // Blocks DNS rebinding: a foreign page sends its own host name.
     if (!this.#isOwnName(headers.host)) refuse(response, 403, `this is ${this.address} and answers to no other name`);
     else if (method !== 'GET') refuse(response.setHeader('allow', 'GET'), 405, 'only GET');
-    else if (this.#look === undefined) refuse(response, 503, 'the run has not begun');
-    else if (url === '/') this.#sendPage(this.#look, response);
+    else if (this.#getView === undefined) refuse(response, 503, 'the run has not begun');
+    else if (url === '/') this.#sendPage(this.#getView, response);
     else if (url === '/events') this.#follow(response);
     else refuse(response, 404, `there is only ${this.address}`);
   }
@@ -142,10 +140,10 @@ export class LiveServer {
   }
 
   /** Builds at most one page per second, because the load needs this machine too. */
-  #sendPage(look: Look, response: ServerResponse): void {
+  #sendPage(getView: GetLiveView, response: ServerResponse): void {
     const nowMs = this.#clock.now();
     try {
-      if (nowMs - this.#page.madeAtMs >= PERIOD_MS) this.#page = { text: renderPage(...optionsOf(look())), madeAtMs: nowMs };
+      if (nowMs - this.#page.madeAtMs >= PERIOD_MS) this.#page = { text: renderPage(...optionsOf(getView())), madeAtMs: nowMs };
     } catch (error) {
       refuse(response, 500, `the page cannot be made: ${errorMessage(error)}`);
       return;
@@ -165,9 +163,9 @@ export class LiveServer {
     response.on('close', () => this.#viewers.delete(response));
   }
 
-  #send(look: Look): void {
+  #send(getView: GetLiveView): void {
     try {
-      const view = look();
+      const view = getView();
       const isOver = view.live.kind === 'over';
       const event: LiveEvent = { ...renderContent(...optionsOf(view)), isOver };
       const text = `data: ${JSON.stringify(event)}\n\n`;

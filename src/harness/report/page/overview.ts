@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { formatBytes } from '../../../runtime/numbers.ts';
+import { formatBytes, plural } from '../../../runtime/numbers.ts';
 import { outcomeOf } from '../text/outcome.ts';
 import { commitText } from '../text/summary.ts';
 import { type ShownVerdict, verdictsOf } from '../text/verdict-lines.ts';
@@ -20,13 +20,13 @@ export function pageHeader({ id, profile, startedAt, finishedAt, environment: on
     ...(on.git === undefined ? [] : [commitText(on.git)]),
     `${startedAt.slice(0, 19).replace('T', ' ')} UTC`,
     `${isRunning ? 'running for' : 'took'} ${formatDuration(Math.max(0, Date.parse(finishedAt) - Date.parse(startedAt)))}`,
-    `${on.cpuModel}, ${on.cores} ${on.cores === 1 ? 'core' : 'cores'}, ${formatBytes(on.memoryBytes)}`,
+    `${on.cpuModel}, ${plural(on.cores, 'core')}, ${formatBytes(on.memoryBytes)}`,
   ];
   return markup`<header class="page"><h1><span>Windtunnel</span> ${id}</h1>
 <ul class="facts">${facts.map((fact) => markup`<li>${fact}</li>`)}</ul></header>`;
 }
 
-/** @param ofScenarios one stop for each scenario, or the sections of the only one */
+/** @param ofScenarios one link for each scenario, or for each section if there is only one scenario */
 export function navigation({ microbenchmarks }: Run, ofScenarios: readonly Stop[]): Markup {
   const stops: Stop[] = [
     ['verdicts', 'Overview'],
@@ -55,7 +55,7 @@ const UNDER_WAY = markup`<p class="note">under way: the verdicts come when its l
 
 function outcome(run: Run): Markup {
   const { exit, status, scenarios } = run;
-  // The only scenario begins with the reasons why it is invalid.
+  // With one scenario, its section already starts with the reasons why it is invalid.
   const { passed, words, reasons } = outcomeOf(run, scenarios.length === 1 ? 'invalid' : undefined);
   return outcomeBanner(passed ? 'good' : 'bad', words, exit.code, [
     reasonList(reasons),
@@ -95,7 +95,7 @@ function inShort(scenario: ScenarioResult, at: number): Markup {
 ${finding !== undefined && markup`<p>${withNames(finding.sentence)}</p>`}</div>`;
 }
 
-/** Whether a verdict says something. The others answer a question that nobody asked. */
+/** Whether the verdict belongs at the top of the page. Those that are 'unchecked' or 'partial' do not. */
 function isAsked({ mood }: ShownVerdict): boolean {
   return mood !== 'faint';
 }

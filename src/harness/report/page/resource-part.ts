@@ -1,14 +1,14 @@
-// What the members used, as a table and as charts on the run's clock.
+// Shows the members' resource use, as a table and as charts on the run's clock.
 
-import { resourceRows } from '../text/member-words.ts';
-import { formatBytes, formatCount } from '../../../runtime/numbers.ts';
+import { resourceRows } from '../text/member-format.ts';
+import { formatBytes, formatCount, plural } from '../../../runtime/numbers.ts';
 import type { MemberFigure, MemberResources } from '../../result/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { anchorOf } from './anchors.ts';
 import type { ChartData, ChartSeries } from './client/chart-data.ts';
 import { markup, type Part } from './markup.ts';
 import type { ScenarioContext } from './scenario-context.ts';
-import { lookOf } from './shades.ts';
+import { seriesStyle } from './shades.ts';
 import { dataTable, numberColumns } from './tables.ts';
 
 interface Drawing {
@@ -68,7 +68,7 @@ export function resourcePart(scenario: ScenarioResult, { charts, group, number, 
   const drawings = (Object.entries(DRAWINGS) as [MemberFigure, Drawing][]).map(([figure, drawing]) => {
     // A member has the same colour in every chart.
     const series = all.flatMap(({ member, at: own, figures: { [figure]: values } }, place) =>
-      values === undefined ? [] : [{ label: member, ...lookOf(place), values: valuesAt(at, own, values) }],
+      values === undefined ? [] : [{ label: member, ...seriesStyle(place), values: valuesAt(at, own, values) }],
     );
     return draw(figure, drawing, series);
   });
@@ -94,11 +94,11 @@ ${limits.length > 0 && markup`<p class="note">Limits: ${limits.join('; ')}.</p>`
 <div class="columns">${drawings}${machine}</div></section>`;
 }
 
-/** The limit of open files is named only when it is near. */
+/** The limit of open files is shown only if the member came close to it. */
 function limitWords({ member, limits = {}, figures }: MemberResources): string[] {
   const { cores, memoryBytes, openFiles = Infinity } = limits;
   const words = [
-    ...(cores === undefined ? [] : [`${cores} ${cores === 1 ? 'core' : 'cores'}`]),
+    ...(cores === undefined ? [] : [plural(cores, 'core')]),
     ...(memoryBytes === undefined ? [] : [formatBytes(memoryBytes)]),
     ...(figures.openFiles?.some((count) => 2 * (count ?? 0) >= openFiles)
       ? [`${formatCount(openFiles)} open files a process`]
@@ -107,7 +107,10 @@ function limitWords({ member, limits = {}, figures }: MemberResources): string[]
   return words.length === 0 ? [] : [`${member} ${words.join(', ')}`];
 }
 
-/** Containers and scrapes each have their own times. A time far from any of those has no value. */
+/**
+ * Picks the nearest sample for each time, because containers and scrapes are sampled at different
+ * times. A time without a sample nearby has no value.
+ */
 function valuesAt(times: readonly number[], own: readonly number[], values: readonly (number | null)[]): (number | null)[] {
   const stepMs = Math.max(1_000, ((own.at(-1) ?? 0) - (own[0] ?? 0)) / Math.max(1, own.length - 1));
   let place = 0;

@@ -1,7 +1,7 @@
 // Explains slow requests: where the time went, and the kept traces with waterfalls.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { formatCount } from '../../../runtime/numbers.ts';
+import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { mostOf, traceFacts } from '../text/path-table.ts';
 import { plainDeep } from '../text/text.ts';
 import type { FaultWindow, KeptTrace, ScenarioResult } from '../../result/schema.ts';
@@ -18,7 +18,7 @@ export type ScenarioSpans = ReadonlyMap<string, readonly ReceivedSpan[]>;
 
 export interface TraceContext {
   readonly spans: ScenarioSpans | undefined;
-  /** Space for waterfalls on the page. Others are only in the file. */
+  /** Limit for the size of all waterfalls on the page. Traces that do not fit are only in the file. */
   readonly mostBytes: number;
 }
 
@@ -70,19 +70,22 @@ export function shownTraces(scenario: ScenarioResult, { spans, mostBytes }: Trac
     if (bytes > mostBytes) break;
     shown.push({ kept, part });
   }
-  // The warm-up comes last, because nobody waited for it. The fault phase starts expanded.
+  // The warm-up comes last, because it matters least. The fault phase starts expanded.
   const order = [...new Set(phases.map(({ phase }) => phase))].filter((phase) => shown.some(({ kept }) => kept.phase === phase));
   order.sort((a, b) => Number(a === 'warmup') - Number(b === 'warmup'));
   const open = order.includes('fault') ? 'fault' : order[0];
   const groups = order.map((phase) => {
     const own = shown.filter(({ kept }) => kept.phase === phase).sort((a, b) => b.kept.responseMs - a.kept.responseMs);
-    return markup`<details class="phase"${phase === open && trusted(' open')}><summary><strong>${phase}</strong> <span class="note">${formatCount(own.length)} ${own.length === 1 ? 'trace' : 'traces'}</span></summary>
+    return markup`<details class="phase"${phase === open && trusted(' open')}><summary><strong>${phase}</strong> <span class="note">${plural(own.length, 'trace')}</span></summary>
 ${own.map(({ part }) => part)}</details>`;
   });
   return { groups, kept: shown.map(({ kept }) => kept) };
 }
 
-/** Those that findings link to come first, then one for each reason, load and phase, and so on. */
+/**
+ * Sorts traces that findings link to first. Then it takes one for each reason, load and phase in
+ * turn. The warm-up comes last.
+ */
 function byUse(list: readonly KeptTrace[], linked: readonly string[]): KeptTrace[] {
   const counts = new Map<string, number>();
   const ranked = list.map((kept) => {

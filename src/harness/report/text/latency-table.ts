@@ -4,6 +4,7 @@ import { LatencyHistogram } from '../../result/histogram.ts';
 import { SHOWN_PERCENTILES } from '../../result/latency.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../../result/schema.ts';
 import { formatCount, formatLatency } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { type Cell, shownLength, type Style, table, wrap } from './text.ts';
 
 /** Columns that the table needs besides its labels, with both times side by side and with one. */
@@ -88,7 +89,10 @@ export function groupsOf({
     }));
 }
 
-/** All failures count, so what always fails has a row. Times of the warm-up are a last resort. */
+/**
+ * Returns a row that counts all failures, so that an operation that always fails is listed too.
+ * Times of the warm-up are used only if there are no others.
+ */
 function named(group: string, name: string, own: readonly Statistic[]): Omit<Group, 'isLowerBound'> {
   const ok = own.filter(({ outcome }) => outcome === 'ok');
   const failed = countOf(own) - countOf(ok);
@@ -156,5 +160,5 @@ export function numbers({ statistics, isLowerBound }: Group, time: Time): string
 }
 
 export function countOf(statistics: readonly Statistic[]): number {
-  return statistics.reduce((sum, { count }) => sum + count, 0);
+  return sum(statistics, ({ count }) => count);
 }

@@ -11,7 +11,7 @@ import { describeCosts } from './fault-cost.ts';
 import { findingLines } from './finding-lines.ts';
 import { loadsTable, noSuccessWords } from './loads-table.ts';
 import { latencyTable } from './latency-table.ts';
-import { formatCount, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { formatCount, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
 import { hottestLines, logLines, resourceTable } from './member-sections.ts';
 import { networkTable } from './network-table.ts';
 import { ownMetricSection } from './own-metric-lines.ts';
@@ -21,8 +21,9 @@ import { targetWords, unavailableWords } from './reasons.ts';
 import { redirectedLoads } from './redirects.ts';
 import { saturationTable } from './saturation-table.ts';
 import { unsteadyLoads, warmUpWords } from './steadiness.ts';
-import { type Cell, fold, hang, type Style, table, wrap, wrapFacts } from './text.ts';
+import { type Cell, fold, hang, rule, type Style, table, wrap, wrapFacts } from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { thresholdTable } from './threshold-table.ts';
 import { timelineChart } from './timeline-chart.ts';
 
@@ -54,19 +55,13 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
   return [...heading(scenario, style, width), ...sections.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines])];
 }
 
-/** Draws a horizontal line with a name in it. */
-export function rule(name: string, style: Style, width: number): string {
-  const shown = fit(name, width - 8);
-  return `${style.faint('──')} ${style.strong(shown)} ${style.faint('─'.repeat(Math.max(2, width - shown.length - 4)))}`;
-}
-
 function heading(scenario: ScenarioResult, style: Style, width: number): string[] {
   const { name, description, target, nodes, seed, durationMs } = scenario;
   const warmUp = warmUpWords(scenario);
   const facts = [
     `${target} system`,
     // Only the address of an external service is known.
-    ...(nodes.length === 0 ? [] : [`${nodes.length} ${nodes.length === 1 ? 'member' : 'members'}`]),
+    ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
     ...(scenario.memberNetwork === 'private' ? ['private network'] : []),
     `seed ${seed}`,
@@ -222,7 +217,7 @@ function faults(scenario: ScenarioResult, style: Style, width: number): string[]
   ];
 }
 
-/** Whether the result was saved while the scenario ran, before anybody looked for an effect. */
+/** Whether the result was saved while the scenario ran, before the fault's effect was checked. */
 function isUnjudged({ proof, windowEndMs }: FaultWindow): boolean {
   return !proof.proven && proof.observations.length === 0 && windowEndMs === undefined;
 }
@@ -309,7 +304,7 @@ function orNever(ms: number | undefined): string {
   return ms === undefined ? 'not seen' : formatDuration(ms);
 }
 
-/** Most error codes to show for each load. */
+/** Maximum number of error codes to show for each load. */
 const MAX_ERROR_ROWS = 20;
 
 function errors(scenario: ScenarioResult, style: Style, width: number): string[] {
@@ -328,7 +323,7 @@ function errors(scenario: ScenarioResult, style: Style, width: number): string[]
   const heads = ['', '', '', 'all', ...phases].map((text) => ({ text, paint: style.faint }));
   const [head = '', ...lines] = table([heads, ...rows], { align: `lllr${'r'.repeat(phases.length)}`, width, elastic: 1 });
   const samples = all.map(({ sample }) => (sample === undefined ? [] : hang('        ', sample, width).map(style.faint)));
-  const others = formatCount(rest.reduce((sum, { count }) => sum + count, 0));
+  const others = formatCount(sum(rest, ({ count }) => count));
   return [
     `  ${style.strong('errors')}`,
     head,

@@ -1,17 +1,28 @@
 // The terminal summary of a run: the measurements in k6's order, the verdicts, and what to do next.
 
 import { medianOf } from '../../../runtime/median.ts';
-import { instructionsText } from './comparison-words.ts';
+import { instructionsText } from './comparison-format.ts';
 import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './headline.ts';
 import { type NextStep, nextSteps } from './next-steps.ts';
-import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
 import { observerSection } from './observer-section.ts';
 import { outcomeOf } from './outcome.ts';
 import { reasonsOf } from './reasons.ts';
-import { rule, scenarioSections } from './scenario-sections.ts';
-import { type Cell, hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions, wrapFacts } from './text.ts';
+import { scenarioSections } from './scenario-sections.ts';
+import {
+  type Cell,
+  hang,
+  joinSections,
+  layoutOf,
+  plainDeep,
+  rule,
+  type Style,
+  table,
+  type TextOptions,
+  wrapFacts,
+} from './text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 import { verdictLines } from './verdict-lines.ts';
 
@@ -41,7 +52,7 @@ export function renderSummary(original: Run, options: SummaryOptions): string {
 function heading({ id, profile, status, unfinished, environment: on }: Run, style: Style, width: number): string[] {
   const facts = [
     on.cpuModel,
-    `${on.cores} ${on.cores === 1 ? 'core' : 'cores'}`,
+    plural(on.cores, 'core'),
     formatBytes(on.memoryBytes),
     `${on.platform} ${on.kernel}`,
     `node ${on.nodeVersion}`,

@@ -2,6 +2,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { fit, plain } from '../../../runtime/plain-text.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 const LINES = ['explanation', 'statusReason', 'example'];
 
@@ -68,11 +69,17 @@ export function joinSections(sections: readonly (readonly string[])[]): string {
   return `\n${shown.join('\n\n')}\n`;
 }
 
+/** Returns a horizontal line with a title. */
+export function rule(name: string, style: Style, width: number): string {
+  const shown = fit(name, width - 8);
+  return `${style.faint('──')} ${style.strong(shown)} ${style.faint('─'.repeat(Math.max(2, width - shown.length - 4)))}`;
+}
+
 function sgr(on: string, off: string): Paint {
   return (text) => (text === '' ? '' : `\u001b[${on}m${text}\u001b[${off}m`);
 }
 
-/** Cuts texts to `width`. Those that would then look alike lose a part that they share instead. */
+/** Cuts texts to `width`. Texts that would then be equal lose a part that they share instead. */
 export function fitDistinct(texts: readonly string[], width: number): Map<string, string> {
   const shown = new Map(texts.map((text) => [text, fit(text, width)]));
   const separate = (all: readonly string[]) => {
@@ -92,7 +99,7 @@ export function fitDistinct(texts: readonly string[], width: number): Map<string
     }
   };
   separate([...shown.keys()]);
-  // Where no cut helps, numbers do.
+  // Number the texts that are still equal.
   for (const alike of Map.groupBy(shown.keys(), (text) => shown.get(text)).values())
     for (const [at, text] of alike.length === 1 ? [] : alike.entries())
       shown.set(text, `${fit(shown.get(text) ?? '', width - `#${at + 1}`.length)}#${at + 1}`);
@@ -165,7 +172,7 @@ export function table(
 ): string[] {
   const cells = rows.map((row) => row.map((cell): Cell => (typeof cell === 'string' ? { text: cell } : cell)));
   const widths = Array.from(align, (_, column) => Math.max(0, ...cells.map((row) => row[column]?.text.length ?? 0)));
-  const excess = indent + widths.reduce((sum, each) => sum + each + 2, -2) - width;
+  const excess = indent + sum(widths) + 2 * (widths.length - 1) - width;
   if (excess > 0) widths[elastic] = Math.max(8, (widths[elastic] ?? 0) - excess);
   const names = fitDistinct(
     cells.map((row) => row[elastic]?.text ?? ''),

@@ -3,6 +3,8 @@
 import { CHECK_FAILED, isAboutNodes, nameOfChecks, promiseWords, unexplainedPaths } from '../../result/evidence.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../result/schema.ts';
 import { formatCount, formatPercent } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
+import type { Marker } from './blocks/block.ts';
 import { hang, type Paint, type Style } from './text.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
@@ -12,13 +14,13 @@ type Mood = 'good' | 'bad' | 'doubtful' | 'faint';
 export interface ShownVerdict {
   readonly question: 'fast?' | 'correct?' | 'nodes?' | 'explained?' | 'changed?';
   readonly verdict: Verdict;
-  readonly symbol: string;
+  readonly symbol: Marker;
   readonly mood: Mood;
   /** Reason for the verdict, or its limits. */
   readonly words: string;
 }
 
-export const LOOKS: Record<Verdict, { readonly symbol: string; readonly mood: Mood }> = {
+export const VERDICT_MARKS: Record<Verdict, { readonly symbol: Marker; readonly mood: Mood }> = {
   passed: { symbol: '✓', mood: 'good' },
   failed: { symbol: '✗', mood: 'bad' },
   invalid: { symbol: '!', mood: 'bad' },
@@ -41,13 +43,13 @@ const VERDICT_WIDTH = 'inconclusive'.length;
 export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
   const { fast, correct, nodes, explained, changed } = scenario.verdicts;
   return [
-    { question: 'fast?', verdict: fast, ...LOOKS[fast], words: fastWords(scenario) },
-    { question: 'correct?', verdict: correct, ...LOOKS[correct], words: correctWords(scenario) },
+    { question: 'fast?', verdict: fast, ...VERDICT_MARKS[fast], words: fastWords(scenario) },
+    { question: 'correct?', verdict: correct, ...VERDICT_MARKS[correct], words: correctWords(scenario) },
     ...(nodes === undefined
       ? []
-      : [{ question: 'nodes?', verdict: nodes, ...LOOKS[nodes], words: nodesWords(scenario) } as const]),
-    { question: 'explained?', verdict: explained, ...LOOKS[explained], words: explainedWords(scenario) },
-    { question: 'changed?', verdict: changed, ...LOOKS[changed], words: CHANGED[changed] },
+      : [{ question: 'nodes?', verdict: nodes, ...VERDICT_MARKS[nodes], words: nodesWords(scenario) } as const]),
+    { question: 'explained?', verdict: explained, ...VERDICT_MARKS[explained], words: explainedWords(scenario) },
+    { question: 'changed?', verdict: changed, ...VERDICT_MARKS[changed], words: CHANGED[changed] },
   ];
 }
 
@@ -55,7 +57,7 @@ export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
 export function askedVerdicts(scenario: ScenarioResult): Pick<ShownVerdict, 'symbol' | 'mood' | 'words'>[] {
   const { correct } = scenario.verdicts;
   if (correct === 'unchecked') return ownCheckWords(scenario).map((words) => ({ symbol: '·', mood: 'faint', words }));
-  return [{ ...LOOKS[correct], words: `${correct === 'valid' ? 'correct: ' : ''}${correctWords(scenario)}` }];
+  return [{ ...VERDICT_MARKS[correct], words: `${correct === 'valid' ? 'correct: ' : ''}${correctWords(scenario)}` }];
 }
 
 export function verdictLines(scenario: ScenarioResult, style: Style, width: number): string[] {
@@ -94,12 +96,8 @@ function unjudgedWords({ status }: ScenarioResult): string {
 
 /** Such as '150 of 200 operations succeeded'. Empty for results of older versions. */
 function successWords({ loads = [] }: ScenarioResult): string[] {
-  const [ended, failed] = [sumOf(loads, ({ ended: each }) => each), sumOf(loads, ({ failed: each }) => each)];
+  const [ended, failed] = [sum(loads, ({ ended: each }) => each), sum(loads, ({ failed: each }) => each)];
   return loads.length === 0 ? [] : [`${formatCount(ended - failed)} of ${formatCount(ended)} operations succeeded`];
-}
-
-function sumOf<T>(all: readonly T[], of: (each: T) => number): number {
-  return all.reduce((sum, each) => sum + of(each), 0);
 }
 
 function correctWords(scenario: ScenarioResult): string {
@@ -132,19 +130,22 @@ function ownCheckWords({ configuration, loads = [], failures = [] }: ScenarioRes
   const judged = loads.filter(({ load }) => options?.[load]?.workload?.isChecked === true);
   if (judged.length === 0) return [];
   const isWrong = ({ load, code }: Failure) => code === CHECK_FAILED && judged.some((each) => each.load === load);
-  const wrong = sumOf(failures.filter(isWrong), ({ count }) => count);
-  const right = sumOf(judged, ({ ok }) => ok);
+  const wrong = sum(failures.filter(isWrong), ({ count }) => count);
+  const right = sum(judged, ({ ok }) => ok);
   return [
     wrong > 0 ? `check found ${formatCount(wrong)} wrong answers` : `check found nothing wrong in ${formatCount(right)} answers`,
   ];
 }
 
-/** The explanation of a violation counts a whole history, which has more than the load. */
+/**
+ * Adds the size of the whole history, which the explanation of a violation counts. It has more
+ * operations than the load.
+ */
 function historyWords({ checks, verdicts }: ScenarioResult, checked: CheckedOperations): string {
   const sizes = new Map<string, number>();
   for (const { workload, operations } of checks)
     if (workload !== undefined) sizes.set(workload, Math.max(sizes.get(workload) ?? 0, operations));
-  const all = sumOf([...sizes.values()], (size) => size);
+  const all = sum(sizes.values());
   return verdicts.correct === 'violated' && all > checked.operations
     ? `; ${formatCount(all)} with those outside the load, such as final reads`
     : '';
@@ -158,7 +159,7 @@ export function checkedWords({ operations, of, succeeded }: CheckedOperations): 
 
 function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
   const own = checks.filter(isAboutNodes);
-  const events = sumOf(own, ({ operations }) => operations);
+  const events = sum(own, ({ operations }) => operations);
   if (nodes === 'valid')
     return [`they kept Raft's invariants in ${formatCount(events)} events`, ...own.flatMap(databaseWords)].join('; ');
   const reasons = own.flatMap(({ reason }) => reason ?? []).join('; ');

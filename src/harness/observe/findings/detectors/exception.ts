@@ -1,11 +1,13 @@
-// The exception behind failed requests, from their spans or else from the logs.
+// Finds the exception that caused failed requests, in their spans or else in the logs.
 
+import { sum } from '../../../../runtime/sum.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import { exceptionsOf } from '../../traces/exceptions.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
 import { overlapMs } from '../intervals.ts';
-import { counted, failureCount, failureWords, named } from '../words.ts';
+import { failureCount, failureWords, named } from '../format.ts';
 
-/** Codes with which a server says that it failed, and not why. */
+/** Error codes that say that the server failed, but not why. */
 export const SERVER_ERROR = /^(HTTP_5\d\d|(GRPC_)?(INTERNAL|UNKNOWN))$/;
 
 /** The folders of an absolute path in a frame of a stack. */
@@ -23,7 +25,7 @@ export const exception: Detector = {
 
 function fromSpans(evidence: Evidence): Detection[] {
   const { requests, code = '' } = evidence.sample;
-  // A request that the generator gave up may fail later for that very reason.
+  // If the generator cancelled a request, a later exception in the server may be the effect and not the cause.
   if (/TIMEOUT|DEADLINE|ABORT|CANCEL/.test(code)) return [];
   const all = exceptionsOf(requests.map(({ trace }) => trace)).filter(({ service }) =>
     evidence.activity.services.includes(service),
@@ -35,7 +37,7 @@ function fromSpans(evidence: Evidence): Detection[] {
       service,
       subject: text.replaceAll(/\d+/g, '0'),
       sentence: `${named(service)} fails with ${named(text)}${at === undefined ? '' : ` at ${named(at.replace(FOLDERS, ''))}`}: ${failureWords(evidence)}${whose}`,
-      evidence: [`It was recorded in ${named(part)}, in ${traces} of ${counted(requests.length, 'trace')} of these failures.`],
+      evidence: [`It was recorded in ${named(part)}, in ${traces} of ${plural(requests.length, 'trace')} of these failures.`],
       steps: [],
       link: { to: 'trace', traceId },
       explainsFailures: true,
@@ -43,11 +45,12 @@ function fromSpans(evidence: Evidence): Detection[] {
   });
 }
 
-/** An error that a member logged about as often as requests failed. */
+/** Finds an error that a member logged about as often as requests failed. */
 function fromLogs(evidence: Evidence): Detection[] {
   const { result, sample } = evidence;
   if (!SERVER_ERROR.test(sample.code ?? '')) return [];
-  const failures = (result.failures ?? []).filter(({ code }) => code === sample.code).reduce((sum, { count }) => sum + count, 0);
+  const withSameCode = (result.failures ?? []).filter(({ code }) => code === sample.code);
+  const failures = sum(withSameCode, ({ count }) => count);
   const distance = (count: number): number => Math.abs(Math.log(count / failures));
   const [best] = (result.logPatterns ?? [])
     .filter(({ level, count, firstMs, lastMs }) => {
@@ -55,7 +58,7 @@ function fromLogs(evidence: Evidence): Detection[] {
       return level === 'error' && isThen && distance(count) <= Math.log(1.25);
     })
     .toSorted((a, b) => distance(a.count) - distance(b.count));
-  // Two or three of each may be chance.
+  // With fewer than three failures, the two counts may match by chance.
   if (best === undefined || failureCount(evidence) < 3) return [];
   const { member, pattern, count } = best;
   return [
@@ -63,7 +66,7 @@ function fromLogs(evidence: Evidence): Detection[] {
       service: member,
       subject: pattern,
       sentence: `${named(member)} logs ${named(pattern)}: ${failureWords(evidence)}`,
-      evidence: [`It logged that ${counted(count, 'time')}, about once for each such failure. No span recorded an exception.`],
+      evidence: [`It logged that ${plural(count, 'time')}, about once for each such failure. No span recorded an exception.`],
       steps: [],
       link: { to: 'log', member },
       explainsFailures: true,

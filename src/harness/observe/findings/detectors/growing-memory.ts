@@ -1,15 +1,19 @@
-// A service's memory grows throughout a steady load.
+// Detects a service whose memory grows throughout a steady load.
 
 import { formatBytes } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import type { MemberResources } from '../../../result/members.ts';
 import type { Detection, Detector, Evidence } from '../detector.ts';
-import { type Interval, largestOf, lengthOf, quantileOf, sumOf } from '../intervals.ts';
+import { type Interval, largestOf, lengthOf, quantileOf } from '../intervals.ts';
 import { isStore } from '../service-names.ts';
-import { type Reading, readingsOf } from '../usage.ts';
-import { named, time } from '../words.ts';
+import { type UsageReading, readingsOf } from '../usage.ts';
+import { named, time } from '../format.ts';
 
 const MIB = 2 ** 20;
-/** A young runtime grows by tens of megabytes while it compiles and sizes its heap. That ends. */
+/**
+ * Limits for a short run. A runtime that has just started grows by tens of megabytes while it
+ * compiles and sizes its heap.
+ */
 const SHORT = { leastBytes: 80 * MIB, leastShare: 0.5 };
 const LONG = { leastBytes: 20 * MIB, leastShare: 0.2 };
 const LONG_MS = 120_000;
@@ -20,7 +24,8 @@ export const growingMemory: Detector = {
   kind: 'growing-memory',
   detect(evidence) {
     const { result, activity, sample } = evidence;
-    // A database is meant to grow with its data. Services have routes, or at least speak HTTP or gRPC.
+    // Leave out databases, which are meant to grow with their data. A service has spans, or at
+    // least serves HTTP or gRPC.
     const isService = ({ service }: MemberResources): boolean =>
       activity.services.length > 0
         ? activity.services.includes(service)
@@ -47,7 +52,7 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
   const heapGrowth = steadyGrowthOf(heap);
   const hasCollected = heap.some(({ value }, at) => value < (heap[at - 1]?.value ?? 0));
   if (LAZY_COLLECTORS.includes(String(language)) && (heapGrowth === undefined || !hasCollected)) return [];
-  // Requests that pile up, and a load that rises, need memory too.
+  // A backlog of requests or a rising load also needs more memory, and is not a leak.
   let waiting = 0;
   const backlog = largestOf(seconds.map(({ started, ok, fail, info }) => (waiting += started - ok - fail - info)));
   const rates = seconds.map(({ started }) => started).filter((count) => count > 0);
@@ -62,7 +67,7 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
       service,
       sentence: `The memory of ${named(member.member)} keeps growing, by ${formatBytes(perSecond)} a second: from ${formatBytes(first.value)} to ${formatBytes(last.value)} in ${time(last.toMs - first.toMs)}`,
       evidence: [
-        `It rose in every fifth of that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sumOf(rates))} for each request.`,
+        `It rose in every fifth of that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sum(rates))} for each request.`,
         ...(heap.length === 0
           ? []
           : [
@@ -78,18 +83,20 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
   ];
 }
 
-function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', during: Interval): Reading[] {
+function within(member: MemberResources, figure: 'memoryBytes' | 'heapBytes', during: Interval): UsageReading[] {
   return readingsOf(member, figure, [during]).filter(({ toMs }) => toMs <= during.toMs + 100);
 }
 
-/** Follows the lowest reading of each fifth, since garbage comes and goes above it. */
-function steadyGrowthOf(readings: readonly Reading[]): { first: Reading; last: Reading; bytes: number } | undefined {
+/** Uses the lowest reading in each fifth of the time, because uncollected garbage makes the others vary. */
+function steadyGrowthOf(
+  readings: readonly UsageReading[],
+): { first: UsageReading; last: UsageReading; bytes: number } | undefined {
   const floors = [...Map.groupBy(readings, (_, at) => Math.floor((5 * at) / readings.length)).values()].map((fifth) =>
     fifth.reduce((a, b) => (b.value < a.value ? b : a)),
   );
   const [first, last] = [floors[0], floors[4]];
   if (first === undefined || last === undefined) return undefined;
-  const slopeOf = (from: Reading, to: Reading): number => (to.value - from.value) / (to.toMs - from.toMs);
+  const slopeOf = (from: UsageReading, to: UsageReading): number => (to.value - from.value) / (to.toMs - from.toMs);
   const slope = slopeOf(first, last);
   const isSteady = slope > 0 && floors.slice(1).every((floor, at) => slopeOf(floors[at] ?? floor, floor) >= 0.3 * slope);
   return isSteady ? { first, last, bytes: last.value - first.value } : undefined;

@@ -1,15 +1,17 @@
-// A service has no processor time left, or computes for most of a request's time.
+// Detects a service that has no CPU left, or computes for most of a request's time.
 
+import { sum } from '../../../../runtime/sum.ts';
+import { plural } from '../../../../runtime/numbers.ts';
 import type { MemberResources } from '../../../result/members.ts';
 import { type Detection, type Detector, type Evidence, MIN_MS, matters, windowsOf } from '../detector.ts';
-import { holesOf, lengthOf, overlapMs, quantileOf, sumOf, totalMs } from '../intervals.ts';
+import { holesOf, lengthOf, overlapMs, quantileOf, totalMs } from '../intervals.ts';
 import { holderOf } from '../queues.ts';
 import type { Step } from '../samples.ts';
 import { isStore } from '../service-names.ts';
 import { isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
-import { counted, hotFunction, named, percent, profileOf, time } from '../words.ts';
+import { hotFunction, named, percent, profileOf, time } from '../format.ts';
 
-/** Processor time for one request that no starved but healthy service reaches. */
+/** CPU time per request that a healthy service does not reach, even on a busy machine. */
 const HEAVY_REQUEST_MS = 30;
 /** Interpreters that run one thread of a process at a time. */
 const GLOBAL_LOCKS = ['python', 'ruby'];
@@ -49,7 +51,7 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
   ];
 }
 
-/** Whether it is a database or another program without spans, and the requests wait for it. */
+/** Whether the service is a database or another program without spans, and requests spend much time waiting for it. */
 function isCalledMuch(service: string, { activity, steps, sample }: Evidence): boolean {
   const isToIt = ({ kind, peer = '' }: Step): boolean =>
     kind === 'call'
@@ -58,7 +60,7 @@ function isCalledMuch(service: string, { activity, steps, sample }: Evidence): b
   return !activity.services.includes(service) && matters(steps.filter(isToIt), sample);
 }
 
-/** It accounts for no steps, so that a later detector can name the statement. */
+/** Returns a detection that claims no steps, so that a later detector can still name the statement. */
 function ofCalled({ member, service }: MemberResources, limit: string, { activity, sample }: Evidence): Detection {
   const holders = activity.services.flatMap((caller) => holderOf(activity, { service: caller }, windowsOf(sample)) ?? []);
   const [most] = holders.filter(({ kind }) => kind === 'statement').toSorted((a, b) => b.atOnce - a.atOnce);
@@ -74,7 +76,10 @@ function ofCalled({ member, service }: MemberResources, limit: string, { activit
   };
 }
 
-/** Says which limit the member has reached. Undefined if none, or if others kept it from running. */
+/**
+ * Says which CPU limit the member has reached. Undefined if it reached none, or if other programs
+ * kept it from running.
+ */
 function limitWords(member: MemberResources, { result, sample }: Evidence): string | undefined {
   const windows = windowsOf(sample);
   const [cpu, thread] = [meanOf(member, 'cpu', windows), meanOf(member, 'busiestThread', windows)];
@@ -82,14 +87,14 @@ function limitWords(member: MemberResources, { result, sample }: Evidence): stri
   if (quota !== undefined && cpu >= 0.7 * quota && (cpu >= 0.9 * quota || meanOf(member, 'throttled', windows) >= 0.5))
     return `It used ${cpu.toFixed(2)} cores, and its limit is ${quota}.`;
   const cores = result.machineUse?.cores ?? Infinity;
-  if (cores > 1 && cpu >= 0.7 * cores) return `It used ${cpu.toFixed(1)} of the machine's ${counted(cores, 'core')}.`;
+  if (cores > 1 && cpu >= 0.7 * cores) return `It used ${cpu.toFixed(1)} of the machine's ${plural(cores, 'core')}.`;
   if (isStrained(member, windows) && thread >= 0.7) {
     const wait = meanOf(member, 'cpuWait', windows);
     return `Its busiest thread ran for ${percent(thread)} of the time${wait >= 0.05 ? `, and waited for a core for ${percent(wait)}` : ''}.`;
   }
   const language = sample.requests.flatMap(({ trace }) => trace.spans).find(({ service }) => service === member.service)
     ?.resource['telemetry.sdk.language'];
-  // Of several processes, one only supervises the others.
+  // If there are several processes, one is assumed to be a supervisor that serves no requests.
   const workers = Math.max(1, Math.round(meanOf(member, 'processes', windows)) - 1);
   return GLOBAL_LOCKS.includes(String(language)) && cpu >= 0.85 * workers
     ? `It used ${cpu.toFixed(2)} cores, and each of its processes can use one.`
@@ -97,26 +102,26 @@ function limitWords(member: MemberResources, { result, sample }: Evidence): stri
 }
 
 /**
- * Whether the member shares its core with other programs, and would be slow without them too. Not
- * if an earlier finding, such as an N+1, says where its work comes from.
+ * Whether the member shares its core with other programs, and would be slow without them too. False
+ * if an earlier finding, such as an N+1, already explains its work.
  */
 function isHeavyAndStarved(member: MemberResources, requestMs: number, { sample, steps }: Evidence): boolean {
   const windows = windowsOf(sample);
   const threadMs = (requestMs * meanOf(member, 'busiestThread', windows)) / (meanOf(member, 'cpu', windows) || 1);
-  const isUntouched = steps.length === sumOf(sample.requests.map((request) => request.steps.length));
+  const isUntouched = steps.length === sum(sample.requests.map((request) => request.steps.length));
   return isUntouched && isStrained(member, windows) && threadMs >= HEAVY_REQUEST_MS;
 }
 
 function cpuPerRequestMs(service: string, { result, sample, activity }: Evidence): number {
   const { during, phase } = sample;
   const served = activity.executions({ service, kind: 'own' }).filter(({ toMs }) => toMs >= during.fromMs && toMs <= during.toMs);
-  const sent = sumOf(result.statistics.filter((each) => each.phase === phase).map(({ count }) => count));
+  const sent = sum(result.statistics.filter((each) => each.phase === phase).map(({ count }) => count));
   const requests = served.length > 0 && activity.covers(during) ? served.length : sent;
-  const cores = sumOf(membersOf(result, service).map((member) => meanOf(member, 'cpu', [during])));
+  const cores = sum(membersOf(result, service).map((member) => meanOf(member, 'cpu', [during])));
   return (cores * lengthOf(during)) / (requests || Infinity);
 }
 
-/** The service's own steps, if its processor time is about as long as all of them together. */
+/** Returns the service's own steps, if its CPU time is about as long as all of them together. */
 function computingSteps(member: MemberResources, requestMs: number, { activity, sample, steps }: Evidence): Step[] {
   const { service } = member;
   if (requestMs < HEAVY_REQUEST_MS) return [];
@@ -131,16 +136,17 @@ function computingSteps(member: MemberResources, requestMs: number, { activity, 
   );
   const [cpu, wait] = [meanOf(member, 'cpu', [sample.during]), meanOf(member, 'cpuWait', [sample.during])];
   const runnableMs = (requestMs * (cpu + wait)) / (cpu || 1);
-  // At a low rate, background work alone makes much processor time for each request.
+  // At a low request rate, background work alone adds much CPU time per request.
   const isComputing =
-    quantileOf(ownMs, 0.25) >= HEAVY_REQUEST_MS && runnableMs >= (0.7 * sumOf(ownMs)) / ownMs.length && cpu >= 0.1;
+    quantileOf(ownMs, 0.25) >= HEAVY_REQUEST_MS && runnableMs >= (0.7 * sum(ownMs)) / ownMs.length && cpu >= 0.1;
   return isComputing ? steps.filter((step) => step.service === service && (step.kind === 'own' || step.kind === 'internal')) : [];
 }
 
-/** The steps that a service without processor time makes long. */
+/** Returns the steps that take longer because the service has no CPU left. */
 export function stepsHeldUpBy(service: string, { steps, activity, sample }: Evidence): Step[] {
   if (!activity.services.includes(service)) return steps.filter(({ part }) => part === 'other');
-  // It reads answers late, so all its calls seem slow. One that is far slower than the rest is so.
+  // The service reads responses late, so all its calls seem slow. Only a call that is far slower
+  // than the rest is really slow.
   const calls = activity.executions({ service }).filter((each) => each.work.kind !== 'own' && overlapMs(each, sample.during) > 0);
   const usualMs = 3 * quantileOf(calls.map(lengthOf), 0.9);
   return steps.filter((step) => {

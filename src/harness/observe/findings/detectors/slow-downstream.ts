@@ -1,8 +1,8 @@
-// A service waits for another one that is slow.
+// Detects a service that waits for another, slow service.
 
 import { type Detection, type Detector, type Evidence, type Group, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';
-import { named } from '../words.ts';
+import { named } from '../format.ts';
 
 export const slowDownstream: Detector = {
   kind: 'slow-downstream',

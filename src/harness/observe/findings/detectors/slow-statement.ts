@@ -1,8 +1,8 @@
-// One statement takes much of the time.
+// Detects one statement that takes much of the time.
 
 import { type Detector, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';
-import { named } from '../words.ts';
+import { named } from '../format.ts';
 
 export const slowStatement: Detector = {
   kind: 'slow-statement',

@@ -1,8 +1,8 @@
-// Any other span of a service takes much of the time: a step of its code, or making connections.
+// Detects any other span that takes much of the time, such as a step of the service's code or opening a connection.
 
 import { type Detector, groupsOf } from '../detector.ts';
 import { slownessOf } from '../slowness.ts';
-import { named } from '../words.ts';
+import { named } from '../format.ts';
 
 export const slowStep: Detector = {
   kind: 'slow-step',

@@ -1,11 +1,12 @@
 // Draws the flame graphs of profiles with d3-flame-graph. Only pages that have one contain it.
 
+import { formatShare } from '../../../../runtime/numbers.ts';
 import type { FlameData } from './chart-data.ts';
 
 interface Frame {
   readonly name: string;
   readonly place: string;
-  /** Milliseconds, with all that it calls. */
+  /** Milliseconds in this function and the functions that it calls. */
   readonly value: number;
   readonly children: Frame[];
 }
@@ -48,14 +49,13 @@ function drawAll(): void {
 }
 
 function draw(place: HTMLElement, data: FlameData, width: number): void {
-  const share = (ms: number) => `${((100 * ms) / data.busyMs).toFixed(1)}%`;
   const graph = flamegraph()
     .width(width)
     .cellHeight(ROW_PIXELS)
     .minFrameSize(2)
     .transitionDuration(0)
     .inverted(true)
-    .label(({ data: frame }) => `${frame.name}  ${share(frame.value)}  ${frame.place}`)
+    .label(({ data: frame }) => `${frame.name}  ${formatShare(frame.value / data.busyMs)}  ${frame.place}`)
     .setColorMapper(({ data: frame }) => colourOf(frame))
     .setDetailsElement(place.nextElementSibling);
   place.replaceChildren();
@@ -74,7 +74,10 @@ function treeOf({ name, busyMs, functions, stacks }: FlameData): Frame {
   return root;
 }
 
-/** The service's own code is warm, all else is cool. Neighbours differ a little. */
+/**
+ * The service's own code gets warm colours, and all other code cool ones. The shade varies with the
+ * name, to set neighbours apart.
+ */
 function colourOf({ name, place }: Frame): string {
   const shade = (name.length * 7 + name.charCodeAt(name.length - 1)) % 12;
   return LIBRARY_FILE.test(place) || (/\.(go|s)(:|$)/.test(place) && GO_FUNCTION.test(name))
