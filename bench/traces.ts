@@ -3,7 +3,8 @@
 import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { TraceCollection } from '../src/harness/observe/traces/collection.ts';
 import { criticalPath } from '../src/harness/observe/traces/critical-path.ts';
-import { decodeJson, encodeJson } from '../src/harness/observe/traces/otlp-json.ts';
+import { encodeJson } from '../src/harness/observe/traces/otlp-json.ts';
+import { decodeJson } from '../src/harness/observe/otlp/encoding.ts';
 import { spansOf } from '../src/harness/observe/traces/otlp-spans.ts';
 import { addWrite, TraceBuilder } from './traces/trace-builder.ts';
 import { systemClock } from '../src/runtime/clock.ts';
