@@ -70,7 +70,7 @@ export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, 
       { type: placeholder === undefined ? 'boolean' : 'string', multiple, ...(short && { short }) } as const,
     ]),
   );
-  const single = beforeDashes(argv).find((word) => command.options[/^-([a-z][a-z-]+)(=|$)/.exec(word)?.[1] ?? ''] !== undefined);
+  const single = beforeDashes(argv).find((arg) => command.options[/^-([a-z][a-z-]+)(=|$)/.exec(arg)?.[1] ?? ''] !== undefined);
   if (single !== undefined) throw new UsageError(`long options have two dashes: write -${single}`);
   try {
     const parsed = parseArgs({ args: withValues(command, argv), options, allowPositionals: true, strict: true, tokens: true });
@@ -107,12 +107,12 @@ function withValues(command: CommandDefinition, argv: readonly string[]): string
     const names = (name: string, { short }: OptionSpec): boolean => argv[at] === `--${name}` || argv[at] === `-${short}`;
     return Object.entries(command.options).find(([name, spec]) => spec.placeholder !== undefined && names(name, spec))?.[0];
   };
-  return argv.flatMap((word, at) => {
+  return argv.flatMap((arg, at) => {
     if (takesNext(at - 1) !== undefined) return [];
     if (takesNext(at) !== undefined) return `--${takesNext(at)}=${argv[at + 1]}`;
-    const pattern = word.startsWith('--') ? command.options[word.slice(2)]?.valueIfMatches : undefined;
-    if (pattern === undefined || (end >= 0 && at > end)) return word;
-    return pattern.test(argv[at + 1] ?? '') ? word : `${word}=`;
+    const pattern = arg.startsWith('--') ? command.options[arg.slice(2)]?.valueIfMatches : undefined;
+    if (pattern === undefined || (end >= 0 && at > end)) return arg;
+    return pattern.test(argv[at + 1] ?? '') ? arg : `${arg}=`;
   });
 }
 

@@ -30,10 +30,10 @@ function flagOf([name, { short, placeholder, valueIfMatches }]: [string, OptionS
 
 function row(option: [string, OptionSpec], left: number, width: number): string[] {
   const [, { description, defaultText }] = option;
-  const words = `${description}${defaultText === undefined ? '' : ` (default: ${defaultText})`}`;
+  const meaning = `${description}${defaultText === undefined ? '' : ` (default: ${defaultText})`}`;
   const flag = flagOf(option);
-  if (flag.length + 2 <= left) return hang(flag.padEnd(left), words, width);
-  return [flag, ...hang(' '.repeat(left), words, width)];
+  if (flag.length + 2 <= left) return hang(flag.padEnd(left), meaning, width);
+  return [flag, ...hang(' '.repeat(left), meaning, width)];
 }
 
 /** Wraps paragraphs. Indented lines (examples and tables) stay as they are. */
@@ -45,14 +45,14 @@ function notesOf(notes: string, width: number): string[] {
 /** A command continues with a backslash, so that it still works when it is pasted. */
 function foldIndented(line: string, width: number): string[] {
   if (line.length <= width || !/^ +(npx --no-install )?windtunnel /.test(line)) return fold(line, width);
-  const [first = '', ...words] = line.match(/ *(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
+  const [first = '', ...args] = line.match(/ *(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
   const lines: string[] = [];
   let last = first;
-  for (const word of words) {
-    if (last.length + word.length + 2 <= width) last += word;
+  for (const arg of args) {
+    if (last.length + arg.length + 2 <= width) last += arg;
     else {
       lines.push(`${last} \\`);
-      last = `    ${word.trimStart()}`;
+      last = `    ${arg.trimStart()}`;
     }
   }
   return [...lines, last];

@@ -18,7 +18,7 @@ import {
   huntText,
   type Left,
   reasonOf,
-  repeatWords,
+  describeRepeats,
   tryNumbered,
 } from '../harness/explore/hunt/text.ts';
 import { commandLine } from '../harness/report/text/next-steps.ts';
@@ -61,8 +61,8 @@ const COMMENT_WIDTH = 97;
 /** Resolves with the exit code. @throws ScenarioError, ConfigurationError before any try */
 export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const clock = systemClock;
-  const quarry = await loadHuntTarget(order.scenario);
-  const { ground, notDrawn } = await survey(quarry, order);
+  const target = await loadHuntTarget(order.scenario);
+  const { space, notDrawn } = await survey(target, order);
   const id = `hunt-${resultId(clock.wallTime(), undefined).replace(/-.*/, '')}`;
   // Modules are named without symbolic links, and the tries name theirs by relative paths.
   const folder = await realpath((await createResultFolder(order.results, id)).folder);
@@ -70,22 +70,22 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
     say('interrupted: stopping, and keeping what was found (press Ctrl-C again to exit at once)'),
   );
   const { signal } = interruption;
-  const kinds = [...new Set(ground.choices.map(({ kind }) => kind))].join(', ');
-  say(`hunting ${quarry.valid.name} for ${formatDuration(order.budgetMs)}, seed ${order.seed}, in ${shortPath(folder)}`);
+  const kinds = [...new Set(space.choices.map(({ kind }) => kind))].join(', ');
+  say(`hunting ${target.valid.name} for ${formatDuration(order.budgetMs)}, seed ${order.seed}, in ${shortPath(folder)}`);
   say(kinds === '' ? 'this system can have no fault that a hunt draws, so only the seeds vary' : `faults: ${kinds}`);
 
   const startMs = clock.now();
   const player = {
     folder,
-    members: ground.members,
+    members: space.members,
     clock,
     signal,
-    sourceOf: (plan: Plan, file: string) => sourceOf(quarry, plan, file),
+    sourceOf: (plan: Plan, file: string) => sourceOf(target, plan, file),
   };
   const hunted = await hunt({
     ...order,
-    scenario: quarry.valid.name,
-    ground,
+    scenario: target.valid.name,
+    space,
     notDrawn,
     clock,
     signal,
@@ -95,11 +95,11 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
     },
     async onTry(soFar, smallest) {
       say(endingLine(tryNumbered(soFar, soFar.tries.length)));
-      await keep(quarry, { hunt: soFar, smallest }, folder);
+      await keep(target, { hunt: soFar, smallest }, folder);
     },
   });
-  await keep(quarry, hunted, folder);
-  const left = await leave(quarry, hunted, folder, order.save);
+  await keep(target, hunted, folder);
+  const left = await leave(target, hunted, folder, order.save);
   process.stdout.write(huntText(hunted.hunt, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
   return exitCodeOf(hunted.hunt);
 }
@@ -115,11 +115,11 @@ async function loadHuntTarget(name: string): Promise<HuntTarget> {
 }
 
 async function survey(
-  quarry: HuntTarget,
+  target: HuntTarget,
   order: HuntOrder,
-): Promise<{ readonly ground: SearchSpace; readonly notDrawn: Hunt['notDrawn'] }> {
-  const { valid } = quarry;
-  const wanted = choicesFor(quarry, order);
+): Promise<{ readonly space: SearchSpace; readonly notDrawn: Hunt['notDrawn'] }> {
+  const { valid } = target;
+  const wanted = choicesFor(target, order);
   const { choices, notDrawn } = await onThisMachine(valid, wanted);
   const isUsual = order.kinds?.includes(USUAL) ?? valid.nemesis === undefined;
   const harsh = isUsual ? harshKinds(valid, wanted) : [];
@@ -127,41 +127,41 @@ async function survey(
   // Whoever names the kinds wants no others, and so none of the scenario's.
   const asWrittenUpToMs = order.kinds === undefined ? Math.max(AS_WRITTEN_ALWAYS_MS, order.budgetMs * AS_WRITTEN_SHARE) : 0;
   return {
-    ground: createSearchSpace(quarry, { choices, majorities: order.majorities, durationMs: order.durationMs, asWrittenUpToMs }),
+    space: createSearchSpace(target, { choices, majorities: order.majorities, durationMs: order.durationMs, asWrittenUpToMs }),
     notDrawn: [...notDrawn, ...harsh.map((kind) => ({ kind, reason }))],
   };
 }
 
 /** Called after every try, so that even a hunt that is killed leaves what it had. */
-async function keep(quarry: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
+async function keep(target: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
     attempt(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));
   await write(HUNT_FILE, `${JSON.stringify(huntSchema.parse(hunted.hunt), null, 2)}\n`);
-  const source = smallestSource(quarry, hunted, join(folder, SMALLEST_FILE));
+  const source = smallestSource(target, hunted, join(folder, SMALLEST_FILE));
   if (source !== undefined) await write(SMALLEST_FILE, source);
 }
 
-function smallestSource(quarry: HuntTarget, { hunt: whole, smallest }: Hunted, file: string): string | undefined {
+function smallestSource(target: HuntTarget, { hunt: whole, smallest }: Hunted, file: string): string | undefined {
   const { failure } = whole;
   if (failure === undefined || smallest === undefined) return undefined;
-  const variables = variablesOf(quarry.valid);
-  return sourceOf(quarry, smallest, file, [
+  const variables = variablesOf(target.valid);
+  return sourceOf(target, smallest, file, [
     ...wrap(plain(reasonOf(whole, failure)), COMMENT_WIDTH),
     '',
-    `This case ${repeatWords(failure)}. To run it:`,
+    `This case ${describeRepeats(failure)}. To run it:`,
     `  ${commandFor(file, smallest)}`,
     ...(variables.length === 0 ? [] : [`The hunt had these variables set: ${variables.join(', ')}`]),
   ]);
 }
 
-async function leave(quarry: HuntTarget, hunted: Hunted, folder: string, save: string | undefined): Promise<Left | undefined> {
+async function leave(target: HuntTarget, hunted: Hunted, folder: string, save: string | undefined): Promise<Left | undefined> {
   const { hunt: whole, smallest } = hunted;
   if (whole.failure === undefined || smallest === undefined) return undefined;
   let file = join(folder, SMALLEST_FILE);
   if (save !== undefined)
     await attempt('--save', async () => {
       const path = join(await realpath(dirname(save)), basename(save));
-      await createFile(path, smallestSource(quarry, hunted, path) ?? '');
+      await createFile(path, smallestSource(target, hunted, path) ?? '');
       file = path;
     });
   const report = join(folder, tryNumbered(whole, whole.failure.smallest).folder ?? '', html.defaultFile);

@@ -41,7 +41,7 @@ async function dispatch(argv: readonly string[]): Promise<number> {
     return EXIT.passed;
   }
   const command = await load(name);
-  if (beforeDashes(rest).some((word) => word === '--help' || word === '-h')) {
+  if (beforeDashes(rest).some((arg) => arg === '--help' || arg === '-h')) {
     process.stdout.write(helpOf(command, widthOf(process.stdout)));
     return EXIT.passed;
   }

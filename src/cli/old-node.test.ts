@@ -17,8 +17,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function startOn(version: string, platform = 'linux') {
   const pretend = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });
     Object.defineProperty(process, 'platform', { value: '${platform}' })`;
-  const words = ['--import', `data:text/javascript,${encodeURIComponent(pretend)}`, join(folder, 'bin', 'windtunnel.js')];
-  return spawnSync(process.execPath, words, { encoding: 'utf8' });
+  const args = ['--import', `data:text/javascript,${encodeURIComponent(pretend)}`, join(folder, 'bin', 'windtunnel.js')];
+  return spawnSync(process.execPath, args, { encoding: 'utf8' });
 }
 
 test.each(['18.20.0', '22.18.0'])('on Node %s the first line says what to do', (version) => {

@@ -16,8 +16,8 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...str
  */
 export async function openPage(path: string): Promise<void> {
   const browser = process.env['BROWSER'];
-  const [program, ...words] = browser ? [browser] : (OPENERS[process.platform] ?? ['xdg-open']);
-  const child = spawn(program, [...words, path], { stdio: 'ignore', detached: true });
+  const [program, ...args] = browser ? [browser] : (OPENERS[process.platform] ?? ['xdg-open']);
+  const child = spawn(program, [...args, path], { stdio: 'ignore', detached: true });
   await once(child, 'spawn').catch((error: Error) => {
     throw new UsageError(`cannot open a browser (${error.message}): set BROWSER to one, or open ${path} yourself`);
   });

@@ -14,9 +14,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 test.each([['run', 'steady'], ['bench'], ['micro'], ['http', 'http://127.0.0.1:1/']])(
   '%s finds a path that cannot be written before it measures',
-  async (...words) => {
+  async (...args) => {
     const results = join(folder, 'results');
-    const { code, err } = await windtunnelHere(...words, '--results', results, '--reporter', `html=${folder}`);
+    const { code, err } = await windtunnelHere(...args, '--results', results, '--reporter', `html=${folder}`);
     expect(err).toContain(`windtunnel: --reporter html cannot write ${folder}: `);
     expect([code, existsSync(results)]).toEqual([1, false]);
   },

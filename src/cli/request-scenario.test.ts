@@ -18,8 +18,8 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-async function scenarioOf(url: string, ...words: string[]) {
-  const invocation = parseInvocation(http, words);
+async function scenarioOf(url: string, ...args: string[]) {
+  const invocation = parseInvocation(http, args);
   return requestScenario(await httpRequest(url, invocation), invocation);
 }
 
@@ -86,8 +86,8 @@ test.each([
     ['-n', '1000', '-c', '50', '--duration', '9s'],
     { executor: 'shared-iterations', vus: 50, iterations: 1_000, maxDuration: '9s' },
   ],
-])('%j', async (words, load) => {
-  const scenario = await scenarioOf('http://a/', ...words);
+])('%j', async (args, load) => {
+  const scenario = await scenarioOf('http://a/', ...args);
   expect(scenario.loads['requests']).toMatchObject(load);
   expect(() => validateScenario(scenario, 'test')).not.toThrow();
 });
@@ -105,8 +105,8 @@ test.each([
   [['--expect-status', '200,404'], { expectStatus: [200, 404] }],
   [['-k', '--connections', '4', '--http2'], { tls: { insecure: true }, connections: 4, http2: true }],
   [['--cacert', 'ca.pem', '--unix-socket', '/run/a'], { tls: { ca: 'ca.pem' }, socketPath: '/run/a' }],
-])('the request of %j', async (words, workload) => {
-  expect((await scenarioOf('http://a/', ...words)).loads['requests']?.workload).toMatchObject(workload);
+])('the request of %j', async (args, workload) => {
+  expect((await scenarioOf('http://a/', ...args)).loads['requests']?.workload).toMatchObject(workload);
 });
 
 test.each([
@@ -126,8 +126,8 @@ test.each([
   [['curl a -b c=d'], /paste the curl command without quotes/],
   [['a', '-d', '30s'], /-d 30s is ambiguous: .* write --duration 30s; .* write --data-raw 30s/],
   [['a', '--write', 'notes.md'], /--write writes a module such as my\.scenario\.ts, not 'notes\.md'/],
-])('http %j is refused', async (words, message) => {
-  await expect(http.run(parseInvocation(http, words))).rejects.toThrow(message);
+])('http %j is refused', async (args, message) => {
+  await expect(http.run(parseInvocation(http, args))).rejects.toThrow(message);
 });
 
 test.each([
@@ -139,16 +139,16 @@ test.each([
   [['--no'], "unknown option '--no'; windtunnel http --help"],
   [['--trace-time'], "unknown option '--trace-time'; windtunnel http --help"],
   [['--quiet'], "unknown option '--quiet'; windtunnel http --help lists the options"],
-])('%j is answered with what to write', (words, message) => {
-  expect(() => parseInvocation({ ...http, name: 'http' }, words)).toThrow(message);
+])('%j is answered with what to write', (args, message) => {
+  expect(() => parseInvocation({ ...http, name: 'http' }, args)).toThrow(message);
 });
 
 test.each([
   [['localhost', 'a.B/C'], /grpc takes an address such as localhost:50051, not 'localhost'/],
   [['localhost:1', 'Get'], /grpc takes a method such as package\.Service\/Method, not 'Get'/],
   [['localhost:1', 'a.B/C', '-d', '7'], /--data must be a JSON object such as \{"id": 7\}, not 7/],
-])('grpc %j is refused', async (words, message) => {
-  await expect(grpc.run(parseInvocation(grpc, words))).rejects.toThrow(message);
+])('grpc %j is refused', async (args, message) => {
+  await expect(grpc.run(parseInvocation(grpc, args))).rejects.toThrow(message);
 });
 
 test("a threshold on the service's metrics is refused, because nothing reads them", async () => {
@@ -170,14 +170,14 @@ test("a bare limit on a rate is about failures; k6's metric of failures replaces
 });
 
 test("a threshold is the response time's unless it names a metric; without one of failures there is a default", async () => {
-  const words = ['p(99)<250', 'operations_failed:rate<0.5', 'response_time{phase:baseline}: p(50)<9'];
-  const flags = words.flatMap((word) => ['--threshold', word]);
+  const args = ['p(99)<250', 'operations_failed:rate<0.5', 'response_time{phase:baseline}: p(50)<9'];
+  const flags = args.flatMap((word) => ['--threshold', word]);
   expect((await scenarioOf('http://a/', ...flags)).thresholds).toEqual({
     response_time: ['p(99)<250'],
     'response_time{phase:baseline}': ['p(50)<9'],
     operations_failed: ['rate<0.5'],
   });
-  const [latency = ''] = words;
+  const [latency = ''] = args;
   expect((await scenarioOf('http://a/', '--threshold', latency)).thresholds).toMatchObject({
     operations_failed: ['rate<0.01', { abortOnFail: true }],
   });
@@ -187,8 +187,8 @@ test('the file that is written is the scenario that runs, whatever its text cont
   const body = `it's "\\quoted\\" \${x} \`tick\`\n\u0000\u2028 ü 🎈 */ //`;
   writeFileSync(join(folder, 'body.txt'), body);
   const file = join(folder, 'saved.scenario.ts');
-  const words = ['-d', `@${join(folder, 'body.txt')}`, '-H', "x-name: it's", '-H', '__proto__: x', '--threshold', 'p(99)<250'];
-  const invocation = parseInvocation(http, words);
+  const args = ['-d', `@${join(folder, 'body.txt')}`, '-H', "x-name: it's", '-H', '__proto__: x', '--threshold', 'p(99)<250'];
+  const invocation = parseInvocation(http, args);
   const scenario = requestScenario(await httpRequest("http://localhost:1/it's?a='b'", invocation), invocation, file);
   writeFileSync(file, requestSource(scenario, file));
   const [loaded] = await loadScenarios([file], folder);
@@ -221,8 +221,8 @@ test('a gRPC call', async () => {
 
 test('a saved scenario finds its files from every folder', async () => {
   const shared = relative(process.cwd(), join(import.meta.dirname, '../harness/workloads/grpc/testing'));
-  const words = ['--proto', join(shared, 'calls.proto'), '--import-path', shared, '--cacert', 'ca `$x`.pem'];
-  const invocation = parseInvocation(grpc, words);
+  const args = ['--proto', join(shared, 'calls.proto'), '--import-path', shared, '--cacert', 'ca `$x`.pem'];
+  const invocation = parseInvocation(grpc, args);
   const file = join(folder, 'calls.ts');
   const request = await grpcRequest('a:1', 'windtunnel.test.Calls/Unary', invocation);
   writeFileSync(file, requestSource(requestScenario(request, invocation, file), file));

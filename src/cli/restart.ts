@@ -17,7 +17,7 @@ export function ownCommand(): string[] {
 }
 
 /** @param variables added to the environment */
-export function restartAs(words: readonly [string, ...string[]], variables: Readonly<Record<string, string>>): never {
+export function restartAs(args: readonly [string, ...string[]], variables: Readonly<Record<string, string>>): never {
   if (process.execve === undefined) throw new ConfigurationError('this Node cannot replace its process: use 22.19 or newer');
-  return process.execve(words[0], [...words], { ...process.env, ...variables });
+  return process.execve(args[0], [...args], { ...process.env, ...variables });
 }

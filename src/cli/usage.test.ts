@@ -133,8 +133,8 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     [['history', 'x'], /no result at x/],
     [['history', '--results', '/nonexistent'], /no results in \/nonexistent yet/],
     [['node'], /node needs --id/],
-  ])('windtunnel %j', async (words, message) => {
-    const { code, out, err } = await windtunnelHere(...words);
+  ])('windtunnel %j', async (args, message) => {
+    const { code, out, err } = await windtunnelHere(...args);
     expect(err).toMatch(message);
     expect(err.trim().split('\n')).toHaveLength(1);
     expect(out).toBe('');
@@ -164,8 +164,8 @@ describe('invalid configurations: exit 104, the option named', () => {
       ['container-network', '--target', 'process'],
       /faults\[2\] \(disconnect\) needs nodes in containers \(--target docker\), not process/,
     ],
-  ])('%j', async (words, problem) => {
-    const { code, err } = await windtunnelHere('run', ...words);
+  ])('%j', async (args, problem) => {
+    const { code, err } = await windtunnelHere('run', ...args);
     expect(err).toMatch(problem);
     expect(code).toBe(104);
   });

@@ -24,7 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-const run = (...words: string[]) => check.run(parseInvocation(check, words));
+const run = (...args: string[]) => check.run(parseInvocation(check, args));
 
 function file(name: string, content: string | Buffer): string {
   const path = join(folder, name);
@@ -96,8 +96,8 @@ describe('several files', () => {
 
   test('from standard input, also compressed', () => {
     const program = resolve(import.meta.dirname, '../../../bin/windtunnel.js');
-    const words = [program, 'check', '--json', '-'];
-    const { stdout, status } = spawnSync(process.execPath, words, { input: gzipSync(BAD), encoding: 'utf8' });
+    const args = [program, 'check', '--json', '-'];
+    const { stdout, status } = spawnSync(process.execPath, args, { input: gzipSync(BAD), encoding: 'utf8' });
     expect(status).toBe(95);
     expect(JSON.parse(stdout)).toMatchObject({ path: '-', format: 'edn', verdict: 'violated' });
   });

@@ -78,7 +78,7 @@ test('markdown is one summary line, what changed, and the rest folded', async ()
 test('baseline, latest, a commit and a ref are found as everywhere', async () => {
   const checkout = join(folder, 'checkout');
   mkdirSync(checkout);
-  const git = (...words: string[]) => execFileSync('git', words, { cwd: checkout, encoding: 'utf8' }).trim();
+  const git = (...args: string[]) => execFileSync('git', args, { cwd: checkout, encoding: 'utf8' }).trim();
   git('init', '--quiet', '--initial-branch', 'main');
   git('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--allow-empty', '--no-gpg-sign', '-m', 'first');
   const commit = git('rev-parse', 'HEAD').slice(0, 7);
@@ -123,11 +123,11 @@ describe('what cannot be compared is named, with exit code 1', () => {
   test.each(spoiled)('a file that is %s', async (_, spoil, message) => {
     const path = await result('spoiled');
     spoil(path);
-    for (const words of [
+    for (const args of [
       [base, path],
       [path, base],
     ]) {
-      const { code, out, err } = await windtunnelHere('compare', ...words);
+      const { code, out, err } = await windtunnelHere('compare', ...args);
       expect([code, out]).toEqual([1, '']);
       expect(err).toMatch(message);
     }

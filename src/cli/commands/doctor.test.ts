@@ -13,8 +13,8 @@ test('doctor tells what killed runs have left in the temporary folder, and --cle
     // Changes the process's start time in the name, as if the process were gone.
     const left = join(place, basename(inUse).replace(/(?<=data-\d+-)\d+/, '1'));
     mkdirSync(join(left, 'n1'), { recursive: true });
-    const doctor = async (...words: string[]) => {
-      const running = start(['doctor', ...words], { env: { DOCKER_HOST: `unix://${place}/no-engine` } });
+    const doctor = async (...args: string[]) => {
+      const running = start(['doctor', ...args], { env: { DOCKER_HOST: `unix://${place}/no-engine` } });
       return { ...(await running.ended), out: running.out(), err: running.err() };
     };
     expect((await doctor()).out).toMatch(

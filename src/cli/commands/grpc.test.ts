@@ -9,7 +9,7 @@ import { grpc, grpcRequest } from './grpc.ts';
 const folder = mkdtempSync(join(tmpdir(), 'windtunnel-cli-grpc-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const requestOf = async (...words: string[]) => grpcRequest('127.0.0.1:1', 'a.S/Get', parseInvocation(grpc, words));
+const requestOf = async (...args: string[]) => grpcRequest('127.0.0.1:1', 'a.S/Get', parseInvocation(grpc, args));
 
 test.each([
   [['-d', '10'], /-d 10 is ambiguous.*Nothing was sent.*write --duration 10s/],
@@ -17,8 +17,8 @@ test.each([
   [['-u', '10'], /unknown option '-u'; write --vus/],
   [['-d', '{}', '-d', '{}'], /--data may be given once/],
   [['-H', 'Bearer s3cret'], /^--header takes 'name: value'$/],
-])('%j is refused', async (words, message) => {
-  await expect(requestOf(...words)).rejects.toThrow(message);
+])('%j is refused', async (args, message) => {
+  await expect(requestOf(...args)).rejects.toThrow(message);
 });
 
 test.each(['utf8', 'utf16le'] as const)('a request and .proto files in %s may have a byte order mark', async (encoding) => {

@@ -65,9 +65,9 @@ describe('the page', () => {
   test.each([
     ['beside the results', () => ['--html'], 'history.html'],
     ['where it is told to', (at: string) => ['--html', join(at, 'mine.html')], 'mine.html'],
-  ])('is written %s', async (_, words, name) => {
+  ])('is written %s', async (_, args, name) => {
     const path = join(root, name);
-    expect(await windtunnelHere('history', '--results', root, ...words(root))).toEqual({ code: 0, out: `${path}\n`, err: '' });
+    expect(await windtunnelHere('history', '--results', root, ...args(root))).toEqual({ code: 0, out: `${path}\n`, err: '' });
     expect(readFileSync(path, 'utf8')).toContain('<title>History · Windtunnel</title>');
   });
 

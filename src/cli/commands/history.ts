@@ -74,23 +74,23 @@ Examples:
   },
 };
 
-type Read = { runs: Recorded[]; refused: { path: string; reason: string }[] };
+type LoadedResults = { runs: Recorded[]; refused: { path: string; reason: string }[] };
 
 /** @throws ResultError if no file can be read */
-async function readNamed(paths: readonly string[]): Promise<Read> {
+async function readNamed(paths: readonly string[]): Promise<LoadedResults> {
   const read = await readEach(paths, readRecorded);
   if (read.runs.length === 0) throw new ResultError('unreadable', read.refused.map(({ reason }) => reason).join('\n'));
   return read;
 }
 
-async function readAll(root: string): Promise<Read> {
+async function readAll(root: string): Promise<LoadedResults> {
   const [ofRuns, ofGates] = [await listRuns(root), await listGates(root)];
   if (ofRuns.length + ofGates.length === 0) throw new ResultError('missing', `no results in ${root} yet`);
   return readEach([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path) : readGate(path)));
 }
 
 /** Lists unreadable results, such as those of another schema version, without hiding the others. */
-async function readEach(paths: readonly string[], read: (path: string) => Promise<Recorded>): Promise<Read> {
+async function readEach(paths: readonly string[], read: (path: string) => Promise<Recorded>): Promise<LoadedResults> {
   const runs: Recorded[] = [];
   const refused: { path: string; reason: string }[] = [];
   for (const path of paths) {

@@ -60,9 +60,9 @@ Examples:
 
 /** @throws UsageError unless there is exactly one */
 export function urlIn(invocation: Invocation): string {
-  const words = [...invocation.positionals, ...[text(invocation, 'url') ?? []].flat()];
+  const urls = [...invocation.positionals, ...[text(invocation, 'url') ?? []].flat()];
   // A pasted command begins with its program.
-  const [url, ...more] = words.length > 1 && /^curl(\.exe)?$/.test(words[0] ?? '') ? words.slice(1) : words;
+  const [url, ...more] = urls.length > 1 && /^curl(\.exe)?$/.test(urls[0] ?? '') ? urls.slice(1) : urls;
   if (url?.startsWith('curl ') === true) throw new UsageError('paste the curl command without quotes around it');
   if (flag(invocation, 'silent') && more.some((word) => /^\d\w*:\d/.test(word)))
     throw new UsageError("-s is --silent, as in curl; for k6's -s, write --stage");
@@ -132,8 +132,8 @@ function methodOf(word: string): string {
 }
 
 function statusesOf(list: string | undefined): HttpWorkload['expectStatus'] {
-  const words = list?.split(',').map((word) => word.trim().toLowerCase());
-  if (words?.some((word) => !/^([1-5]\d\d|[2-5]xx)$/.test(word)) === true)
+  const statuses = list?.split(',').map((word) => word.trim().toLowerCase());
+  if (statuses?.some((word) => !/^([1-5]\d\d|[2-5]xx)$/.test(word)) === true)
     throw new UsageError(`--expect-status takes HTTP statuses such as '2xx,404', not '${list}'`);
-  return words?.map((word) => (word.endsWith('xx') ? (word as '2xx') : Number(word)));
+  return statuses?.map((word) => (word.endsWith('xx') ? (word as '2xx') : Number(word)));
 }

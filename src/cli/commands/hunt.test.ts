@@ -10,7 +10,7 @@ test.for([
   ['steady --save bug.js', 1, 'the name must end in .ts'],
   ['steady --save vitest.config.ts', 1, 'exists already'],
   ['steady --save nowhere/bug.ts', 1, 'there is no folder nowhere'],
-] as const)('hunt %s is refused before any try', async ([words, code, message]) => {
-  const ended = await windtunnelHere('hunt', ...words.split(' ').filter(Boolean));
+] as const)('hunt %s is refused before any try', async ([args, code, message]) => {
+  const ended = await windtunnelHere('hunt', ...args.split(' ').filter(Boolean));
   expect([ended.code, ended.err]).toEqual([code, expect.stringContaining(message)]);
 });

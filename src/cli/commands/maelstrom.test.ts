@@ -17,13 +17,13 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-const run = (name: string, ...words: string[]) =>
-  maelstrom.run(parseInvocation(maelstrom, ['--results', join(folder, name), '--rate', '300', ...words]));
+const run = (name: string, ...args: string[]) =>
+  maelstrom.run(parseInvocation(maelstrom, ['--results', join(folder, name), '--rate', '300', ...args]));
 
 test('nodes that answer from copies are found out', async () => {
   const program = join(import.meta.dirname, '../../maelstrom/testing/asynchronous-copies.ts');
-  const words = ['--duration', '2s', '--partition-every', '500ms', '--', process.execPath, program];
-  expect(await run('copies', ...words)).toBe(95);
+  const args = ['--duration', '2s', '--partition-every', '500ms', '--', process.execPath, program];
+  expect(await run('copies', ...args)).toBe(95);
   expect(out).toMatch(/^3 nodes of '.*asynchronous-copies.ts', seed \d+\n/);
   expect(out).toMatch(/\d+ partitions: /);
   expect(out).toContain('history-lin-kv.jsonl: violated (register-map');

@@ -11,9 +11,9 @@ const SPY = `import { writeSync } from 'node:fs';
   registerHooks({ load: (url, context, next) => (writeSync(2, url + '\\n'), next(url, context)) });`;
 
 /** Returns the files that the command line loads, relative to the checkout. */
-function loadedBy(...words: string[]): string[] {
+function loadedBy(...args: string[]): string[] {
   const spy = `data:text/javascript,${encodeURIComponent(SPY)}`;
-  const { status, stderr } = spawnSync(process.execPath, ['--import', spy, `${ROOT}/bin/windtunnel.js`, ...words], {
+  const { status, stderr } = spawnSync(process.execPath, ['--import', spy, `${ROOT}/bin/windtunnel.js`, ...args], {
     encoding: 'utf8',
   });
   expect(status, stderr).toBe(0);

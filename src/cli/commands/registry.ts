@@ -35,8 +35,8 @@ export const COMMANDS: readonly Entry[] = [
   internal('maelstrom-node', '', "Be one node of a Maelstrom test (workload lin-kv), with Windtunnel's Raft", async () => (await import('./maelstrom-node.ts')).maelstromNode),
 ];
 
-function listed(name: string, words: string, summary: string, load: Entry['load']): Entry {
-  return { name, arguments: words, summary, load };
+function listed(name: string, args: string, summary: string, load: Entry['load']): Entry {
+  return { name, arguments: args, summary, load };
 }
 
 function internal(...entry: Parameters<typeof listed>): Entry {

@@ -20,9 +20,9 @@ test.each([
   ['beside the result, named behind the flag', (at: string) => ['report', '--html', at], 'report.html'],
   ['where it is told to', (at: string) => ['report', at, '--html', join(at, 'mine.html')], 'mine.html'],
   ['where it is told to, whatever the name', (at: string) => ['report', `--html=${join(at, 'mine')}`, at], 'mine'],
-])('the page is written %s', async (_, words, name) => {
+])('the page is written %s', async (_, args, name) => {
   const path = join(folder, name);
-  expect(await windtunnelHere(...words(folder))).toEqual({ code: 0, out: `${path}\n`, err: '' });
+  expect(await windtunnelHere(...args(folder))).toEqual({ code: 0, out: `${path}\n`, err: '' });
   expect(title(path)).toBe('steady, leader-crash · 20261122T160259Z-eb14d2c · Windtunnel');
 });
 
@@ -52,8 +52,8 @@ test('without a browser it says where the page is', async () => {
 
 test('several reports go to their own places, and a printed one has standard output to itself', async () => {
   const summary = join(folder, 'new', 'a=b.txt');
-  const words = ['json', `text=${summary}`, 'html'].flatMap((word) => ['--reporter', word]);
-  const { code, out, err } = await windtunnelHere('report', folder, ...words);
+  const args = ['json', `text=${summary}`, 'html'].flatMap((word) => ['--reporter', word]);
+  const { code, out, err } = await windtunnelHere('report', folder, ...args);
   expect({ code, err }).toEqual({ code: 0, err: `${summary}\n${join(folder, 'report.html')}\n` });
   expect(out).toBe((await windtunnelHere('report', folder, '--json')).out);
   expect(JSON.parse(out)).toMatchObject({ id: sampleRun().id });
@@ -70,7 +70,7 @@ test.each([
   [['text=@'], /cannot write .*: it is a folder/],
   [['text=@/run.json/a'], /cannot write .*run.json\/a: E/],
 ])('--reporter %j is refused, and the result stays', async (reporters, problem) => {
-  const words = reporters.flatMap((word) => ['--reporter', word.replace('@', folder)]);
-  expect(await windtunnelHere('report', folder, ...words)).toEqual({ code: 1, out: '', err: expect.stringMatching(problem) });
+  const args = reporters.flatMap((word) => ['--reporter', word.replace('@', folder)]);
+  expect(await windtunnelHere('report', folder, ...args)).toEqual({ code: 1, out: '', err: expect.stringMatching(problem) });
   expect(await readRun(folder)).toMatchObject({ id: sampleRun().id });
 });

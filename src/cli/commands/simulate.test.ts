@@ -10,9 +10,9 @@ test(
     const found = await windtunnelHere('simulate', '--mutant', 'reads-by-previous-round', '--nodes', '3', '--seeds', '300');
     expect(found).toMatchObject({ code: 0, err: '' });
     expect(found.out).toMatch(/^seed \d+ violates 'reads are confirmed': /m);
-    const [, words = ''] = /^To repeat it: npx --no-install windtunnel (.+)$/m.exec(found.out) ?? [];
-    expect(words).toMatch(/^simulate --seeds 1 --from \d+ --nodes 3 --mutant reads-by-previous-round --events$/);
-    const again = await windtunnelHere(...words.split(' '));
+    const [, args = ''] = /^To repeat it: npx --no-install windtunnel (.+)$/m.exec(found.out) ?? [];
+    expect(args).toMatch(/^simulate --seeds 1 --from \d+ --nodes 3 --mutant reads-by-previous-round --events$/);
+    const again = await windtunnelHere(...args.split(' '));
     const violation = /^seed .+$/m;
     expect(violation.exec(again.out)?.[0]).toBe(violation.exec(found.out)?.[0]);
   },

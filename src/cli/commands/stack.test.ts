@@ -14,9 +14,9 @@ let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'windtunnel-stack-'))));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-function stack(...words: string[]) {
+function stack(...args: string[]) {
   vi.stubEnv('WINDTUNNEL_STACK', join(folder, 'stack.json'));
-  return windtunnelHere('stack', ...words);
+  return windtunnelHere('stack', ...args);
 }
 
 type Services = Record<string, { image: string; ports: string[]; volumes?: string[]; environment?: Record<string, string> }>;

@@ -82,15 +82,15 @@ Examples:
 };
 
 /** Shows Compose's output, because pulling the images takes a while. @throws StackError */
-async function compose({ folder }: Stack, ...words: string[]): Promise<void> {
+async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   const program = composeProgram();
   const file = join(folder, COMPOSE_FILE);
   if (program === undefined) throw new StackError(`Docker Compose is not installed, so ${file} cannot be run here`);
   const [name, ...first] = program;
-  const child = spawn(name, [...first, '-f', file, ...words], { stdio: ['ignore', 2, 2] });
+  const child = spawn(name, [...first, '-f', file, ...args], { stdio: ['ignore', 2, 2] });
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null];
   if (code !== 0)
-    throw new StackError(`'${[...program, ...words].join(' ')}' failed for ${file} with ${signal ?? `exit code ${code}`}`);
+    throw new StackError(`'${[...program, ...args].join(' ')}' failed for ${file} with ${signal ?? `exit code ${code}`}`);
 }
 
 async function whenReady(chosen: Stack): Promise<Answering> {

@@ -9,7 +9,7 @@ function written(services: object, files = ['compose.yaml'], profiles: string[] 
   const model = { services } as ComposeModel;
   const { source } = composeSource({ name: 'shop', module: 'harness', files, profiles, model, outline: outlineOf(model) });
   const script = source.replaceAll(/^import .*;$/gm, '').replace('export default defineScenario', '');
-  return runInNewContext(script, { compose: (...words: unknown[]) => words });
+  return runInNewContext(script, { compose: (...args: unknown[]) => args });
 }
 
 test('it loads the front and crashes one of its replicas, never a job', () => {

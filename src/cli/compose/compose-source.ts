@@ -32,7 +32,7 @@ export function composeSource(options: ComposeSourceOptions): { readonly source:
     ...(front ? [`requestsTo: ${quote(front.name)}`] : []),
     ...(profiles.length > 0 ? [`profiles: ${list(profiles)}`] : []),
   ];
-  const words = [
+  const args = [
     files.length === 1 ? quote(files[0] ?? '.') : list(files),
     ...(more.length > 0 ? ['{}', `{ ${more.join(', ')} }`] : []),
   ];
@@ -48,7 +48,7 @@ export default defineScenario({
   // The run starts a project of its own, with new volumes, and removes it afterwards. The second
   // argument takes what the file does not say, such as { api: { metrics: '/metrics' } }.
   // Members: ${inComment(running.flatMap(({ members }) => members).join(', '))}.
-  system: compose(${words.join(', ')}),
+  system: compose(${args.join(', ')}),
 
   loads: {
     requests: {

@@ -17,11 +17,11 @@ type Field = readonly [name: string | { readonly computed: string }, expression:
 export function requestSource(visit: Visit, origin: string, values: Values): string {
   const { url, request, chain } = visit;
   const last = chain.at(-1) as Entry;
-  const textOf = (name: string, value: string) => values.expressionOf(name, value) ?? quote(value);
+  const expressionFor = (name: string, value: string) => values.expressionOf(name, value) ?? quote(value);
   const path = pathSource(url, origin, values);
   const query = grouped([...url.searchParams].map(([name, value]) => fieldOf(name, value, values)));
   const body = bodyField(request, values);
-  const headers = headerFields(request, body?.[0] === 'body', values, textOf);
+  const headers = headerFields(request, body?.[0] === 'body', values, expressionFor);
   const isStream = isEventStream(last);
   const { status } = last.response;
   // An answer from the cache was a 200 once, and the flow has no cache.
@@ -60,7 +60,7 @@ function headerFields(
   request: Entry['request'],
   hasRawBody: boolean,
   values: Values,
-  textOf: (name: string, value: string) => string,
+  expressionFor: (name: string, value: string) => string,
 ): Field[] {
   return request.headers.flatMap(({ name: given, value }): Field[] => {
     const name = given.toLowerCase();
@@ -69,7 +69,7 @@ function headerFields(
     if (name === 'content-type' && hasRawBody) return [[name, quote(value)]];
     if (OF_BROWSER.test(name)) return [];
     const [, scheme, credentials] = (name === 'authorization' && /^([A-Za-z]+) (\S+)$/.exec(value)) || [];
-    if (credentials === undefined) return [[name, textOf(name, value)]];
+    if (credentials === undefined) return [[name, expressionFor(name, value)]];
     return [[name, `\`${scheme} \${${values.expressionOf('token', credentials) ?? quote(credentials)}}\``]];
   });
 }

@@ -74,8 +74,8 @@ const proxy = await portOf(
 );
 const at = `http://127.0.0.1:${port}`;
 
-async function workloadOf(words: readonly string[]) {
-  const invocation = parseInvocation(http, words);
+async function workloadOf(args: readonly string[]) {
+  const invocation = parseInvocation(http, args);
   return (await httpRequest(urlIn(invocation), invocation)).workload as HttpWorkload;
 }
 
@@ -217,19 +217,19 @@ describe.skipIf(!hasCurl)('curl sends the same', () => {
         ...headers('TE: trailers', 'Connection: keep-alive'),
       ],
     ],
-  ])('%s', async (_, words) => {
+  ])('%s', async (_, args) => {
     seen.length = 0;
-    await promisify(execFile)('curl', ['-q', '--silent', ...words], { env: { PATH: process.env['PATH'] } });
+    await promisify(execFile)('curl', ['-q', '--silent', ...args], { env: { PATH: process.env['PATH'] } });
     const ofCurl = seen.splice(0);
-    expect(await sendOnce(await workloadOf(['curl', ...words]))).toMatchObject({ outcome: 'ok' });
+    expect(await sendOnce(await workloadOf(['curl', ...args]))).toMatchObject({ outcome: 'ok' });
     expect(ofCurl).not.toEqual([]);
     expect(seen).toEqual(ofCurl);
   });
 });
 
 test('a tunnel carries HTTP/2 without TLS; one that is refused, or leads to a wrong certificate, fails', async () => {
-  const through = async (login: string, ...words: string[]) =>
-    sendOnce(await workloadOf([...words, '-x', `${login}127.0.0.1:${proxy}`]));
+  const through = async (login: string, ...args: string[]) =>
+    sendOnce(await workloadOf([...args, '-x', `${login}127.0.0.1:${proxy}`]));
   expect(await through('a:b@', `http://shop.test:${h2c}/`, '--http2')).toMatchObject({ outcome: 'ok' });
   expect(await through('', `https://shop.test:${secure}/`, '-d', 'a')).toMatchObject({
     outcome: 'fail',
@@ -252,12 +252,12 @@ test.each([
   [['-x', 'socks5://127.0.0.1:1'], /--proxy takes an HTTP proxy/],
   [['-X', 'CONNECT'], /other than CONNECT/],
   [['-s', '30s:10'], /for k6's -s, write --stage/],
-])('%j is refused', async (words, message) => {
-  await expect(workloadOf([at, ...words])).rejects.toThrow(message);
+])('%j is refused', async (args, message) => {
+  await expect(workloadOf([at, ...args])).rejects.toThrow(message);
 });
 
 test('the recorded command has no cookie, field or password of a proxy', () => {
-  const words = [
+  const args = [
     '-b',
     'sid=hush1',
     '-sLb',
@@ -274,5 +274,5 @@ test('the recorded command has no cookie, field or password of a proxy', () => {
     '--json',
     '{"a":"hush8"}',
   ];
-  expect(commandWithoutSecrets(['http', ...words]).join(' ')).not.toContain('hush');
+  expect(commandWithoutSecrets(['http', ...args]).join(' ')).not.toContain('hush');
 });

@@ -68,8 +68,8 @@ export const ROUTE_OPTIONS = grouped('Connection', {
 
 /** Reads --resolve. `url` gives the host that '*' stands for. @throws UsageError */
 export function hostsOf(invocation: Invocation, url: URL): Record<string, string> | undefined {
-  const words = invocation.options['resolve'] as readonly string[] | undefined;
-  const entries = words?.map((word) => {
+  const values = invocation.options['resolve'] as readonly string[] | undefined;
+  const entries = values?.map((word) => {
     const [, host, port, address = ''] = /^\+?([^:]+):(\d+):\[?([^,\]]+)\]?$/.exec(word) ?? [];
     if (host === undefined || isIP(address) === 0)
       throw new UsageError(`--resolve takes a host, a port and one IP address, such as shop.example:443:10.0.0.7, not '${word}'`);

@@ -22,8 +22,8 @@ function saved(content: string | Buffer): string {
   return `@${path}`;
 }
 
-async function workloadOf(words: readonly string[], url = 'http://a/'): Promise<HttpWorkload> {
-  return (await httpRequest(url, parseInvocation(http, words))).workload as HttpWorkload;
+async function workloadOf(args: readonly string[], url = 'http://a/'): Promise<HttpWorkload> {
+  return (await httpRequest(url, parseInvocation(http, args))).workload as HttpWorkload;
 }
 
 const BYTES = Buffer.from([0, 255, 13, 10, 254]);
@@ -60,10 +60,10 @@ describe.skipIf(!hasCurl)('curl sends the same', () => {
     ['a header that is empty, and one that is removed', ['-H', 'X-A;', '-H', 'X-B:']],
     ['a header beyond ASCII', ['-H', 'X-A: Müller 茶']],
     ['a name that is a number', ['-u', '10:']],
-  ])('%s', async (_, words) => {
+  ])('%s', async (_, args) => {
     const url = `http://${server.address}/a?b=c`;
-    await promisify(execFile)('curl', ['-q', '--silent', '--noproxy', '*', ...words, url]);
-    expect(await sendOnce(await workloadOf(words, url))).toMatchObject({ outcome: 'ok' });
+    await promisify(execFile)('curl', ['-q', '--silent', '--noproxy', '*', ...args, url]);
+    expect(await sendOnce(await workloadOf(args, url))).toMatchObject({ outcome: 'ok' });
     const [ofCurl, ours] = seen.splice(0);
     expect(ours).toEqual(ofCurl);
   });
@@ -100,6 +100,6 @@ test.each([
   [['-u', 'file.json'], /^-u takes NAME:PASSWORD/],
   [['-disable-keepalive'], /unknown option '-disable-keepalive'/],
   [['-H', 'Referer=http://a/'], /--header takes 'Name: value'/],
-])('%j is refused', async (words, message) => {
-  await expect(workloadOf(words)).rejects.toThrow(message);
+])('%j is refused', async (args, message) => {
+  await expect(workloadOf(args)).rejects.toThrow(message);
 });

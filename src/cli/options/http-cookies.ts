@@ -6,9 +6,9 @@ import { readSavedText } from '../../runtime/saved-text.ts';
 import { UsageError } from '../command.ts';
 
 /** Undefined if there is none for this URL. @throws UsageError */
-export async function cookieHeaderOf(words: readonly string[], url: URL): Promise<string | undefined> {
+export async function cookieHeaderOf(values: readonly string[], url: URL): Promise<string | undefined> {
   const cookies: string[] = [];
-  for (const word of words.filter((each) => each !== '')) {
+  for (const word of values.filter((each) => each !== '')) {
     if (/^\s*[{[]/.test(word)) throw new UsageError('-b takes cookies, as in curl; for a body as in autocannon, write --data');
     cookies.push(...(word.includes('=') ? [word] : cookiesIn(await fileOf(word), url)));
   }

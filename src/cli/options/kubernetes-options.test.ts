@@ -4,7 +4,7 @@ import { windtunnelHere } from '../testing/windtunnel.ts';
 
 const ON = '--on kubernetes=elsewhere --agents 3 --agent-image windtunnel:1 --dry-run';
 
-const http = (words: string) => windtunnelHere('http', 'http://api.shop/', ...words.split(' '));
+const http = (args: string) => windtunnelHere('http', 'http://api.shop/', ...args.split(' '));
 
 test('--dry-run prints the manifests with every option, and asks no cluster', async () => {
   const { code, out, err } = await http(
@@ -38,6 +38,6 @@ test.each([
   [`${ON} --agent-annotation inject`, "--agent-annotation takes KEY=VALUE, not 'inject'"],
   [`${ON} --agent-pull-secret a,b`, "--agent-pull-secret takes a name of lower-case letters, digits, '-' and '.', not 'a,b'"],
   [`${ON} --agent-start-limit 0s`, "--agent-start-limit takes a duration above 0, up to 24h, not '0s'"],
-])('%s is refused', async (words, message) => {
-  expect(await http(words)).toMatchObject({ code: 1, err: expect.stringContaining(message) });
+])('%s is refused', async (args, message) => {
+  expect(await http(args)).toMatchObject({ code: 1, err: expect.stringContaining(message) });
 });

@@ -61,8 +61,8 @@ export function anchorsOf(file: string): string[] {
 export function commandsIn(text: string): string[][] {
   const lines = text.replaceAll('\\\n', ' ').matchAll(/npx --no-install windtunnel ([a-z-](?:'[^'\n]*'|"[^"\n]*"|[^`)\n])*)/g);
   return [...lines].map(([, line = '']) => {
-    const words = [...(line.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [])];
-    const end = words.findIndex((word) => /^(#|\||&|>|2>)/.test(word));
-    return words.slice(0, end < 0 ? undefined : end).map((word) => word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'));
+    const args = [...(line.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [])];
+    const end = args.findIndex((arg) => /^(#|\||&|>|2>)/.test(arg));
+    return args.slice(0, end < 0 ? undefined : end).map((arg) => arg.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'));
   });
 }

@@ -88,9 +88,9 @@ export function scenarioFolder(prefix: string): ScenarioFolder {
           ${more}`,
       ),
     writeOwn,
-    start(words, options) {
+    start(args, options) {
       // Whatever a killed run leaves is removed with the folder.
-      const run = start(words, { ...options, env: { TMPDIR: path, ...options?.env } });
+      const run = start(args, { ...options, env: { TMPDIR: path, ...options?.env } });
       running.push(run);
       return run;
     },

@@ -28,18 +28,18 @@ export interface Running {
 /** Commands that draw a fresh seed unless they get one. */
 const SEEDED = new Set(['run', 'bench', 'http', 'grpc', 'gate', 'hunt', 'maelstrom']);
 
-function seeded(words: readonly string[]): readonly string[] {
-  if (isNightly || !SEEDED.has(words[0] ?? '') || words.some((word) => word.startsWith('--seed'))) return words;
-  return words.toSpliced(1, 0, '--seed=1');
+function seeded(args: readonly string[]): readonly string[] {
+  if (isNightly || !SEEDED.has(args[0] ?? '') || args.some((arg) => arg.startsWith('--seed'))) return args;
+  return args.toSpliced(1, 0, '--seed=1');
 }
 
 /** @param options `before`: a command that runs the rest, such as nsenter */
 export function start(
-  words: readonly string[],
+  args: readonly string[],
   options: { cwd?: string; env?: Record<string, string>; program?: string; node?: string; before?: readonly string[] } = {},
 ): Running {
   const [name, ...rest] = [...(options.before ?? []), options.node ?? process.execPath, options.program ?? PROGRAM];
-  const child = spawn(name, [...rest, ...seeded(words)], {
+  const child = spawn(name, [...rest, ...seeded(args)], {
     cwd: options.cwd,
     env: { ...process.env, ...OUTPUT, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -79,7 +79,7 @@ export interface Finished {
  * Runs a command in the test's own process, which loads modules only once. For the many tests of
  * help texts and errors. Run one at a time.
  */
-export async function windtunnelHere(...words: string[]): Promise<Finished> {
+export async function windtunnelHere(...args: string[]): Promise<Finished> {
   for (const [name, value] of Object.entries(OUTPUT)) vi.stubEnv(name, value);
   const text = { out: '', err: '' };
   const collect = (stream: 'out' | 'err') => (chunk: string | Uint8Array) => {
@@ -91,7 +91,7 @@ export async function windtunnelHere(...words: string[]): Promise<Finished> {
     vi.spyOn(process.stderr, 'write').mockImplementation(collect('err')),
   ];
   try {
-    return { code: await execute(words), ...text };
+    return { code: await execute(args), ...text };
   } finally {
     for (const spy of spies) spy.mockRestore();
     vi.unstubAllEnvs();
@@ -99,8 +99,8 @@ export async function windtunnelHere(...words: string[]): Promise<Finished> {
 }
 
 /** Runs a command until it ends. */
-export async function windtunnel(...words: string[]): Promise<Finished> {
-  const running = start(words);
+export async function windtunnel(...args: string[]): Promise<Finished> {
+  const running = start(args);
   const { code } = await running.ended;
   return { code, out: running.out(), err: running.err() };
 }

@@ -13,7 +13,7 @@ import { DuetError, DuetProcess } from './duet-process.ts';
 import type { DuetAnswer } from './duet-protocol.ts';
 import type { Injection } from './injection.ts';
 import type { GatedIds } from './listed-ids.ts';
-import { textOf } from './manifests.ts';
+import { readOptionalFile } from './manifests.ts';
 import { type FoundBenchmark, hasAmbiguousFormerId, pairBenchmarks, type Renaming } from './pairing.ts';
 
 export interface CommonBenchmark extends GatedIds {
@@ -95,7 +95,10 @@ export async function listBenchmarks(
 }
 
 async function isUnchanged(file: string, projects: Projects): Promise<boolean> {
-  const [before, after] = await Promise.all([textOf(join(projects.base, file)), textOf(join(projects.head, file))]);
+  const [before, after] = await Promise.all([
+    readOptionalFile(join(projects.base, file)),
+    readOptionalFile(join(projects.head, file)),
+  ]);
   return before === after;
 }
 

@@ -98,6 +98,6 @@ async function fetchMissing(submodule: string, commit: string, signal: AbortSign
   });
 }
 
-async function ask(words: readonly string[], options: Parameters<typeof runProgram>[2]): Promise<string> {
-  return (await runProgram('git', words, options)).trim();
+async function ask(args: readonly string[], options: Parameters<typeof runProgram>[2]): Promise<string> {
+  return (await runProgram('git', args, options)).trim();
 }

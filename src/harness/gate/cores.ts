@@ -27,8 +27,8 @@ export function coresOf(list: string): number[] {
 }
 
 /** Command and arguments that run a program on a core, or anywhere if `core` is undefined. */
-export function pinned(core: number | undefined, program: string, words: readonly string[]): [string, readonly string[]] {
-  return core === undefined ? [program, words] : ['taskset', ['-c', String(core), program, ...words]];
+export function pinned(core: number | undefined, program: string, args: readonly string[]): [string, readonly string[]] {
+  return core === undefined ? [program, args] : ['taskset', ['-c', String(core), program, ...args]];
 }
 
 /** Moves a process, its threads and descendants. Resolves with the reason if that fails. */

@@ -6,7 +6,7 @@ import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
 import { delimiter, dirname, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { copyFolder, isWithin } from './copy-folder.ts';
-import { type Manifest, manifestOf, manifestsBelow, textOf } from './manifests.ts';
+import { type Manifest, manifestOf, manifestsBelow, readOptionalFile } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
 import { runProgram, TreeError } from './run-program.ts';
 
@@ -109,7 +109,7 @@ async function inputsOf(folder: string, manifests: readonly string[]): Promise<u
   const declared = await declarationsOf(folder, manifests);
   return [
     declared.map(({ manifest }) => DECISIVE.map((field) => manifest[field])),
-    await Promise.all(files.map((file) => textOf(join(folder, file)))),
+    await Promise.all(files.map((file) => readOptionalFile(join(folder, file)))),
   ];
 }
 
@@ -147,7 +147,7 @@ async function copyInstalled(what: {
   }
 }
 
-async function install({ name, install: words }: Manager, folder: string, installed: string, signal: AbortSignal): Promise<void> {
+async function install({ name, install: args }: Manager, folder: string, installed: string, signal: AbortSignal): Promise<void> {
   const environment = {
     // As in a package script: the project may bring its own Node.
     PATH: [join(installed, 'node_modules', '.bin'), process.env['PATH']].join(delimiter),
@@ -160,7 +160,7 @@ async function install({ name, install: words }: Manager, folder: string, instal
     SKIP_INSTALL_SIMPLE_GIT_HOOKS: '1',
   };
   try {
-    await runProgram(name, words, { cwd: folder, signal, environment });
+    await runProgram(name, args, { cwd: folder, signal, environment });
   } catch (error) {
     if ((error as { cause?: { code?: unknown } }).cause?.code !== 'ENOENT') throw error;
     throw new TreeError(

@@ -41,13 +41,13 @@ export class DuetProcess {
   constructor(options: DuetProcessOptions) {
     this.#options = options;
     const program = fileURLToPath(entryPoint(new URL('./duet-program.ts', import.meta.url), import.meta.url));
-    const [command, words] = pinned(options.core, process.execPath, [
+    const [command, args] = pinned(options.core, process.execPath, [
       ...NODE_FLAGS,
       program,
       options.folder,
       ...(options.checkout === undefined ? [] : [options.checkout]),
     ]);
-    this.#child = spawn(command, words, {
+    this.#child = spawn(command, args, {
       cwd: options.folder,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       // Ctrl-C in a terminal reaches the whole process group, and the suite must be closed first.

@@ -227,7 +227,7 @@ async function carryOut(command: DuetCommand): Promise<DuetAnswer> {
   }
 }
 
-function textOf(error: unknown): string {
+function describeFailure(error: unknown): string {
   return failed('', error).error ?? 'no reason given';
 }
 
@@ -242,7 +242,7 @@ function answer(message: DuetAnswer, then: () => void = () => {}): void {
 process.on('message', (command: DuetCommand) => {
   carryOut(command).then(
     (message) => answer(message, command.do === 'close' ? () => exit(0) : undefined),
-    (error: unknown) => answer({ is: 'failed', error: textOf(error) }),
+    (error: unknown) => answer({ is: 'failed', error: describeFailure(error) }),
   );
 });
 process.on('disconnect', () => exit(0));

@@ -212,8 +212,8 @@ test('what a neighbour takes from the core is in no sample', async () => {
     return sum / 60;
   };
   const alone = await meanOfSamples();
-  const [command, words] = pinned(around.core, 'sh', ['-c', 'while :; do :; done']);
-  const neighbour = spawn(command, words, { stdio: 'ignore' });
+  const [command, args] = pinned(around.core, 'sh', ['-c', 'while :; do :; done']);
+  const neighbour = spawn(command, args, { stdio: 'ignore' });
   try {
     // The neighbour has half of the core, so by the clock samples would take twice as long.
     expect((await meanOfSamples()) / alone).toBeLessThan(1.5);

@@ -12,12 +12,12 @@ import { processTree, threadsOf } from './cores.ts';
  */
 export function watchHelperThreads(): () => number {
   const main = `/proc/${process.pid}/task/${process.pid}`;
-  const isHelper = (thread: string) => thread !== main && !textOf(`${thread}/comm`).includes('V8Worker');
+  const isHelper = (thread: string) => thread !== main && !readThreadFile(`${thread}/comm`).includes('V8Worker');
   const helpers = processTree(process.pid).flatMap(threadsOf).filter(isHelper);
-  return () => helpers.reduce((sum, thread) => sum + Number(textOf(`${thread}/schedstat`).split(' ')[0]) / 1e6, 0);
+  return () => helpers.reduce((sum, thread) => sum + Number(readThreadFile(`${thread}/schedstat`).split(' ')[0]) / 1e6, 0);
 }
 
 /** Empty if the thread has ended. */
-function textOf(path: string): string {
+function readThreadFile(path: string): string {
   return attempt(() => readFileSync(path, 'latin1')) ?? '';
 }

@@ -9,7 +9,7 @@ export type Manifest = Readonly<Record<string, unknown>>;
 
 /** The folder's package.json; empty if it is missing or not JSON. */
 export async function manifestOf(folder: string): Promise<Manifest> {
-  return parsed(await textOf(join(folder, 'package.json'))) ?? {};
+  return parsed(await readOptionalFile(join(folder, 'package.json'))) ?? {};
 }
 
 /** Folders of the package.json files that git tracks, relative to `folder`. */
@@ -23,6 +23,6 @@ export function parsed(text: string | undefined): Manifest | undefined {
   return jsonObjectIn(text ?? '');
 }
 
-export async function textOf(path: string): Promise<string | undefined> {
+export async function readOptionalFile(path: string): Promise<string | undefined> {
   return readSavedText(path).catch(() => undefined);
 }

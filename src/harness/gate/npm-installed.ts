@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { manifestOf, parsed, textOf } from './manifests.ts';
+import { manifestOf, parsed, readOptionalFile } from './manifests.ts';
 
 interface LockedPackage {
   readonly version?: string;
@@ -62,5 +62,5 @@ function packagesOf(locked: Locked): [string, LockedPackage][] {
 }
 
 async function lockedBy(folder: string, file: string): Promise<Locked | undefined> {
-  return parsed(await textOf(join(folder, file)))?.['packages'] as Locked | undefined;
+  return parsed(await readOptionalFile(join(folder, file)))?.['packages'] as Locked | undefined;
 }

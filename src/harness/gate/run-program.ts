@@ -22,16 +22,16 @@ const OUTPUT_TAIL_LENGTH = 2_000;
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 
 /** Resolves with stdout. @throws TreeError with the end of the output, or the signal's reason */
-export async function runProgram(program: string, words: readonly string[], options: ProgramOptions): Promise<string> {
+export async function runProgram(program: string, args: readonly string[], options: ProgramOptions): Promise<string> {
   const { cwd, signal, environment } = options;
   try {
     const env = { ...process.env, ...environment };
-    const child = promisify(execFile)(program, words, { cwd, env, maxBuffer: MAX_OUTPUT_BYTES, ...(signal && { signal }) });
+    const child = promisify(execFile)(program, args, { cwd, env, maxBuffer: MAX_OUTPUT_BYTES, ...(signal && { signal }) });
     return (await child).stdout;
   } catch (error) {
     signal?.throwIfAborted();
     const { stderr = '', stdout = '', message } = error as { stderr?: string; stdout?: string; message: string };
     const outputTail = (stderr.trim() || stdout.trim() || message).slice(-OUTPUT_TAIL_LENGTH);
-    throw new TreeError(`${program} ${words.join(' ')} failed in ${cwd}: ${outputTail}`, { cause: error });
+    throw new TreeError(`${program} ${args.join(' ')} failed in ${cwd}: ${outputTail}`, { cause: error });
   }
 }

@@ -27,9 +27,9 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
   const { loads, warmupMs, totalDurationMs, generators } = scenario;
   const module = known(scenario.module, 'the gate plays only scenarios that are modules');
   const source = fileURLToPath(entryPoint(new URL('./scenario-program.ts', import.meta.url), import.meta.url));
-  const [program, ...words] = inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]);
+  const [program, ...args] = inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]);
   // Detached, because the gate decides what Ctrl-C stops.
-  const child = spawn(program, words, {
+  const child = spawn(program, args, {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     serialization: 'advanced',
     detached: true,

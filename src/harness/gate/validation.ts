@@ -175,8 +175,8 @@ function rounded({ base, head }: DuetSamples): { base: number[]; head: number[] 
 
 function startNeighbour(core: number | undefined): ChildProcess {
   const program = fileURLToPath(entryPoint(new URL('./neighbour-program.ts', import.meta.url), import.meta.url));
-  const [command, words] = pinned(core, process.execPath, [program]);
-  return spawn(command, words, { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], detached: true });
+  const [command, args] = pinned(core, process.execPath, [program]);
+  return spawn(command, args, { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], detached: true });
 }
 
 async function stop(neighbour: ChildProcess): Promise<void> {

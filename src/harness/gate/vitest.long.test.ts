@@ -65,8 +65,8 @@ describe.each(VERSIONS)('vitest %s', (version) => {
   let problem: string | undefined;
   beforeAll(() => {
     if (version === OURS) return project.link('vitest');
-    const words = ['install', '--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', `vitest@${version}`];
-    const { status, stderr } = spawnSync('npm', words, { cwd: project.folder, encoding: 'utf8' });
+    const args = ['install', '--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts', `vitest@${version}`];
+    const { status, stderr } = spawnSync('npm', args, { cwd: project.folder, encoding: 'utf8' });
     if (status !== 0) problem = `SKIPPED: vitest ${version} cannot be installed: ${stderr}`;
     if (problem !== undefined) process.stderr.write(`${problem}\n`);
   }, 180_000);

@@ -40,7 +40,7 @@ export interface WatchedLoad {
 
 /** Longer than the interval at which members are told to send. */
 const LAST_METRICS_MS = 2_500;
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
 export class RunMembers {
   /** What could not be seen, and why. */
@@ -102,7 +102,7 @@ export class RunMembers {
     this.#load = load;
     for (const [member, scrape] of this.#pushed) load.metrics.pushed(this.#targetOf(member), scrape);
     if (this.#profiler === undefined) return;
-    const stop = every(this.#options.clock, LOOK_EVERY_MS, () => {
+    const stop = every(this.#options.clock, POLL_INTERVAL_MS, () => {
       if (load.isWarmingUp() || this.#warmWallMs !== undefined) return;
       this.#warmWallMs = this.#options.clock.wallTime();
       const leftMs = () => load.startedWallMs + this.#scenario.totalDurationMs - this.#options.clock.wallTime();
@@ -131,7 +131,7 @@ export class RunMembers {
     if (!askedFor(this.#scenario).metrics) return;
     // A threshold on a counter needs each process's value from after the last request.
     while (this.#signals.behind(toWallMs).length > 0 && clock.wallTime() < toWallMs + LAST_METRICS_MS && !signal.aborted)
-      await sleep(clock, LOOK_EVERY_MS);
+      await sleep(clock, POLL_INTERVAL_MS);
     const answer = { problem: 'one of its processes sent no metrics after the load' };
     for (const member of this.#signals.behind(toWallMs))
       this.#load?.metrics.pushed(this.#targetOf(member), { atMs: clock.wallTime(), answer });

@@ -36,21 +36,26 @@ function runOf(parts: Parts, more: Partial<ScenarioResult> = {}): Run {
 
 const BASE = runOf({ 'shop: SELECT ?': [7], 'pricing: GET /': [3] });
 const SLOW: Parts = { 'shop: SELECT ?': [10], 'pricing: GET /': [95] };
-const textOf = (head: Run) => renderComparison(comparisonSchema.parse(compareRuns(BASE, head)), { colour: false, width: 140 });
+const renderAgainstBase = (head: Run) =>
+  renderComparison(comparisonSchema.parse(compareRuns(BASE, head)), { colour: false, width: 140 });
 
 test('a large slowdown opens the comparison, with the part that grew', () => {
-  const text = textOf(runOf(SLOW));
+  const text = renderAgainstBase(runOf(SLOW));
   expect(text).toMatch(/^ {2}! up to 1[01] times slower; times are not gated \(exit code 0\)$/m);
   expect(text).toContain('    - `steady` p99 +95.0ms: 92.0ms in `pricing: GET /`\n');
   expect(text).not.toMatch(/✓|p90/);
 });
 
 test('one that cannot be judged gets no tick either', () => {
-  expect(textOf(runOf(SLOW, { invalid: ['arrivals were dropped'] }))).toMatch(
+  expect(renderAgainstBase(runOf(SLOW, { invalid: ['arrivals were dropped'] }))).toMatch(
     /\? up to 1[01] times slower, but the two cannot be compared/,
   );
-  expect(textOf(runOf({ 'shop: SELECT ?': [10] }, { invalid: ['late'] }))).toContain('? nothing gated got worse, but no time');
-  expect(textOf(runOf({ 'shop: SELECT ?': [19], 'pricing: GET /': [3] }))).toContain('? up to 2.2 times slower, which two');
+  expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [10] }, { invalid: ['late'] }))).toContain(
+    '? nothing gated got worse, but no time',
+  );
+  expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [19], 'pricing: GET /': [3] }))).toContain(
+    '? up to 2.2 times slower, which two',
+  );
 });
 
 test('many more failures open the comparison, also where no threshold forbids them', () => {
@@ -125,7 +130,7 @@ test("the machine's speed only weakens a scenario's change, and leaves a fixed r
 
 test('the same times and quicker ones name no part', () => {
   for (const ms of [8, 1]) {
-    const text = textOf(runOf({ 'shop: SELECT ?': [ms], 'pricing: GET /': [3] }));
+    const text = renderAgainstBase(runOf({ 'shop: SELECT ?': [ms], 'pricing: GET /': [3] }));
     expect(text).toContain('✓ nothing gated got worse');
     expect(text).not.toContain(' - ');
   }
@@ -138,7 +143,9 @@ test('more calls and new findings are said, and stay text in markdown', () => {
     { 'shop: SELECT ?': [70, 60], 'pricing: GET /': [3] },
     { diagnosis: { findings, notKnown: [], summary: '' } },
   );
-  expect(textOf(head)).toMatch(/63\.0ms in `shop: SELECT \?` \(60 calls, 1 before\)\n {4}- new in HEAD: `shop` runs @all/);
+  expect(renderAgainstBase(head)).toMatch(
+    /63\.0ms in `shop: SELECT \?` \(60 calls, 1 before\)\n {4}- new in HEAD: `shop` runs @all/,
+  );
   const markdown = renderComparisonMarkdown(compareRuns(BASE, head));
   expect(markdown).toMatch(/^\*\*Windtunnel ⚠️ up to 7\.3 times slower/);
   expect(markdown).not.toContain('@all');

@@ -28,7 +28,7 @@ const SEED = 1;
 /** Older points are left out: they say little, and the search takes quadratic time. */
 const MAX_POINTS = 200;
 
-interface Reading {
+interface TrendReading {
   readonly metric: string;
   readonly unit: TrendUnit;
   readonly better: Trend['better'];
@@ -117,15 +117,15 @@ function nameOf(run: Recorded): Omit<TrendPoint, 'value'> {
   return { id: run.id, startedAt: run.startedAt, ...(commit !== undefined && { commit }) };
 }
 
-function readingsOf(run: Recorded, usual: Speed | undefined): Reading[] {
+function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
   if (run.schema === 'foreign') return run.figures.map(({ id, unit, better, value }) => ({ metric: id, unit, better, value }));
   return run.schema === 'windtunnel-gate' ? ofGate(run) : ofRun(run, usual);
 }
 
 /** Times of HEAD. They are series of their own, because a gate measures in many fresh processes. */
-function ofGate({ subjects, injected }: Gate): Reading[] {
+function ofGate({ subjects, injected }: Gate): TrendReading[] {
   if (injected !== undefined) return [];
-  return subjects.flatMap(({ id, unit, better, head }): Reading[] => {
+  return subjects.flatMap(({ id, unit, better, head }): TrendReading[] => {
     if (head === undefined) return [];
     return unit === 'instructions'
       ? [{ metric: `${id} instructions in gates`, unit: 'per operation', better, value: head }]
@@ -134,21 +134,30 @@ function ofGate({ subjects, injected }: Gate): Reading[] {
 }
 
 /** @param usual usual speed of the machine, to which medians are converted */
-function ofRun(run: Run, usual: Speed | undefined): Reading[] {
+function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
   const lower = { better: 'lower' } as const;
-  const ofBenchmarks = run.microbenchmarks.flatMap(({ id, nanoseconds, speed, heapBytesPerOperation, counts }): Reading[] => [
-    ...(nanoseconds === undefined
-      ? []
-      : [{ metric: `${id} median`, unit: 'ns', ...lower, value: nanoseconds.median / (speedRatio(usual, speed) ?? 1) } as const]),
-    ...(heapBytesPerOperation === undefined
-      ? []
-      : [{ metric: `${id} heap`, unit: 'bytes', ...lower, value: heapBytesPerOperation } as const]),
-    ...Object.entries(counts?.counted ?? {}).map(
-      ([name, counted]) =>
-        ({ metric: `${id} ${name}`, unit: 'per operation', ...lower, value: counted / (counts?.operations ?? 1) }) as const,
-    ),
-  ]);
-  const counted = run.microbenchmarks.flatMap(({ id, instructions: counts }): Reading[] =>
+  const ofBenchmarks = run.microbenchmarks.flatMap(
+    ({ id, nanoseconds, speed, heapBytesPerOperation, counts }): TrendReading[] => [
+      ...(nanoseconds === undefined
+        ? []
+        : [
+            {
+              metric: `${id} median`,
+              unit: 'ns',
+              ...lower,
+              value: nanoseconds.median / (speedRatio(usual, speed) ?? 1),
+            } as const,
+          ]),
+      ...(heapBytesPerOperation === undefined
+        ? []
+        : [{ metric: `${id} heap`, unit: 'bytes', ...lower, value: heapBytesPerOperation } as const]),
+      ...Object.entries(counts?.counted ?? {}).map(
+        ([name, counted]) =>
+          ({ metric: `${id} ${name}`, unit: 'per operation', ...lower, value: counted / (counts?.operations ?? 1) }) as const,
+      ),
+    ],
+  );
+  const counted = run.microbenchmarks.flatMap(({ id, instructions: counts }): TrendReading[] =>
     counts === undefined
       ? []
       : [{ metric: `${id} instructions`, unit: 'per operation', ...lower, value: medianOf(counts), counts }],
@@ -159,7 +168,7 @@ function ofRun(run: Run, usual: Speed | undefined): Reading[] {
   return [...ofBenchmarks, ...counted, ...usable.flatMap(ofScenario)];
 }
 
-function ofScenario(scenario: ScenarioResult): Reading[] {
+function ofScenario(scenario: ScenarioResult): TrendReading[] {
   const condition = JSON.stringify(loadOf(scenario));
   const times = scenario.statistics
     .filter(({ outcome, phase }) => outcome === 'ok' && phase !== 'warmup')

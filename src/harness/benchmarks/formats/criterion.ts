@@ -1,7 +1,7 @@
 // What Criterion.rs prints under `cargo bench`. Its files below target/ are private to it, and
 // those of deleted benchmarks stay there.
 
-import type { Format, Reading } from './format.ts';
+import type { Format, RunnerReading } from './format.ts';
 import { scaleOf } from './units.ts';
 
 /** The estimate between the ends of its interval. Lines about a change have percentages instead. */
@@ -15,7 +15,7 @@ export const criterion: Format = {
   },
   read({ text }) {
     const lines = text.split('\n').flatMap((line) => line.trim() || []);
-    const readings = lines.flatMap((line, at): Reading[] => {
+    const readings = lines.flatMap((line, at): RunnerReading[] => {
       const [, name, low, lowUnit = '', typical, unit = '', high, highUnit = ''] = ESTIMATE.exec(line) ?? [];
       // A long name has a line of its own.
       const benchmark = name === undefined ? undefined : name.trim() || lines[at - 1];

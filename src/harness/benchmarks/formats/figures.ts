@@ -7,7 +7,7 @@ import { hideSecrets } from '../../../runtime/secrets.ts';
 import { parseJson } from '../../result/checked-json.ts';
 import { ResultError } from '../../result/error.ts';
 import { quantileRanks95 } from '../../result/quantile-ranks.ts';
-import type { Origin, Reading } from './format.ts';
+import type { Origin, RunnerReading } from './format.ts';
 import { FORMATS } from './registry.ts';
 import { type Scale, scaleOf } from './units.ts';
 
@@ -58,7 +58,7 @@ export function readFigures(printed: string, source: string): Figures | undefine
 }
 
 /** Readings of the same name are samples of one figure, as with Go's -count. */
-function figuresOf(readings: readonly Reading[], source: string): Pick<Figures, 'figures' | 'skipped'> {
+function figuresOf(readings: readonly RunnerReading[], source: string): Pick<Figures, 'figures' | 'skipped'> {
   const scaled = readings.map((reading) => {
     const scale = scaleOf(reading.unit);
     const benchmark = hideSecrets(reading.benchmark);

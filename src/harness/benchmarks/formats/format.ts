@@ -5,7 +5,7 @@ import { problems } from '../../result/checked-json.ts';
 import { ResultError } from '../../result/error.ts';
 
 /** Values of one benchmark in one unit, as the runner states them. */
-export interface Reading {
+export interface RunnerReading {
   readonly benchmark: string;
   /** Such as 'ns/op', 's' or 'MB/s'. */
   readonly unit: string;
@@ -24,7 +24,7 @@ export interface Origin {
 }
 
 export interface Parsed extends Origin {
-  readonly readings: readonly Reading[];
+  readonly readings: readonly RunnerReading[];
 }
 
 export interface Output {

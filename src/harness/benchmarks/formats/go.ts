@@ -2,7 +2,7 @@
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { ResultError } from '../../result/error.ts';
-import type { Format, Reading } from './format.ts';
+import type { Format, RunnerReading } from './format.ts';
 
 const NAME = /^Benchmark(?!\p{Ll})(\S*)/u;
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$|^[+-]?Inf$|^NaN$/i;
@@ -30,7 +30,7 @@ export const go: Format = {
     // With -cpu 1,2 the suffix tells benchmarks apart. Otherwise it only describes the machine.
     const isOfMachine = new Set(lines.map(({ name }) => PROCESSORS.exec(name)?.[0])).size === 1;
     const readings = lines.flatMap(({ place, name, values }) =>
-      values.map(([unit, value]): Reading => ({
+      values.map(([unit, value]): RunnerReading => ({
         benchmark: `${place}${(isOfMachine ? name.replace(PROCESSORS, '') : name) || 'Benchmark'}`,
         unit,
         better: directions.get(unit),

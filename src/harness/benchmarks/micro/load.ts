@@ -84,7 +84,7 @@ async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: Fil
     : 'install vitest in this project';
   if (isJsx)
     return leaveOut(kind.is === 'script' ? 'JSX is compiled only in files for vitest' : `JSX needs vitest itself: ${advice}`);
-  const option = isForVitest && DECISIVE_OPTIONS.exec(textOf(root.configuration))?.[0];
+  const option = isForVitest && DECISIVE_OPTIONS.exec(readTextOrEmpty(root.configuration))?.[0];
   if (option) throw new Error(`${option} in ${relative(project, root.configuration ?? '')} needs vitest itself: ${advice}`);
   hookModules({ root: project, forbidden });
   const standIn = await import('./runners/without-vitest.ts');
@@ -98,7 +98,7 @@ function leaveOut(reason: string): undefined {
   offers.notes.add(reason);
 }
 
-function textOf(path: string | undefined): string {
+function readTextOrEmpty(path: string | undefined): string {
   return (path === undefined ? undefined : attempt(() => readSavedTextSync(path))) ?? '';
 }
 
@@ -106,7 +106,7 @@ function textOf(path: string | undefined): string {
 function importsVitestByHelper(path: string, text: string): boolean {
   return [...text.matchAll(/\b(?:from|import)\s*['"](\.[^'"]+?)(?:\.[cm]?[jt]sx?)?['"]/g)].some(([, name = '']) =>
     ['.ts', '.js', '.mts', '.mjs', '.tsx', '/index.ts', '/index.js'].some((ending) =>
-      /\bfrom\s*['"]vitest['"]/.test(textOf(join(dirname(path), name + ending))),
+      /\bfrom\s*['"]vitest['"]/.test(readTextOrEmpty(join(dirname(path), name + ending))),
     ),
   );
 }

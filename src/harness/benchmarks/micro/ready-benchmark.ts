@@ -72,9 +72,9 @@ async function refuseRunner(benchmark: ProcessBenchmark): Promise<void> {
 
 /** Resolves with exit code 0. @throws Error with the command and the end of its standard error */
 function runCommand({ command, environment }: ProcessBenchmark, onOutput?: (text: string) => void): Promise<number> {
-  const [program, ...words] = command;
+  const [program, ...args] = command;
   const { promise, resolve, reject } = Promise.withResolvers<number>();
-  const child = spawn(program, words, {
+  const child = spawn(program, args, {
     stdio: ['ignore', onOutput ? 'pipe' : 'ignore', 'pipe'],
     env: { ...process.env, ...environment },
   });

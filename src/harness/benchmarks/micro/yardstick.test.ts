@@ -12,7 +12,7 @@ test.each([
   ['a disk without room', 'ulimit -f 1'],
   ['no temporary folder', 'export TMPDIR=/dev/null'],
 ])('with %s there is no yardstick, and no error', (_, limit) => {
-  const words = ['-c', `${limit}; exec "$@"`, 'sh', process.execPath, '--input-type=module', '--eval', PROGRAM];
+  const args = ['-c', `${limit}; exec "$@"`, 'sh', process.execPath, '--input-type=module', '--eval', PROGRAM];
   const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' };
-  expect(execFileSync('sh', words, { encoding: 'utf8', env })).toBe('undefined');
+  expect(execFileSync('sh', args, { encoding: 'utf8', env })).toBe('undefined');
 });

@@ -33,14 +33,14 @@ export interface Wishes {
 export const USUAL = 'usual';
 
 /** @throws ExpectedError if a kind that was asked for cannot be drawn */
-export function choicesFor(quarry: HuntTarget, { kinds, majorities }: Wishes): Choice[] {
-  const { system, nemesis, faults } = quarry.valid;
+export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): Choice[] {
+  const { system, nemesis, faults } = target.valid;
   const { members } = factsOf(system);
   const possible = ({ kind }: { readonly kind: string }): boolean => impossibleOn(system, kind) === undefined;
   const ofNemesis = (nemesis?.mix ?? []).map(({ kind, weight }, at) => ({
     kind,
     weight,
-    templates: [ownTemplate(quarry, 'nemesis.mix', at)],
+    templates: [ownTemplate(target, 'nemesis.mix', at)],
   }));
   if (nemesis !== undefined && kinds === undefined) return ofNemesis.filter(possible);
 
@@ -51,7 +51,7 @@ export function choicesFor(quarry: HuntTarget, { kinds, majorities }: Wishes): C
     const { kind, hunted } = descriptor;
     // A fault that the scenario names is one that its system should bear, also on all members.
     const ofScenario = [
-      ...faults.flatMap((fault, at) => (fault.kind === kind ? [ownTemplate(quarry, 'faults', at)] : [])),
+      ...faults.flatMap((fault, at) => (fault.kind === kind ? [ownTemplate(target, 'faults', at)] : [])),
       ...ofNemesis.flatMap((choice) => (choice.kind === kind ? choice.templates : [])),
     ];
     const templates = possible(descriptor) ? [...templatesOf(descriptor, members, majorities), ...ofScenario] : [];

@@ -7,7 +7,7 @@ import { endOf, type SearchSpace, type Plan } from './plan.ts';
 import { smallerPlans } from './smaller.ts';
 import { searchSpaceFor, createHuntTarget, VOTES } from './testing/model.ts';
 
-const plansOf = (ground: SearchSpace, count = 300) => Array.from({ length: count }, (_, at) => drawPlan(ground, 7, at + 1));
+const plansOf = (space: SearchSpace, count = 300) => Array.from({ length: count }, (_, at) => drawPlan(space, 7, at + 1));
 const faultsOf = (plans: Plan[]) => plans.flatMap(({ faults }) => faults.map(({ fault }) => fault));
 const kindsOf = (plans: Plan[]) => [...new Set(faultsOf(plans).map(({ kind }) => kind))].sort();
 const pairsOf = (plans: Plan[]) =>
@@ -31,10 +31,10 @@ test.for([
   ['etcd', etcd()],
   ['the reference cluster', reference({ nodes: 5 })],
 ] as const)('what is drawn for %s, and each step from it, is a valid scenario', ([, system]) => {
-  const ground = searchSpaceFor(createHuntTarget({ system }), { majorities: true });
-  const plans = plansOf(ground, 15);
-  const smaller = plans.slice(0, 2).flatMap((plan) => smallerPlans(plan, ground, 5_000).map((step) => step.plan));
-  expect([...plans, ...smaller].flatMap((plan) => ground.problem(plan) ?? [])).toEqual([]);
+  const space = searchSpaceFor(createHuntTarget({ system }), { majorities: true });
+  const plans = plansOf(space, 15);
+  const smaller = plans.slice(0, 2).flatMap((plan) => smallerPlans(plan, space, 5_000).map((step) => step.plan));
+  expect([...plans, ...smaller].flatMap((plan) => space.problem(plan) ?? [])).toEqual([]);
   expect(plans.filter(({ faults }) => faults.length === 0)).toEqual([]);
 });
 
@@ -72,20 +72,20 @@ test('a nemesis says which faults are drawn, and how long they last', () => {
     { kind: 'pause', target: 'db-2' },
     { kind: 'latency', target: 'leader', delay: '7ms' },
   ];
-  const ground = searchSpaceFor(createHuntTarget({ nemesis: { mix, every: '5s', lasts: ['1s', '2s'] } }));
-  const plans = plansOf(ground, 12);
+  const space = searchSpaceFor(createHuntTarget({ nemesis: { mix, every: '5s', lasts: ['1s', '2s'] } }));
+  const plans = plansOf(space, 12);
   expect(new Set(plans.flatMap(({ faults }) => faults.map(({ written }) => JSON.stringify(written))))).toEqual(
     new Set(mix.map((each) => JSON.stringify(each))),
   );
   expect(Math.max(...plans.flatMap(({ faults }) => faults.map(({ durationMs }) => durationMs)))).toBeLessThanOrEqual(2_000);
-  expect(plans.flatMap((plan) => ground.problem(plan) ?? [])).toEqual([]);
+  expect(plans.flatMap((plan) => space.problem(plan) ?? [])).toEqual([]);
 });
 
 test("the first try has the scenario's own faults, and its wipe is drawn in no other", () => {
   const faults = [{ kind: 'wipe', target: 'db-1', at: '5s', duration: '1s' }];
-  const quarry = createHuntTarget({ faults });
-  const plans = plansOf(searchSpaceFor(quarry), 40);
-  expect(variantOf(quarry, plans[0] as Plan)).toMatchObject({ faults, loads: { votes: {} } });
+  const target = createHuntTarget({ faults });
+  const plans = plansOf(searchSpaceFor(target), 40);
+  expect(variantOf(target, plans[0] as Plan)).toMatchObject({ faults, loads: { votes: {} } });
   expect(kindsOf(plans.filter((_, at) => at % 4 !== 0))).not.toContain('wipe');
 });
 
@@ -109,12 +109,12 @@ test('loads of every shape are stretched and scaled', () => {
     late: { executor: 'ramping-vus', startTime: '20s', stages, workload: VOTES },
     counted: { executor: 'shared-iterations', vus: 4, iterations: 10, workload: VOTES },
   };
-  const quarry = createHuntTarget({ loads });
+  const target = createHuntTarget({ loads });
   const plan = { seed: 1, durationMs: 10_000, sizes: { open: 25, late: 10, counted: 4 }, faults: [] };
-  expect(variantOf(quarry, plan).loads).toEqual({
+  expect(variantOf(target, plan).loads).toEqual({
     open: { duration: '5s', rate: 25, preAllocatedVUs: 2, maxVUs: 76 },
     late: { startTime: '5s', startVUs: 1, stages: [{ target: 10, duration: '5s' }] },
     counted: { executor: 'constant-vus', duration: '10s' },
   });
-  expect(searchSpaceFor(quarry).problem(plan)).toBeUndefined();
+  expect(searchSpaceFor(target).problem(plan)).toBeUndefined();
 });

@@ -20,29 +20,29 @@ const MAX_KINDS = 3;
 const AT_LEADERS = 0.6;
 
 /** @param attempt gives another plan for the same try, if one turns out to be impossible */
-export function drawPlan(ground: SearchSpace, huntSeed: number, number: number, attempt = 0): Plan {
+export function drawPlan(space: SearchSpace, huntSeed: number, number: number, attempt = 0): Plan {
   const random = new Random(huntSeed).fork(`try ${number}/${attempt}`);
   const seed = random.integer(1, 999_999_999);
-  const sizes = Object.fromEntries(Object.entries(ground.loads).map(([name, { size }]) => [name, size]));
-  if (ground.asWritten && (number % AS_WRITTEN_EVERY === 1 || ground.choices.length === 0))
-    return { seed, sizes, ...ground.asWritten(seed) };
-  return { seed, sizes, durationMs: ground.durationMs, faults: drawFaults(ground, random) };
+  const sizes = Object.fromEntries(Object.entries(space.loads).map(([name, { size }]) => [name, size]));
+  if (space.asWritten && (number % AS_WRITTEN_EVERY === 1 || space.choices.length === 0))
+    return { seed, sizes, ...space.asWritten(seed) };
+  return { seed, sizes, durationMs: space.durationMs, faults: drawFaults(space, random) };
 }
 
-function drawFaults(ground: SearchSpace, random: Random): TimedFault[] {
+function drawFaults(space: SearchSpace, random: Random): TimedFault[] {
   const rhythm = random.pick(RHYTHMS);
-  const mix = someOf(ground.choices, random.integer(rhythm === 'overlapping' ? 2 : 1, MAX_KINDS), random);
-  const untilMs = ground.durationMs - ground.recoveryMs;
+  const mix = someOf(space.choices, random.integer(rhythm === 'overlapping' ? 2 : 1, MAX_KINDS), random);
+  const untilMs = space.durationMs - space.recoveryMs;
   const faults: TimedFault[] = [];
   for (;;) {
     const hasHarm = faults.some(({ fault }) => harmsSyncedData(fault));
     const template = drawTemplate(mix, hasHarm, random);
     if (template === undefined) return faults;
-    const drawn = { ...template, id: faults.length, optional: true, atMs: 0, durationMs: drawDuration(ground, random) };
+    const drawn = { ...template, id: faults.length, optional: true, atMs: 0, durationMs: drawDuration(space, random) };
     // Faults come in pairs, and the system recovers between the pairs.
-    const next = placed(drawn, faults, faults.length % 2 === 1 ? rhythm : 'apart', ground, random);
+    const next = placed(drawn, faults, faults.length % 2 === 1 ? rhythm : 'apart', space, random);
     const durationMs = Math.min(next.durationMs, untilMs - next.atMs);
-    const leastMs = Math.max(0, ...faults.map((fault) => endOf(fault) - next.atMs)) + ground.shortestFaultMs;
+    const leastMs = Math.max(0, ...faults.map((fault) => endOf(fault) - next.atMs)) + space.shortestFaultMs;
     if (durationMs < leastMs) return faults;
     faults.push({ ...next, durationMs });
   }
@@ -81,18 +81,18 @@ function placed(
   next: TimedFault,
   earlier: readonly TimedFault[],
   rhythm: Rhythm,
-  ground: SearchSpace,
+  space: SearchSpace,
   random: Random,
 ): TimedFault {
-  if (earlier.length === 0) return { ...next, atMs: ground.firstFaultMs + between(0, 1_500, random) };
+  if (earlier.length === 0) return { ...next, atMs: space.firstFaultMs + between(0, 1_500, random) };
   const last = known(earlier.at(-1), 'there is an earlier fault');
   if (rhythm === 'apart' || isSolitary(last) || isSolitary(next))
-    return { ...next, atMs: endOf(last) + ground.recoveryMs + between(0, 1_500, random) };
+    return { ...next, atMs: endOf(last) + space.recoveryMs + between(0, 1_500, random) };
   if (rhythm === 'overlapping') {
     // Each of the two has some time alone, in which it can show its effect.
-    const atMs = last.atMs + Math.max(ground.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
-    const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + ground.shortestFaultMs) };
-    if (atMs < endOf(last) && mayOverlap(last, overlapping, ground)) return overlapping;
+    const atMs = last.atMs + Math.max(space.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
+    const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + space.shortestFaultMs) };
+    if (atMs < endOf(last) && mayOverlap(last, overlapping, space)) return overlapping;
   }
   return { ...next, atMs: endOf(last) + between(100, 1_500, random) };
 }

@@ -7,9 +7,9 @@ import { huntText } from './text.ts';
 
 const real = searchSpaceFor(createHuntTarget());
 /** Validating thousands of plans would take seconds. draw.test.ts does it for some. */
-const ground = { ...real, problem: () => undefined };
+const space = { ...real, problem: () => undefined };
 const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);
-const textOf = (hunt: Parameters<typeof huntText>[0]) => huntText(hunt, undefined, { colour: false, width: 140 });
+const renderHunt = (hunt: Parameters<typeof huntText>[0]) => huntText(hunt, undefined, { colour: false, width: 140 });
 
 const pausesLeader = ({ faults, sizes }: Plan) =>
   (sizes['votes'] ?? 0) >= 2 &&
@@ -28,7 +28,7 @@ const bug =
 describe('a bug', () => {
   test('that one fault always triggers is shrunk to that fault, little time and few users', async () => {
     for (const seed of SEEDS) {
-      const { hunt, smallest } = await huntModel(ground, bug(pausesLeader), { seed });
+      const { hunt, smallest } = await huntModel(space, bug(pausesLeader), { seed });
       expect(smallest).toMatchObject({ sizes: { votes: 2 }, faults: [{ fault: { kind: 'pause', target: 'leader' } }] });
       expect(smallest?.faults[0]?.durationMs).toBeLessThan(4_000);
       expect(smallest?.durationMs).toBeLessThan(11_000);
@@ -39,13 +39,13 @@ describe('a bug', () => {
 
   test('that needs two faults at once keeps both', async () => {
     for (const seed of SEEDS) {
-      const { smallest } = await huntModel(ground, bug(crashesInPartition), { seed, budgetMs: 10 * 3_600_000 });
+      const { smallest } = await huntModel(space, bug(crashesInPartition), { seed, budgetMs: 10 * 3_600_000 });
       expect(smallest?.faults.map(({ fault }) => fault.kind)).toEqual(['partition', 'crash']);
     }
   });
 
   test('that shows in 4 of 10 runs is still shrunk, and its rate is told without bias', async () => {
-    const hunts = await Promise.all(SEEDS.map((seed) => huntModel(ground, bug(pausesLeader, 0.4), { seed, repeats: 20 })));
+    const hunts = await Promise.all(SEEDS.map((seed) => huntModel(space, bug(pausesLeader, 0.4), { seed, repeats: 20 })));
     expect(hunts.every(({ smallest }) => smallest && pausesLeader(smallest))).toBe(true);
     expect(hunts.filter(({ smallest }) => smallest?.faults.length === 1).length).toBeGreaterThanOrEqual(18);
     const failed = hunts.reduce((sum, { hunt }) => sum + (hunt.failure?.repeats.failed ?? 0), 0);
@@ -54,7 +54,7 @@ describe('a bug', () => {
 
   test('is seldom shrunk to a load at which it hardly shows', async () => {
     const model: Model = (plan, random) => (random.chance((plan.sizes['votes'] ?? 0) >= 8 ? 1 : 0.1) ? failing() : {});
-    const hunts = await Promise.all(SEEDS.map((seed) => huntModel(ground, model, { seed })));
+    const hunts = await Promise.all(SEEDS.map((seed) => huntModel(space, model, { seed })));
     expect(hunts.filter(({ smallest }) => smallest?.sizes['votes'] === 8).length).toBeGreaterThanOrEqual(16);
   });
 
@@ -66,20 +66,20 @@ describe('a bug', () => {
   test('is not exchanged for another one, which is named', async () => {
     const model: Model = (plan, _, number) =>
       number === 1 || plan.faults.length > 1 ? failing() : { ...failing('duplicated'), folder: `try-${number}` };
-    const { hunt, smallest } = await huntModel(ground, model);
+    const { hunt, smallest } = await huntModel(space, model);
     expect(smallest?.faults).toHaveLength(2);
-    expect(textOf(hunt)).toMatch(/also seen {2}duplicated \(try-\d+\)/);
+    expect(renderHunt(hunt)).toMatch(/also seen {2}duplicated \(try-\d+\)/);
   });
 
   test('counts on a machine so busy that no other try does, and the rate says so', async () => {
     const model: Model = (plan, _, number) => (pausesLeader(plan) && number % 2 === 0 ? failing() : { doubts: ['late'] });
-    const { hunt } = await huntModel(ground, model);
-    expect(textOf(hunt)).toMatch(/failed in (\d) of \1 runs; \d more had no finding, but were INVALID/);
+    const { hunt } = await huntModel(space, model);
+    expect(renderHunt(hunt)).toMatch(/failed in (\d) of \1 runs; \d more had no finding, but were INVALID/);
   });
 });
 
 test('a seed repeats a hunt, and another seed does not', async () => {
-  const [first, again, other] = await Promise.all([1, 1, 2].map((seed) => huntModel(ground, bug(pausesLeader, 0.5), { seed })));
+  const [first, again, other] = await Promise.all([1, 1, 2].map((seed) => huntModel(space, bug(pausesLeader, 0.5), { seed })));
   expect(again).toEqual(first);
   expect(other?.hunt.tries[0]?.planned).not.toEqual(first?.hunt.tries[0]?.planned);
 });
@@ -92,9 +92,9 @@ describe('a hunt that finds nothing', () => {
       faults: crashes,
       doubts: number > 6 ? [`late by ${number}ms: use more`] : [],
     });
-    const { hunt } = await huntModel(ground, model, { budgetMs: 400_000 });
+    const { hunt } = await huntModel(space, model, { budgetMs: 400_000 });
     expect(exitCodeOf(hunt)).toBe(0);
-    expect(textOf(hunt)).toMatchInlineSnapshot(`
+    expect(renderHunt(hunt)).toMatchInlineSnapshot(`
       "
       hunt of model, seed 1, 6m40s
 
@@ -110,7 +110,7 @@ describe('a hunt that finds nothing', () => {
   });
 
   test('does not pass if no try was valid', async () => {
-    const { hunt } = await huntModel(ground, () => ({ doubts: ['late'] }), { budgetMs: 100_000 });
+    const { hunt } = await huntModel(space, () => ({ doubts: ['late'] }), { budgetMs: 100_000 });
     expect([exitCodeOf(hunt), hunt.tries.length]).toEqual([96, 3]);
   });
 
@@ -118,15 +118,15 @@ describe('a hunt that finds nothing', () => {
     const model: Model = ({ faults }) => ({
       faults: faults.map(({ fault: { kind } }) => ({ kind, target: 'somebody', proven: kind !== 'power-failure' })),
     });
-    const { hunt } = await huntModel(ground, model);
+    const { hunt } = await huntModel(space, model);
     expect(hunt.notDrawn).toMatchObject([{ kind: 'power-failure' }]);
     expect(hunt.tries.filter(({ faults }) => faults.some(({ proven }) => !proven)).length).toBeLessThanOrEqual(4);
   });
 
   test('gives up a scenario that does not start', async () => {
-    const { hunt } = await huntModel(ground, () => ({ isBroken: true, doubts: ['db ended\n  no license'] }));
+    const { hunt } = await huntModel(space, () => ({ isBroken: true, doubts: ['db ended\n  no license'] }));
     expect([exitCodeOf(hunt), hunt.tries.length]).toEqual([1, 3]);
-    expect(textOf(hunt)).toContain('the scenario cannot be run: db ended\n    no license');
+    expect(renderHunt(hunt)).toContain('the scenario cannot be run: db ended\n    no license');
   });
 });
 
@@ -136,7 +136,7 @@ test.for([
 ] as const)('Ctrl-C %s a failure keeps what there is', async ([, model, code]) => {
   const stop = new AbortController();
   const onTry = ({ tries }: { tries: unknown[] }) => void (tries.length === 2 && stop.abort());
-  const { hunt } = await huntModel(ground, model, { signal: stop.signal, onTry });
+  const { hunt } = await huntModel(space, model, { signal: stop.signal, onTry });
   expect([hunt.status, hunt.tries.length, exitCodeOf(hunt)]).toEqual(['interrupted', 2, code]);
   expect(hunt.failure?.smallest).toBe(code === 95 ? 2 : undefined);
 });
@@ -147,14 +147,14 @@ test('a try that Ctrl-C cut short is called interrupted, and is not among the IN
     if (number === 2) stop.abort();
     return { doubts: [number === 2 ? 'interrupted before the end' : 'late'] };
   };
-  const { hunt } = await huntModel(ground, model, { signal: stop.signal });
-  expect(textOf(hunt)).toContain(
+  const { hunt } = await huntModel(space, model, { signal: stop.signal });
+  expect(renderHunt(hunt)).toContain(
     '  1 try found nothing, but was INVALID and counts as nothing:\n    late\n\n  try 2 was interrupted, and does not count\n',
   );
 });
 
 test('without time to shrink, the first failure is repeated as it is', async () => {
-  const { hunt } = await huntModel(ground, () => failing(), { shrinkMs: 0, repeats: 2 });
+  const { hunt } = await huntModel(space, () => failing(), { shrinkMs: 0, repeats: 2 });
   expect(hunt.tries.map(({ stage }) => stage)).toEqual(['search', 'repeat', 'repeat']);
-  expect(textOf(hunt)).toContain('it may shrink further');
+  expect(renderHunt(hunt)).toContain('it may shrink further');
 });

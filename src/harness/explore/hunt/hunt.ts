@@ -8,13 +8,13 @@ import { drawPlan } from './draw.ts';
 import { CUT_SHORT, type Outcome } from './outcome.ts';
 import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
-import { faultWords, sizeWords } from './words.ts';
+import { describeFault, describeLoadSizes } from './describe-plan.ts';
 
 /** A try before it has run. */
 export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs' | 'loads' | 'planned'>;
 
 export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'> {
-  readonly ground: SearchSpace;
+  readonly space: SearchSpace;
   /** No try of the search begins later, in milliseconds. */
   readonly budgetMs: number;
   /** The same for shrinking, from its start. */
@@ -87,20 +87,20 @@ class Hunter {
   }
 
   #draw(): Plan {
-    const { ground, seed } = this.#options;
-    const lively = { ...ground, choices: withoutIdle(ground.choices, this.#tries) };
+    const { space, seed } = this.#options;
+    const lively = { ...space, choices: withoutIdle(space.choices, this.#tries) };
     for (let attempt = 0; ; attempt++) {
       const plan = drawPlan(lively, seed, this.#tries.length + 1, attempt);
-      const problem = ground.problem(plan);
+      const problem = space.problem(plan);
       if (problem === undefined) return plan;
       if (attempt === MAX_DRAWS) throw new ConfigurationError(`the hunt cannot vary this scenario: ${problem}`);
     }
   }
 
   async #shrink(plan: Plan, { atMs }: Finding, failure: HuntFailure): Promise<Plan> {
-    const { ground, clock, shrinkMs, signal } = this.#options;
+    const { space, clock, shrinkMs, signal } = this.#options;
     const untilMs = clock.now() + shrinkMs;
-    const shrinker = new Shrinker(ground, plan, atMs);
+    const shrinker = new Shrinker(space, plan, atMs);
     for (let step = shrinker.next(); step !== undefined; step = shrinker.next()) {
       if (signal.aborted || clock.now() >= untilMs) return shrinker.smallest;
       const played = await this.#play(step.plan, 'shrink');
@@ -137,10 +137,10 @@ class Hunter {
       stage,
       seed: plan.seed,
       durationMs: plan.durationMs,
-      loads: sizeWords(plan, this.#options.ground),
+      loads: describeLoadSizes(plan, this.#options.space),
       planned: plan.faults.map((each) => ({
         kind: each.fault.kind,
-        words: faultWords(each),
+        words: describeFault(each),
         atMs: each.atMs,
         durationMs: each.durationMs,
       })),
@@ -163,12 +163,12 @@ class Hunter {
   }
 
   #soFar(status: Hunt['status']): Hunt {
-    const { scenario, seed, notDrawn, clock, ground } = this.#options;
+    const { scenario, seed, notDrawn, clock, space } = this.#options;
     const lively = withoutIdle(
-      ground.choices,
+      space.choices,
       this.#tries.filter(({ stage }) => stage === 'search'),
     );
-    const idle = ground.choices.filter(({ kind }) => !lively.some((choice) => choice.kind === kind));
+    const idle = space.choices.filter(({ kind }) => !lively.some((choice) => choice.kind === kind));
     return {
       schema: 'windtunnel-hunt',
       schemaVersion: HUNT_VERSION,

@@ -39,9 +39,9 @@ export function spanOf({ valid: { loads, faults, recoveryMs, totalDurationMs } }
 }
 
 /** The options that differ from the scenario's, for each load of the plan. */
-export function loadChanges(quarry: HuntTarget, { sizes, durationMs }: Plan): Record<string, Options> {
-  const { loads, operationTimeoutMs } = quarry.valid;
-  const stretch = isStretchable(quarry) ? durationMs / (spanOf(quarry) || durationMs) : 1;
+export function loadChanges(target: HuntTarget, { sizes, durationMs }: Plan): Record<string, Options> {
+  const { loads, operationTimeoutMs } = target.valid;
+  const stretch = isStretchable(target) ? durationMs / (spanOf(target) || durationMs) : 1;
   return Object.fromEntries(
     Object.entries(loads).flatMap(([name, load]) => {
       const size = sizes[name];

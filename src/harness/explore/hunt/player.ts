@@ -63,11 +63,11 @@ async function readResult(folder: string): ReturnType<typeof readRun> {
 }
 
 async function runCommand(
-  words: readonly string[],
+  args: readonly string[],
   { durationMs }: Plan,
   { clock, signal }: PlayerOptions,
 ): Promise<{ readonly how: string; readonly lastLines: string; readonly hasHung: boolean }> {
-  const child = spawn(process.execPath, [...process.execArgv, windtunnelProgram(), ...words], {
+  const child = spawn(process.execPath, [...process.execArgv, windtunnelProgram(), ...args], {
     stdio: ['ignore', 'ignore', 'pipe'],
     // Hundreds of tries would each add their summary to the job's.
     env: { ...process.env, GITHUB_STEP_SUMMARY: '' },

@@ -30,11 +30,11 @@ const RECOVERY_MS = { least: 1_000, most: 5_000 };
 /** A fault that deposes an elected leader is proven by the next one, and elections take time. */
 const SHORTEST_FAULT_MS = { withElections: 3_000, without: 500 };
 
-export function createSearchSpace(quarry: HuntTarget, options: SearchSpaceOptions): SearchSpace {
-  const { valid } = quarry;
+export function createSearchSpace(target: HuntTarget, options: SearchSpaceOptions): SearchSpace {
+  const { valid } = target;
   const { members, elects } = factsOf(valid.system);
-  const spanMs = spanOf(quarry);
-  const isFixed = !isStretchable(quarry);
+  const spanMs = spanOf(target);
+  const isFixed = !isStretchable(target);
   const durationMs = isFixed ? valid.totalDurationMs : (options.durationMs ?? within(tenths(spanMs), TRY_MS));
   const hasOwnFaults = valid.faults.length > 0 || valid.nemesis !== undefined;
   const isWritten = hasOwnFaults && spanMs > 0 && spanMs <= options.asWrittenUpToMs;
@@ -44,13 +44,13 @@ export function createSearchSpace(quarry: HuntTarget, options: SearchSpaceOption
     choices: options.choices,
     durationMs,
     shortestRunMs: isFixed ? durationMs : 0,
-    firstFaultMs: warmupOf(quarry) + BASELINE_MS,
+    firstFaultMs: warmupOf(target) + BASELINE_MS,
     recoveryMs: within(valid.recoveryMs, RECOVERY_MS),
     shortestFaultMs: elects === true ? SHORTEST_FAULT_MS.withElections : SHORTEST_FAULT_MS.without,
     lasts: valid.nemesis?.lasts,
     majorities: options.majorities,
-    asWritten: isWritten ? (seed) => ({ durationMs: spanMs, faults: ownFaults(quarry, spanMs, seed) }) : undefined,
-    problem: (plan) => problemOf(quarry, plan),
+    asWritten: isWritten ? (seed) => ({ durationMs: spanMs, faults: ownFaults(target, spanMs, seed) }) : undefined,
+    problem: (plan) => problemOf(target, plan),
   };
 }
 
@@ -63,17 +63,17 @@ function warmupOf({ valid }: HuntTarget): number {
 }
 
 /** The scenario's faults, and those that its nemesis draws from the seed. */
-function ownFaults(quarry: HuntTarget, totalDurationMs: number, seed: number): TimedFault[] {
-  const { faults, nemesis } = quarry.valid;
+function ownFaults(target: HuntTarget, totalDurationMs: number, seed: number): TimedFault[] {
+  const { faults, nemesis } = target.valid;
   // A drawn fault has all fields of its template, and so tells where it comes from.
   const marked = nemesis && { ...nemesis, mix: nemesis.mix.map((template, place) => ({ ...template, place })) };
-  return faultsOf({ ...quarry.valid, nemesis: marked, totalDurationMs }, seed)
+  return faultsOf({ ...target.valid, nemesis: marked, totalDurationMs }, seed)
     .map(({ fault, by }) => {
       const { atMs, durationMs, optional = false } = fault;
       return by === 'scenario'
-        ? { ...ownTemplate(quarry, 'faults', faults.indexOf(fault)), atMs, durationMs, optional }
+        ? { ...ownTemplate(target, 'faults', faults.indexOf(fault)), atMs, durationMs, optional }
         : {
-            ...ownTemplate(quarry, 'nemesis.mix', fault['place'] as number),
+            ...ownTemplate(target, 'nemesis.mix', fault['place'] as number),
             atMs: Math.ceil(atMs),
             durationMs: Math.ceil(durationMs),
             optional: true,
@@ -84,7 +84,7 @@ function ownFaults(quarry: HuntTarget, totalDurationMs: number, seed: number): T
 }
 
 /** What a plan changes in the scenario. */
-export function variantOf(quarry: HuntTarget, plan: Plan): Omit<Variant<string>, 'basedOn'> {
+export function variantOf(target: HuntTarget, plan: Plan): Omit<Variant<string>, 'basedOn'> {
   const faults = plan.faults.map(({ written, atMs, durationMs, optional }) => ({
     ...written,
     at: durationText(atMs),
@@ -92,19 +92,19 @@ export function variantOf(quarry: HuntTarget, plan: Plan): Omit<Variant<string>,
     ...(optional && { optional }),
   }));
   return {
-    warmup: durationText(warmupOf(quarry)),
+    warmup: durationText(warmupOf(target)),
     warmupLimit: '0s',
-    loads: loadChanges(quarry, plan),
+    loads: loadChanges(target, plan),
     faults: faults as unknown as NonNullable<Variant<string>['faults']>,
     // Operations may fail, and may be slow. Only wrong results, dead members and failures that last count.
     thresholds: { operations_failed: ['rate<1'] },
   };
 }
 
-function problemOf(quarry: HuntTarget, plan: Plan): string | undefined {
-  const { name, module, basedOn } = quarry.valid;
+function problemOf(target: HuntTarget, plan: Plan): string | undefined {
+  const { name, module, basedOn } = target.valid;
   try {
-    validateScenario(varied(quarry.written, { basedOn: name, ...variantOf(quarry, plan) }, name), name, module, basedOn);
+    validateScenario(varied(target.written, { basedOn: name, ...variantOf(target, plan) }, name), name, module, basedOn);
     return undefined;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

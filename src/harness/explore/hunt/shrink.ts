@@ -19,7 +19,7 @@ const WEAR_OF_INVALID = 0.5;
 
 /** Decides what to run next. It runs nothing itself. */
 export class Shrinker {
-  readonly #ground: SearchSpace;
+  readonly #space: SearchSpace;
   #smallest: Plan;
   #failedAtMs: number | undefined;
   #steps: readonly Step[] = [];
@@ -30,8 +30,8 @@ export class Shrinker {
   /** Of all plans that were taken. One imagined pass keeps the estimate below certainty. */
   readonly #taken = { failed: 1, passed: 1 };
 
-  constructor(ground: SearchSpace, failing: Plan, failedAtMs: number | undefined) {
-    this.#ground = ground;
+  constructor(space: SearchSpace, failing: Plan, failedAtMs: number | undefined) {
+    this.#space = space;
     this.#smallest = failing;
     this.#failedAtMs = failedAtMs;
     this.#findSteps();
@@ -78,7 +78,7 @@ export class Shrinker {
   }
 
   #findSteps(): void {
-    const steps = smallerPlans(this.#smallest, this.#ground, this.#failedAtMs);
-    this.#steps = steps.filter(({ plan }) => this.#ground.problem(plan) === undefined);
+    const steps = smallerPlans(this.#smallest, this.#space, this.#failedAtMs);
+    this.#steps = steps.filter(({ plan }) => this.#space.problem(plan) === undefined);
   }
 }

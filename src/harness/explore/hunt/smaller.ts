@@ -18,16 +18,16 @@ const MIN_SAVING_MS = 1_000;
 const WORTH_OF_FEWER_FAULTS = 2;
 
 /** @param failedAtMs when the failure showed, if that is known */
-export function smallerPlans(plan: Plan, ground: SearchSpace, failedAtMs: number | undefined): Step[] {
+export function smallerPlans(plan: Plan, space: SearchSpace, failedAtMs: number | undefined): Step[] {
   const subsets = fewerFaults(plan, failedAtMs);
   const isEmpty = (step: Step): boolean => step.plan.faults.length === 0;
   return [
     ...subsets.filter((step) => !isEmpty(step)),
-    ...shorterRuns(plan, ground),
+    ...shorterRuns(plan, space),
     // Seldom right, so it waits until a run is cheap.
     ...subsets.filter(isEmpty),
-    ...shorterFaults(plan, ground),
-    ...fewerClients(plan, ground),
+    ...shorterFaults(plan, space),
+    ...fewerClients(plan, space),
   ];
 }
 
@@ -52,16 +52,16 @@ function fewerFaults(plan: Plan, failedAtMs: number | undefined): Step[] {
   return [...new Map(steps.map((step) => [step.label, step])).values()];
 }
 
-function shorterRuns(plan: Plan, ground: SearchSpace): Step[] {
+function shorterRuns(plan: Plan, space: SearchSpace): Step[] {
   const { faults, durationMs } = plan;
-  const lastMs = Math.max(ground.firstFaultMs, ...faults.map(endOf));
+  const lastMs = Math.max(space.firstFaultMs, ...faults.map(endOf));
   const cut = (from: Plan, tailMs: number): Plan => ({
     ...from,
-    durationMs: Math.max(ground.firstFaultMs, ...from.faults.map(endOf)) + tailMs,
+    durationMs: Math.max(space.firstFaultMs, ...from.faults.map(endOf)) + tailMs,
   });
-  const tailMs = Math.min(ground.recoveryMs, durationMs - lastMs);
+  const tailMs = Math.min(space.recoveryMs, durationMs - lastMs);
   const halfTailMs = Math.max(tailMs, tenths((durationMs - lastMs) / 2));
-  const closed = withoutGaps(plan, ground);
+  const closed = withoutGaps(plan, space);
   const ids = faults.map(({ id }) => id + 1).join(', ');
   const plans: [string, Plan][] = [
     [`no idle time around fault ${ids}`, cut(closed, tailMs)],
@@ -70,7 +70,7 @@ function shorterRuns(plan: Plan, ground: SearchSpace): Step[] {
     [`${halfTailMs} ms after fault ${ids}`, cut(plan, halfTailMs)],
   ];
   return plans
-    .filter(([, each]) => each.durationMs <= durationMs - MIN_SAVING_MS && each.durationMs >= ground.shortestRunMs)
+    .filter(([, each]) => each.durationMs <= durationMs - MIN_SAVING_MS && each.durationMs >= space.shortestRunMs)
     .filter(([, each], at, all) => all.findIndex(([, other]) => JSON.stringify(other) === JSON.stringify(each)) === at)
     .map(([label, each]) => ({ label, plan: each, isGradual: true }));
 }
@@ -87,9 +87,9 @@ function withoutGaps(plan: Plan, { firstFaultMs, recoveryMs }: SearchSpace): Pla
   return { ...plan, faults, durationMs: plan.durationMs - savedMs };
 }
 
-function shorterFaults(plan: Plan, ground: SearchSpace): Step[] {
+function shorterFaults(plan: Plan, space: SearchSpace): Step[] {
   return plan.faults.flatMap((fault) => {
-    const durationMs = Math.max(ground.shortestFaultMs, tenths(fault.durationMs / 2));
+    const durationMs = Math.max(space.shortestFaultMs, tenths(fault.durationMs / 2));
     const savedMs = fault.durationMs - durationMs;
     if (savedMs < MIN_SAVING_MS) return [];
     // The time is cut out of the whole run, so that later faults keep their distance from its end.
@@ -98,21 +98,21 @@ function shorterFaults(plan: Plan, ground: SearchSpace): Step[] {
     const faults = plan.faults.map((each) => ({
       ...each,
       atMs: moved(each.atMs),
-      durationMs: Math.max(moved(endOf(each)) - moved(each.atMs), Math.min(each.durationMs, ground.shortestFaultMs)),
+      durationMs: Math.max(moved(endOf(each)) - moved(each.atMs), Math.min(each.durationMs, space.shortestFaultMs)),
     }));
-    const shorter = { ...plan, faults, durationMs: Math.max(ground.shortestRunMs, plan.durationMs - savedMs) };
+    const shorter = { ...plan, faults, durationMs: Math.max(space.shortestRunMs, plan.durationMs - savedMs) };
     return [{ label: `fault ${fault.id + 1} lasts ${durationMs} ms`, plan: shorter, isGradual: true }];
   });
 }
 
-function fewerClients(plan: Plan, ground: SearchSpace): Step[] {
+function fewerClients(plan: Plan, space: SearchSpace): Step[] {
   const loads = Object.entries(plan.sizes);
   const without = (loads.length > 1 ? loads : []).map(([name]): Step => {
     const sizes = Object.fromEntries(loads.filter(([other]) => other !== name));
     return { label: `without the load ${name}`, plan: { ...plan, sizes }, isGradual: false };
   });
   const lighter = loads.flatMap(([name, size]) => {
-    const least = ground.loads[name]?.least ?? size;
+    const least = space.loads[name]?.least ?? size;
     const sizes = new Set([size / 4, size / 2].map((each) => Math.max(least, Math.ceil(each))));
     return [...sizes]
       .filter((each) => each < size)

@@ -9,10 +9,10 @@ import { variantOf } from './search-space.ts';
 import type { Plan } from './plan.ts';
 
 /** @param file where it will be: it names the hunted scenario from there @param heading sentences */
-export function sourceOf(quarry: HuntTarget, plan: Plan, file: string, heading: readonly string[] = []): string {
-  const { name, module } = quarry.valid;
+export function sourceOf(target: HuntTarget, plan: Plan, file: string, heading: readonly string[] = []): string {
+  const { name, module } = target.valid;
   const path = relative(dirname(file), known(module, 'a hunted scenario is a module'));
-  const { faults = [], loads = {}, ...rest } = variantOf(quarry, plan);
+  const { faults = [], loads = {}, ...rest } = variantOf(target, plan);
   const ownKinds = [...new Set(plan.faults.map(({ fault }) => fault.kind))].filter((kind) => !isBuiltIn(kind));
   const options = {
     basedOn: path.startsWith('../') ? path : `./${path}`,

@@ -24,20 +24,20 @@ export function beginningLine(announced: Announced, elapsedMs: number): string {
   const { number, stage, planned } = announced;
   const faults = planned.map(({ words, atMs, durationMs }) => `${words} ${formatDuration(atMs)}+${formatDuration(durationMs)}`);
   const time = formatDuration(Math.max(1_000, elapsedMs));
-  return plain(`[${time}] try ${number}, ${DOING[stage]}: ${loadWords(announced)}; ${faults.join(', ') || 'no fault'}`);
+  return plain(`[${time}] try ${number}, ${DOING[stage]}: ${describeLoads(announced)}; ${faults.join(', ') || 'no fault'}`);
 }
 
 export function endingLine({ outcome, findings, doubts, checked }: HuntTry): string {
-  const words = {
+  const result = {
     failed: `FAILED: ${findings[0]?.reason}`,
     invalid: `counts as nothing: ${doubts[0]}`,
     passed: `passed, ${count(checked, 'operation')} checked`,
   }[outcome];
-  return `  ${fit(plain(words.split('\n', 1)[0] ?? ''), LONGEST_LINE)}`;
+  return `  ${fit(plain(result.split('\n', 1)[0] ?? ''), LONGEST_LINE)}`;
 }
 
 /** Such as 'fails in 4 of 5 runs'. */
-export function repeatWords({ repeats: { failed, runs, invalid } }: HuntFailure): string {
+export function describeRepeats({ repeats: { failed, runs, invalid } }: HuntFailure): string {
   const others = invalid === 0 ? '' : `; ${invalid} more had no finding, but ${invalid === 1 ? 'was' : 'were'} INVALID`;
   return `${runs === 0 ? 'was not repeated' : `failed in ${failed} of ${count(runs, 'run')}`}${others}`;
 }
@@ -89,7 +89,7 @@ function nothingLines({ status, tries }: Hunt, style: Style, width: number): str
 
 function failureLines(hunt: Hunt, failure: HuntFailure, style: Style, width: number): string[] {
   const [first, smallest] = [tryNumbered(hunt, failure.first), tryNumbered(hunt, failure.smallest)];
-  const size = (each: HuntTry): string => `${count(each.planned.length, 'fault')}, ${loadWords(each)}`;
+  const size = (each: HuntTry): string => `${count(each.planned.length, 'fault')}, ${describeLoads(each)}`;
   const runs = count(hunt.tries.filter(({ stage }) => stage === 'shrink').length, 'run');
   const others = new Map(
     hunt.tries.toReversed().flatMap(({ findings, folder }) => findings.map(({ kind }) => [kind, folder] as const)),
@@ -108,7 +108,7 @@ function failureLines(hunt: Hunt, failure: HuntFailure, style: Style, width: num
     ...smallest.planned.flatMap(({ words, atMs, durationMs }) =>
       hang('               ', `at ${formatDuration(atMs)} for ${formatDuration(durationMs)}: ${words}`, width),
     ),
-    ...hang('  this case  ', repeatWords(failure), width).map(style.strong),
+    ...hang('  this case  ', describeRepeats(failure), width).map(style.strong),
     ...[...others].flatMap(([kind, folder]) => hang('  also seen  ', `${kind} (${folder})`, width)),
   ];
 }
@@ -153,7 +153,7 @@ function doubtLines({ tries, status }: Hunt, width: number): string[] {
   ];
 }
 
-function loadWords({ loads, durationMs }: Announced): string {
+function describeLoads({ loads, durationMs }: Announced): string {
   const sizes = Object.entries(loads).map(([name, size]) => `${name} ${size}`);
   return `${sizes.join(', ')} for ${formatDuration(durationMs)}`;
 }

@@ -59,8 +59,8 @@ export default {
     return this.git('rev-parse', 'HEAD');
   }
 
-  git(...words: string[]): string {
-    return execFileSync('git', words, { cwd: this.folder, encoding: 'utf8' }).trim();
+  git(...args: string[]): string {
+    return execFileSync('git', args, { cwd: this.folder, encoding: 'utf8' }).trim();
   }
 
   [Symbol.dispose](): void {

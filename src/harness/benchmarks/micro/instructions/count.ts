@@ -69,7 +69,7 @@ export async function countInstructions(
   await using cleanup = new AsyncDisposableStack();
   const folder = makeTemporaryFolder('count');
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));
-  const child = spawn('valgrind', wordsFor({ ...benchmark, folder }, seed), {
+  const child = spawn('valgrind', valgrindArgs({ ...benchmark, folder }, seed), {
     cwd: benchmark.project,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
@@ -103,7 +103,7 @@ export async function countInstructions(
   return { is: 'failed', error: `the process under valgrind ${how}${outputTail && `: ${outputTail.trim()}`}` };
 }
 
-function wordsFor(job: CountJob, seed: number): string[] {
+function valgrindArgs(job: CountJob, seed: number): string[] {
   return [
     '--tool=callgrind',
     '--quiet',

@@ -49,14 +49,14 @@ function instructionsOf(batch: () => unknown): number {
 
 /** vgdb sends the command. valgrind reads it only while this process runs, so it must not block. */
 async function switchOnCallgrind(): Promise<void> {
-  const words = [
+  const args = [
     `--pid=${process.pid}`,
     `--vgdb-prefix=${join(job.folder, VGDB_PREFIX)}`,
     '--max-invoke-ms=0',
     'instrumentation',
     'on',
   ];
-  const vgdb = spawn('vgdb', words, { stdio: 'ignore' });
+  const vgdb = spawn('vgdb', args, { stdio: 'ignore' });
   let problem: string | undefined;
   vgdb.once('error', (error) => (problem = error.message));
   while (vgdb.exitCode === null && vgdb.signalCode === null) await new Promise((resolve) => setImmediate(resolve));

@@ -15,8 +15,8 @@ interface Trial {
 }
 
 interface Mitata {
-  bench(...words: unknown[]): Trial | undefined;
-  group(...words: unknown[]): unknown;
+  bench(...args: unknown[]): Trial | undefined;
+  group(...args: unknown[]): unknown;
 }
 
 /** What a generator yields, unless it is a plain function. Numbered fields make the parameters. */
@@ -32,23 +32,23 @@ const trials: { readonly groups: readonly string[]; readonly trial: Trial; reado
 /** The exports that replace those of `real`. */
 export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'group' | 'run' | 'measure', unknown> {
   let groups: readonly string[] = [];
-  const bench = (...words: unknown[]) => {
-    const work = words.find((word) => typeof word === 'function') as Work;
-    const trial = real.bench(...words);
-    if (words.length > 2) throw new Error("the options of bench() in mitata 0 are not supported: use mitata 1's generators");
-    trials.push({ groups, work, trial: trial ?? { _name: typeof words[0] === 'string' ? words[0] : work.name, _args: {} } });
+  const bench = (...args: unknown[]) => {
+    const work = args.find((arg) => typeof arg === 'function') as Work;
+    const trial = real.bench(...args);
+    if (args.length > 2) throw new Error("the options of bench() in mitata 0 are not supported: use mitata 1's generators");
+    trials.push({ groups, work, trial: trial ?? { _name: typeof args[0] === 'string' ? args[0] : work.name, _args: {} } });
     return trial;
   };
   return {
     bench,
     baseline: bench,
-    group(...words: unknown[]) {
+    group(...args: unknown[]) {
       const outer = groups;
-      const [first] = words;
+      const [first] = args;
       const name = typeof first === 'object' && first !== null && 'name' in first ? first.name : first;
       if (typeof name === 'string') groups = [...outer, name];
       const leave = () => void (groups = outer);
-      const ended = real.group(...words);
+      const ended = real.group(...args);
       return isThenable(ended) ? ended.then(leave) : leave();
     },
     async run({ filter }: { readonly filter?: RegExp } = {}) {

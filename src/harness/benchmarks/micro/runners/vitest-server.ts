@@ -104,8 +104,8 @@ class Worker extends EventEmitter {
 let running: { readonly client: Socket; worker?: Worker } | undefined;
 
 const { fork } = childProcess;
-childProcess.fork = ((entry: string, words: string[], options: ForkOptions) => {
-  if (!WORKER.test(entry)) return fork(entry, words, options);
+childProcess.fork = ((entry: string, args: string[], options: ForkOptions) => {
+  if (!WORKER.test(entry)) return fork(entry, args, options);
   if (running === undefined || running.worker !== undefined) throw new Error('vitest wants a second worker for one file');
   send(running.client, { is: 'fork', entry, flags: options.execArgv ?? [], env: { ...options.env } });
   return (running.worker = new Worker(running.client, options));
@@ -116,7 +116,7 @@ async function start(): Promise<Instance> {
   const { vitest, root, configuration, isNamed } = wanted;
   Object.assign(process.env, { TEST: 'true', VITEST: 'true', NODE_ENV: process.env['NODE_ENV'] ?? 'test' });
   const { createVitest } = (await import(entryOf(vitest, './node'))) as {
-    createVitest: (...words: unknown[]) => Promise<Instance>;
+    createVitest: (...args: unknown[]) => Promise<Instance>;
   };
   const options = {
     root,

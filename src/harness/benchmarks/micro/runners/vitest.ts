@@ -47,10 +47,10 @@ async function becomeWorker(wanted: Wanted, fork: Extract<FromServer, { is: 'for
   hookModules({ root: project, forbidden, conditions, vitest: vitest.major >= 5 ? vitest.folder : undefined });
   process.send = (message: unknown) => (send(socket, { do: 'relay', message }), true);
   for (const method of ['on', 'off', 'removeAllListeners'] as const) {
-    const real = process[method].bind(process) as (...words: unknown[]) => unknown;
-    const diverted = inbox[method].bind(inbox) as (...words: unknown[]) => unknown;
+    const real = process[method].bind(process) as (...args: unknown[]) => unknown;
+    const diverted = inbox[method].bind(inbox) as (...args: unknown[]) => unknown;
     Object.assign(process, {
-      [method]: (...words: unknown[]) => ((words[0] === 'message' ? diverted : real)(...words), process),
+      [method]: (...args: unknown[]) => ((args[0] === 'message' ? diverted : real)(...args), process),
     });
   }
   await import(pathToFileURL(fork.entry).href);

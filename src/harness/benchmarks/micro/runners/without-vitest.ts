@@ -41,17 +41,17 @@ function refused(name: string): unknown {
 
 /** A function such as `describe`, with vitest's modifiers. */
 function declarer(kind: Kind, mode = 'run'): Work {
-  const declare = (name: unknown, ...words: unknown[]) => {
-    const work = words.find((word) => typeof word === 'function') as Work | undefined;
-    const options = words.find((word) => typeof word === 'object') as BenchOptions | undefined;
+  const declare = (name: unknown, ...args: unknown[]) => {
+    const work = args.find((arg) => typeof arg === 'function') as Work | undefined;
+    const options = args.find((arg) => typeof arg === 'object') as BenchOptions | undefined;
     current.tasks?.push(nodeOf(kind, nameOf(name), mode, work, options));
   };
   const table =
     (spreads: boolean) =>
     (rows: readonly unknown[]) =>
-    (name: unknown, ...words: unknown[]) => {
+    (name: unknown, ...args: unknown[]) => {
       if ('raw' in rows) (refused(`${kind}.each with a template`) as Work)();
-      const work = words.find((word) => typeof word === 'function') as Work;
+      const work = args.find((arg) => typeof arg === 'function') as Work;
       for (const [at, row] of rows.entries()) {
         const values: unknown[] = Array.isArray(row) ? row : [row];
         const title = recordRow(titleOf(nameOf(name), values, at), nameOf(name), values);
@@ -115,10 +115,10 @@ function benchOfTest(tasks: readonly Declared[]): unknown {
     const added: Added = second === undefined ? [nameOf(name), first as Work, undefined] : [nameOf(name), second, first];
     return { added, run: async (options?: BenchOptions) => (await run([added], options)).get(added[0]) };
   };
-  const compare = (...words: (BenchOptions | { readonly added: Added })[]) =>
+  const compare = (...args: (BenchOptions | { readonly added: Added })[]) =>
     run(
-      words.flatMap((word) => ('added' in word ? [word.added] : [])),
-      words.find((word): word is BenchOptions => !('added' in word)),
+      args.flatMap((arg) => ('added' in arg ? [arg.added] : [])),
+      args.find((arg): arg is BenchOptions => !('added' in arg)),
     );
   return Object.assign(declare, { compare, from: refused('bench.from') });
 }

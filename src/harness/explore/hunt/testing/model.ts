@@ -25,9 +25,9 @@ export function createHuntTarget(changes: object = {}): HuntTarget {
   return { written, valid: validateScenario(written, 'model', '/project/model.scenario.ts') };
 }
 
-export function searchSpaceFor(quarry: HuntTarget, wishes: Partial<Wishes> = {}): SearchSpace {
+export function searchSpaceFor(target: HuntTarget, wishes: Partial<Wishes> = {}): SearchSpace {
   const { kinds, majorities = false } = wishes;
-  return createSearchSpace(quarry, { choices: choicesFor(quarry, { kinds, majorities }), majorities, asWrittenUpToMs: 60_000 });
+  return createSearchSpace(target, { choices: choicesFor(target, { kinds, majorities }), majorities, asWrittenUpToMs: 60_000 });
 }
 
 export function failing(kind = 'lost'): Partial<Outcome> {
@@ -37,14 +37,14 @@ export function failing(kind = 'lost'): Partial<Outcome> {
 export type Model = (plan: Plan, random: Random, number: number) => Partial<Outcome>;
 
 /** A try takes as long as its load. By default it passes, and proves all its faults. */
-export function huntModel(ground: SearchSpace, model: Model, options: Partial<HuntOptions> = {}): Promise<Hunted> {
+export function huntModel(space: SearchSpace, model: Model, options: Partial<HuntOptions> = {}): Promise<Hunted> {
   const clock = new VirtualClock();
   const random = new Random(options.seed ?? 1).fork('the system');
   return hunt({
     scenario: 'model',
     seed: 1,
     notDrawn: [],
-    ground,
+    space,
     budgetMs: 3_600_000,
     shrinkMs: 3_600_000,
     repeats: 5,

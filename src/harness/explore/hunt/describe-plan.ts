@@ -7,15 +7,15 @@ import type { SearchSpace, Plan, Template } from './plan.ts';
 const NAMED = new Set(['kind', 'like', 'target', 'between', 'shape']);
 
 /** Such as 'partition isolate-leader (mode cut, clients)'. */
-export function faultWords({ fault, written }: Template): string {
+export function describeFault({ fault, written }: Template): string {
   const options = Object.entries(written)
     .filter(([name, value]) => !NAMED.has(name) && value !== undefined && value !== false)
     .map(([name, value]) => (value === true ? name : `${name} ${String(value)}`));
   return `${fault.kind} ${subjectOf(fault)}${options.length === 0 ? '' : ` (${options.join(', ')})`}`;
 }
 
-export function sizeWords({ sizes }: Plan, { loads }: Pick<SearchSpace, 'loads'>): Record<string, string> {
-  const words = (name: string, size: number): string =>
+export function describeLoadSizes({ sizes }: Plan, { loads }: Pick<SearchSpace, 'loads'>): Record<string, string> {
+  const describeSize = (name: string, size: number): string =>
     loads[name]?.isOpen === true ? `${size}/s` : `${size} ${size === 1 ? 'user' : 'users'}`;
-  return Object.fromEntries(Object.entries(sizes).map(([name, size]) => [name, words(name, size)]));
+  return Object.fromEntries(Object.entries(sizes).map(([name, size]) => [name, describeSize(name, size)]));
 }
