@@ -1,31 +1,27 @@
-// A run as a function, for tests and scripts. It happens in a process of its own. So it can enter
-// namespaces, and the caller's event loop, fake timers and module cache do not touch it.
+// Runs a scenario from a test or script. The run happens in a child process, so that it can enter
+// namespaces, and so that the caller's event loop, fake timers and module cache do not affect it.
 
-// These declarations and zod's name types of Node, which a user's tsconfig.json may not load.
+// These declarations and those of zod refer to Node's types, which a user's tsconfig.json may not load.
 /// <reference types="node" preserve="true" />
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { open, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { serialize } from 'node:v8';
 import { known } from '../runtime/assert.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import type { Duration } from '../runtime/duration.ts';
 import { entryPoint } from '../runtime/entry-point.ts';
 import { EXIT } from '../runtime/exit-code.ts';
-import { makeTemporaryFolder } from '../runtime/temporary-folder.ts';
 import { readRun } from '../harness/result/files.ts';
 import type { Run, ScenarioResult } from '../harness/result/schema.ts';
+import { startChildRun } from '../harness/run/child-run.ts';
 import type { Scenario, System } from '../harness/scenario/scenario.ts';
-import type { Order } from './run-order.ts';
+import { RESULT_COPY, type RunOrder } from './run-order.ts';
 
 export type { Run, ScenarioResult };
 
 export interface RunOptions {
-  /** Ends the load as Ctrl-C does. What was measured until then is the result. */
+  /** Ends the load as Ctrl-C does. The result covers the time until then. */
   readonly signal?: AbortSignal | undefined;
   /** Repeats the arrivals, keys and faults of the run that had it. Default: a fresh one. */
   readonly seed?: number | undefined;
@@ -33,9 +29,9 @@ export interface RunOptions {
   readonly duration?: Duration | undefined;
   /** Length of the warm-up. Default: the scenario's. */
   readonly warmup?: Duration | undefined;
-  /** Replaces the scenario's system, such as `external({ httpEndpoints })`. It has no functions. */
+  /** Replaces the scenario's system, such as `external({ httpEndpoints })`. The system must not contain functions. */
   readonly system?: System | undefined;
-  /** Added to the environment, where the scenario's file and its programs find them. */
+  /** Environment variables to add, for the scenario's file and the programs that it starts. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** Where to create the result's folder. Default 'results'. */
   readonly results?: string | undefined;
@@ -44,9 +40,9 @@ export interface RunOptions {
 export interface RunResult {
   /** Whether `exitCode` is 0. */
   readonly passed: boolean;
-  /** As of the command: 95 an answer was wrong, 96 invalid, 99 thresholds, 105 aborted. */
+  /** The exit code of `windtunnel run`: 95 a response was wrong, 96 invalid, 99 thresholds, 105 aborted. */
   readonly exitCode: number;
-  /** Why it did not pass, the most serious first. */
+  /** The reasons why the run did not pass, the most serious first. */
   readonly reasons: readonly string[];
   /** Counts, times, thresholds and findings. A flow's checks are in `ownMetrics`, not in `checks`. */
   readonly scenario: ScenarioResult;
@@ -54,14 +50,14 @@ export interface RunResult {
   readonly run: Run;
   /** Path of the folder with run.json and report.html. */
   readonly folder: string;
-  /** What the command would have printed, up to its last MiB. Good as an assertion's message. */
+  /** The last MiB of the text that `windtunnel run` would have printed. Useful as an assertion's message. */
   readonly output: string;
 }
 
 /** The run did not take place, as when its scenario is invalid. The message says why. */
 export class RunError extends Error {
   override readonly name = 'RunError';
-  /** As of the command: 104 for an invalid scenario. */
+  /** The exit code of `windtunnel run`: 104 for an invalid scenario. */
   readonly exitCode: number;
 
   constructor(message: string, exitCode: number) {
@@ -69,8 +65,6 @@ export class RunError extends Error {
     this.exitCode = exitCode;
   }
 }
-
-const MAX_OUTPUT_BYTES = 2 ** 20;
 
 const OPTIONS = Object.keys({
   signal: true,
@@ -99,39 +93,47 @@ export async function run(scenario: Scenario<string, string> | string | URL, opt
   refuseUnknown(options);
   const { signal, env, results = 'results', seed, duration, warmup, system } = options;
   signal?.throwIfAborted();
-  const given = scenario instanceof URL ? fileURLToPath(scenario) : scenario;
-  const work = makeTemporaryFolder('run');
-  try {
-    const order: Order = {
-      scenario: given,
-      seed,
-      duration,
-      warmup,
-      system,
-      results: resolve(results),
-      copy: join(work, 'copy.json'),
-    };
-    await writeFile(join(work, 'order'), serialized(order), { mode: 0o600 });
-    const { exitCode, output } = await carryOut(work, env, signal);
-    const whole = existsSync(order.copy) ? await readRun(order.copy) : undefined;
-    if (whole === undefined || whole.scenarios.length === 0) {
-      signal?.throwIfAborted();
-      throw new RunError(output.replaceAll(/^windtunnel: /gm, '').trim() || 'the process of the run was killed', exitCode);
-    }
-    const folder = join(order.results, whole.id);
-    const first = known(whole.scenarios[0], 'a scenario');
-    return {
-      passed: exitCode === EXIT.passed,
-      exitCode,
-      reasons: whole.exit.reasons,
-      scenario: first,
-      run: whole,
-      folder,
-      output,
-    };
-  } finally {
-    await rm(work, { recursive: true, force: true });
+  const order: RunOrder = {
+    scenario: scenario instanceof URL ? fileURLToPath(scenario) : scenario,
+    seed,
+    duration,
+    warmup,
+    system,
+    results: resolve(results),
+  };
+  refuseCode(order);
+  const program = fileURLToPath(entryPoint(new URL('./run-program.ts', import.meta.url), import.meta.url));
+  const child = await startChildRun({
+    command: [process.execPath, program],
+    order,
+    readResult: readCopy,
+    env: { NO_COLOR: '1', GITHUB_STEP_SUMMARY: '', ...env },
+    stdout: 'capture',
+    stderr: 'capture',
+    signal,
+  }).outcome;
+  const { output } = child;
+  const exitCode = child.end.code ?? EXIT.error;
+  if (child.problem !== undefined) {
+    signal?.throwIfAborted();
+    throw new RunError(output.replaceAll(/^windtunnel: /gm, '').trim() || child.problem, exitCode);
   }
+  return {
+    passed: exitCode === EXIT.passed,
+    exitCode,
+    reasons: child.result.exit.reasons,
+    scenario: known(child.result.scenarios[0], 'a scenario'),
+    run: child.result,
+    folder: join(order.results, child.result.id),
+    output,
+  };
+}
+
+/** Returns undefined if the child did not get as far as running the scenario. */
+async function readCopy(temporaryFolder: string): Promise<Run | undefined> {
+  const file = join(temporaryFolder, RESULT_COPY);
+  const copy = existsSync(file) ? await readRun(file) : undefined;
+  return copy?.scenarios.length === 0 ? undefined : copy;
 }
 
 function refuseUnknown(options: RunOptions): void {
@@ -143,9 +145,9 @@ function refuseUnknown(options: RunOptions): void {
   throw new RunError(`run() has no option '${unknown}'${advice}`, EXIT.configuration);
 }
 
-function serialized(order: Order): Buffer {
+function refuseCode(order: RunOrder): void {
   const path = pathOfCode(order.scenario, 'scenario') ?? pathOfCode(order.system, 'system');
-  if (path === undefined) return serialize(order);
+  if (path === undefined) return;
   throw new RunError(
     `${path} is not plain data, and other processes and threads need it: save the scenario as a file, and give run() its path`,
     EXIT.configuration,
@@ -162,33 +164,4 @@ function pathOfCode(value: unknown, path: string): string | undefined {
     (found, [key, each]) => found ?? pathOfCode(each, `${path}.${key}`),
     undefined,
   );
-}
-
-/** Output goes to a file, because programs that inherit a pipe would keep it open. */
-async function carryOut(
-  work: string,
-  env: RunOptions['env'],
-  signal: AbortSignal | undefined,
-): Promise<Pick<RunResult, 'exitCode' | 'output'>> {
-  const file = await open(join(work, 'output'), 'a+');
-  const program = fileURLToPath(entryPoint(new URL('./run-program.ts', import.meta.url), import.meta.url));
-  const child = spawn(process.execPath, [program, join(work, 'order')], {
-    env: { ...process.env, NO_COLOR: '1', GITHUB_STEP_SUMMARY: '', ...env },
-    stdio: ['pipe', file.fd, file.fd],
-  });
-  // The end of its input interrupts it. That also happens if this process dies.
-  const stop = (): void => void child.stdin?.destroy();
-  signal?.addEventListener('abort', stop);
-  if (signal?.aborted === true) stop();
-  try {
-    const [code] = (await once(child, 'exit')) as [number | null];
-    const { size } = await file.stat();
-    const length = Math.min(size, MAX_OUTPUT_BYTES);
-    const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
-    return { exitCode: code ?? EXIT.error, output: buffer.toString() };
-  } finally {
-    signal?.removeEventListener('abort', stop);
-    stop();
-    await file.close();
-  }
 }

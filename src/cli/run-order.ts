@@ -1,9 +1,9 @@
-// What the function `run` tells its process.
+// The order that the function `run` gives to its child process, and the file in which the result comes back.
 
 import type { Duration } from '../runtime/duration.ts';
 import type { Scenario, System } from '../harness/scenario/scenario.ts';
 
-export interface Order {
+export interface RunOrder {
   /** A string is a path, or the name of a scenario that comes with Windtunnel. */
   readonly scenario: Scenario<string, string> | string;
   readonly seed: number | undefined;
@@ -11,6 +11,7 @@ export interface Order {
   readonly warmup: Duration | undefined;
   readonly system: System | undefined;
   readonly results: string;
-  /** File that receives a copy of the result. */
-  readonly copy: string;
 }
+
+/** Name of the copy of run.json in the child's temporary folder. */
+export const RESULT_COPY = 'copy.json';

@@ -1,8 +1,7 @@
-// The process behind the function `run`. Its argument is the file with its order.
+// The child process of the function `run`.
 
 import '../runtime/node-22.ts';
-import { readFileSync } from 'node:fs';
-import { deserialize } from 'node:v8';
+import { join } from 'node:path';
 import { known } from '../runtime/assert.ts';
 import { parseDuration } from '../runtime/duration.ts';
 import { errorMessage } from '../runtime/error-message.ts';
@@ -10,27 +9,28 @@ import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
 import { freshSeed } from '../runtime/random.ts';
 import { ScenarioError } from '../harness/result/options/options.ts';
 import { json } from '../harness/report/formats/json.ts';
+import { receiveOrder } from '../harness/run/serve-order.ts';
 import { acceptScenario, loadScenarios } from '../harness/scenario/discover.ts';
 import { withOverrides } from '../harness/scenario/validate.ts';
 import { packageFolder } from './folders.ts';
 import { measure } from './measure.ts';
 import { tracesOf } from './options/trace-options.ts';
 import { allowRestart } from './restart.ts';
-import type { Order } from './run-order.ts';
+import { RESULT_COPY, type RunOrder } from './run-order.ts';
 import { guardTerminal } from './terminal-guard.ts';
 
 guardTerminal();
 allowRestart();
-process.stdin.on('end', () => process.kill(process.pid, 'SIGINT')).resume();
-// The scenario's module may have left connections or timers, which must not keep this process.
+const { order, folder } = receiveOrder();
+// The scenario's module may have left connections or timers, which must not keep this process alive.
 process.exit(
-  await carryOut(deserialize(readFileSync(known(process.argv[2], 'an order'))) as Order).catch((error: unknown) => {
+  await carryOut(order as RunOrder).catch((error: unknown) => {
     process.stderr.write(`windtunnel: ${errorMessage(error)}\n`);
     return error instanceof ExpectedError ? error.exitCode : EXIT.error;
   }),
 );
 
-async function carryOut({ scenario, seed = freshSeed(), duration, warmup, system, results, copy }: Order): Promise<number> {
+async function carryOut({ scenario, seed = freshSeed(), duration, warmup, system, results }: RunOrder): Promise<number> {
   if (!Number.isSafeInteger(seed) || seed < 0) throw new ScenarioError([`seed must be a whole number >= 0, not ${seed}`]);
   const isFile = typeof scenario === 'string';
   const [loaded] = isFile
@@ -44,6 +44,6 @@ async function carryOut({ scenario, seed = freshSeed(), duration, warmup, system
     scenarios: [valid],
     traces: tracesOf({ options: {}, positionals: [] }, process.env),
     results,
-    reports: [{ reporter: json, file: copy }],
+    reports: [{ reporter: json, file: join(folder, RESULT_COPY) }],
   });
 }

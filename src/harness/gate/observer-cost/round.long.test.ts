@@ -38,6 +38,6 @@ test('an aborted round has no runs and leaves no process', async () => {
 test('a killed variant ends the round with an error', async () => {
   const { runs, roots, nothingLeft } = await startRound(60_000);
   process.kill(roots[0] as number, 'SIGKILL');
-  await expect(runs).rejects.toThrow(`process ${roots[0]} ended without a result`);
+  await expect(runs).rejects.toThrow('observer cost: the run left no result (SIGKILL)');
   await nothingLeft();
 });

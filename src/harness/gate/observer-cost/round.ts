@@ -1,19 +1,22 @@
 // One round: starts a new harness and cluster for each way of tracing, and lets them take turns.
 
-import { type ChildProcess, fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { known } from '../../../runtime/assert.ts';
-import { type Clock, sleep } from '../../../runtime/clock.ts';
+import type { Clock } from '../../../runtime/clock.ts';
 import { entryPoint } from '../../../runtime/entry-point.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
 import { Random } from '../../../runtime/random.ts';
+import { poll } from '../../../runtime/wait.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { type ChildRun, startChildRun } from '../../run/child-run.ts';
 import type { TraceOptions } from '../../run/run-traces.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import { type Period, takeTurns, TURN_MS } from './turns.ts';
-import type { VariantNews, VariantOrder } from './variant-process.ts';
+import type { VariantMessage, VariantOrder } from './variant-process.ts';
 
 export interface RoundOptions {
   readonly seed: number;
-  /** Milliseconds that each variant has for itself. */
+  /** Both durations count only the variant's own turns. */
   readonly warmUpMs: number;
   readonly measuredMs: number;
   readonly clock: Clock;
@@ -33,19 +36,23 @@ export async function runRound(ways: readonly (TraceOptions | undefined)[], opti
   const { seed, clock, signal } = options;
   const times = { warmUpMs: options.warmUpMs * ways.length, measuredMs: options.measuredMs * ways.length };
   const variants = ways.map((traces) => new Variant({ seed, traces, ...times }, ways.length));
-  const haveReached = (stage: number) =>
+  const haveReached = (stage: number): boolean =>
     signal.aborted || variants.some(({ failure }) => failure !== undefined) || variants.every((each) => each.stage >= stage);
+  const waitFor = (stage: number): Promise<unknown> => poll(clock, { intervalMs: TURN_MS }, () => haveReached(stage));
   try {
     // A variant that began early would be warmer than the others.
-    while (!haveReached(STAGE.ready)) await sleep(clock, TURN_MS);
+    await waitFor(STAGE.ready);
     for (const variant of variants) variant.begin();
-    while (!haveReached(STAGE.loading)) await sleep(clock, TURN_MS);
-    const pids = variants.flatMap(({ child }) => child.pid ?? []);
+    await waitFor(STAGE.loading);
+    const pids = variants.flatMap(({ run }) => run.pid ?? []);
     const turns = await takeTurns(pids, { clock, random: new Random(seed), isOver: () => haveReached(STAGE.checking) });
-    while (!haveReached(STAGE.done)) await sleep(clock, TURN_MS);
+    await waitFor(STAGE.done);
     if (signal.aborted) return [];
     for (const { failure } of variants) if (failure !== undefined) throw new LaunchError(`observer cost: ${failure}`);
-    return variants.map(({ result }, at) => ({ result: known(result, 'it is done'), turns: turns[at] ?? [] }));
+    return variants.map(({ result }, at) => ({
+      result: known(result, 'a variant that is done has a result'),
+      turns: turns[at] ?? [],
+    }));
   } finally {
     await Promise.all(variants.map((variant) => variant.end()));
   }
@@ -54,46 +61,52 @@ export async function runRound(ways: readonly (TraceOptions | undefined)[], opti
 const STAGE = { starting: 0, ready: 1, loading: 2, checking: 3, done: 4 };
 
 const PRELOAD = entryPoint(new URL('./slow-timers.ts', import.meta.url), import.meta.url);
-const PROGRAM = entryPoint(new URL('./variant-process.ts', import.meta.url), import.meta.url);
+const PROGRAM = fileURLToPath(entryPoint(new URL('./variant-process.ts', import.meta.url), import.meta.url));
 
+/** Follows the child process of one variant through its stages. */
 class Variant {
-  readonly child: ChildProcess;
+  readonly run: ChildRun<ScenarioResult>;
   stage = STAGE.starting;
   result: ScenarioResult | undefined;
   failure: string | undefined;
-  readonly #exited: Promise<unknown>;
+  readonly #interruption = new AbortController();
+  readonly #ended: Promise<unknown>;
 
   constructor(order: VariantOrder, variants: number) {
     const preload = `--import=${PRELOAD.href}?variants=${variants}`;
-    this.child = fork(PROGRAM, [JSON.stringify(order)], {
-      env: { ...process.env, NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${preload}` },
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-      execArgv: [],
-      // Ctrl-C must reach only this process, which then ends the variants in order.
+    this.run = startChildRun({
+      command: [process.execPath, PROGRAM],
+      order,
+      env: { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${preload}` },
+      stdout: 'ignore',
+      stderr: 'inherit',
+      // Ctrl-C must reach only this process, which resumes the frozen variants before it ends them.
       detached: true,
+      signal: this.#interruption.signal,
+      onMessage: (message) => this.#onMessage(message as VariantMessage),
     });
-    this.child.on('message', (news: VariantNews) => this.#hear(news));
-    this.child.on('error', (error) => (this.failure ??= error.message));
-    this.child.on('disconnect', () => {
-      if (this.result === undefined) this.failure ??= `process ${this.child.pid} ended without a result`;
-    });
-    this.#exited = new Promise((resolve) => this.child.once('exit', resolve).once('error', resolve));
+    this.#ended = this.run.outcome.then(
+      ({ result, problem }) => {
+        this.result = result;
+        this.failure = problem;
+        this.stage = STAGE.done;
+      },
+      (error: unknown) => (this.failure = errorMessage(error)),
+    );
   }
 
   begin(): void {
-    if (this.child.connected) this.child.send('begin');
+    this.run.send('begin');
   }
 
   async end(): Promise<void> {
-    if (this.child.connected) this.child.disconnect();
-    await this.#exited;
+    this.#interruption.abort();
+    await this.#ended;
   }
 
-  #hear(news: VariantNews): void {
-    if (news.type === 'failure') this.failure = news.message;
-    else if (news.type === 'result') [this.stage, this.result] = [STAGE.done, news.result];
-    else if (news.type === 'ready') this.stage = STAGE.ready;
-    else if (news.step === 'load') this.stage = STAGE.loading;
+  #onMessage(message: VariantMessage): void {
+    if (message.type === 'ready') this.stage = STAGE.ready;
+    else if (message.step === 'load') this.stage = STAGE.loading;
     else if (this.stage === STAGE.loading) this.stage = STAGE.checking;
   }
 }

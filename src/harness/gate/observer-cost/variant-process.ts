@@ -1,83 +1,73 @@
-// Runs the load with one way of tracing, on a cluster of its own. Ends early if its parent leaves.
+// The child process of one variant. Runs the load with one way of tracing, on a cluster of its own.
 
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
-import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
-import { errorMessage } from '../../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { runScenario } from '../../run/run.ts';
 import type { TraceOptions } from '../../run/run-traces.ts';
+import { serveOrder } from '../../run/serve-order.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 
 export interface VariantOrder {
   readonly seed: number;
   readonly traces: TraceOptions | undefined;
-  /** Both include the time in which the variant is frozen. */
+  /** Both durations include the time in which the variant is frozen. */
   readonly warmUpMs: number;
   readonly measuredMs: number;
 }
 
-export type VariantNews =
-  /** The variant then waits for any message. */
-  | { readonly type: 'ready' }
-  | { readonly type: 'step'; readonly step: string }
-  | { readonly type: 'result'; readonly result: ScenarioResult }
-  | { readonly type: 'failure'; readonly message: string };
+export type VariantMessage =
+  /** After this message the variant waits for any message from its parent. */
+  { readonly type: 'ready' } | { readonly type: 'step'; readonly step: string };
 
-const { seed, traces, warmUpMs, measuredMs } = JSON.parse(known(process.argv[2], 'a variant gets its order')) as VariantOrder;
+await serveOrder(async (order: VariantOrder, signal): Promise<ScenarioResult> => {
+  const folder = makeTemporaryFolder('observer');
+  try {
+    const result = await runScenario(createScenario(order), {
+      folder,
+      seed: order.seed,
+      traces: order.traces,
+      clock: systemClock,
+      signal,
+      beforeLoad: () => waitForOthers(signal),
+      onStep: (step) => void tellParent({ type: 'step', step }),
+      onProgress: () => {},
+    });
+    if (result.status !== 'complete') throw new Error(result.statusReason ?? result.status);
+    return result;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+});
 
-const scenario = validateScenario(
-  {
-    name: 'observer-cost',
-    description: 'As many registers as 16 users in a closed loop can read and write.',
-    warmup: `${warmUpMs}ms`,
-    warmupLimit: 0,
-    loads: {
-      registers: {
-        executor: 'constant-vus',
-        vus: 16,
-        duration: `${warmUpMs + measuredMs}ms`,
-        workload: { kind: 'registers', keys: 100 },
+function createScenario({ warmUpMs, measuredMs }: VariantOrder): ValidScenario {
+  return validateScenario(
+    {
+      name: 'observer-cost',
+      description: 'As many registers as 16 users in a closed loop can read and write.',
+      warmup: `${warmUpMs}ms`,
+      warmupLimit: 0,
+      loads: {
+        registers: {
+          executor: 'constant-vus',
+          vus: 16,
+          duration: `${warmUpMs + measuredMs}ms`,
+          workload: { kind: 'registers', keys: 100 },
+        },
       },
     },
-  },
-  'bench --observer-cost',
-);
-
-/** Also resolves if the parent has left. */
-const tell = (news: VariantNews) => new Promise((resolve) => process.send?.(news, resolve));
-
-const abandoned = new AbortController();
-if (process.connected) process.once('disconnect', () => abandoned.abort());
-else abandoned.abort();
-
-async function waitForOthers(): Promise<void> {
-  const begins = once(process, 'message', { signal: abandoned.signal });
-  await Promise.all([tell({ type: 'ready' }), begins]);
+    'bench --observer-cost',
+  );
 }
 
-const folder = makeTemporaryFolder('observer');
-try {
-  const result = await runScenario(scenario, {
-    folder,
-    seed,
-    traces,
-    clock: systemClock,
-    signal: abandoned.signal,
-    beforeLoad: waitForOthers,
-    onStep: (step) => void tell({ type: 'step', step }),
-    onProgress: () => {},
-  });
-  await tell(
-    result.status === 'complete'
-      ? { type: 'result', result }
-      : { type: 'failure', message: result.statusReason ?? result.status },
-  );
-} catch (error) {
-  await tell({ type: 'failure', message: errorMessage(error) });
-} finally {
-  await rm(folder, { recursive: true, force: true });
-  if (process.connected) process.disconnect?.();
+async function waitForOthers(signal: AbortSignal): Promise<void> {
+  await Promise.all([once(process, 'message', { signal }), tellParent({ type: 'ready' })]);
+}
+
+/** Also resolves if the parent is gone. */
+function tellParent(message: VariantMessage): Promise<unknown> {
+  return new Promise((resolve) => process.send?.(message, resolve));
 }

@@ -1,0 +1,179 @@
+// Runs a scenario in a child process. The child can enter namespaces of its own, and it shares no
+// event loop, timers or modules with the parent. serve-order.ts is the child's side.
+//
+// The order and the result travel as files in a temporary folder. An IPC channel would be closed when
+// the child replaces itself to enter namespaces. Output goes to a file too, because a program that the
+// scenario starts could keep a pipe open forever.
+
+import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { open, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { attempt } from '../../runtime/attempt.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { type CommandLine, describeEnd, type Program, type ProgramEnd, startProgram } from '../../runtime/program.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
+import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { LastLines } from '../systems/members/output-lines.ts';
+
+/** Names of the files in the temporary folder. */
+export const CHILD_FILES = { order: 'order', result: 'result', error: 'error', output: 'output' } as const;
+
+/** 'capture' adds the stream to the outcome's `output`. 'inherit' passes it to the same stream of the parent. */
+type OutputUse = 'capture' | 'inherit' | 'ignore';
+
+export interface ChildRunOptions<Result> {
+  readonly command: CommandLine;
+  /**
+   * Plain data, which the child gets from `receiveOrder` or `serveOrder`. The path of the temporary folder
+   * is then added to `command` as the last argument.
+   */
+  readonly order?: object;
+  /**
+   * Reads the result after the child has ended. Returns undefined or throws if there is none.
+   * Default: reads the result that `serveOrder` wrote.
+   */
+  readonly readResult?: (temporaryFolder: string) => Promise<Result | undefined>;
+  /** Added to the environment of this process. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly stdout: OutputUse;
+  readonly stderr: OutputUse;
+  /** Keeps Ctrl-C in a terminal from reaching the child, so that the parent decides when to interrupt it. */
+  readonly detached?: boolean;
+  /** When it is aborted, also before the start, the child gets SIGINT. */
+  readonly signal?: AbortSignal | undefined;
+  /** A child that still runs after `afterMs` gets SIGINT, and SIGKILL a minute later. Default: no limit. */
+  readonly timeout?: { readonly clock: Clock; readonly afterMs: number };
+  /**
+   * Kills the child when this process exits, as after a second Ctrl-C. The run's guard then stops the members.
+   * Otherwise, and if this process is killed, a child with an order interrupts itself.
+   */
+  readonly killOnExit?: boolean;
+  /** Opens an IPC channel, for a child that does not replace its process. */
+  readonly onMessage?: (message: unknown) => void;
+}
+
+export type ChildOutcome<Result> = {
+  readonly end: ProgramEnd;
+  /** The last MiB of the captured streams. */
+  readonly output: string;
+  readonly timedOut: boolean;
+} & (
+  | { readonly result: Result; readonly problem?: undefined }
+  /** `problem` says why there is no result. Known secrets are hidden in it. */
+  | { readonly result?: undefined; readonly problem: string }
+);
+
+export interface ChildRun<Result> {
+  /** Undefined if the child could not be started. */
+  readonly pid: number | undefined;
+  /** Resolves when the child has ended and the temporary folder is removed, also if the child failed. */
+  readonly outcome: Promise<ChildOutcome<Result>>;
+  /** Sends a message through the channel that `onMessage` opened. Does nothing after the child has ended. */
+  send(message: string): void;
+}
+
+const MAX_OUTPUT_BYTES = 2 ** 20;
+/** Time for a child to stop its system after its timeout. */
+const STOP_GRACE_MS = 60_000;
+
+/** Starts the child at once. @throws if the order cannot be serialized, or the temporary folder cannot be written */
+export function startChildRun<Result>(options: ChildRunOptions<Result>): ChildRun<Result> {
+  const folder = makeTemporaryFolder('child');
+  try {
+    const program = startChild(folder, options);
+    const { child } = program;
+    if (options.onMessage !== undefined) child.on('message', options.onMessage);
+    return {
+      pid: child.pid,
+      outcome: supervise(program, folder, options).finally(() => rm(folder, { recursive: true, force: true })),
+      send: (message) => void (child.connected && child.send(message)),
+    };
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true });
+    throw error;
+  }
+}
+
+function startChild(folder: string, options: ChildRunOptions<unknown>): Program {
+  const { command, order, env, stdout, stderr, detached = false, signal, onMessage } = options;
+  if (order !== undefined) writeFileSync(join(folder, CHILD_FILES.order), serialize(order), { mode: 0o600 });
+  const output = openSync(join(folder, CHILD_FILES.output), 'a');
+  try {
+    return startProgram(order === undefined ? command : [...command, folder], {
+      env: { ...process.env, ...env },
+      stdio: [
+        // Nothing is written to this pipe. When it closes, the child knows that its parent is gone.
+        order === undefined ? 'ignore' : 'pipe',
+        stdout === 'capture' ? output : stdout,
+        stderr === 'capture' ? output : stderr,
+        ...(onMessage === undefined ? [] : (['ipc'] as const)),
+      ],
+      detached,
+      signal,
+      killSignal: 'SIGINT',
+    });
+  } finally {
+    closeSync(output);
+  }
+}
+
+async function supervise<Result>(
+  { child, ended }: Program,
+  folder: string,
+  { timeout, killOnExit = false, readResult = readServedResult<Result> }: ChildRunOptions<Result>,
+): Promise<ChildOutcome<Result>> {
+  let timedOut = false;
+  let cancelTimer = timeout?.clock.schedule(timeout.afterMs, () => {
+    timedOut = true;
+    child.kill('SIGINT');
+    cancelTimer = timeout.clock.schedule(STOP_GRACE_MS, () => child.kill('SIGKILL'));
+  });
+  const onExit = (): void => {
+    child.kill('SIGKILL');
+    attempt(() => rmSync(folder, { recursive: true, force: true }));
+  };
+  if (killOnExit) process.once('exit', onExit);
+  const end = await ended;
+  cancelTimer?.();
+  process.off('exit', onExit);
+
+  const output = await readTail(join(folder, CHILD_FILES.output));
+  let readError = '';
+  try {
+    const result = await readResult(folder);
+    if (result !== undefined) return { end, output, timedOut, result };
+  } catch (error) {
+    readError = errorMessage(error);
+  }
+  const thrown = await readFile(join(folder, CHILD_FILES.error), 'utf8').catch(() => undefined);
+  const detail = lastLinesOf(output) || readError;
+  const problem = thrown ?? `the run left no result (${describeEnd(end)})${detail && `: ${detail}`}`;
+  return { end, output, timedOut, problem: hideSecrets(problem) };
+}
+
+async function readServedResult<Result>(folder: string): Promise<Result | undefined> {
+  const file = join(folder, CHILD_FILES.result);
+  return existsSync(file) ? (deserialize(await readFile(file)) as Result) : undefined;
+}
+
+/** Returns '' if the file is gone, because something has cleaned the temporary folder. */
+async function readTail(path: string): Promise<string> {
+  const file = await open(path).catch(() => undefined);
+  if (file === undefined) return '';
+  try {
+    const { size } = await file.stat();
+    const length = Math.min(size, MAX_OUTPUT_BYTES);
+    const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
+    return buffer.toString();
+  } finally {
+    await file.close();
+  }
+}
+
+function lastLinesOf(output: string): string {
+  const lines = new LastLines();
+  for (const line of output.split(/\r\n?|\n/)) lines.add(line);
+  return lines.text;
+}

@@ -1,0 +1,48 @@
+// Runs a scenario file with `windtunnel run` in a child process, for commands that make many tries. Each
+// try gets fresh namespaces and leaks nothing into the next one, and a user can repeat it from its file.
+
+import { readdir, rename, rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock } from '../../runtime/clock.ts';
+import { readRun, RUN_FILE } from '../result/files.ts';
+import type { Run } from '../result/schema.ts';
+import { windtunnelProgram } from '../systems/members/windtunnel-program.ts';
+import { type ChildOutcome, startChildRun } from './child-run.ts';
+
+export interface RunFileOptions {
+  readonly seed: number;
+  /** Receives run.json, the report and the logs. It must exist and have no subfolder. */
+  readonly folder: string;
+  /** After this time the run is taken to hang, and is stopped. */
+  readonly timeoutMs: number;
+  readonly clock: Clock;
+  /** When it is aborted, the run ends as on Ctrl-C. */
+  readonly signal: AbortSignal;
+}
+
+/** Runs the file without traces, and prints nothing. */
+export function runScenarioFile(file: string, options: RunFileOptions): Promise<ChildOutcome<Run>> {
+  const { seed, folder, timeoutMs, clock, signal } = options;
+  const args = ['run', file, `--seed=${seed}`, '--traces=off', `--results=${folder}`];
+  return startChildRun({
+    command: [process.execPath, ...process.execArgv, windtunnelProgram(), ...args],
+    readResult: () => collectResult(folder),
+    // Otherwise each of hundreds of tries would add its summary to the CI job's.
+    env: { GITHUB_STEP_SUMMARY: '' },
+    stdout: 'ignore',
+    stderr: 'capture',
+    signal,
+    timeout: { clock, afterMs: timeoutMs },
+    killOnExit: true,
+  }).outcome;
+}
+
+/** The run writes into a new subfolder. Moves its files up into `folder`, and reads run.json. */
+async function collectResult(folder: string): Promise<Run> {
+  const inner = (await readdir(folder, { withFileTypes: true })).find((entry) => entry.isDirectory());
+  if (inner !== undefined) {
+    for (const name of await readdir(join(folder, inner.name))) await rename(join(folder, inner.name, name), join(folder, name));
+    await rmdir(join(folder, inner.name));
+  }
+  return readRun(join(folder, RUN_FILE));
+}

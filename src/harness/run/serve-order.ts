@@ -1,0 +1,47 @@
+// The child's side of child-run.ts.
+
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
+import { CHILD_FILES } from './child-run.ts';
+
+export interface ReceivedOrder {
+  readonly order: unknown;
+  /** The temporary folder that the parent's `readResult` gets. */
+  readonly folder: string;
+}
+
+/**
+ * Reads the parent's order. From now on, this process sends itself SIGINT when its parent is gone.
+ * Watching the parent keeps the event loop alive, so the caller must end with `process.exit`.
+ */
+export function receiveOrder(): ReceivedOrder {
+  const folder = known(process.argv.at(-1), 'the last argument is the temporary folder');
+  const order: unknown = deserialize(readFileSync(join(folder, CHILD_FILES.order)));
+  process.stdin.resume().once('end', () => {
+    // The parent can no longer remove the folder.
+    process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+    process.kill(process.pid, 'SIGINT');
+  });
+  return { order, folder };
+}
+
+/**
+ * Calls `work` with the parent's order, writes its result or its error for the parent, and exits.
+ * The signal is aborted when the parent interrupts the run or is gone.
+ * @param work resolves with plain data. Its first parameter has the type of the parent's order
+ */
+export async function serveOrder(work: (order: never, signal: AbortSignal) => Promise<object>): Promise<never> {
+  const interruption = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => interruption.abort(new Error('interrupted')));
+  const { order, folder } = receiveOrder();
+  try {
+    writeFileSync(join(folder, CHILD_FILES.result), serialize(await work(order as never, interruption.signal)));
+  } catch (error) {
+    writeFileSync(join(folder, CHILD_FILES.error), hideSecrets(errorMessage(error)));
+  }
+  process.exit(0);
+}
