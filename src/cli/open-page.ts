@@ -1,7 +1,7 @@
 // Shows a file in the user's browser.
 
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { startProgram } from '../runtime/program.ts';
 import { UsageError } from './command.ts';
 
 /** Programs that open a file with the user's preferred application. */
@@ -16,8 +16,8 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...str
  */
 export async function openPage(path: string): Promise<void> {
   const browser = process.env['BROWSER'];
-  const [program, ...args] = browser ? [browser] : (OPENERS[process.platform] ?? ['xdg-open']);
-  const child = spawn(program, [...args, path], { stdio: 'ignore', detached: true });
+  const opener = browser ? [browser] : (OPENERS[process.platform] ?? ['xdg-open']);
+  const { child } = startProgram([...opener, path], { stdio: 'ignore', detached: true });
   await once(child, 'spawn').catch((error: Error) => {
     throw new UsageError(`cannot open a browser (${error.message}): set BROWSER to one, or open ${path} yourself`);
   });

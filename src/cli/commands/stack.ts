@@ -1,7 +1,5 @@
 // `windtunnel stack`: Prometheus, Grafana and Jaeger with our dashboards, for any system.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { dirname, join, resolve } from 'node:path';
 import { COMPOSE_FILE, writeStack } from '../../harness/observe/stack/stack-files.ts';
 import {
@@ -17,15 +15,17 @@ import {
   writeStackNote,
 } from '../../harness/observe/stack/stack.ts';
 import { composeProgram } from '../../harness/systems/compose/compose-program.ts';
-import { sleep, systemClock } from '../../runtime/clock.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { describeEnd, startProgram } from '../../runtime/program.ts';
+import { poll } from '../../runtime/wait.ts';
 import { type CommandDefinition, UsageError, wholeNumber } from '../command.ts';
 import { shortPath } from '../folders.ts';
 
 const ACTIONS = ['up', 'write', 'status', 'down'];
-/** How long the programs may need to answer after their containers have started. */
-const PATIENCE_MS = 90_000;
+/** How long the programs may need to respond after their containers have started. */
+const READY_TIMEOUT_MS = 90_000;
 const UP = 'npx --no-install windtunnel stack up';
 
 export const stack: CommandDefinition = {
@@ -86,20 +86,17 @@ async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   const program = composeProgram();
   const file = join(folder, COMPOSE_FILE);
   if (program === undefined) throw new StackError(`Docker Compose is not installed, so ${file} cannot be run here`);
-  const [name, ...first] = program;
-  const child = spawn(name, [...first, '-f', file, ...args], { stdio: ['ignore', 2, 2] });
-  const [code, signal] = (await once(child, 'close')) as [number | null, string | null];
-  if (code !== 0)
-    throw new StackError(`'${[...program, ...args].join(' ')}' failed for ${file} with ${signal ?? `exit code ${code}`}`);
+  const end = await startProgram([...program, '-f', file, ...args], { stdio: ['ignore', 2, 2] }).ended;
+  if (end.code !== 0) throw new StackError(`'${[...program, ...args].join(' ')}' failed for ${file} with ${describeEnd(end)}`);
 }
 
+/** Resolves with the programs that respond, as soon as all do or the time is over. */
 async function whenReady(chosen: Stack): Promise<Answering> {
-  const untilMs = systemClock.now() + PATIENCE_MS;
-  for (;;) {
+  const ready = await poll(systemClock, { intervalMs: 250, timeoutMs: READY_TIMEOUT_MS }, async () => {
     const answers = await answering(chosen);
-    if (Object.values(answers).every(Boolean) || systemClock.now() > untilMs) return answers;
-    await sleep(systemClock, 250);
-  }
+    return Object.values(answers).every(Boolean) && answers;
+  });
+  return ready ?? answering(chosen);
 }
 
 function printStatus(chosen: Stack, answers: Answering): number {

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isAbandoned } from '../../runtime/temporary-folder.ts';
-import { runProgram, TreeError } from './run-program.ts';
+import { runInTree, TreeError, type TreeProgramOptions } from './run-in-tree.ts';
 
 export interface CheckOut {
   /** Root of the source checkout, which is not modified. */
@@ -28,9 +28,9 @@ export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): P
   await removeAbandoned(repository, signal);
   const committed = await ask(['rev-parse', `${commit}^{tree}`], inRepository);
   const content = withChanges ? await snapshot(what) : committed;
-  await runProgram('git', [...GIT, 'worktree', 'add', '--detach', '--no-checkout', '--quiet', tree, commit], inRepository);
+  await runInTree('git', [...GIT, 'worktree', 'add', '--detach', '--no-checkout', '--quiet', tree, commit], inRepository);
   cleanup.defer(() => removeTree(repository, tree));
-  await runProgram('git', [...GIT, 'read-tree', '--reset', '-u', content], { cwd: tree, signal });
+  await runInTree('git', [...GIT, 'read-tree', '--reset', '-u', content], { cwd: tree, signal });
   let isChanged = content !== committed;
   for (const submodule of await submodulesOf(content, tree, signal)) {
     const own = join(repository, submodule.path);
@@ -45,7 +45,7 @@ export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): P
 
 /** Also handles the partial worktree that git leaves when a second Ctrl-C kills it. */
 async function removeTree(repository: string, tree: string): Promise<void> {
-  const remove = () => runProgram('git', ['worktree', 'remove', '--force', tree], { cwd: repository });
+  const remove = () => runInTree('git', ['worktree', 'remove', '--force', tree], { cwd: repository });
   await remove().catch(async () => {
     await rm(tree, { recursive: true, force: true });
     await remove();
@@ -57,7 +57,7 @@ async function removeAbandoned(repository: string, signal: AbortSignal): Promise
   const listed = await ask(['worktree', 'list', '--porcelain'], { cwd: repository, signal });
   for (const [, tree = ''] of listed.matchAll(/^worktree (.*)$/gm))
     if (tree.split(/[\\/]/).some(isAbandoned) && !existsSync(tree))
-      await runProgram('git', ['worktree', 'remove', '--force', tree], { cwd: repository, signal });
+      await runInTree('git', ['worktree', 'remove', '--force', tree], { cwd: repository, signal });
 }
 
 /** Writes the working tree, new files included, as a git tree object. The index stays as it is. */
@@ -69,7 +69,7 @@ async function snapshot({ repository, tree, signal }: CheckOut): Promise<string>
   await cp(usual, index, { preserveTimestamps: true }).catch(() => {});
   const options = { cwd: repository, signal, environment: { GIT_INDEX_FILE: index } };
   try {
-    await runProgram('git', [...GIT, 'add', '--all', '--', '.', RESULTS], options);
+    await runInTree('git', [...GIT, 'add', '--all', '--', '.', RESULTS], options);
     return await ask(['write-tree'], options);
   } finally {
     await rm(index, { force: true });
@@ -98,6 +98,6 @@ async function fetchMissing(submodule: string, commit: string, signal: AbortSign
   });
 }
 
-async function ask(args: readonly string[], options: Parameters<typeof runProgram>[2]): Promise<string> {
-  return (await runProgram('git', args, options)).trim();
+async function ask(args: readonly string[], options: TreeProgramOptions): Promise<string> {
+  return (await runInTree('git', args, options)).trim();
 }

@@ -10,7 +10,7 @@ import { type Contest, ContestError, type Metric, type Pair } from './contest.ts
 import { type Side, SIDES } from './duet.ts';
 import { type CommandOptions, NoFiguresError, runCommand } from './run-command.ts';
 import { leastChangeFor, type Threshold } from './thresholds.ts';
-import { TreeError } from './run-program.ts';
+import { TreeError } from './run-in-tree.ts';
 
 /** Limit for one run of a command, if the gate has no budget of the user's. */
 const LIMIT_MS = 3_600_000;

@@ -1,11 +1,8 @@
 // Pins processes to cores. Both sides of a duet share one, so neither has the better core.
 
-import { execFile, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { promisify } from 'node:util';
 import { attempt } from '../../runtime/attempt.ts';
-
-const run = promisify(execFile);
+import { type CommandLine, runProgram, runProgramSync } from '../../runtime/program.ts';
 
 /** Cores that this process may use and can pin others to; empty without Linux or taskset. */
 export function pinnableCores(): number[] {
@@ -13,7 +10,7 @@ export function pinnableCores(): number[] {
   if (status === undefined) return [];
   const cores = coresOf(/^Cpus_allowed_list:\s*(\S+)/m.exec(status)?.[1] ?? '');
   const [first] = cores;
-  if (first === undefined || spawnSync('taskset', ['-c', String(first), 'true']).status !== 0) return [];
+  if (first === undefined || attempt(() => runProgramSync(pinned(first, ['true']))) === undefined) return [];
   return cores;
 }
 
@@ -26,16 +23,16 @@ export function coresOf(list: string): number[] {
   });
 }
 
-/** Command and arguments that run a program on a core, or anywhere if `core` is undefined. */
-export function pinned(core: number | undefined, program: string, args: readonly string[]): [string, readonly string[]] {
-  return core === undefined ? [program, args] : ['taskset', ['-c', String(core), program, ...args]];
+/** Returns a command line that runs `command` on one core, or on any core if `core` is undefined. */
+export function pinned(core: number | undefined, command: CommandLine): CommandLine {
+  return core === undefined ? command : ['taskset', '-c', String(core), ...command];
 }
 
 /** Moves a process, its threads and descendants. Resolves with the reason if that fails. */
 export async function moveToCore(pid: number, core: number): Promise<string | undefined> {
   try {
     // A descendant may end meanwhile, which does not matter.
-    const [own, ...below] = processTree(pid).map((each) => run('taskset', ['-a', '-c', '-p', String(core), String(each)]));
+    const [own, ...below] = processTree(pid).map((each) => runProgram(['taskset', '-a', '-c', '-p', String(core), String(each)]));
     await Promise.all([own, Promise.allSettled(below)]);
     return undefined;
   } catch (error) {
@@ -43,7 +40,7 @@ export async function moveToCore(pid: number, core: number): Promise<string | un
   }
 }
 
-/** Process ids, the given one first. */
+/** Returns `pid`, followed by the ids of its descendants. */
 export function processTree(pid: number): number[] {
   return [pid, ...childrenOf(pid).flatMap(processTree)];
 }
@@ -59,7 +56,7 @@ function childrenOf(pid: number): number[] {
   );
 }
 
-/** Empty for a process or thread that has ended. */
+/** Returns an empty list for a process or thread that has ended. */
 function orNone(read: () => string[]): string[] {
   return attempt(read) ?? [];
 }

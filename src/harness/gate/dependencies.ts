@@ -5,10 +5,11 @@ import { existsSync } from 'node:fs';
 import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
 import { delimiter, dirname, join, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { ProgramError } from '../../runtime/program.ts';
 import { copyFolder, isWithin } from './copy-folder.ts';
 import { type Manifest, manifestOf, manifestsBelow, readOptionalFile } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
-import { runProgram, TreeError } from './run-program.ts';
+import { runInTree, TreeError } from './run-in-tree.ts';
 
 interface Manager {
   readonly name: string;
@@ -160,9 +161,10 @@ async function install({ name, install: args }: Manager, folder: string, install
     SKIP_INSTALL_SIMPLE_GIT_HOOKS: '1',
   };
   try {
-    await runProgram(name, args, { cwd: folder, signal, environment });
+    await runInTree(name, args, { cwd: folder, signal, environment });
   } catch (error) {
-    if ((error as { cause?: { code?: unknown } }).cause?.code !== 'ENOENT') throw error;
+    const { cause } = error as Error;
+    if (!(cause instanceof ProgramError) || cause.end.startError?.code !== 'ENOENT') throw error;
     throw new TreeError(
       `the dependencies of a commit must be installed with ${name}, and there is no ${name} on the PATH: install it first`,
       { cause: error },

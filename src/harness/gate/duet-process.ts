@@ -1,9 +1,9 @@
 // The gate's end of the channel to a process that runs benchmarks (duet-program.ts).
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Clock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
+import { describeEnd, type Program, startProgram } from '../../runtime/program.ts';
 import { NODE_FLAGS } from '../benchmarks/micro/load.ts';
 import { moveToCore, pinned } from './cores.ts';
 import { ContestError } from './contest.ts';
@@ -32,48 +32,43 @@ const CLOSE_LIMIT_MS = 5_000;
 
 export class DuetProcess {
   readonly #options: DuetProcessOptions;
-  readonly #child: ChildProcess;
+  readonly #child: Program['child'];
   readonly #exited: Promise<void>;
-  #outputTail = '';
   #pending: PromiseWithResolvers<DuetAnswer> | undefined;
   #end: DuetError | undefined;
 
   constructor(options: DuetProcessOptions) {
     this.#options = options;
-    const program = fileURLToPath(entryPoint(new URL('./duet-program.ts', import.meta.url), import.meta.url));
-    const [command, args] = pinned(options.core, process.execPath, [
+    const source = fileURLToPath(entryPoint(new URL('./duet-program.ts', import.meta.url), import.meta.url));
+    const command = pinned(options.core, [
+      process.execPath,
       ...NODE_FLAGS,
-      program,
+      source,
       options.folder,
       ...(options.checkout === undefined ? [] : [options.checkout]),
     ]);
-    this.#child = spawn(command, args, {
+    const program = startProgram(command, {
       cwd: options.folder,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       // Ctrl-C in a terminal reaches the whole process group, and the suite must be closed first.
       detached: true,
     });
+    this.#child = program.child;
     this.#child.on('message', (answer) => this.#settle((pending) => pending.resolve(answer as DuetAnswer)));
-    this.#child.stderr?.on('data', (bytes: Buffer) => {
-      this.#outputTail = `${this.#outputTail}${bytes.toString()}`.slice(-2_000);
-    });
-    this.#exited = new Promise((settle) => {
-      const end = (how: string) => {
-        this.#end = new DuetError(`the process of ${options.side} ${how}${this.#outputTail && `: ${this.#outputTail.trim()}`}`);
-        this.#settle((pending) => pending.reject(this.#end));
-        settle();
-      };
-      this.#child.once('error', (error) => end(`could not be started: ${error.message}`));
-      this.#child.once('close', (code, signal) => end(`ended (${signal ?? `exit code ${code}`})`));
+    this.#exited = program.ended.then((end) => {
+      const how = end.startError === undefined ? `ended (${describeEnd(end)})` : describeEnd(end);
+      const stderr = program.stderrTail();
+      this.#end = new DuetError(`the process of ${options.side} ${how}${stderr && `: ${stderr}`}`);
+      this.#settle((pending) => pending.reject(this.#end));
     });
   }
 
-  /** Whether the process can be asked. After a question that it did not answer, it cannot. */
+  /** Whether the process can take a command. False after it has ended or has left a command unanswered. */
   get isAlive(): boolean {
     return this.#end === undefined && this.#pending === undefined;
   }
 
-  /** Asks one question at a time. @throws DuetError, or the signal's reason */
+  /** Sends a command and waits for the answer. Calls must not overlap. @throws DuetError, or the signal's reason */
   async ask<T extends DuetAnswer['is']>(command: DuetCommand, ...expected: T[]): Promise<Extract<DuetAnswer, { is: T }>> {
     const { signal, side } = this.#options;
     signal.throwIfAborted();

@@ -212,7 +212,7 @@ test('what a neighbour takes from the core is in no sample', async () => {
     return sum / 60;
   };
   const alone = await meanOfSamples();
-  const [command, args] = pinned(around.core, 'sh', ['-c', 'while :; do :; done']);
+  const [command = '', ...args] = pinned(around.core, ['sh', '-c', 'while :; do :; done']);
   const neighbour = spawn(command, args, { stdio: 'ignore' });
   try {
     // The neighbour has half of the core, so by the clock samples would take twice as long.
@@ -261,6 +261,6 @@ test('cores are read as Linux writes them', () => {
   expect(coresOf('0-3,8')).toEqual([0, 1, 2, 3, 8]);
   expect(coresOf('5')).toEqual([5]);
   expect(coresOf('')).toEqual([]);
-  expect(pinned(undefined, 'node', ['x'])).toEqual(['node', ['x']]);
-  expect(pinned(2, 'node', ['x'])).toEqual(['taskset', ['-c', '2', 'node', 'x']]);
+  expect(pinned(undefined, ['node', 'x'])).toEqual(['node', 'x']);
+  expect(pinned(2, ['node', 'x'])).toEqual(['taskset', '-c', '2', 'node', 'x']);
 });

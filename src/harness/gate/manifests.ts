@@ -3,7 +3,7 @@
 import { dirname, join } from 'node:path';
 import { jsonObjectIn } from '../../runtime/attempt.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
-import { runProgram } from './run-program.ts';
+import { runInTree } from './run-in-tree.ts';
 
 export type Manifest = Readonly<Record<string, unknown>>;
 
@@ -14,7 +14,7 @@ export async function manifestOf(folder: string): Promise<Manifest> {
 
 /** Folders of the package.json files that git tracks, relative to `folder`. */
 export async function manifestsBelow(folder: string, signal: AbortSignal): Promise<string[]> {
-  const listed = await runProgram('git', ['ls-files', '-z', '--', 'package.json', '*/package.json'], { cwd: folder, signal });
+  const listed = await runInTree('git', ['ls-files', '-z', '--', 'package.json', '*/package.json'], { cwd: folder, signal });
   const files = listed.split('\0').filter((file) => file !== '' && !file.includes('node_modules/'));
   return files.map((file) => (dirname(file) === '.' ? '' : dirname(file)));
 }

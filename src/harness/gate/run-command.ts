@@ -1,19 +1,19 @@
 // Runs the command of another benchmark runner in one tree, and reads its figures.
 
-import { spawn } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { attempt } from '../../runtime/attempt.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
+import { describeEnd, startProgram } from '../../runtime/program.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
 import { type Figures, formatAdvice, MAX_OUTPUT_BYTES, readFigures } from '../benchmarks/formats/figures.ts';
 import { ResultError } from '../result/error.ts';
 import { ContestError } from './contest.ts';
 import type { Tree } from './trees.ts';
 
-/** Stands for the file that a command writes its figures to. */
+/** Placeholder for the file that a command writes its figures to. */
 const OUTPUT = '{output}';
 const OUTPUT_TAIL_LENGTH = 2_000;
 const NOT_FOUND = 127;
@@ -71,7 +71,7 @@ async function written(path: string): Promise<string> {
   return readSavedText(path);
 }
 
-/** Closes two ways by which both sides would run the same code. */
+/** Returns the command's environment, changed so that cargo and Python do not run the same code on both sides. */
 function environmentOf(project: string): NodeJS.ProcessEnv {
   // With one target folder, cargo takes the build of one side for that of the other.
   const { CARGO_TARGET_DIR: _, CARGO_BUILD_TARGET_DIR: __, ...environment } = process.env;
@@ -84,14 +84,15 @@ function environmentOf(project: string): NodeJS.ProcessEnv {
 /** Resolves with the standard output. Leaves no process of the command's group. */
 async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, clock, signal }: CommandOptions): Promise<string> {
   signal.throwIfAborted();
-  const child = spawn('sh', ['-c', WATCHED, 'sh', line], {
+  const program = startProgram(['sh', '-c', WATCHED, 'sh', line], {
     cwd: tree.project,
     env,
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     detached: true,
   });
+  const { child } = program;
   const chunks: Buffer[] = [];
-  let [bytes, errors] = [0, ''];
+  let bytes = 0;
   let problem: string | undefined;
   const kill = () => void attempt(() => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL'));
   const stop = (why: string) => {
@@ -105,20 +106,20 @@ async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, cl
     if (bytes > MAX_OUTPUT_BYTES) stop(`printed more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
     else chunks.push(chunk);
   });
-  child.stderr?.on('data', (chunk: Buffer) => (errors = `${errors}${chunk.toString()}`.slice(-OUTPUT_TAIL_LENGTH)));
   child.once('exit', kill);
-  child.once('error', (error) => stop(`could not be started (${error.message})`));
   const onAbort = () => stop('was interrupted');
   signal.addEventListener('abort', onAbort, { once: true });
   const cancel = clock.schedule(limitMs, () => stop(`did not end within ${formatDuration(limitMs)}, which --budget sets`));
-  const end = await new Promise<number | string | null>((resolve) => child.once('close', (code, name) => resolve(code ?? name)));
+  const end = await program.ended;
+  if (end.startError !== undefined) problem ??= `could not be started (${end.startError.message})`;
   cancel();
   signal.removeEventListener('abort', onAbort);
   signal.throwIfAborted();
   const printed = Buffer.concat(chunks).toString();
-  if (problem === undefined && end === 0) return printed;
-  const outputTail = `${printed.slice(-OUTPUT_TAIL_LENGTH).trim()}\n${errors}`.trim().slice(-OUTPUT_TAIL_LENGTH);
-  const advice = end === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
-  const how = problem ?? `ended with ${typeof end === 'number' ? 'exit code ' : ''}${end}${advice}`;
+  if (problem === undefined && end.code === 0) return printed;
+  const outputTail = `${printed.slice(-OUTPUT_TAIL_LENGTH).trim()}\n${program.stderrTail()}`.trim().slice(-OUTPUT_TAIL_LENGTH);
+  const advice =
+    end.code === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
+  const how = problem ?? `ended with ${describeEnd(end)}${advice}`;
   throw new ContestError(`it ${how}${outputTail && `: ${outputTail}`}`);
 }

@@ -6,7 +6,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import { git } from '../result/environment.ts';
 import { checkOut } from './check-out.ts';
 import { provideDependencies } from './dependencies.ts';
-import { runProgram, TreeError } from './run-program.ts';
+import { runInTree, TreeError } from './run-in-tree.ts';
 
 export interface Tree {
   readonly folder: string;
@@ -67,7 +67,7 @@ async function build(command: string, side: string, { project, commit }: Tree, o
   const where = `${side} (${commit.slice(0, 7)})`;
   onStep(`${command}, in ${where}`);
   const [shell, flag] = process.platform === 'win32' ? ['cmd', '/c'] : ['sh', '-c'];
-  await runProgram(shell, [flag, command], { cwd: project, signal }).catch((error: unknown) => {
+  await runInTree(shell, [flag, command], { cwd: project, signal }).catch((error: unknown) => {
     signal.throwIfAborted();
     throw new TreeError(`--prepare failed in ${where}: ${(error as Error).message}`, { cause: error });
   });

@@ -1,7 +1,6 @@
 // Records gates with a known ground truth: of the same code, alone and beside a busy neighbour, and
 // of code that was slowed down by a known share. The benchmarks to slow down are chosen at random.
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { entryPoint } from '../../runtime/entry-point.ts';
+import { type Program, startProgram } from '../../runtime/program.ts';
 import { Random } from '../../runtime/random.ts';
 import { RULE } from '../benchmarks/compare/gate-validation.ts';
 import { readChecked } from '../result/checked-json.ts';
@@ -62,7 +62,7 @@ export interface ValidationOptions {
   readonly onGate: (soFar: Validation) => Promise<void>;
 }
 
-/** Resolves with what was recorded, maybe nothing. @throws TreeError or DuetError at the start */
+/** Resolves with the recorded gates, which may be none. @throws TreeError or DuetError at the start */
 export async function validateGate(options: ValidationOptions): Promise<Validation> {
   const { clock, signal, seed, onStep } = options;
   const startedAt = new Date(clock.wallTime()).toISOString();
@@ -99,7 +99,7 @@ export async function validateGate(options: ValidationOptions): Promise<Validati
   return validation;
 }
 
-/** Undefined if time ran out or the signal aborted: a partial gate would count as undecided. */
+/** Returns undefined if time ran out or the signal was aborted, because a partial gate would count as undecided. */
 async function recordWholeGate(
   condition: Condition,
   random: Random,
@@ -173,18 +173,14 @@ function rounded({ base, head }: DuetSamples): { base: number[]; head: number[] 
   return { base: round(base), head: round(head) };
 }
 
-function startNeighbour(core: number | undefined): ChildProcess {
-  const program = fileURLToPath(entryPoint(new URL('./neighbour-program.ts', import.meta.url), import.meta.url));
-  const [command, args] = pinned(core, process.execPath, [program]);
-  return spawn(command, args, { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], detached: true });
+function startNeighbour(core: number | undefined): Program {
+  const source = fileURLToPath(entryPoint(new URL('./neighbour-program.ts', import.meta.url), import.meta.url));
+  return startProgram(pinned(core, [process.execPath, source]), { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], detached: true });
 }
 
-async function stop(neighbour: ChildProcess): Promise<void> {
-  if (neighbour.exitCode !== null || neighbour.signalCode !== null) return;
-  const { promise, resolve } = Promise.withResolvers<void>();
-  neighbour.once('exit', () => resolve());
-  neighbour.kill('SIGKILL');
-  await promise;
+async function stop({ child, ended }: Program): Promise<void> {
+  child.kill('SIGKILL');
+  await ended;
 }
 
 /**

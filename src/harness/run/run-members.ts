@@ -1,7 +1,8 @@
 // Watches the members during a run: what they use, what they send and log, and their profiles.
 
 import { join } from 'node:path';
-import { type Clock, every, sleep } from '../../runtime/clock.ts';
+import { type Clock, every } from '../../runtime/clock.ts';
+import { poll } from '../../runtime/wait.ts';
 import { logPatternsOf } from '../observe/logs/log-patterns.ts';
 import type { Family } from '../observe/metrics/exposition.ts';
 import { type MemberSeries, readMemberSeries } from '../observe/metrics/member-metrics.ts';
@@ -38,7 +39,7 @@ export interface WatchedLoad {
   readonly isWarmingUp: () => boolean;
 }
 
-/** Longer than the interval at which members are told to send. */
+/** Time to wait for the members' last metrics. It exceeds the interval at which they are told to send. */
 const LAST_METRICS_MS = 2_500;
 const POLL_INTERVAL_MS = 50;
 
@@ -116,12 +117,12 @@ export class RunMembers {
     if (job !== HARNESS_JOB) this.#resources?.reported(instance, atMs, 'families' in answer ? answer.families : undefined);
   }
 
-  /** What the members use, for Prometheus. */
+  /** Returns the members' resource usage, for Prometheus. */
   families(): Family[] {
     return this.#resources?.families() ?? [];
   }
 
-  /** Call it when the load has ended. */
+  /** Must be called when the load has ended. */
   async end(): Promise<void> {
     const { clock, signal } = this.#options;
     const toWallMs = clock.wallTime();
@@ -130,8 +131,12 @@ export class RunMembers {
     if (this.#profiler !== undefined) this.#profiles = this.#profiler.finish({ fromWallMs, toWallMs });
     if (!askedFor(this.#scenario).metrics) return;
     // A threshold on a counter needs each process's value from after the last request.
-    while (this.#signals.behind(toWallMs).length > 0 && clock.wallTime() < toWallMs + LAST_METRICS_MS && !signal.aborted)
-      await sleep(clock, POLL_INTERVAL_MS);
+    const timeoutMs = toWallMs + LAST_METRICS_MS - clock.wallTime();
+    await poll(
+      clock,
+      { intervalMs: POLL_INTERVAL_MS, timeoutMs },
+      () => signal.aborted || this.#signals.behind(toWallMs).length === 0,
+    );
     const answer = { problem: 'one of its processes sent no metrics after the load' };
     for (const member of this.#signals.behind(toWallMs))
       this.#load?.metrics.pushed(this.#targetOf(member), { atMs: clock.wallTime(), answer });

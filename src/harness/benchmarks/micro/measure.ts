@@ -6,6 +6,7 @@
 import { Bench, type Task } from 'tinybench';
 import { getHeapStatistics } from 'node:v8';
 import type { Clock } from '../../../runtime/clock.ts';
+import { abortable } from '../../../runtime/wait.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 import { batchOf, calibrate, emptySink } from './batch.ts';
 import type { Benchmark } from './benchmark.ts';
@@ -33,20 +34,17 @@ export interface MeasureOptions {
   readonly signal: AbortSignal;
 }
 
-/** A failure is a result with status 'failed'. Undefined when the signal is aborted. */
+/** A failure is a result with status 'failed'. Resolves with undefined if the signal is aborted. */
 export async function measure(id: string, benchmark: Benchmark, options: MeasureOptions): Promise<Microbenchmark | undefined> {
   const { clock, signal, timeLimitMs } = options;
-  // Also stops tinybench's loop, which would otherwise go on beside the next benchmark.
+  // This controller also stops tinybench's loop, which would otherwise go on beside the next benchmark.
   const stop = new AbortController();
   const onAbort = () => stop.abort(signal.reason);
   signal.addEventListener('abort', onAbort, { once: true });
   const cancel = clock.schedule(timeLimitMs, () => stop.abort(new Error(`not finished after ${timeLimitMs} ms`)));
   try {
     if (signal.aborted) return undefined;
-    const stopped = new Promise<never>((_, reject) => {
-      stop.signal.addEventListener('abort', () => reject(stop.signal.reason as Error), { once: true });
-    });
-    return await Promise.race([measureUntil(id, benchmark, options, stop.signal), stopped]);
+    return await abortable(measureUntil(id, benchmark, options, stop.signal), stop.signal);
   } catch (error) {
     return signal.aborted ? undefined : failed(id, error);
   } finally {

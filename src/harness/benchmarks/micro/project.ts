@@ -1,10 +1,9 @@
 // Measures all benchmarks of a project: suites in this process, and each other file in its own.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { systemClock } from '../../../runtime/clock.ts';
+import { type Cancel, systemClock } from '../../../runtime/clock.ts';
 import { entryPoint } from '../../../runtime/entry-point.ts';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 import { discoverSuites, type Skipped } from './discover.ts';
 import type { FileJob, FileNews } from './file-program.ts';
@@ -16,7 +15,7 @@ import { serveVitest } from './runners/vitest-servers.ts';
 
 const PROGRAM = fileURLToPath(entryPoint(new URL('./file-program.ts', import.meta.url), import.meta.url));
 
-/** How long a file may take between two benchmarks, beside their own time. */
+/** Time that a file may take between two benchmarks, in addition to the time for measuring them. */
 const SILENCE_MS = 60_000;
 
 export interface ProjectOptions extends MicroOptions {
@@ -27,7 +26,7 @@ export interface ProjectOptions extends MicroOptions {
 }
 
 export interface MeasuredProject {
-  /** Also has an entry for each file that is broken. */
+  /** The results include a failed entry for each broken file. */
   readonly results: Microbenchmark[];
   readonly skipped: readonly Skipped[];
   readonly suites: readonly string[];
@@ -93,41 +92,38 @@ async function measureFile(project: string, file: string, listing: Listing, opti
   return [...results, ...missing.map((id) => failed(id, error ?? `${file} did not come to it when it ran again`))];
 }
 
-/** Resolves with the reason if the job fails. No process is left then. */
-async function runJob(job: FileJob, { signal, timeBudgetMs }: ProjectOptions, onNews: (news: FileNews) => void) {
+/** Runs the job in a child process. Resolves when that has ended, with the reason if the job failed. */
+async function runJob(
+  job: FileJob,
+  { signal, timeBudgetMs }: ProjectOptions,
+  onNews: (news: FileNews) => void,
+): Promise<string | undefined> {
   if (signal.aborted) return undefined;
-  const child = spawn(process.execPath, [...NODE_FLAGS, PROGRAM], {
+  const program = startProgram([process.execPath, ...NODE_FLAGS, PROGRAM], {
     cwd: job.project,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     detached: true,
+    signal,
+    killSignal: 'SIGKILL',
   });
+  const { child } = program;
   const limitMs = SILENCE_MS + 20 * timeBudgetMs;
   let outcome = undefined as { readonly error?: string } | undefined;
-  let outputTail = '';
-  const stop = (error?: string) => {
-    outcome ??= error === undefined ? {} : { error };
-    child.kill('SIGKILL');
-  };
-  const watch = () => systemClock.schedule(limitMs, () => stop(`${job.file} did not go on within ${limitMs} ms`));
-  const onAbort = () => stop();
-  let cancel = watch();
-  signal.addEventListener('abort', onAbort);
-  child.stderr?.on('data', (bytes: Buffer) => (outputTail = `${outputTail}${bytes.toString()}`.slice(-2_000)));
+  const startTimer = (): Cancel =>
+    systemClock.schedule(limitMs, () => {
+      outcome ??= { error: `${job.file} did not go on within ${limitMs} ms` };
+      child.kill('SIGKILL');
+    });
+  let cancelTimer = startTimer();
   child.on('message', (news: FileNews) => {
-    cancel();
-    cancel = watch();
+    cancelTimer();
+    cancelTimer = startTimer();
     if (news.is === 'failed' || news.is === 'ended') outcome = news.is === 'failed' ? news : {};
     else onNews(news);
   });
   child.send(job, () => {});
-  try {
-    const [[code, by]] = await Promise.all([once(child, 'exit'), once(child, 'disconnect')]);
-    return outcome === undefined
-      ? `${job.file} ended its process (${by ?? `exit code ${code}`}) ${outputTail}`.trim()
-      : outcome.error;
-  } finally {
-    cancel();
-    signal.removeEventListener('abort', onAbort);
-    child.stderr?.destroy();
-  }
+  const end = await program.ended;
+  cancelTimer();
+  if (outcome !== undefined || signal.aborted) return outcome?.error;
+  return `${job.file} ended its process (${describeEnd(end)}) ${program.stderrTail()}`.trim();
 }

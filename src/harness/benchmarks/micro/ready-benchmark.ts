@@ -1,12 +1,12 @@
 // A benchmark that is ready to be measured.
 
-import { spawn } from 'node:child_process';
+import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Benchmark, Counts, ProcessBenchmark } from './benchmark.ts';
 
 export interface SelfTimed {
   /**
-   * Makes so many calls, and returns the milliseconds that count. For a benchmark with hooks around
-   * each call, or one that states its own time. `operation` is then never called alone.
+   * Calls the operation `calls` times, and returns the measured milliseconds. A benchmark has this if it has
+   * hooks around each call, or reports its own time. `operation` is then never called directly.
    */
   readonly timeCalls?: (calls: number) => Promise<number>;
 }
@@ -71,22 +71,14 @@ async function refuseRunner(benchmark: ProcessBenchmark): Promise<void> {
 }
 
 /** Resolves with exit code 0. @throws Error with the command and the end of its standard error */
-function runCommand({ command, environment }: ProcessBenchmark, onOutput?: (text: string) => void): Promise<number> {
-  const [program, ...args] = command;
-  const { promise, resolve, reject } = Promise.withResolvers<number>();
-  const child = spawn(program, args, {
+async function runCommand({ command, environment }: ProcessBenchmark, onOutput?: (text: string) => void): Promise<number> {
+  const program = startProgram(command, {
     stdio: ['ignore', onOutput ? 'pipe' : 'ignore', 'pipe'],
     env: { ...process.env, ...environment },
   });
-  if (onOutput) child.stdout?.setEncoding('utf8').on('data', onOutput);
-  let outputTail = '';
-  child.stderr?.on('data', (bytes: Buffer) => {
-    outputTail = `${outputTail}${bytes.toString()}`.slice(-OUTPUT_TAIL_LENGTH);
-  });
-  child.once('error', (error) => reject(new Error(`'${command.join(' ')}' cannot be started: ${error.message}`)));
-  child.once('close', (code, signal) => {
-    if (code === 0) resolve(code);
-    else reject(new Error(`'${command.join(' ')}' ended with ${signal ?? `exit code ${code}`}: ${outputTail.trim()}`));
-  });
-  return promise;
+  if (onOutput) program.child.stdout?.setEncoding('utf8').on('data', onOutput);
+  const end = await program.ended;
+  if (end.code === 0) return end.code;
+  if (end.startError !== undefined) throw new Error(`'${command.join(' ')}' cannot be started: ${end.startError.message}`);
+  throw new Error(`'${command.join(' ')}' ended with ${describeEnd(end)}: ${program.stderrTail()}`);
 }

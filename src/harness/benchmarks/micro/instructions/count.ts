@@ -1,14 +1,13 @@
 // Counts the instructions of a synchronous benchmark, in a fresh process under valgrind's callgrind.
 
-import { execFile, spawn } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { entryPoint } from '../../../../runtime/entry-point.ts';
 import { ExpectedError } from '../../../../runtime/exit-code.ts';
+import { describeEnd, runProgram, startProgram } from '../../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { NODE_FLAGS } from '../load.ts';
 import {
@@ -25,10 +24,10 @@ export class MissingValgrindError extends ExpectedError {
   override readonly name = 'MissingValgrindError';
 }
 
-/** Such as '3.19.0'. Undefined if valgrind or its callgrind does not run. */
+/** Returns a version such as '3.19.0', or undefined if valgrind or its callgrind does not run. */
 export async function valgrindVersion(): Promise<string | undefined> {
-  const asked = await promisify(execFile)('valgrind', ['--tool=callgrind', '--version']).catch(() => undefined);
-  return asked?.stdout.trim().replace(/^valgrind-/, '');
+  const printed = await runProgram(['valgrind', '--tool=callgrind', '--version']).catch(() => undefined);
+  return printed?.trim().replace(/^valgrind-/, '');
 }
 
 /** Resolves with the version. @throws MissingValgrindError */
@@ -49,7 +48,7 @@ export function countingLanes(): number {
 }
 
 export interface CountOptions {
-  /** Above 0. Seeds `Math.random` and the hashes of strings and objects. */
+  /** A number above 0 that seeds `Math.random` and the hashes of strings and objects. */
   readonly seed: number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -57,8 +56,6 @@ export interface CountOptions {
 
 /** Programs run some fifty times slower under callgrind. */
 const COUNT_LIMIT_MS = 900_000;
-
-const OUTPUT_TAIL_LENGTH = 2_000;
 
 /** No process is left when the promise settles. @throws the signal's reason */
 export async function countInstructions(
@@ -69,45 +66,33 @@ export async function countInstructions(
   await using cleanup = new AsyncDisposableStack();
   const folder = makeTemporaryFolder('count');
   cleanup.defer(() => rm(folder, { recursive: true, force: true }));
-  const child = spawn('valgrind', valgrindArgs({ ...benchmark, folder }, seed), {
+  const valgrind = startProgram(['valgrind', ...valgrindArgs({ ...benchmark, folder }, seed)], {
     cwd: benchmark.project,
-    stdio: ['ignore', 'ignore', 'pipe'],
+    signal,
+    killSignal: 'SIGKILL',
   });
-  let outputTail = '';
-  child.stderr.on('data', (bytes: Buffer) => {
-    outputTail = `${outputTail}${bytes.toString()}`.slice(-OUTPUT_TAIL_LENGTH);
-  });
-  const { promise: ended, resolve: end } = Promise.withResolvers<string>();
-  child.once('error', (error) => end(`could not be started: ${error.message}`));
   let isLate = false;
-  child.once('close', (code, by) =>
-    end(isLate ? `did not end within ${COUNT_LIMIT_MS} ms` : `ended (${by ?? `exit code ${code}`})`),
-  );
-  const kill = () => {
-    child.kill('SIGKILL');
-    // A process that the benchmark started may hold the pipe open.
-    child.stderr.destroy();
-  };
-  signal.addEventListener('abort', kill, { once: true });
-  cleanup.defer(() => signal.removeEventListener('abort', kill));
   cleanup.defer(
     clock.schedule(COUNT_LIMIT_MS, () => {
       isLate = true;
-      kill();
+      valgrind.child.kill('SIGKILL');
     }),
   );
-  const how = await ended;
+  const end = await valgrind.ended;
   signal.throwIfAborted();
   const answer = await readFile(join(folder, ANSWER_FILE), 'utf8').catch(() => undefined);
   if (answer !== undefined) return JSON.parse(answer) as CountAnswer;
-  return { is: 'failed', error: `the process under valgrind ${how}${outputTail && `: ${outputTail.trim()}`}` };
+  const ending = end.startError === undefined ? `ended (${describeEnd(end)})` : describeEnd(end);
+  const how = isLate ? `did not end within ${COUNT_LIMIT_MS} ms` : ending;
+  const stderr = valgrind.stderrTail();
+  return { is: 'failed', error: `the process under valgrind ${how}${stderr && `: ${stderr}`}` };
 }
 
 function valgrindArgs(job: CountJob, seed: number): string[] {
   return [
     '--tool=callgrind',
     '--quiet',
-    // Users' own defaults, in .valgrindrc or VALGRIND_OPTS, could change what a dump holds.
+    // Users' own defaults, in .valgrindrc or VALGRIND_OPTS, could change the content of a dump.
     '--command-line-only=yes',
     '--instr-atstart=no',
     `--vgdb-prefix=${join(job.folder, VGDB_PREFIX)}`,

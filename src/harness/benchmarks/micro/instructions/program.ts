@@ -2,25 +2,25 @@
 // Loading and compiling are outside the counted stretches, so nothing must be subtracted. While the
 // benchmark loads, callgrind is switched off, which is several times faster.
 
-import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers';
 import { known } from '../../../../runtime/assert.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { describeEnd, startProgram } from '../../../../runtime/program.ts';
 import { batchOf, primeLoops } from '../batch.ts';
 import { loadBenchmark } from '../load.ts';
 import type { ReadyBenchmark } from '../ready-benchmark.ts';
 import { ANSWER_FILE, type CountAnswer, type CountJob, DUMP_FILE, VGDB_PREFIX } from './protocol.ts';
 import { countUntilSteady } from './stretches.ts';
 
-// vitest replaces it.
+// vitest replaces `process.exit`.
 const exit = process.exit.bind(process);
 const job = JSON.parse(known(process.argv[2], 'the job is the argument')) as CountJob;
 const collectGarbage = known(globalThis.gc, 'node runs with --expose-gc');
 
-/** The total is in the head of a dump, after the command line. */
+/** Buffer for the start of a dump, where the total follows the command line. */
 const head = Buffer.alloc(16 * 1_024);
 let dumps = 0;
 
@@ -47,7 +47,7 @@ function instructionsOf(batch: () => unknown): number {
   return Number(total);
 }
 
-/** vgdb sends the command. valgrind reads it only while this process runs, so it must not block. */
+/** valgrind reads vgdb's command only while this process executes code, so the wait keeps the event loop busy. */
 async function switchOnCallgrind(): Promise<void> {
   const args = [
     `--pid=${process.pid}`,
@@ -56,17 +56,15 @@ async function switchOnCallgrind(): Promise<void> {
     'instrumentation',
     'on',
   ];
-  const vgdb = spawn('vgdb', args, { stdio: 'ignore' });
-  let problem: string | undefined;
-  vgdb.once('error', (error) => (problem = error.message));
-  while (vgdb.exitCode === null && vgdb.signalCode === null) await new Promise((resolve) => setImmediate(resolve));
-  if (vgdb.exitCode !== 0)
-    throw new Error(`vgdb, a part of valgrind, failed: ${problem ?? vgdb.signalCode ?? `exit code ${vgdb.exitCode}`}`);
+  const { child, ended } = startProgram(['vgdb', ...args], { stdio: 'ignore' });
+  while (child.exitCode === null && child.signalCode === null) await new Promise((resolve) => setImmediate(resolve));
+  const end = await ended;
+  if (end.code !== 0) throw new Error(`vgdb, a part of valgrind, failed: ${describeEnd(end)}`);
 }
 
 async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
   if (benchmark.kind === 'async') return { is: 'asynchronous' };
-  // Loading left garbage. Its collection would fall into some stretch.
+  // Otherwise the garbage from loading would be collected during a counted stretch.
   collectGarbage();
   await switchOnCallgrind();
   const { extraShare = 0 } = job;

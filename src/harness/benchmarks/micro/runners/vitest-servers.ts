@@ -1,11 +1,10 @@
 // Keeps servers of vitest running between the processes that use them. Starting one takes about a
 // second, and a gate starts hundreds of processes. A server has one client at a time.
 //
-// A client is told the path of its server, and connects to it. Its connection cannot be passed on
-// instead: Node goes on reading a socket that it has sent to a child until the child confirms, and
-// discards what it reads.
+// A client is told the path of its server, and connects to it. The client's socket cannot be
+// handed to the server instead: Node goes on reading a socket that it has sent to a child until the
+// child confirms, and discards the data.
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -13,9 +12,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryPoint } from '../../../../runtime/entry-point.ts';
+import { type Program, startProgram } from '../../../../runtime/program.ts';
 import { type FromServer, type Granted, receive, send, type ToServer, type Wanted } from './vitest-protocol.ts';
 
-/** Tells the processes below this one where to ask for a server. */
+/** Environment variable that tells descendant processes where to ask for a server. */
 const ADDRESS = 'WINDTUNNEL_VITEST_SOCKET';
 
 const PROGRAM = fileURLToPath(entryPoint(new URL('./vitest-server.ts', import.meta.url), import.meta.url));
@@ -23,7 +23,7 @@ const PROGRAM = fileURLToPath(entryPoint(new URL('./vitest-server.ts', import.me
 interface Server {
   readonly key: string;
   readonly path: string;
-  readonly child: ChildProcess;
+  readonly child: Program['child'];
   readonly ended: Promise<unknown>;
   isIdle: boolean;
 }
@@ -45,7 +45,7 @@ export function serveVitest(): AsyncDisposable {
   });
   const before = process.env[ADDRESS];
   process.env[ADDRESS] = join(folder, 's');
-  // A client reports it if nobody listens. Projects without vitest never notice.
+  // A failure to listen is ignored here, because only projects with vitest need it. Their clients report it.
   listener
     .on('error', () => {})
     .listen(process.env[ADDRESS])
@@ -72,11 +72,12 @@ function grant(client: Socket, server: Server): void {
 
 function startServer(key: string, path: string, { root }: Wanted, first: Socket, servers: Set<Server>): void {
   // Detached, so that Ctrl-C does not end it before the project's global teardown has run.
-  const child = spawn(process.execPath, [PROGRAM, key, path], {
+  const { child } = startProgram([process.execPath, PROGRAM, key, path], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     detached: true,
   });
+  // The program's own `ended` waits for 'close', which Node does not emit after `disconnect()`.
   const ended = once(child, 'exit')
     .catch(() => {})
     .then(() => {
