@@ -1,6 +1,7 @@
 // The list of scenarios for `run --list`: duration, members, needs and purpose.
 
 import { formatDuration } from '../runtime/duration.ts';
+import { sum } from '../runtime/sum.ts';
 import { listScenarios, loadScenarios } from '../harness/scenario/discover.ts';
 import { ScenarioError } from '../harness/result/options/options.ts';
 import { needsFaultControl, needsLinks, needsSimulatedDisks, type ValidScenario } from '../harness/scenario/valid-scenario.ts';
@@ -83,7 +84,7 @@ function wideTable(entries: readonly Entry[], style: Style, width: number): stri
   const taken = [0, 1, 2, 3].map((column) =>
     Math.max(heads[column]?.length ?? 0, ...facts.map(({ columns }) => columns[column]?.length ?? 0)),
   );
-  const room = width - taken.reduce((sum, each) => sum + each + 2, 0);
+  const room = width - sum(taken, (each) => each + 2);
   const rows = facts.flatMap(({ columns, words, isBroken }) =>
     wrap(words, room).map((line, at) => [
       { text: at === 0 ? columns[0] : '', paint: style.strong },

@@ -15,6 +15,7 @@ import { valgrindVersion } from '../../harness/benchmarks/micro/instructions/cou
 import { tryMechanisms } from '../../harness/systems/namespaces/mechanisms.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
 import { type CommandDefinition, flag } from '../command.ts';
 
@@ -96,7 +97,7 @@ async function examineEngine(): Promise<Finding> {
     const value = String(version);
     if (leftovers.length === 0) return { what, value };
     const kinds = Object.entries(Object.groupBy(leftovers, ({ kind }) => kind));
-    const counts = kinds.map(([kind, some]) => `${some.length} ${kind}${some.length === 1 ? '' : 's'}`).join(', ');
+    const counts = kinds.map(([kind, some]) => plural(some.length, kind)).join(', ');
     return { what, value, warning: `killed runs and failed builds have left ${counts}; windtunnel doctor --clean removes them` };
   } catch (error) {
     return { what, value: `none, so no --target docker (${errorMessage(error)})` };

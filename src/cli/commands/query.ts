@@ -2,6 +2,7 @@
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { parseDuration } from '../../runtime/duration.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { createClient } from '../../reference/rpc/client.ts';
 import type { SqlValue } from '../../reference/store/bytes.ts';
 import type { ResultSet } from '../../reference/store/outcome.ts';
@@ -68,7 +69,7 @@ function jsonValue(_key: string, value: unknown): unknown {
 }
 
 function renderResult({ columns, rows, rowsAffected }: ResultSet): string {
-  if (columns.length === 0) return `${rowsAffected} ${rowsAffected === 1 ? 'row' : 'rows'} affected\n`;
+  if (columns.length === 0) return `${plural(rowsAffected, 'row')} affected\n`;
   const cells = rows.map((row) => row.map(renderValue));
   const widths = columns.map((column, at) => Math.max(column.length, ...cells.map((row) => (row[at] as string).length)));
   const line = (values: readonly string[], pad: (value: string, at: number) => string) => values.map(pad).join(' | ').trimEnd();
@@ -80,7 +81,7 @@ function renderResult({ columns, rows, rowsAffected }: ResultSet): string {
     line(columns, pad),
     widths.map((width) => '-'.repeat(width)).join('-+-'),
     ...cells.map((row) => line(row, pad)),
-    `(${rows.length} ${rows.length === 1 ? 'row' : 'rows'})`,
+    `(${plural(rows.length, 'row')})`,
     '',
   ].join('\n');
 }

@@ -3,6 +3,7 @@
 import { parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { sum } from '../../runtime/sum.ts';
 import { listScenarios, loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
@@ -91,7 +92,7 @@ Examples:
     const recording = recordingOf(invocation);
     const loaded = await loadScenarios(invocation.positionals, folder);
     const scenarios = loaded.map((scenario) => withOverrides(scenario, overrides));
-    const loadMs = scenarios.reduce((sum, { totalDurationMs }) => sum + totalDurationMs, 0);
+    const loadMs = sum(scenarios, ({ totalDurationMs }) => totalDurationMs);
     if (flag(invocation, 'dry-run')) {
       process.stdout.write(await manifestsOf(invocation, loadMs));
       return EXIT.passed;

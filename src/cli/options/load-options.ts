@@ -3,6 +3,7 @@
 import { perSecondOf, type Rate, readAmount, readRate } from '../../runtime/amount.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import { parseDuration } from '../../runtime/duration.ts';
+import { plural } from '../../runtime/numbers.ts';
 import type { GrpcWorkload, HttpWorkload, Load } from '../../harness/scenario/scenario.ts';
 import { type Invocation, text, UsageError, wholeNumber } from '../command.ts';
 
@@ -38,14 +39,14 @@ export function loadOf(workload: HttpWorkload | GrpcWorkload, invocation: Invoca
         ...(duration !== undefined && { maxDuration: duration }),
         ...rest,
       },
-      how: `${iterations} requests by ${people(users)}, each sending the next one after the last answer`,
+      how: `${iterations} requests by ${plural(users, 'user')}, each sending the next one after the last answer`,
     };
   }
   const lasting = duration ?? DEFAULT_DURATION;
   if (vus !== undefined && invocation.options['rate'] === undefined)
     return {
       load: { executor: 'constant-vus', vus, duration: lasting, ...rest },
-      how: `${people(vus)} for ${lasting}, each sending the next request after the last answer`,
+      how: `${plural(vus, 'user')} for ${lasting}, each sending the next request after the last answer`,
     };
   const rate = rateOf(text(invocation, 'rate') ?? String(DEFAULT_RATE));
   const { amount, per = '1s' } = rate;
@@ -79,7 +80,7 @@ function rampOf(
   const course = stages.map(({ duration, target }) => `to ${Number(target.toPrecision(6))} in ${duration}`).join(', ');
   if (!isRate) {
     const load = { executor: 'ramping-vus', startVUs: vus ?? 1, stages, gracefulRampDown: rest.gracefulStop, ...rest } as const;
-    return { load, how: `from ${people(load.startVUs)} ${course}` };
+    return { load, how: `from ${plural(load.startVUs, 'user')} ${course}` };
   }
   const startRate = start === undefined ? 0 : perSecondOf(rateOf(start));
   const preAllocatedVUs = vus ?? usersFor(Math.max(startRate, ...stages.map(({ target }) => target)), rest.gracefulStop);
@@ -100,10 +101,6 @@ function stageOf(word: string): { readonly duration: string; readonly target: Ra
 /** A request takes the timeout at most, or a little longer with late timers. */
 function usersFor(perSecond: number, timeout: string): number {
   return Math.max(1, Math.min(MAX_VUS, Math.ceil((perSecond * (parseDuration(timeout) + 1_000)) / 1_000)));
-}
-
-function people(count: number): string {
-  return count === 1 ? '1 user' : `${count} users`;
 }
 
 /** Also reads '10k'. */

@@ -2,6 +2,7 @@
 // samples. Whatever else the machine does affects both.
 
 import { known } from '../../runtime/assert.ts';
+import { sum } from '../../runtime/sum.ts';
 import type { Surroundings } from './contest.ts';
 import { DuetProcess } from './duet-process.ts';
 import type { Injected, Sample } from './duet-protocol.ts';
@@ -136,5 +137,5 @@ function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: n
 }
 
 export function meanOf(samples: readonly number[]): number {
-  return samples.reduce((sum, sample) => sum + sample, 0) / samples.length;
+  return sum(samples) / samples.length;
 }

@@ -10,6 +10,7 @@ import { known } from '../../runtime/assert.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { ContestError, isMemory, type Metric, type Surroundings } from './contest.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { sum } from '../../runtime/sum.ts';
 import { perOperation } from '../result/comparison.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/files.ts';
@@ -58,7 +59,7 @@ const MIN_BUDGET_MS = 600_000;
 
 /** Milliseconds that suffice for every look. 65 benchmarks needed 21 of their 54 minutes. */
 export function budgetFor(benchmarks: number, scenarios: readonly Pick<ValidScenario, 'totalDurationMs'>[]): number {
-  const windowsMs = scenarios.reduce((sum, { totalDurationMs }) => sum + 2 * (totalDurationMs + AROUND_WINDOW_MS), 0);
+  const windowsMs = sum(scenarios, ({ totalDurationMs }) => 2 * (totalDurationMs + AROUND_WINDOW_MS));
   const { rounds } = known(LOOKS.at(-1), 'there is a last look');
   return Math.max(MIN_BUDGET_MS, (rounds * (benchmarks * ROUND_MS + windowsMs)) / (1 - RERUN_SHARE));
 }

@@ -4,6 +4,7 @@
 
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';
+import { sum } from '../../runtime/sum.ts';
 import { processTree, threadsOf } from './cores.ts';
 
 /**
@@ -14,7 +15,7 @@ export function watchHelperThreads(): () => number {
   const main = `/proc/${process.pid}/task/${process.pid}`;
   const isHelper = (thread: string) => thread !== main && !readThreadFile(`${thread}/comm`).includes('V8Worker');
   const helpers = processTree(process.pid).flatMap(threadsOf).filter(isHelper);
-  return () => helpers.reduce((sum, thread) => sum + Number(readThreadFile(`${thread}/schedstat`).split(' ')[0]) / 1e6, 0);
+  return () => sum(helpers, (thread) => Number(readThreadFile(`${thread}/schedstat`).split(' ')[0]) / 1e6);
 }
 
 /** Empty if the thread has ended. */

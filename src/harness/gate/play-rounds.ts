@@ -13,6 +13,7 @@ import { highMedianOf } from '../../runtime/median.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
+import { sum } from '../../runtime/sum.ts';
 import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, MIN_CHANGE, LOOKS } from '../benchmarks/compare/gate-rule.ts';
 import { signedRankTest } from '../benchmarks/compare/signed-rank.ts';
 import {
@@ -243,13 +244,12 @@ class RoundKeeper {
   /** A contest without any round is assumed to take as long as the mean of all rounds. */
   #remainingMs(rounds: number, entries: readonly Entry[], which: RoundKind): number | undefined {
     if (this.#rounds === 0) return undefined;
-    const mean = this.#entries.reduce((sum, { milliseconds }) => sum + milliseconds, 0) / this.#rounds;
-    return entries
-      .filter((each) => this.#isDue(each, which, rounds))
-      .map(
-        ({ milliseconds, played, rounds: had }) => (rounds - had[which].length) * (played === 0 ? mean : milliseconds / played),
-      )
-      .reduce((sum, each) => sum + each, 0);
+    const mean = sum(this.#entries, ({ milliseconds }) => milliseconds) / this.#rounds;
+    const due = entries.filter((each) => this.#isDue(each, which, rounds));
+    return sum(
+      due,
+      ({ milliseconds, played, rounds: had }) => (rounds - had[which].length) * (played === 0 ? mean : milliseconds / played),
+    );
   }
 
   #judged(): Map<string, Judgement> {

@@ -3,6 +3,7 @@
 import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Profiler } from 'node:inspector';
+import { sum } from '../../runtime/sum.ts';
 import type { GrownFunction } from '../result/gate.ts';
 import type { Surroundings } from './contest.ts';
 import type { Duet, Side } from './duet.ts';
@@ -62,7 +63,7 @@ function timesOf({ nodes, samples = [], timeDeltas = [] }: Profiler.Profile, med
     if (name === undefined) continue;
     times.set(name, (times.get(name) ?? 0) + (timeDeltas[at] ?? 0));
   }
-  const whole = [...times.values()].reduce((sum, time) => sum + time, 0);
+  const whole = sum(times.values());
   return new Map([...times].map(([name, time]) => [name, (median * time) / whole]));
 }
 

@@ -5,6 +5,7 @@
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { sum } from '../../runtime/sum.ts';
 import { resourceFrom } from '../../telemetry/resource.ts';
 import { growthOf } from '../benchmarks/compare/grown-parts.ts';
 import { executorOf } from '../workloads/executors/registry.ts';
@@ -169,7 +170,7 @@ function figuresOf(scenario: ValidScenario): readonly Figure[] {
 
 /** The highest percentile for which there are enough operations, even after faults and failures. */
 function tailOf({ loads, totalDurationMs, warmupMs }: ValidScenario): readonly number[] {
-  const perSecond = Object.values(loads).reduce((sum, load) => sum + (executorOf(load).demand(load).ratePerSecond ?? 0), 0);
+  const perSecond = sum(Object.values(loads), (load) => executorOf(load).demand(load).ratePerSecond ?? 0);
   const expected = (0.7 * perSecond * (totalDurationMs - warmupMs)) / 1_000;
   return [99, 95, 90].filter((percentile) => LatencyHistogram.samplesFor(percentile) <= expected).slice(0, 1);
 }
@@ -188,8 +189,8 @@ function quantile(result: ScenarioResult, loads: readonly string[], percentile: 
 }
 
 function successesPerSecond(result: ScenarioResult): number | undefined {
-  const ok = baselineOf(result).reduce((sum, { count }) => sum + count, 0);
+  const ok = sum(baselineOf(result), ({ count }) => count);
   const baseline = result.phases.filter(({ phase }) => phase === 'baseline');
-  const ms = baseline.reduce((sum, { startMs, endMs }) => sum + endMs - startMs, 0);
+  const ms = sum(baseline, ({ startMs, endMs }) => endMs - startMs);
   return ms > 0 ? (ok * 1_000) / ms : undefined;
 }

@@ -7,6 +7,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { ConfigurationError } from '../../runtime/exit-code.ts';
 import type { Random } from '../../runtime/random.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { sum } from '../../runtime/sum.ts';
 import { outgoingSpan, type Resource, type ResourceAttributes, resourceOf } from '../../telemetry/readable-span.ts';
 import { generatorResource } from '../../telemetry/resource.ts';
 import type { Span } from '../../telemetry/span.ts';
@@ -349,7 +350,7 @@ export function withLosses(
   counts: readonly TraceCounts[],
   { destination }: TraceOptions,
 ): ScenarioTraces {
-  const lost = counts.reduce((sum, { dropped }) => sum + dropped, 0);
+  const lost = sum(counts, ({ dropped }) => dropped);
   if (lost === 0) return traces;
   const why = counts.find(({ dropped }) => dropped > 0)?.problem ?? 'nobody knows why';
   const where = destination && `; traces go to ${shownDestination(destination)}`;

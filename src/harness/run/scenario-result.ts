@@ -2,6 +2,7 @@
 
 import { known } from '../../runtime/assert.ts';
 import { formatDuration } from '../../runtime/duration.ts';
+import { sum } from '../../runtime/sum.ts';
 import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
 import type { FaultRecord } from '../faults/schedule.ts';
 import { withUnseenLoad } from '../faults/unseen-load.ts';
@@ -195,7 +196,7 @@ function countedOf(
 /** Adds what only the generators know of a load's end. Its rows have run out when those of all generators have. */
 function withEnding(result: LoadResult, summaries: readonly LoadSummary[]): LoadResult {
   const own = summaries.filter(({ name }) => name === result.load);
-  const cutOffInPause = own.reduce((sum, each) => sum + each.cutOffInPause, 0);
+  const cutOffInPause = sum(own, (each) => each.cutOffInPause);
   const ranOutMs = own.flatMap(({ rowsRanOutAtMs }) => rowsRanOutAtMs ?? []);
   const rowsRanOutAtMs = Math.max(...ranOutMs);
   return {
@@ -246,9 +247,8 @@ function statusOf(
 function checkedOperations({ loads }: ValidScenario, recorder: Recorder): CheckedOperations {
   const all = recorder.measured();
   const checked = all.filter(({ load }) => loads[load] !== undefined && isChecked(loads[load].workload));
-  const sum = (cells: typeof all) => cells.reduce((total, { count }) => total + count, 0);
-  const failed = checked.reduce((total, { outcome, count }) => total + (outcome === 'ok' ? 0 : count), 0);
-  return { operations: sum(checked), of: sum(all), succeeded: sum(checked) - failed };
+  const total = (cells: typeof all): number => sum(cells, ({ count }) => count);
+  return { operations: total(checked), of: total(all), succeeded: total(checked.filter(({ outcome }) => outcome === 'ok')) };
 }
 
 function kneeOf({ outcome, knee = 0 }: Saturation): Knee | undefined {

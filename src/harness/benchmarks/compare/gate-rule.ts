@@ -24,6 +24,7 @@
 // (`HUGE`), which needs only four rounds, and so does memory (`GROWN`), which hardly varies.
 
 import { known } from '../../../runtime/assert.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import { roundsUntilAgreement } from './agreement.ts';
 import { holm } from './holm.ts';
 import { estimateDifference, type PairedEstimate, signedRankTest } from './signed-rank.ts';
@@ -205,7 +206,7 @@ function cutShort({ measured }: Judgement, by: CutShort): string | undefined {
   const [least, most] = [known(LOOKS[0], 'there is a first look').rounds, known(LOOKS.at(-1), 'and a last').rounds];
   if (measured >= most) return undefined;
   const of = measured < least ? `of the ${least} that it takes at least` : `of ${most}`;
-  return `cut short by ${by} after ${measured} ${measured === 1 ? 'round' : 'rounds'} ${of}`;
+  return `cut short by ${by} after ${plural(measured, 'round')} ${of}`;
 }
 
 /** ln(ratio) as '+5.2 %'. */

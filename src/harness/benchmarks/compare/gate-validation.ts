@@ -4,6 +4,7 @@
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type {
   Control,
   Rate,
@@ -127,7 +128,7 @@ function rowOf(name: string, all: readonly Judged[]): ValidationRow {
     isSame,
     benchmarks: all.length,
     words,
-    seconds: all.reduce((sum, { benchmark }) => sum + benchmark.seconds, 0) / all.length,
+    seconds: sum(all, ({ benchmark }) => benchmark.seconds) / all.length,
     controls: {
       'single ratio over 5 %': alarms('single ratio over 5 %'),
       'Mann-Whitney on raw samples': alarms('Mann-Whitney on raw samples'),

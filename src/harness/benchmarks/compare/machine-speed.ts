@@ -1,5 +1,6 @@
 // How much slower the machine was while HEAD was recorded, to correct ratios of times.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Run, Speed } from '../../result/schema.ts';
 
 /**
@@ -25,5 +26,5 @@ export function machineRatio({ yardstick: base }: Run, { yardstick: head }: Run)
 }
 
 function geometricMean(ratios: readonly number[]): number {
-  return Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
+  return Math.exp(sum(ratios, (ratio) => Math.log(ratio)) / ratios.length);
 }

@@ -4,6 +4,7 @@
 
 import { assert, known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 export interface PairedEstimate {
   /** Median of the means of any two differences, including each with itself. */
@@ -74,17 +75,17 @@ export function signedRankTest(differences: readonly number[]): SignedRankTest {
   assert(differences.every(Number.isFinite), 'every difference is a finite number');
   const other = differences.filter((difference) => difference !== 0);
   const ranks = doubledRanks(other.map(Math.abs));
-  const sum = ranks.reduce((total, rank, at) => total + ((other[at] as number) > 0 ? rank : 0), 0);
+  const positive = sum(ranks.filter((_, at) => (other[at] as number) > 0));
   const probabilities = signSums(ranks);
-  const total = (from: number, to: number) => probabilities.slice(from, to).reduce((all, p) => all + p, 0);
+  const total = (from: number, to: number): number => sum(probabilities.subarray(from, to));
   return {
-    statistic: sum / 2,
-    above: Math.min(1, total(sum, probabilities.length)),
-    below: Math.min(1, total(0, sum + 1)),
+    statistic: positive / 2,
+    above: Math.min(1, total(positive, probabilities.length)),
+    below: Math.min(1, total(0, positive + 1)),
   };
 }
 
-/** Twice the mean rank of each, which is a whole number. */
+/** Returns twice the rank of each size. Ties share their mean rank, and doubling makes that a whole number. */
 function doubledRanks(sizes: readonly number[]): number[] {
   return sizes.map((size) => {
     const smaller = sizes.filter((other) => other < size).length;
@@ -100,13 +101,13 @@ export function signedRankDistribution(n: number): Float64Array {
 
 /** Probability of each sum, from 0 to that of all ranks, if a fair coin decides on each rank. */
 function signSums(ranks: readonly number[]): Float64Array {
-  const probabilities = new Float64Array(1 + ranks.reduce((total, rank) => total + rank, 0));
+  const probabilities = new Float64Array(1 + sum(ranks));
   probabilities[0] = 1;
   for (const rank of ranks)
-    for (let sum = probabilities.length - 1; sum >= 0; sum--) {
-      // Downwards, so that `sum - rank` does not include this rank yet.
-      const without = sum < rank ? 0 : (probabilities[sum - rank] as number);
-      probabilities[sum] = ((probabilities[sum] as number) + without) / 2;
+    for (let total = probabilities.length - 1; total >= 0; total--) {
+      // The loop counts downwards, so that `total - rank` does not include this rank yet.
+      const without = total < rank ? 0 : (probabilities[total - rank] as number);
+      probabilities[total] = ((probabilities[total] as number) + without) / 2;
     }
   return probabilities;
 }

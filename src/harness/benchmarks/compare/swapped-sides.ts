@@ -6,6 +6,7 @@
 
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { SwappedSides } from '../../result/gate-validation.ts';
 import { conclude, judgeRerun, judgeRounds, LOOKS } from './gate-rule.ts';
 
@@ -36,7 +37,7 @@ export function alarmsWithSwappedSides(
       if (changed.length > 0) alarmedGates++;
     }
   }
-  const benchmarks = gates.reduce((sum, gate) => sum + gate.length, 0);
+  const benchmarks = sum(gates, (gate) => gate.length);
   return { draws, benchmarks: alarms / (benchmarks * draws), gates: alarmedGates / (gates.length * draws) };
 }
 

@@ -3,6 +3,7 @@
 
 import { assert } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { quantileRanks95 } from '../../result/quantile-ranks.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 
@@ -18,7 +19,7 @@ export function summarise(samples: readonly number[]): NonNullable<Microbenchmar
   const hasP99 = Math.round(sorted.length * 0.01) >= SAMPLES_ABOVE;
   return {
     median,
-    mean: sorted.reduce((sum, sample) => sum + sample, 0) / sorted.length,
+    mean: sum(sorted) / sorted.length,
     min: sorted[0] as number,
     max: sorted.at(-1) as number,
     p75: percentileOf(sorted, 75),

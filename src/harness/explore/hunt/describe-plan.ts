@@ -1,5 +1,6 @@
 // Names the parts of a plan for people.
 
+import { plural } from '../../../runtime/numbers.ts';
 import { subjectOf } from '../../faults/begin-fault.ts';
 import type { SearchSpace, Plan, Template } from './plan.ts';
 
@@ -16,6 +17,6 @@ export function describeFault({ fault, written }: Template): string {
 
 export function describeLoadSizes({ sizes }: Plan, { loads }: Pick<SearchSpace, 'loads'>): Record<string, string> {
   const describeSize = (name: string, size: number): string =>
-    loads[name]?.isOpen === true ? `${size}/s` : `${size} ${size === 1 ? 'user' : 'users'}`;
+    loads[name]?.isOpen === true ? `${size}/s` : plural(size, 'user');
   return Object.fromEntries(Object.entries(sizes).map(([name, size]) => [name, describeSize(name, size)]));
 }

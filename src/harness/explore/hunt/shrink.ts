@@ -1,6 +1,7 @@
 // Makes a failing plan smaller while the same kind of failure remains. A real system does not fail
 // every time, so a smaller plan that passed gets further chances, once all others have had theirs.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { SearchSpace, Plan } from './plan.ts';
 import { smallerPlans, type Step } from './smaller.ts';
 
@@ -71,8 +72,8 @@ export class Shrinker {
   get #patience(): number {
     // A step that has both failed and passed shows how rare the failure is, even if it is not taken.
     const all = [this.#taken, ...[...this.#runs.values()].filter((runs) => runs.failed > 0)];
-    const failed = all.reduce((sum, runs) => sum + runs.failed, 0);
-    const passed = all.reduce((sum, runs) => sum + runs.passed, 0);
+    const failed = sum(all, (runs) => runs.failed);
+    const passed = sum(all, (runs) => runs.passed);
     const passes = Math.ceil(Math.log(OVERLOOKED) / Math.log(passed / (failed + passed)));
     return Math.min(PATIENCE.most, Math.max(PATIENCE.least, passes));
   }

@@ -2,9 +2,10 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
-import { count } from '../../faults/evidence.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOptions } from '../../report/text/text.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { Hunt, HuntFailure, HuntTry } from '../../result/hunt.ts';
 import type { Announced } from './hunt.ts';
 import { CUT_SHORT } from './outcome.ts';
@@ -31,7 +32,7 @@ export function endingLine({ outcome, findings, doubts, checked }: HuntTry): str
   const result = {
     failed: `FAILED: ${findings[0]?.reason}`,
     invalid: `counts as nothing: ${doubts[0]}`,
-    passed: `passed, ${count(checked, 'operation')} checked`,
+    passed: `passed, ${plural(checked, 'operation')} checked`,
   }[outcome];
   return `  ${fit(plain(result.split('\n', 1)[0] ?? ''), LONGEST_LINE)}`;
 }
@@ -39,7 +40,7 @@ export function endingLine({ outcome, findings, doubts, checked }: HuntTry): str
 /** Such as 'fails in 4 of 5 runs'. */
 export function describeRepeats({ repeats: { failed, runs, invalid } }: HuntFailure): string {
   const others = invalid === 0 ? '' : `; ${invalid} more had no finding, but ${invalid === 1 ? 'was' : 'were'} INVALID`;
-  return `${runs === 0 ? 'was not repeated' : `failed in ${failed} of ${count(runs, 'run')}`}${others}`;
+  return `${runs === 0 ? 'was not repeated' : `failed in ${failed} of ${plural(runs, 'run')}`}${others}`;
 }
 
 export function tryNumbered({ tries }: Hunt, number: number): HuntTry {
@@ -78,7 +79,7 @@ function nothingLines({ status, tries }: Hunt, style: Style, width: number): str
   if (passed.length === 0) return [style.doubtful('  undecided: no try counted')];
   const isBlind = passed.every(({ checked }) => checked === 0);
   return [
-    style.good(`  nothing found in ${count(passed.length, 'run')}`),
+    style.good(`  nothing found in ${plural(passed.length, 'run')}`),
     ...(isBlind
       ? hang('  ', 'No answer was checked, only that members survive and operations recover. Use a checked workload.', width).map(
           style.doubtful,
@@ -89,8 +90,8 @@ function nothingLines({ status, tries }: Hunt, style: Style, width: number): str
 
 function failureLines(hunt: Hunt, failure: HuntFailure, style: Style, width: number): string[] {
   const [first, smallest] = [tryNumbered(hunt, failure.first), tryNumbered(hunt, failure.smallest)];
-  const size = (each: HuntTry): string => `${count(each.planned.length, 'fault')}, ${describeLoads(each)}`;
-  const runs = count(hunt.tries.filter(({ stage }) => stage === 'shrink').length, 'run');
+  const size = (each: HuntTry): string => `${plural(each.planned.length, 'fault')}, ${describeLoads(each)}`;
+  const runs = plural(hunt.tries.filter(({ stage }) => stage === 'shrink').length, 'run');
   const others = new Map(
     hunt.tries.toReversed().flatMap(({ findings, folder }) => findings.map(({ kind }) => [kind, folder] as const)),
   );
@@ -118,11 +119,11 @@ function searchLines({ tries }: Hunt, style: Style, width: number): string[] {
   const search = tries.filter(({ stage }) => stage === 'search');
   const counted = search.filter(({ outcome }) => outcome !== 'invalid');
   const faults = counted.flatMap((each) => each.faults).filter(({ proven }) => proven);
-  const checked = counted.reduce((sum, each) => sum + each.checked, 0);
+  const checked = sum(counted, (each) => each.checked);
   const rows = [...Map.groupBy(faults, ({ kind }) => kind)]
     .toSorted(([a, some], [b, others]) => others.length - some.length || a.localeCompare(b))
     .map(([kind, { length }]) => [kind, String(length)]);
-  const sums = `${counted.length} of ${count(search.length, 'try', 'tries')} counted, with ${count(faults.length, 'proven fault')} and ${count(checked, 'checked operation')}`;
+  const sums = `${counted.length} of ${plural(search.length, 'try', 'tries')} counted, with ${plural(faults.length, 'proven fault')} and ${plural(checked, 'checked operation')}`;
   return [
     ...hang('  the search: ', sums, width).map(style.strong),
     ...(rows.length === 0 ? [] : table(rows, { align: 'lr', indent: 4, width })),
@@ -145,7 +146,7 @@ function doubtLines({ tries, status }: Hunt, width: number): string[] {
     ).values(),
   ].toSorted((a, b) => b.length - a.length);
   return [
-    `  ${count(invalid.length, 'try', 'tries')} found nothing, but ${invalid.length === 1 ? 'was INVALID and counts' : 'were INVALID and count'} as nothing:`,
+    `  ${plural(invalid.length, 'try', 'tries')} found nothing, but ${invalid.length === 1 ? 'was INVALID and counts' : 'were INVALID and count'} as nothing:`,
     ...groups
       .slice(0, MAX_DOUBTS)
       .flatMap((all) => hang(all.length === 1 ? '    ' : `    ${all.length} like: `, fit(all[0] ?? '', LONGEST_LINE), width)),

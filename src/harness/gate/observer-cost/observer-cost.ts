@@ -7,6 +7,7 @@ import { closeNow, listen } from '../../../runtime/listen.ts';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { HARNESS_SERVICE } from '../../../telemetry/resource.ts';
 import { estimateDifference } from '../../benchmarks/compare/signed-rank.ts';
 import { type Observer, type ObserverCost, OBSERVERS, type RatioEstimate } from '../../result/schema.ts';
@@ -72,10 +73,7 @@ function tracesOf(sample: number | undefined, url: string): TraceOptions | undef
 
 /** Counts only the time of the variant's own turns. */
 function okPerSecondOf({ result: { statistics, phases, startedAt }, turns }: VariantRun): number {
-  const ok = statistics.reduce(
-    (sum, { phase, outcome, count }) => (phase === 'baseline' && outcome === 'ok' ? sum + count : sum),
-    0,
-  );
+  const ok = sum(statistics, ({ phase, outcome, count }) => (phase === 'baseline' && outcome === 'ok' ? count : 0));
   const { startMs, endMs } = known(
     phases.find(({ phase }) => phase === 'baseline'),
     'a complete run has a baseline',

@@ -4,6 +4,7 @@
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { membersOfFamily, signal } from '../../systems/members/process-family.ts';
 import { startResumeGuard } from '../../systems/members/process-pause.ts';
 
@@ -50,5 +51,5 @@ export async function takeTurns(roots: readonly number[], { clock, random, isOve
 
 /** Milliseconds of these turns that lie within a period. */
 export function timeWithin(turns: readonly Period[], { startMs, endMs }: Period): number {
-  return turns.reduce((sum, turn) => sum + Math.max(0, Math.min(turn.endMs, endMs) - Math.max(turn.startMs, startMs)), 0);
+  return sum(turns, (turn) => Math.max(0, Math.min(turn.endMs, endMs) - Math.max(turn.startMs, startMs)));
 }
