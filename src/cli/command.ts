@@ -8,11 +8,16 @@ import { readSavedText } from '../runtime/saved-text.ts';
 
 export interface OptionSpec {
   readonly short?: string;
+  /**
+   * Former names that still work, and that help and the reference do not show. The command sees only the
+   * current name. Giving both names is like giving the option twice.
+   */
+  readonly aliases?: readonly string[];
   readonly multiple?: boolean;
-  /** Stands for the value in the help text: 'N', 'DIR'. An option without it takes no value. */
+  /** Names the value in the help text: 'N', 'DIR'. An option without a placeholder takes no value. */
   readonly placeholder?: string;
   /**
-   * The value may be omitted, and is then ''. The next word is the value only if it matches;
+   * The value may be omitted, and is then ''. The next argument is the value only if it matches;
    * '--name=VALUE' always works.
    */
   readonly valueIfMatches?: RegExp;
@@ -23,19 +28,29 @@ export interface OptionSpec {
   readonly group?: string;
 }
 
+/** Options by their long names, in the order of the help text. */
+export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
+
 /** Puts options under one heading of the help text. */
-export function grouped(group: string, options: Readonly<Record<string, OptionSpec>>): Readonly<Record<string, OptionSpec>> {
+export function grouped(group: string, options: OptionSpecs): OptionSpecs {
   return Object.fromEntries(Object.entries(options).map(([name, spec]) => [name, { ...spec, group }]));
 }
 
 export interface Invocation {
   readonly options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
   readonly positionals: readonly string[];
-  /** The options in their order. `rawName` is as it was typed: '-d' or '--data'. */
-  readonly typed?: readonly { readonly name: string; readonly rawName: string; readonly value: string | undefined }[];
+  /** The options in the order in which they were typed. */
+  readonly typed?: readonly TypedOption[];
 }
 
-/** What the list of commands says about one. */
+interface TypedOption {
+  readonly name: string;
+  /** The name as it was typed: '-d' or '--data'. */
+  readonly rawName: string;
+  readonly value: string | undefined;
+}
+
+/** A command's entry in the list of commands. */
 export interface Synopsis {
   readonly name: string;
   readonly summary: string;
@@ -45,9 +60,9 @@ export interface Synopsis {
   readonly internal?: boolean;
 }
 
-/** What a command's file exports. */
+/** The export of a command's file. */
 export interface CommandDefinition {
-  readonly options: Readonly<Record<string, OptionSpec>>;
+  readonly options: OptionSpecs;
   /** Maps other tools' option names to ours: { '-z': '--duration' }. */
   readonly elsewhere?: Readonly<Record<string, string>>;
   /** Shown below the options in the help text. */
@@ -64,18 +79,21 @@ export class UsageError extends ExpectedError {
 
 /** @throws UsageError that names the wrong flag and perhaps the intended one */
 export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, argv: readonly string[]): Invocation {
+  const accepted = withAliases(command.options);
   const options = Object.fromEntries(
-    Object.entries(command.options).map(([name, { placeholder, short, multiple = false }]) => [
+    Object.entries(accepted).map(([name, { placeholder, short, multiple = false }]) => [
       name,
       { type: placeholder === undefined ? 'boolean' : 'string', multiple, ...(short && { short }) } as const,
     ]),
   );
-  const single = beforeDashes(argv).find((arg) => command.options[/^-([a-z][a-z-]+)(=|$)/.exec(arg)?.[1] ?? ''] !== undefined);
+  const single = beforeDashes(argv).find((arg) => accepted[/^-([a-z][a-z-]+)(=|$)/.exec(arg)?.[1] ?? ''] !== undefined);
   if (single !== undefined) throw new UsageError(`long options have two dashes: write -${single}`);
   try {
-    const parsed = parseArgs({ args: withValues(command, argv), options, allowPositionals: true, strict: true, tokens: true });
-    const typed = parsed.tokens.filter((token) => token.kind === 'option');
-    return { options: parsed.values as Invocation['options'], positionals: parsed.positionals, typed };
+    const parsed = parseArgs({ args: withValues(accepted, argv), options, allowPositionals: true, strict: true, tokens: true });
+    const typed = parsed.tokens
+      .filter((token) => token.kind === 'option')
+      .map((token) => ({ ...token, name: currentName(command.options, token.name) }));
+    return { options: collectValues(command.options, typed), positionals: parsed.positionals, typed };
   } catch (error) {
     const unknown = /Unknown option '(-[^']*)'/.exec(errorMessage(error))?.[1];
     const ambiguous = /Option '(?:-\w, )?(--[^ ']+).*' argument is ambiguous/.exec(errorMessage(error))?.[1];
@@ -91,26 +109,46 @@ export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, 
   }
 }
 
-/** Words after '--' are not options. */
+/** Returns all names that the parser accepts: the options, and each alias as an option without a short form. */
+export function withAliases(options: OptionSpecs): OptionSpecs {
+  const aliases = Object.values(options).flatMap(({ aliases: names = [], short: _, ...spec }) =>
+    names.map((name) => [name, spec] as const),
+  );
+  return { ...options, ...Object.fromEntries(aliases) };
+}
+
+function currentName(options: OptionSpecs, nameOrAlias: string): string {
+  return Object.keys(options).find((name) => options[name]?.aliases?.includes(nameOrAlias)) ?? nameOrAlias;
+}
+
+/** An option that may be repeated gets all of its values, in order. Any other option gets its last value. */
+function collectValues(options: OptionSpecs, typed: readonly TypedOption[]): Invocation['options'] {
+  const values: Record<string, string | boolean | readonly string[]> = {};
+  for (const [name, uses] of Map.groupBy(typed, (option) => option.name))
+    values[name] = options[name]?.multiple === true ? uses.map(({ value }) => value ?? '') : (uses.at(-1)?.value ?? true);
+  return values;
+}
+
+/** Returns the arguments before '--', because those after it are not options. */
 export function beforeDashes(argv: readonly string[]): readonly string[] {
   return argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
 }
 
-/** A word that begins with a dash but can be no option, such as a multipart body. */
+/** Matches an argument that begins with a dash but cannot be an option, such as a multipart body. */
 const DASHED_VALUE = /^(---|-[^=]*\n)/;
 
-/** Writes omitted values, and those that begin with a dash, so that `parseArgs` can read them. */
-function withValues(command: CommandDefinition, argv: readonly string[]): string[] {
+/** Rewrites omitted values, and those that begin with a dash, as --name=VALUE, which `parseArgs` can read. */
+function withValues(options: OptionSpecs, argv: readonly string[]): string[] {
   const end = argv.indexOf('--');
   const takesNext = (at: number): string | undefined => {
     if (!DASHED_VALUE.test(argv[at + 1] ?? '') || (end >= 0 && at > end)) return undefined;
     const names = (name: string, { short }: OptionSpec): boolean => argv[at] === `--${name}` || argv[at] === `-${short}`;
-    return Object.entries(command.options).find(([name, spec]) => spec.placeholder !== undefined && names(name, spec))?.[0];
+    return Object.entries(options).find(([name, spec]) => spec.placeholder !== undefined && names(name, spec))?.[0];
   };
   return argv.flatMap((arg, at) => {
     if (takesNext(at - 1) !== undefined) return [];
     if (takesNext(at) !== undefined) return `--${takesNext(at)}=${argv[at + 1]}`;
-    const pattern = arg.startsWith('--') ? command.options[arg.slice(2)]?.valueIfMatches : undefined;
+    const pattern = arg.startsWith('--') ? options[arg.slice(2)]?.valueIfMatches : undefined;
     if (pattern === undefined || (end >= 0 && at > end)) return arg;
     return pattern.test(argv[at + 1] ?? '') ? arg : `${arg}=`;
   });

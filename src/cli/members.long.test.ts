@@ -74,7 +74,7 @@ test("Redis uses what its INFO says, the API's errors go with the crash, and its
     } },
     ${load('12s')}, recovery: '500ms', faults: [{ kind: 'crash', target: 'redis', at: '7s', duration: '4s' }],
     thresholds: { 'memory{member:redis}': ['max<1e6'], 'threads': ['max<1000'] }`);
-  const { result, out, read } = await recorded('run', path, '--profile', '--links', 'off');
+  const { result, out, read } = await recorded('run', path, '--cpu-profile', '--links', 'off');
 
   const { at, figures } = figuresOf(result, 'redis');
   const infos = readFileSync(join(folder.path, 'info.jsonl'), 'utf8')
@@ -141,7 +141,7 @@ test("etcd uses what its metrics say, and its profile is what Go's own tool read
       'metric{name:process_resident_memory_bytes}': ['max>0'], memory: ['max>0'],
       'metric{name:process_open_fds}': ['min>0'], open_files: ['min>0'],
     }`);
-  const { result, base, out } = await recorded('run', path, '--profile', '--links', 'off');
+  const { result, base, out } = await recorded('run', path, '--cpu-profile', '--links', 'off');
   const [ownMemory = 0, memory = 0, ownFiles = 0, files = 0] = result.thresholds.map(({ observed }) => observed);
   expect(memory / ownMemory, out).toBeCloseTo(1, 0);
   expect(files).toBeGreaterThanOrEqual(ownFiles - 5);

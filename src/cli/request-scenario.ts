@@ -12,7 +12,7 @@ import { flag, grouped, type Invocation, type OptionSpec, text, UsageError, whol
 import { manifestsOf } from './options/kubernetes-options.ts';
 import { DEFAULT_DURATION, DEFAULT_RATE, DEFAULT_VUS, durationOf, loadOf } from './options/load-options.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
-import { metricsUrlsOf, PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
+import { metricsUrlsOf, CPU_PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from './scenario-file.ts';
 import { type PlainScenario, scenarioSource } from './scenario-source.ts';
 
@@ -66,7 +66,10 @@ export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   seed: SEED_OPTION,
   ...AGENT_OPTIONS,
   metrics: SCRAPE_OPTION,
-  profile: { ...PROFILE_OPTION, description: 'take a CPU profile of a Go service that serves pprof beside its --metrics' },
+  'cpu-profile': {
+    ...CPU_PROFILE_OPTION,
+    description: 'take a CPU profile of a Go service that serves pprof beside its --metrics',
+  },
   ...RECORDING_OPTIONS,
   ...grouped('Result', {
     write: { placeholder: 'FILE.ts', description: 'also save this load as a scenario, for windtunnel run' },
@@ -113,7 +116,7 @@ export async function runRequests(request: Request, invocation: Invocation): Pro
   }
   const options = {
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
-    profiles: flag(invocation, 'profile'),
+    profiles: flag(invocation, 'cpu-profile'),
     ...recordingOf(invocation),
     agents: await agentsOf(invocation, valid.totalDurationMs),
   };

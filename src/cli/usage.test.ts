@@ -73,8 +73,9 @@ describe('help', () => {
 describe('usage errors: exit 1, one line that says what to do', () => {
   test.each([
     [['benhc'], /unknown command 'benhc'; did you mean 'bench'\?/],
-    [['bench', '--profil', 'quick'], /unknown option '--profil'; did you mean '--profile'\?/],
-    [['bench', '--profile', 'slow'], /--profile takes one of quick, full, not 'slow'/],
+    [['bench', '--prest', 'quick'], /unknown option '--prest'; did you mean '--preset'\?/],
+    [['bench', '--preset', 'slow'], /--preset takes one of quick, full, not 'slow'/],
+    [['bench', '--profile', 'slow'], /--preset takes one of quick, full, not 'slow'/],
     [['bench', 'steady'], /bench takes no arguments, not 'steady'/],
     [['bench', '--seed', '-1'], /--seed needs a value; one that begins with '-' is written --seed=-/],
     [['bench', '--seed=-1'], /--seed takes a whole number from 0 to \d+, not '-1'/],

@@ -19,7 +19,7 @@ import {
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 
 /** quick takes under two minutes on two cores. full is long enough for a stable p99.9. */
-const PROFILES = {
+const PRESETS = {
   quick: { timeBudgetMs: 300, durationMs: undefined },
   full: { timeBudgetMs: 2_000, durationMs: 60_000 },
 } as const;
@@ -31,7 +31,8 @@ const OBSERVER_ROUNDS = 6;
 
 export const bench: CommandDefinition = {
   options: {
-    profile: {
+    preset: {
+      aliases: ['profile'],
       placeholder: 'NAME',
       description: 'quick (under two minutes) or full (several)',
       defaultText: 'quick',
@@ -61,12 +62,12 @@ export const bench: CommandDefinition = {
     const rounds = wholeNumber(invocation, 'rounds', 3, 50);
     if (flag(invocation, 'observer-cost')) return carryOut(observerPlan(invocation, rounds ?? OBSERVER_ROUNDS));
     if (rounds !== undefined) throw new UsageError('--rounds goes with --observer-cost');
-    const profile = choice(invocation, 'profile', ['quick', 'full'], 'quick');
-    const { timeBudgetMs, durationMs } = PROFILES[profile];
+    const preset = choice(invocation, 'preset', ['quick', 'full'], 'quick');
+    const { timeBudgetMs, durationMs } = PRESETS[preset];
     const overrides = { durationMs, generators: generatorsOf(invocation), system: systemOf(invocation) };
     const scenarios = await loadScenarios(STANDARD_SCENARIOS, packageFolder('scenarios'));
     return carryOut({
-      profile,
+      profile: preset,
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       scenarios: scenarios.map((scenario) => withOverrides(scenario, overrides)),
       micro: { timeBudgetMs, patterns: patternsOf(invocation) },
@@ -83,7 +84,7 @@ async function carryOut(plan: Plan): Promise<number> {
 /** @throws UsageError for flags that have no effect here */
 function observerPlan(invocation: Invocation, observerRounds: number): Plan {
   const stray = [
-    'profile',
+    'preset',
     'benchmarks',
     'generators',
     'traces',

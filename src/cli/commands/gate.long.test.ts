@@ -102,7 +102,7 @@ test('the first benchmarks run on the code of BASE, built there, and a profile n
   const words = ['--base', 'HEAD~1', '--prepare', 'cp source.mjs built.mjs'];
   const without = await gate(repository, ...words);
   expect([without.code, without.result.subjects, without.result.added]).toEqual([0, [], ['sums/add']]);
-  const { code, result } = await gate(repository, ...words, '--suites', 'head', '--profile');
+  const { code, result } = await gate(repository, ...words, '--suites', 'head', '--cpu-profile');
   expect(code).toBe(94);
   expect(result.subjects[0]).toMatchObject({ id: 'sums/add', verdict: 'slower' });
   expect(result.subjects[0]?.grown?.[0]?.name).toBe('addUp built.mjs');

@@ -50,7 +50,8 @@ export const gate: CommandDefinition = {
       description: "whose benchmarks BASE runs; 'head': those of HEAD, also where BASE has none",
       defaultText: 'own',
     },
-    profile: {
+    'cpu-profile': {
+      aliases: ['profile'],
       description: 'profile the benchmarks that got slower, and name the functions that take more time',
     },
     instructions: {
@@ -178,8 +179,8 @@ Examples:
     const instructions = flag(invocation, 'instructions');
     if (instructions && injection !== undefined && injection.kind !== 'work')
       throw new UsageError(`--instructions can only --inject work, not ${injection.kind}`);
-    if (instructions && flag(invocation, 'profile'))
-      throw new UsageError('--profile compares times, so it does not go with --instructions');
+    if (instructions && flag(invocation, 'cpu-profile'))
+      throw new UsageError('--cpu-profile compares times, so it does not go with --instructions');
     const shard = shardOf(invocation);
     const { patterns, scenarios, commands } = await subjectsOf(invocation);
     const results = text(invocation, 'results') ?? resultsFolder();
@@ -206,7 +207,7 @@ Examples:
         isAcceptedNamed: text(invocation, 'accepted') !== undefined,
         thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
         shareSuites: choice(invocation, 'suites', ['own', 'head'], 'own') === 'head',
-        profile: flag(invocation, 'profile'),
+        profile: flag(invocation, 'cpu-profile'),
         instructions,
         shard,
         clock: systemClock,

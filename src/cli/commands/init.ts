@@ -22,7 +22,8 @@ export const init: CommandDefinition = {
       multiple: true,
       description: 'start, load and crash the services of a compose file, or of the project in a folder; may be repeated',
     },
-    profile: {
+    'compose-profile': {
+      aliases: ['profile'],
       placeholder: 'NAME',
       multiple: true,
       description: 'with --compose: also the services of this profile; may be repeated',
@@ -50,7 +51,7 @@ Examples:
   async run(invocation) {
     if (invocation.options['compose'] !== undefined)
       return (await import('../compose/init-compose.ts')).initFromCompose(invocation);
-    if (invocation.options['profile'] !== undefined) throw new UsageError('--profile goes with --compose');
+    if (invocation.options['compose-profile'] !== undefined) throw new UsageError('--compose-profile goes with --compose');
     const har = text(invocation, 'har');
     if (har !== undefined) return (await import('../har/init-har.ts')).initFromHar(har, invocation);
     const request = await requestOf(invocation);

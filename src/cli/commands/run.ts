@@ -12,7 +12,7 @@ import { packageFolder } from '../folders.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from '../options/measure-options.ts';
-import { PROFILE_OPTION } from '../options/member-options.ts';
+import { CPU_PROFILE_OPTION } from '../options/member-options.ts';
 import { scenarioList } from '../scenario-list.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
@@ -54,7 +54,7 @@ export const run: CommandDefinition = {
     generators: GENERATORS_OPTION,
     seed: SEED_OPTION,
     ...AGENT_OPTIONS,
-    profile: PROFILE_OPTION,
+    'cpu-profile': CPU_PROFILE_OPTION,
     ...RECORDING_OPTIONS,
   },
   elsewhere: { '--json': '--reporter json', '--out': '--reporter NAME=FILE, or --requests FILE' },
@@ -109,7 +109,7 @@ Examples:
       agents,
       seed,
       scenarios,
-      profiles: flag(invocation, 'profile'),
+      profiles: flag(invocation, 'cpu-profile'),
       ...recording,
     });
   },

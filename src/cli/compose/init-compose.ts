@@ -12,7 +12,9 @@ import { composeSource } from './compose-source.ts';
 export async function initFromCompose({ options, positionals }: Invocation): Promise<number> {
   const other = ['http', 'grpc', 'har', 'reference', 'proto'].find((name) => options[name] !== undefined);
   if (other !== undefined) throw new UsageError(`init takes --compose or --${other}, not both`);
-  const [files = [], profiles = []] = [options['compose'], options['profile']].map((given) => [given ?? []].flat().map(String));
+  const [files = [], profiles = []] = [options['compose'], options['compose-profile']].map((given) =>
+    [given ?? []].flat().map(String),
+  );
   const [given, ...more] = positionals;
   if (more.length > 0 || /\.ya?ml$/.test(given ?? ''))
     throw new UsageError(
@@ -22,7 +24,7 @@ export async function initFromCompose({ options, positionals }: Invocation): Pro
   const outline = outlineOf(model);
   const running = longRunning(outline);
   if (running.length === 0)
-    throw new UsageError(`${files.join(' with ')} starts no service that keeps running: its services may need --profile`);
+    throw new UsageError(`${files.join(' with ')} starts no service that keeps running: its services may need --compose-profile`);
   const file = given ?? `${asScenarioName(basename(directory)) || 'compose'}.scenario.ts`;
   const { source, load } = composeSource({
     name: scenarioNameOf(file, 'init'),

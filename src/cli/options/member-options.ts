@@ -1,10 +1,11 @@
-// Flags that say what else to see of the members.
+// Flags that collect profiles and metrics from the members.
 
 import { isMetricsUrl } from '../../harness/systems/found/metrics-paths.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
 import { type Invocation, type OptionSpec, UsageError } from '../command.ts';
 
-export const PROFILE_OPTION: OptionSpec = {
+export const CPU_PROFILE_OPTION: OptionSpec = {
+  aliases: ['profile'],
   group: 'Observation',
   description: 'take CPU profiles of Node members that the run starts, and of Go members that serve pprof',
 };

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { API, type Checker, SignatureKind, type Symbol as Named, SymbolFlags, type Type } from 'typescript/unstable/sync';
-import type { Command } from '../command.ts';
+import { type Command, withAliases } from '../command.ts';
 
 /** A name and what has it, such as 'windtunnel run: --seed' or '/pool Pool: acquire'. */
 type Name = `${string}: ${string}`;
@@ -29,9 +29,9 @@ export function compareWithList(file: string, names: readonly Name[]): { removed
   };
 }
 
-/** A flag that takes a value ends in '='. */
+/** Includes hidden aliases. A flag that takes a value ends in '='. */
 export function flagsOf({ name, options }: Command): Name[] {
-  const flags = Object.entries(options).flatMap(([long, { short, placeholder }]) => {
+  const flags = Object.entries(withAliases(options)).flatMap(([long, { short, placeholder }]) => {
     const value = placeholder === undefined ? '' : '=';
     return [`--${long}${value}`, ...(short === undefined ? [] : [`-${short}${value}`])];
   });
