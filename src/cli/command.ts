@@ -31,6 +31,16 @@ export interface OptionSpec {
 /** Options by their long names, in the order of the help text. */
 export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 
+/**
+ * Moves the options of these groups to the front, in this order. The help text and the reference show groups
+ * in the order of their first options.
+ */
+export function groupsFirst(groups: readonly string[], options: OptionSpecs): OptionSpecs {
+  const rank = ([, { group = 'Options' }]: [string, OptionSpec]): number =>
+    groups.includes(group) ? groups.indexOf(group) : groups.length;
+  return Object.fromEntries(Object.entries(options).toSorted((a, b) => rank(a) - rank(b)));
+}
+
 /** Puts options under one heading of the help text. */
 export function grouped(group: string, options: OptionSpecs): OptionSpecs {
   return Object.fromEntries(Object.entries(options).map(([name, spec]) => [name, { ...spec, group }]));

@@ -57,3 +57,14 @@ test.each([60, 100, 160])('no command needs more than %i columns, but for the wo
     for (const line of helpOf(each, width).split('\n'))
       expect(line.length <= width || !line.trim().includes(' '), `${each.name}: ${line}`).toBe(true);
 });
+
+test.each([
+  ['run', ['Options', 'Load', 'Result']],
+  ['http', ['Request', 'Load', 'Result']],
+  ['grpc', ['Request', 'Load', 'Result']],
+])('the help of %s begins with the everyday flags, and ends with those of agents', async (name, first) => {
+  const [help = ''] = (await publicCommands()).filter((each) => each.name === name).map((each) => helpOf(each, 100));
+  const headings = help.match(/^[A-Z].*(?=:\n +-)/gm) ?? [];
+  expect(headings.slice(0, 3)).toEqual(first);
+  expect(headings.slice(-2)).toEqual(['Load from other machines', 'Load from Kubernetes']);
+});

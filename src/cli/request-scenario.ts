@@ -8,7 +8,7 @@ import { metricNameOf } from '../harness/result/metric-names.ts';
 import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
-import { flag, grouped, type Invocation, type OptionSpec, text, UsageError, wholeNumber } from './command.ts';
+import { flag, grouped, type Invocation, type OptionSpecs, text, UsageError, wholeNumber } from './command.ts';
 import { manifestsOf } from './options/kubernetes-options.ts';
 import { DEFAULT_DURATION, DEFAULT_RATE, DEFAULT_VUS, durationOf, loadOf } from './options/load-options.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
@@ -18,7 +18,10 @@ import { type PlainScenario, scenarioSource } from './scenario-source.ts';
 
 const DEFAULT_TIMEOUT = '10s';
 
-export const LOAD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
+/** The everyday flags come first in the help text. */
+export const REQUEST_GROUPS = ['Request', 'Load', 'Result', 'Connection', 'Metrics and profiles', 'Traces'];
+
+export const LOAD_OPTIONS: OptionSpecs = {
   ...grouped('Load', {
     rate: {
       placeholder: 'N[/s|/min]',
@@ -95,7 +98,7 @@ export const LOAD_OPTIONS_ELSEWHERE: Readonly<Record<string, string>> = {
 export interface Request {
   /** Names the scenario, so that later runs of the same request are compared with it. */
   readonly name: string;
-  /** Shown to people: 'GET http://localhost:3000/'. */
+  /** The request as it is shown to users: 'GET http://localhost:3000/'. */
   readonly title: string;
   readonly system: External;
   readonly workload: HttpWorkload | GrpcWorkload;

@@ -6,41 +6,43 @@ import { decodeSavedText, readSavedText } from '../../runtime/saved-text.ts';
 import { byteSize } from '../../harness/result/options/options.ts';
 import { external } from '../../harness/systems/external/options.ts';
 import type { GrpcMessage, GrpcWorkload } from '../../harness/scenario/scenario.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
-import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, runRequests } from '../request-scenario.ts';
+import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
 import { asScenarioName } from '../scenario-file.ts';
 
 export const grpc: CommandDefinition = {
-  options: {
-    proto: {
-      placeholder: 'FILE',
-      description: 'the .proto file that describes the method',
-      defaultText: 'ask the server, by reflection',
-    },
-    'import-path': {
-      multiple: true,
-      placeholder: 'DIR',
-      description: 'where imported .proto files are; may be repeated',
-    },
-    data: {
-      short: 'd',
-      multiple: true,
-      placeholder: 'JSON',
-      description: "the request, or a list of them for a stream; '@FILE' reads a file, '@-' standard input",
-      defaultText: '{}',
-    },
-    header: {
-      short: 'H',
-      multiple: true,
-      placeholder: "'NAME: VALUE'",
-      description: 'metadata; may be repeated',
-    },
-    'max-answer-bytes': { placeholder: 'SIZE', description: "limit for one reply: '64MiB', or bytes", defaultText: '4MiB' },
-    tls: { description: 'use TLS; --insecure, --cacert and --cert imply it' },
+  options: groupsFirst(REQUEST_GROUPS, {
+    ...grouped('Request', {
+      proto: {
+        placeholder: 'FILE',
+        description: 'the .proto file that describes the method',
+        defaultText: 'ask the server, by reflection',
+      },
+      'import-path': {
+        multiple: true,
+        placeholder: 'DIR',
+        description: 'where imported .proto files are; may be repeated',
+      },
+      data: {
+        short: 'd',
+        multiple: true,
+        placeholder: 'JSON',
+        description: "the request, or a list of them for a stream; '@FILE' reads a file, '@-' standard input",
+        defaultText: '{}',
+      },
+      header: {
+        short: 'H',
+        multiple: true,
+        placeholder: "'NAME: VALUE'",
+        description: 'metadata; may be repeated',
+      },
+      'max-answer-bytes': { placeholder: 'SIZE', description: "limit for one reply: '64MiB', or bytes", defaultText: '4MiB' },
+    }),
+    tls: { group: 'Connection', description: 'use TLS; --insecure, --cacert and --cert imply it' },
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
-  },
+  }),
   elsewhere: {
     ...LOAD_OPTIONS_ELSEWHERE,
     '-s': '--stage',

@@ -4,18 +4,19 @@ import { shownUrl } from '../../runtime/hidden-values.ts';
 import { external } from '../../harness/systems/external/options.ts';
 import { isMethod } from '../../harness/workloads/http/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, groupsFirst, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { CURL_OPTIONS, hostsOf, proxyOf, ROUTE_OPTIONS } from '../options/curl-options.ts';
 import { refuseAmbiguousFlags } from '../options/http-ambiguous-flags.ts';
 import { contentOf } from '../options/http-content.ts';
-import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, runRequests } from '../request-scenario.ts';
+import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
 import { asScenarioName } from '../scenario-file.ts';
 
 export const http: CommandDefinition = {
-  options: {
+  options: groupsFirst(REQUEST_GROUPS, {
     ...CURL_OPTIONS,
     'expect-status': {
+      group: 'Request',
       placeholder: 'LIST',
       description: "which answers are successes: '2xx,404'",
       defaultText: '2xx',
@@ -23,7 +24,7 @@ export const http: CommandDefinition = {
     ...ROUTE_OPTIONS,
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
-  },
+  }),
   elsewhere: {
     ...LOAD_OPTIONS_ELSEWHERE,
     '-m': '--request for the method, --timeout for the time of one request',

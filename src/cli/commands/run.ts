@@ -7,7 +7,7 @@ import { sum } from '../../runtime/sum.ts';
 import { listScenarios, loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
-import { choice, type CommandDefinition, flag, grouped, text, UsageError, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, grouped, groupsFirst, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder } from '../folders.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
@@ -17,8 +17,11 @@ import { scenarioList } from '../scenario-list.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 
+/** The everyday flags come first in the help text. */
+const GROUPS = ['Options', 'Load', 'Result', 'Metrics and profiles', 'Traces', 'System'];
+
 export const run: CommandDefinition = {
-  options: {
+  options: groupsFirst(GROUPS, {
     list: {
       short: 'l',
       description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
@@ -56,7 +59,7 @@ export const run: CommandDefinition = {
     ...AGENT_OPTIONS,
     'cpu-profile': CPU_PROFILE_OPTION,
     ...RECORDING_OPTIONS,
-  },
+  }),
   elsewhere: { '--json': '--reporter json', '--out': '--reporter NAME=FILE, or --requests FILE' },
   notes: `A scenario is a name from --list, or the path of a module; windtunnel init writes one to begin with.
 

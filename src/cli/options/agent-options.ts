@@ -6,23 +6,25 @@ import { grouped, type Invocation, readNamedFile, text, UsageError } from '../co
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
 import { version } from '../../runtime/version.ts';
 
-export const AGENT_OPTIONS = grouped('Load from other machines', {
-  agents: {
-    placeholder: 'HOST:PORT,...',
-    description: 'machines that run `windtunnel agent` and issue the load; with --on, the number of agents',
-    defaultText: 'this one',
-  },
-  'agent-token-file': {
-    placeholder: 'FILE',
-    description: 'token of the agents',
-    defaultText: "this user's local token",
-  },
-  'agent-ca': {
-    placeholder: 'FILE',
-    description: 'authority (PEM) that signed the certificates of the agents; turns TLS on',
-  },
-  ...KUBERNETES_OPTIONS,
-});
+export const AGENT_OPTIONS = {
+  ...grouped('Load from other machines', {
+    agents: {
+      placeholder: 'HOST:PORT,...',
+      description: 'machines that run `windtunnel agent` and issue the load; with --on, the number of agents',
+      defaultText: 'this one',
+    },
+    'agent-token-file': {
+      placeholder: 'FILE',
+      description: 'token of the agents',
+      defaultText: "this user's local token",
+    },
+    'agent-ca': {
+      placeholder: 'FILE',
+      description: 'authority (PEM) that signed the certificates of the agents; turns TLS on',
+    },
+  }),
+  ...grouped('Load from Kubernetes', KUBERNETES_OPTIONS),
+};
 
 /**
  * Returns the agents, or undefined if this machine issues the load.

@@ -1,39 +1,41 @@
-// The flags of `windtunnel http` that describe the request. They are curl's, so that what a browser
-// copies as cURL can be pasted.
+// The flags of `windtunnel http` that describe the request. They are curl's, so that the result of
+// a browser's "Copy as cURL" can be pasted.
 
 import { isIP } from 'node:net';
 import { shownUrl } from '../../runtime/hidden-values.ts';
-import { grouped, type Invocation, type OptionSpec, text, UsageError } from '../command.ts';
+import { grouped, type Invocation, type OptionSpecs, text, UsageError } from '../command.ts';
 
 const IGNORED = 'changes nothing; for pasted commands';
 
-export const CURL_OPTIONS: Readonly<Record<string, OptionSpec>> = {
-  request: { short: 'X', placeholder: 'METHOD', description: 'any method', defaultText: 'GET, or POST with a body' },
-  header: {
-    short: 'H',
-    multiple: true,
-    placeholder: "'NAME: VALUE'",
-    description: "a header, or '@FILE' with one on each line; may be repeated",
-  },
-  data: {
-    short: 'd',
-    multiple: true,
-    placeholder: 'BODY',
-    description:
-      "the body: JSON or a form, unless -H sets a Content-Type; '@FILE' reads a file, '@-' standard input; several are joined with &",
-  },
-  json: { multiple: true, placeholder: 'BODY', description: "JSON to send, or '@FILE'; also accepts JSON" },
-  form: {
-    short: 'F',
-    multiple: true,
-    placeholder: 'NAME=VALUE',
-    description: "a field of a multipart form; 'NAME=@FILE' uploads a file, with ';type=' and ';filename=' if you like",
-  },
-  cookie: { short: 'b', multiple: true, placeholder: 'NAME=VALUE', description: 'cookies, or a file that curl -c wrote' },
-  user: { short: 'u', placeholder: 'NAME:PASSWORD', description: 'basic authentication' },
-  location: { short: 'L', description: 'follow redirects; a request is timed with all of them' },
-  compressed: { description: 'ask for compressed answers' },
-  ...grouped('More of curl', {
+export const CURL_OPTIONS: OptionSpecs = {
+  ...grouped('Request', {
+    request: { short: 'X', placeholder: 'METHOD', description: 'any method', defaultText: 'GET, or POST with a body' },
+    header: {
+      short: 'H',
+      multiple: true,
+      placeholder: "'NAME: VALUE'",
+      description: "a header, or '@FILE' with one on each line; may be repeated",
+    },
+    data: {
+      short: 'd',
+      multiple: true,
+      placeholder: 'BODY',
+      description:
+        "the body: JSON or a form, unless -H sets a Content-Type; '@FILE' reads a file, '@-' standard input; several are joined with &",
+    },
+    json: { multiple: true, placeholder: 'BODY', description: "JSON to send, or '@FILE'; also accepts JSON" },
+    form: {
+      short: 'F',
+      multiple: true,
+      placeholder: 'NAME=VALUE',
+      description: "a field of a multipart form; 'NAME=@FILE' uploads a file, with ';type=' and ';filename=' if you like",
+    },
+    cookie: { short: 'b', multiple: true, placeholder: 'NAME=VALUE', description: 'cookies, or a file that curl -c wrote' },
+    user: { short: 'u', placeholder: 'NAME:PASSWORD', description: 'basic authentication' },
+    location: { short: 'L', description: 'follow redirects; a request is timed with all of them' },
+    compressed: { description: 'ask for compressed answers' },
+  }),
+  ...grouped('More curl flags', {
     url: { placeholder: 'URL', description: 'the URL, as an option' },
     'data-raw': { multiple: true, placeholder: 'BODY', description: "like --data, but '@' reads no file" },
     'data-binary': {

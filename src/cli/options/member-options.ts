@@ -6,12 +6,12 @@ import { type Invocation, type OptionSpec, UsageError } from '../command.ts';
 
 export const CPU_PROFILE_OPTION: OptionSpec = {
   aliases: ['profile'],
-  group: 'Observation',
+  group: 'Metrics and profiles',
   description: 'take CPU profiles of Node members that the run starts, and of Go members that serve pprof',
 };
 
 export const SCRAPE_OPTION: OptionSpec = {
-  group: 'Observation',
+  group: 'Metrics and profiles',
   multiple: true,
   placeholder: 'URL',
   description: "read the service's Prometheus metrics here every second; may be repeated",

@@ -7,14 +7,14 @@ import { type Invocation, type OptionSpec, text, UsageError } from '../command.t
 const LOOPBACK = '127.0.0.1';
 
 export const METRICS_OPTION: OptionSpec = {
-  group: 'Observation',
+  group: 'Metrics and profiles',
   placeholder: '[HOST:]PORT',
   description: `serve the harness's own metrics at http://HOST:PORT/metrics while it runs; port 0 picks a free one, and HOST is ${LOOPBACK} by default`,
   defaultText: 'not served, only recorded',
 };
 
 export const PUSH_OPTION: OptionSpec = {
-  group: 'Observation',
+  group: 'Metrics and profiles',
   placeholder: 'URL',
   description: 'push the metrics of the run every second to a Prometheus or collector, as OTLP over HTTP',
   defaultText: "to that of 'windtunnel stack', if it runs",

@@ -10,53 +10,59 @@ const BELONGS: Readonly<Record<string, readonly string[]>> = {
   docker: ['image', 'cpus', 'memory', 'net-admin'],
 };
 
-export const SYSTEM_OPTIONS = grouped('System', {
-  target: {
-    short: 't',
-    placeholder: 'KIND',
-    description:
-      "the system under test: 'process' (our nodes), 'docker' (our nodes in containers), 'compose' or 'compose=PROJECT' (our nodes, as docker compose up has started them), 'etcd' or 'etcd=PATH', 'external'",
-    defaultText: "the scenario's",
-  },
-  image: {
-    placeholder: 'NAME',
-    description: 'container image of the nodes',
-    defaultText: 'built from this checkout',
-  },
-  cpus: {
-    placeholder: 'N',
-    description: 'CPU limit for each node container, in cores: 0.5',
-    defaultText: 'no limit',
-  },
-  memory: {
-    placeholder: 'SIZE',
-    description: "memory limit for each node container: '512MiB'",
-    defaultText: 'no limit',
-  },
-  'net-admin': { description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },
-  endpoint: {
-    multiple: true,
-    placeholder: 'HOST:PORT',
-    description: 'where an external system serves gRPC; once for each server',
-  },
-  'http-endpoint': {
-    multiple: true,
-    placeholder: 'HOST:PORT',
-    description: 'where an external system serves HTTP',
-  },
-  protocol: {
-    placeholder: 'windtunnel|etcd',
-    description: 'protocol of an external system',
-    defaultText: 'windtunnel',
-  },
-  ca: {
-    placeholder: 'FILE',
-    description: 'authority (PEM) that signed the certificates of an external system that speaks windtunnel; turns TLS on',
-  },
-  'token-file': { placeholder: 'FILE', description: 'file with the token for an external system' },
-});
+export const SYSTEM_OPTIONS = {
+  ...grouped('System', {
+    target: {
+      short: 't',
+      placeholder: 'KIND',
+      description:
+        "the system under test: 'process' (our nodes), 'docker' (our nodes in containers), 'compose' or 'compose=PROJECT' (our nodes, as docker compose up has started them), 'etcd' or 'etcd=PATH', 'external'",
+      defaultText: "the scenario's",
+    },
+  }),
+  ...grouped('With --target docker', {
+    image: {
+      placeholder: 'NAME',
+      description: 'container image of the nodes',
+      defaultText: 'built from this checkout',
+    },
+    cpus: {
+      placeholder: 'N',
+      description: 'CPU limit for each node container, in cores: 0.5',
+      defaultText: 'no limit',
+    },
+    memory: {
+      placeholder: 'SIZE',
+      description: "memory limit for each node container: '512MiB'",
+      defaultText: 'no limit',
+    },
+    'net-admin': { description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },
+  }),
+  ...grouped('With --target external', {
+    endpoint: {
+      multiple: true,
+      placeholder: 'HOST:PORT',
+      description: 'where an external system serves gRPC; once for each server',
+    },
+    'http-endpoint': {
+      multiple: true,
+      placeholder: 'HOST:PORT',
+      description: 'where an external system serves HTTP',
+    },
+    protocol: {
+      placeholder: 'windtunnel|etcd',
+      description: 'protocol of an external system',
+      defaultText: 'windtunnel',
+    },
+    ca: {
+      placeholder: 'FILE',
+      description: 'authority (PEM) that signed the certificates of an external system that speaks windtunnel; turns TLS on',
+    },
+    'token-file': { placeholder: 'FILE', description: 'file with the token for an external system' },
+  }),
+};
 
-/** Undefined: use the scenario's system. @throws UsageError */
+/** Returns undefined if the scenario's own system is to be used. @throws UsageError */
 export function systemOf(invocation: Invocation): System | undefined {
   const word = text(invocation, 'target');
   const [kind, detail] = word?.split(/=(.*)/s) ?? [];

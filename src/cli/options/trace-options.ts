@@ -10,7 +10,7 @@ import { listenAddressOf } from './metrics-option.ts';
 
 export const DEFAULT_SAMPLE = 0.01;
 
-export const TRACE_OPTIONS = grouped('Observation', {
+export const TRACE_OPTIONS = grouped('Traces', {
   traces: {
     placeholder: 'WHERE',
     description:
