@@ -64,7 +64,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const target = await loadHuntTarget(order.scenario);
   const { space, notDrawn } = await survey(target, order);
   const id = `hunt-${resultId(clock.wallTime(), undefined).replace(/-.*/, '')}`;
-  // Modules are named without symbolic links, and the tries name theirs by relative paths.
+  // Node resolves symbolic links in module paths, and each try refers to the scenario by a relative path.
   const folder = await realpath((await createResultFolder(order.results, id)).folder);
   using interruption = catchInterrupts(() =>
     say('interrupted: stopping, and keeping what was found (press Ctrl-C again to exit at once)'),
@@ -124,7 +124,7 @@ async function survey(
   const isUsual = order.kinds?.includes(USUAL) ?? valid.nemesis === undefined;
   const harsh = isUsual ? harshKinds(valid, wanted) : [];
   const reason = `a sound system may break under them; ask with --faults ${USUAL},${harsh[0]}`;
-  // Whoever names the kinds wants no others, and so none of the scenario's.
+  // With --faults the user wants no other kinds, so the scenario's own fault schedule is not run.
   const asWrittenUpToMs = order.kinds === undefined ? Math.max(AS_WRITTEN_ALWAYS_MS, order.budgetMs * AS_WRITTEN_SHARE) : 0;
   return {
     space: createSearchSpace(target, { choices, majorities: order.majorities, durationMs: order.durationMs, asWrittenUpToMs }),
@@ -132,7 +132,7 @@ async function survey(
   };
 }
 
-/** Called after every try, so that even a hunt that is killed leaves what it had. */
+/** Called after every try, so that even a hunt that is killed leaves its results. */
 async function keep(target: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
     attempt(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));

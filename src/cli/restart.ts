@@ -10,7 +10,7 @@ export function allowRestart(): void {
   isAllowed = true;
 }
 
-/** The words that started this process. @throws ConfigurationError if it is another program */
+/** Returns the command line that started this process. @throws ConfigurationError if it is another program */
 export function ownCommand(): string[] {
   if (!isAllowed) throw new ConfigurationError('only the command line can enter namespaces: start bin/windtunnel.js');
   return [process.execPath, ...process.execArgv, ...process.argv.slice(1)];

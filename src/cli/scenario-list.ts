@@ -43,7 +43,7 @@ async function entryOf(name: string, folder: string): Promise<Entry> {
   }
 }
 
-/** Name, duration, members, needs. `words`: what the scenario teaches, or what is wrong with it. */
+/** The columns are name, duration, members and needs. `words` is the scenario's description, or its problems. */
 function factsOf(entry: Entry): { readonly columns: readonly [string, string, string, string]; readonly words: string } {
   if ('problems' in entry) return { columns: [entry.name, '', '', ''], words: `broken: ${entry.problems.join('; ')}` };
   const { name, totalDurationMs, system, description } = entry.scenario;

@@ -104,7 +104,7 @@ async function examineEngine(): Promise<Finding> {
   }
 }
 
-/** Those of private networks and simulated disks. Without namespaces, the others cannot be tried. */
+/** Tries the kernel features for private networks and simulated disks. All of them depend on namespaces. */
 async function examineMechanisms(): Promise<Finding[]> {
   const { MECHANISMS } = await import('../../harness/scenario/namespace-needs.ts');
   return (await tryMechanisms(MECHANISMS)).map(({ mechanism: { name, remedy }, problem }) =>
@@ -178,7 +178,7 @@ async function examine(): Promise<Finding[]> {
   ];
 }
 
-/** How much the duration of equal work varies: p99 over median of 2,000 spins of about 50 us. */
+/** Measures how much the duration of equal work varies, as p99 / median of 2,000 spins of about 50 us. */
 function spinNoise(): number {
   const durations = Array.from({ length: 2_000 }, () => {
     const start = systemClock.now();

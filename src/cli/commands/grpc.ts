@@ -134,7 +134,7 @@ function metadataOf(invocation: Invocation): Record<string, string> {
   return Object.fromEntries(
     ((invocation.options['header'] ?? []) as readonly string[]).map((line) => {
       const [, name, value = ''] = /^([^:\s]+):\s*(.*)$/s.exec(line) ?? [];
-      // The line may be a secret.
+      // The message does not quote the header, because it may contain a secret.
       if (name === undefined) throw new UsageError("--header takes 'name: value'");
       return [name.toLowerCase(), value.trim()];
     }),

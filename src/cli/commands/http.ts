@@ -59,10 +59,10 @@ Examples:
   },
 };
 
-/** @throws UsageError unless there is exactly one */
+/** @throws UsageError unless the command has exactly one URL */
 export function urlIn(invocation: Invocation): string {
   const urls = [...invocation.positionals, ...[text(invocation, 'url') ?? []].flat()];
-  // A pasted command begins with its program.
+  // A pasted command begins with 'curl'.
   const [url, ...more] = urls.length > 1 && /^curl(\.exe)?$/.test(urls[0] ?? '') ? urls.slice(1) : urls;
   if (url?.startsWith('curl ') === true) throw new UsageError('paste the curl command without quotes around it');
   if (flag(invocation, 'silent') && more.some((word) => /^\d\w*:\d/.test(word)))
@@ -75,7 +75,7 @@ export function urlIn(invocation: Invocation): string {
 /** @throws UsageError */
 export async function httpRequest(word: string, invocation: Invocation): Promise<Request> {
   refuseAmbiguousFlags(invocation);
-  // For curl, browsers put a backslash before brackets.
+  // A browser's "Copy as cURL" puts a backslash before brackets.
   const url = urlOf(flag(invocation, 'globoff') ? word : word.replaceAll(/\\([[\]{}])/g, '$1'));
   const user = text(invocation, 'user') ?? userIn(url);
   const http2 = flag(invocation, 'http2') || flag(invocation, 'http2-prior-knowledge');

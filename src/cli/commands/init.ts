@@ -73,7 +73,7 @@ Examples:
 
 interface Requested {
   readonly name: string;
-  /** The word on the command line that is the method, not a file. */
+  /** The positional argument that names the gRPC method, and so is not a file. */
   readonly method?: string;
   readonly scenario: (file: string) => PlainScenario;
 }

@@ -7,7 +7,7 @@ export interface Entry extends Synopsis {
   readonly load: () => Promise<CommandDefinition>;
 }
 
-/** In the order of the help text. */
+/** The commands, in the order of the help text. */
 // prettier-ignore
 export const COMMANDS: readonly Entry[] = [
   listed('bench', '', 'Run the microbenchmarks and the standard scenarios', async () => (await import('./bench.ts')).bench),

@@ -123,7 +123,7 @@ function connections(front: ServiceOutline | undefined): WrittenWorkload {
   };
 }
 
-/** The path that a health check gets from the main port. Not one that may need a secret. */
+/** Returns the path that the service's health check requests on its main port, unless it may need a secret. */
 function healthPath({ name, ports: [main] }: ServiceOutline, { services = {} }: ComposeModel): string | undefined {
   const { healthcheck } = services[name] as { healthcheck?: { test?: string | string[] } };
   const command = [healthcheck?.test ?? []].flat().join(' ');

@@ -13,7 +13,7 @@ const LONGEST_LINE = 100;
 
 type Field = readonly [name: string | { readonly computed: string }, expression: string];
 
-/** Such as `http.post('/login', { form: { ... } })`. @param origin paths are written without it */
+/** Returns source such as `http.post('/login', { form: { ... } })`. URLs of `origin` are written as paths. */
 export function requestSource(visit: Visit, origin: string, values: Values): string {
   const { url, request, chain } = visit;
   const last = chain.at(-1) as Entry;
@@ -24,7 +24,7 @@ export function requestSource(visit: Visit, origin: string, values: Values): str
   const headers = headerFields(request, body?.[0] === 'body', values, expressionFor);
   const isStream = isEventStream(last);
   const { status } = last.response;
-  // An answer from the cache was a 200 once, and the flow has no cache.
+  // A 304 needs the browser's cache. The flow has no cache, so it gets a 200.
   const expected = status < 300 || status === 304 ? undefined : status;
   const options: (Field | undefined)[] = [
     path.name === undefined ? undefined : ['name', quote(`${request.method} ${path.name}`)],
@@ -74,7 +74,7 @@ function headerFields(
   });
 }
 
-/** A name that looks like a secret is one, as in '?abc123...'. */
+/** A field name that looks random is treated as a secret, as in '?abc123...'. */
 function fieldOf(name: string, value: string, values: Values): Field {
   const key = value === '' && looksRandom(name) ? { computed: values.variableOf('', name) } : name;
   return [key, values.expressionOf(name, value) ?? quote(value)];
@@ -113,7 +113,7 @@ function partsOf(text: string): Entry['request']['headers'] {
   });
 }
 
-/** @param name of the value, and of those around it, which may show that it is a secret */
+/** @param name the names of the value and of its parents, which may show that it is a secret */
 function jsonSource(name: string, value: unknown, values: Values): string {
   if (typeof value === 'string') return values.expressionOf(name, value) ?? quote(value);
   if (typeof value === 'number') return values.expressionOf(name, value) ?? String(value);
@@ -128,7 +128,7 @@ function jsonSource(name: string, value: unknown, values: Values): string {
   return objectOf(Object.entries(value).map(([key, each]) => [key, jsonSource(nameOf(key), each, values)]));
 }
 
-/** A name that comes several times gets a list. */
+/** Merges the fields that share a name into one field with a list of values. */
 function grouped(fields: readonly Field[]): Field[] {
   return [...Map.groupBy(fields, ([name]) => name)].map(([name, same]) => {
     const all = same.map(([, expression]) => expression);

@@ -5,7 +5,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
 import { UsageError } from '../command.ts';
 
-/** Undefined if there is none for this URL. @throws UsageError */
+/** Returns undefined if no cookie applies to this URL. @throws UsageError */
 export async function cookieHeaderOf(values: readonly string[], url: URL): Promise<string | undefined> {
   const cookies: string[] = [];
   for (const word of values.filter((each) => each !== '')) {
@@ -17,7 +17,7 @@ export async function cookieHeaderOf(values: readonly string[], url: URL): Promi
 
 function fileOf(path: string): Promise<string> {
   return readSavedText(path).catch((error: unknown) => {
-    // The word may be the value of a cookie.
+    // The message does not quote the argument, because it may be the value of a cookie.
     const why = (error as NodeJS.ErrnoException).code ?? errorMessage(error);
     throw new UsageError(`-b takes NAME=VALUE or a file of cookies, and this is neither (${why}); for a body, write --data`);
   });

@@ -15,7 +15,7 @@ const MAX_VUS = 10_000;
 
 export interface DescribedLoad {
   readonly load: Load;
-  /** Such as '100 requests a second for 20s'. */
+  /** A description of the load, such as '100 requests a second for 20s'. */
   readonly how: string;
 }
 
@@ -103,7 +103,7 @@ function usersFor(perSecond: number, timeout: string): number {
   return Math.max(1, Math.min(MAX_VUS, Math.ceil((perSecond * (parseDuration(timeout) + 1_000)) / 1_000)));
 }
 
-/** Also reads '10k'. */
+/** Parses a count such as '500' or '10k'. */
 function countOf(invocation: Invocation, name: string, most: number): number | undefined {
   const amount = readAmount(text(invocation, name) ?? '');
   const isValid = amount !== undefined && Number.isInteger(amount) && amount >= 1 && amount <= most;
@@ -123,7 +123,7 @@ export function durationOf(invocation: Invocation, name: string): string | undef
   try {
     if (parseDuration(word) > 0 || name === 'warmup') return word;
   } catch {
-    // Usually a bare number. Tools disagree on its unit.
+    // The value is usually a bare number, which is refused because tools disagree on its unit.
   }
   throw new UsageError(`--${name} takes a time such as '500ms', '30s' or '5m', not '${word}'`);
 }

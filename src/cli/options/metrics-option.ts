@@ -28,7 +28,7 @@ export function pushAddressOf(invocation: Invocation): string | undefined {
   return word;
 }
 
-/** Undefined: the metrics are not served. @throws UsageError */
+/** Returns undefined if the metrics are not to be served. @throws UsageError */
 export function metricsAddressOf(invocation: Invocation): ListenAddress | undefined {
   const word = text(invocation, 'metrics-port');
   return word === undefined ? undefined : listenAddressOf('metrics-port', word, 0);

@@ -41,7 +41,7 @@ export const TRACE_OPTIONS = grouped('Traces', {
 });
 
 /**
- * Undefined: nothing is traced. Flags override variables.
+ * Returns undefined if nothing is to be traced. Flags override environment variables.
  * @throws UsageError, TraceDestinationError
  */
 export function tracesOf(
@@ -79,7 +79,7 @@ export function tracesOf(
   return share === 0 && word === undefined ? unsent : { destination, sample: share, resource, page, ...service };
 }
 
-/** How the spans of a service that already runs reach us. @throws UsageError */
+/** Reads --receive and --read-traces, which get the spans of a service that already runs. @throws UsageError */
 function serviceSpansOf(invocation: Invocation, isOff: boolean): Pick<TraceOptions, 'receive' | 'readFrom'> {
   const [ports, readFrom] = [text(invocation, 'receive'), text(invocation, 'read-traces')];
   if (isOff && (ports ?? readFrom) !== undefined)

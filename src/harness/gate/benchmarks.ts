@@ -30,7 +30,7 @@ export interface BenchmarkList {
   readonly added: readonly string[];
   readonly removed: readonly string[];
   readonly broken: readonly BrokenSuite[];
-  /** What looks like a benchmark and is not compared, though it does not fail the gate. */
+  /** Apparent benchmarks that are not compared. They do not fail the gate. */
   readonly skipped: readonly Skipped[];
 }
 
@@ -212,7 +212,7 @@ export async function prepareBenchmark(
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');
     return { work, counts, side: { ...measured, injected: { injection, units } } };
   };
-  // In parallel if each side has a core. If both fail, BASE's error is thrown.
+  // The sides prepare in parallel if each has a core. If both fail, BASE's error is thrown.
   const [first, second] = await both(begin('base', core), () => begin('head', spareCore ?? core), spareCore !== undefined);
   const size = sizeBeside(first.own, second.own);
   const [base, head] = await both(

@@ -144,7 +144,7 @@ const ALLOCATION_NOISE_BYTES = 128 * 1_024;
 /** Measures heap growth plus collected bytes. V8's own total moves in steps of 256 KiB. */
 async function measureAllocation(calls: number): Promise<number> {
   const each = theBenchmark();
-  // What hooks allocate cannot be told from what the calls do.
+  // The allocations of hooks cannot be separated from those of the calls.
   if (each.timeCalls !== undefined) return ALLOCATION_NOISE_BYTES / calls;
   const batch = batchOf(each, calls);
   const collections = new GCProfiler();
@@ -231,7 +231,7 @@ function describeFailure(error: unknown): string {
   return failed('', error).error ?? 'no reason given';
 }
 
-// A file of benchmarks, or its runner, may replace both.
+// A file of benchmarks, or its runner, may replace `process.send` and `process.exit`.
 const send = process.send?.bind(process);
 const exit = process.exit.bind(process);
 

@@ -52,7 +52,7 @@ import { prepareTrees, type Tree } from './trees.ts';
 /** Assumed time of a benchmark's round. The mean was 830 ms on two cores; some suites are slow. */
 const ROUND_MS = 1_400;
 
-/** Time that a scenario's window takes besides its load: start, warm-up, stop and checks. */
+/** Time that one run of a scenario takes besides its load: start, warm-up, stop and checks. */
 const AROUND_WINDOW_MS = 16_000;
 
 const MIN_BUDGET_MS = 600_000;
@@ -82,7 +82,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** Shell command that runs in both trees before anything is measured. */
   readonly prepare: string | undefined;
   readonly base: string;
-  /** Undefined gates the working tree. */
+  /** The commit to judge. Undefined means the working tree. */
   readonly head: string | undefined;
   readonly seed: number;
   /** Whether undecided subjects fail the gate even if they cannot be much slower. */
@@ -97,7 +97,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly profile: boolean;
   /** Whether synchronous benchmarks are judged by their instructions instead of their times. */
   readonly instructions?: boolean | undefined;
-  /** Undefined measures everything. */
+  /** The part of the benchmarks and scenarios to measure. Default: all. */
   readonly shard?: Shard | undefined;
   readonly command: readonly string[];
   /** Receives advice on the lists, such as which ids of version 0.1 they use. */

@@ -9,7 +9,7 @@ import { processTree, threadsOf } from './cores.ts';
 
 /**
  * Finds the current helpers, except V8's background threads, which normally run on other cores.
- * @returns a function that reads their processor time in milliseconds; 0 outside Linux
+ * @returns a function that reads their CPU time in milliseconds; 0 outside Linux
  */
 export function watchHelperThreads(): () => number {
   const main = `/proc/${process.pid}/task/${process.pid}`;
@@ -18,7 +18,7 @@ export function watchHelperThreads(): () => number {
   return () => sum(helpers, (thread) => Number(readThreadFile(`${thread}/schedstat`).split(' ')[0]) / 1e6);
 }
 
-/** Empty if the thread has ended. */
+/** Returns '' if the thread has ended. */
 function readThreadFile(path: string): string {
   return attempt(() => readFileSync(path, 'latin1')) ?? '';
 }

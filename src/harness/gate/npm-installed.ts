@@ -1,5 +1,5 @@
-// Whether the installed packages are those of package-lock.json. Copying them takes a second,
-// installing half a minute in many projects.
+// Checks whether the installed packages are those of package-lock.json. Copying them takes a second,
+// while installing takes half a minute in many projects.
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

@@ -52,7 +52,7 @@ export interface Series {
   readonly metric: Metric;
   /** ln(HEAD / BASE) of each round. */
   readonly first: readonly number[];
-  /** The same for rounds that confirm a slowdown; empty if there was none. */
+  /** ln(HEAD / BASE) of the rounds that confirm a slowdown; empty if there was none. */
   readonly rerun: readonly number[];
   /** Values of every round, reruns included, in the metric's unit. */
   readonly base: readonly number[];
@@ -60,9 +60,9 @@ export interface Series {
   readonly seconds: number;
   /** Why the contest left the gate. */
   readonly error: string | undefined;
-  /** Whether it left because a cluster gave a wrong answer. */
+  /** Whether the contest left because the system gave a wrong response. */
   readonly violated: boolean;
-  /** Whether it left because neither side does any work. */
+  /** Whether the contest left because neither side does any work. */
   readonly idle: boolean;
   /** Why the contest has fewer rounds than planned. */
   readonly disturbed: string | undefined;

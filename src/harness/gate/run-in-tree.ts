@@ -11,7 +11,7 @@ export class TreeError extends ExpectedError {
 
 export interface TreeProgramOptions {
   readonly cwd: string;
-  /** Absent for programs that must run even after an interruption. */
+  /** Stops the program. Cleanup programs get no signal, because they must run even after an interruption. */
   readonly signal?: AbortSignal;
   /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;

@@ -39,7 +39,7 @@ export interface ScenarioContestOptions {
   readonly run?: typeof runWhereNeeded;
 }
 
-/** A single round cannot place a smaller slowdown. */
+/** Smallest slowdown whose cause a single traced round can locate. */
 const MIN_GROWTH = 1.1;
 
 interface Figure extends Metric {

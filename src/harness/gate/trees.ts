@@ -81,7 +81,7 @@ async function commitOf(root: string, ref: string, option: string, clock: Clock)
   throw new TreeError(`${option} '${ref}' is not a commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
 }
 
-/** How to get the commit: clones in CI often have one branch and one commit. */
+/** Returns advice on how to fetch the commit. Clones in CI often have one branch and one commit. */
 async function adviceFor(
   root: string,
   ref: string,

@@ -44,9 +44,9 @@ const LAST_METRICS_MS = 2_500;
 const POLL_INTERVAL_MS = 50;
 
 export class RunMembers {
-  /** What could not be seen, and why. */
+  /** Notes that say which data of the members is missing, and why. */
   readonly notes = new Set<string>();
-  /** Undefined without profiles. */
+  /** Returns a member's NODE_OPTIONS for profiling. Undefined if no profiles are taken. */
   readonly nodeOptions: ((member: string) => string) | undefined;
   readonly onSignal: MemberSignals['receive'] = (signal, body, format) => this.#signals.receive(signal, body, format);
   readonly #scenario: ValidScenario;
@@ -147,20 +147,20 @@ export class RunMembers {
     return this.#profiles;
   }
 
-  /** What thresholds are judged by. */
+  /** Returns the members' figures, against which thresholds are judged. */
   async figures(metricsPath: string, times: RunTimes): Promise<{ memberSeries: MemberSeries[]; resources: MemberResources[] }> {
     const targets = [...(this.#load?.endpoints ?? []), ...[...this.#pushed.keys()].map((member) => this.#targetOf(member))];
     const memberSeries = await readMemberSeries(metricsPath, targets, this.#scenario.thresholds, times.startedWallMs);
     return { memberSeries, resources: this.#resourcesOf(memberSeries, times) };
   }
 
-  /** For the page of a run that is under way. */
+  /** Returns the data so far, for the live page. */
   soFar(times: RunTimes): Pick<ScenarioResult, 'memberResources'> {
     const memberResources = this.#resourcesOf([], times).map(thinned);
     return memberResources.length > 0 ? { memberResources } : {};
   }
 
-  /** Adds what was seen of the members. The system must have stopped, so that its logs are whole. */
+  /** Adds the members' data to the result. The system must have stopped, so that its logs are whole. */
   async addedTo(result: ScenarioResult, resources: readonly MemberResources[]): Promise<ScenarioResult> {
     await this.#signals.close();
     const times = { startedWallMs: this.#load?.startedWallMs ?? 0, durationMs: result.durationMs };
@@ -194,7 +194,7 @@ export class RunMembers {
     return resourcesOf(this.#resources?.series ?? new Map(), reported, this.#serviceOf, times);
   }
 
-  /** A job of its own, because a member may also be scraped. */
+  /** Pushed metrics get a job name of their own, because the member may also be scraped. */
   #targetOf(member: string): TargetName {
     return { job: `${this.#serviceOf(member)}/otlp`, instance: member };
   }

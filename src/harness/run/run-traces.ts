@@ -61,7 +61,7 @@ export interface RunTracesOptions extends TraceOptions, Pick<CollectionOptions, 
   readonly scenario: ValidScenario;
 }
 
-/** What traces need to know about the run around an operation. */
+/** The facts about the run that tracing needs. */
 export interface TraceSurroundings {
   /** Processes that record spans. */
   readonly sources: readonly SpanSource[];
@@ -134,13 +134,13 @@ export class RunTraces {
   readonly #jaeger: JaegerReader | undefined;
   readonly #dropsBefore: number;
   readonly #roundTrips = new RoundTrips();
-  /** By the number of the generator. */
+  /** The resource of each generator, by the generator's number. */
   readonly #resources: Resource[] = [];
   #surroundings: TraceSurroundings | undefined;
   #sources = new SpanSources([], () => {});
   #schedule: FetchSchedule | undefined;
   #cancel: Cancel = () => {};
-  /** One for each generator. */
+  /** The operation ids of each generator. */
   #ids: readonly OperationIds[] = [];
   #hasForeignSpans = false;
 
@@ -255,7 +255,7 @@ export class RunTraces {
     };
   }
 
-  /** What the user should know about a service's spans that did not come. */
+  /** Returns notes for the user about a service's spans that did not arrive. */
   notesOn({ spansReceived }: ScenarioTraces): string[] {
     const [address] = this.#options.receive ?? [];
     const { origin, problem } = this.#jaeger ?? {};

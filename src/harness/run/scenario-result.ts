@@ -54,7 +54,7 @@ export interface Measured {
   readonly durationMs: number;
   /** Path of the file with the recorded metrics of all processes. */
   readonly metricsPath: string;
-  /** What is missing in the record of the metrics, and why. */
+  /** Notes that say which metrics were not recorded, and why. */
   readonly metricsNotes: readonly string[];
   readonly finalReads: readonly PlannedOperation[];
   readonly loadSummaries: readonly LoadSummary[];
@@ -149,7 +149,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
       fast: invalid.length > 0 ? 'invalid' : speed(thresholds),
       correct: answersVerdict(checks, checked),
       ...(nodes !== undefined && { nodes }),
-      // Only a diagnosis can complete it.
+      // Only a later diagnosis can raise this verdict above 'partial'.
       explained: 'partial',
       changed: 'unchecked',
     },
@@ -285,7 +285,7 @@ function faultWords(atMs: number, faults: Parameters<typeof withFault>[1]): stri
   const name = `${kind} of ${target}`;
   const away = distance(nearest);
   if (away === 0) return [`during ${name}`];
-  // Something was lost, so it existed before.
+  // A violation can precede its fault: a lost write has the time at which it was written.
   return [atMs < startMs ? `${formatDuration(away)} before ${name}` : `${formatDuration(away)} after the end of ${name}`];
 }
 

@@ -118,7 +118,7 @@ export function judgeRounds(
   );
 }
 
-/** Judges the rounds that confirm a slowdown. They are under suspicion, so only a look clears them. */
+/** Judges the rounds that confirm a slowdown. Early agreement does not apply: only a look can call them the same. */
 export function judgeRerun(rounds: readonly number[], leastChange = MIN_CHANGE): Judgement {
   return known(judgeLooks(new Map([['', rounds]]), () => leastChange).get(''), 'it is judged');
 }
@@ -209,7 +209,7 @@ function cutShort({ measured }: Judgement, by: CutShort): string | undefined {
   return `cut short by ${by} after ${plural(measured, 'round')} ${of}`;
 }
 
-/** ln(ratio) as '+5.2 %'. */
+/** Formats ln(ratio) as a change, such as '+5.2 %'. */
 function percent(logarithm: number): string {
   const change = 100 * Math.expm1(logarithm);
   return `${change < 0 ? '-' : '+'}${Math.abs(change).toFixed(1)} %`;
@@ -220,7 +220,7 @@ function confidenceAt({ share }: Look): number {
   return 1 - 2 * CHANGE_LEVEL * share;
 }
 
-/** The state before the first look, when only a leap can decide. */
+/** Judges the rounds before the first look, when only a `Leap` can decide. */
 function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: number, leaps: readonly Leap[]): State {
   const first = known(LOOKS[0], 'there is a first look');
   const confidence = confidenceAt(first);

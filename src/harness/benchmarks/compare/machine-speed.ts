@@ -1,4 +1,4 @@
-// How much slower the machine was while HEAD was recorded, to correct ratios of times.
+// Estimates how much slower the machine was while HEAD was recorded, to correct ratios of times.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { Run, Speed } from '../../result/schema.ts';
@@ -18,7 +18,7 @@ export function speedRatio(base: Speed | undefined, head: Speed | undefined): nu
   return geometricMean(ratios);
 }
 
-/** The same for whole runs, disk and network included. Undefined if the yardsticks differ. */
+/** Like `speedRatio`, but for whole runs, disk and network included. Returns undefined if the yardsticks differ. */
 export function machineRatio({ yardstick: base }: Run, { yardstick: head }: Run): number | undefined {
   if (base === undefined || head === undefined || base.version !== head.version) return undefined;
   const ratios = [speedRatio(base, head) as number, head.fsync / base.fsync, head.loopback / base.loopback];

@@ -1,4 +1,4 @@
-// How often the gate would call the same code changed, from far more gates than can be measured.
+// Estimates the gate's rate of false alarms, from far more gates than can be measured.
 // Which of two fresh processes is BASE is random, so swapping them gives an equally likely round.
 // The machine gives the sizes of the differences, a coin their signs. The signed-rank test rests on
 // this (R. A. Fisher, "The design of experiments", 1935). Here it covers the whole rule, with its

@@ -22,7 +22,7 @@ const MIN_FOR_BAND = 5;
 const MAD_TO_DEVIATION = 1.4826;
 const DEVIATIONS = 3;
 
-/** Fixed, so that the same results always have the same changes. */
+/** The seed is fixed, so that the same results always have the same changes. */
 const SEED = 1;
 
 /** Older points are left out: they say little, and the search takes quadratic time. */
@@ -41,7 +41,7 @@ interface TrendReading {
 
 type Growing = Omit<Trend, 'band' | 'changes' | 'points'> & {
   readonly points: TrendPoint[];
-  /** For each point of counted instructions; otherwise empty. */
+  /** The instruction counts of each point. Empty unless the series is of instructions. */
   readonly counts: (readonly number[])[];
 };
 

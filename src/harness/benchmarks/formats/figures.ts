@@ -22,7 +22,7 @@ export interface Figure extends Pick<Scale, 'unit' | 'label' | 'isMemory'> {
   readonly better: 'lower' | 'higher';
   /** The median, in `unit`; at least 0. */
   readonly value: number;
-  /** Absent for a single value. */
+  /** The 95 % interval. A figure from a single value has none. */
   readonly interval95?: [number, number];
 }
 
@@ -33,9 +33,9 @@ export interface Figures extends Origin {
 }
 
 /**
- * Undefined if the text has no known format.
+ * Returns undefined if the text has no known format.
  * @param source names the text in messages
- * @throws ResultError if it has one and is unusable, or is broken JSON
+ * @throws ResultError if the text has a known format but is unusable, or is broken JSON
  */
 export function readFigures(printed: string, source: string): Figures | undefined {
   const text = stripVTControlCharacters(printed).replaceAll(/\r\n?/g, '\n');
@@ -100,7 +100,7 @@ function runnerOfCommand(command: string): string | undefined {
   return FORMATS.find(({ runner }) => runner?.command.test(command))?.name;
 }
 
-/** Why the duration of this process says nothing; undefined unless it is a benchmark runner. */
+/** If the command is itself a benchmark runner, returns the reason why its duration is meaningless. */
 export function whyNotTimed(command: string, printed = ''): string | undefined {
   const plain = stripVTControlCharacters(printed);
   const name = runnerOfCommand(command) ?? FORMATS.find(({ runner }) => runner?.prints.test(plain))?.name;

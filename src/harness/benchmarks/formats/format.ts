@@ -1,4 +1,4 @@
-// What the output of another benchmark runner becomes, and what a format must provide.
+// The interface of a parser for another benchmark runner's output, and the data that it returns.
 
 import type { z } from 'zod';
 import { problems } from '../../result/checked-json.ts';
@@ -7,7 +7,7 @@ import { ResultError } from '../../result/error.ts';
 /** Values of one benchmark in one unit, as the runner states them. */
 export interface RunnerReading {
   readonly benchmark: string;
-  /** Such as 'ns/op', 's' or 'MB/s'. */
+  /** The runner's unit, such as 'ns/op', 's' or 'MB/s'. */
   readonly unit: string;
   /** Default: what the unit implies. */
   readonly better?: 'lower' | 'higher' | undefined;
@@ -28,15 +28,15 @@ export interface Parsed extends Origin {
 }
 
 export interface Output {
-  /** Without colours, and with '\n' between lines. */
+  /** The output without colours, and with '\n' between lines. */
   readonly text: string;
-  /** Undefined unless the whole text is JSON. */
+  /** The parsed output, or undefined unless the whole text is JSON. */
   readonly json: unknown;
 }
 
 export interface Format {
   readonly name: string;
-  /** Undefined if the output has another format. @throws ResultError if it is of this one, and unusable */
+  /** Returns undefined if the output has another format. @throws ResultError if it has this format but is unusable */
   read(output: Output): Parsed | undefined;
   /** How to recognise the runner itself: by its command line, and by what it prints for people. */
   readonly runner?: { readonly command: RegExp; readonly prints: RegExp; readonly advice?: string };

@@ -45,7 +45,7 @@ function linesOf(text: string) {
   const lines: Line[] = [];
   const settings = new Map<string, string>();
   const directions = new Map<string, 'lower' | 'higher'>();
-  // What a benchmark prints comes between its name and its numbers.
+  // A benchmark's own output comes between its name and its numbers.
   let begun: string | undefined;
   for (const line of text.split('\n').map((each) => each.trim())) {
     const [, key, setting = ''] = /^(pkg|cpu|commit|commit-time):\s+(.*)/.exec(line) ?? [];

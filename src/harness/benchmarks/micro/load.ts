@@ -18,7 +18,7 @@ import { findFormerTitles } from './runners/table-rows.ts';
 import { findRoot, findVitest } from './runners/vitest-project.ts';
 import { loadSuite, type NamedSuite, SuiteError, suiteOf } from './suite-file.ts';
 
-/** For a process that calls `runFile`. vitest's `import.meta.resolve` needs this one. */
+/** Node's flags for a process that calls `runFile`. vitest's use of `import.meta.resolve` needs this flag. */
 export const NODE_FLAGS = ['--experimental-import-meta-resolve'];
 
 export interface BenchmarkFile {
@@ -102,7 +102,7 @@ function readTextOrEmpty(path: string | undefined): string {
   return (path === undefined ? undefined : attempt(() => readSavedTextSync(path))) ?? '';
 }
 
-/** Whether a module that it imports by a relative path is for vitest. */
+/** Whether the file imports, by a relative path, a module that imports vitest. */
 function importsVitestByHelper(path: string, text: string): boolean {
   return [...text.matchAll(/\b(?:from|import)\s*['"](\.[^'"]+?)(?:\.[cm]?[jt]sx?)?['"]/g)].some(([, name = '']) =>
     ['.ts', '.js', '.mts', '.mjs', '.tsx', '/index.ts', '/index.js'].some((ending) =>

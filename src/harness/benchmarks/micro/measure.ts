@@ -69,7 +69,7 @@ async function measureUntil(
   const doubt = doubtOf(benchmark, nanoseconds.median, clock);
   if (doubt !== undefined) return { id, status: 'idle', error: doubt, samples: samplesMs.length, operationsPerSample };
   const counts = await countTwice(benchmark);
-  // What hooks allocate cannot be told from what the calls do.
+  // The allocations of hooks cannot be separated from those of the calls.
   const heapBytesPerOperation =
     benchmark.timeCalls === undefined ? heapBytes(allocatedBytes, samplesMs.length * operationsPerSample) : undefined;
   return {
@@ -110,7 +110,7 @@ async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number
   return { samplesMs: samplesOf(task), allocatedBytes: allocated.after - allocated.before };
 }
 
-/** In milliseconds. tinybench shows a failure only in the state of the task. */
+/** Returns the samples in milliseconds. tinybench shows a failure only in the state of the task. */
 function samplesOf(task: Task | undefined): readonly number[] {
   const result = task?.result;
   if (result?.state === 'errored') throw result.error;
@@ -119,7 +119,7 @@ function samplesOf(task: Task | undefined): readonly number[] {
   return samples;
 }
 
-/** Undefined if the allocation is too small for the resolution of V8's counter. */
+/** Returns undefined if the allocation is too small for the resolution of V8's counter. */
 function heapBytes(allocatedBytes: number, operations: number): number | undefined {
   // Node counts allocated bytes from version 26 on.
   if (!Number.isFinite(allocatedBytes)) return undefined;

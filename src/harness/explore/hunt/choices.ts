@@ -16,7 +16,7 @@ import { factsOf } from '../../systems/registry.ts';
 import type { Member } from '../../systems/running-system.ts';
 import type { Choice, Template } from './plan.ts';
 
-/** A scenario in both of its forms. */
+/** The hunted scenario, both validated and as the user wrote it. */
 export interface HuntTarget {
   readonly valid: ValidScenario;
   readonly written: Scenario<string, string>;
@@ -49,7 +49,7 @@ export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): C
   const wanted = new Set([...(kinds === undefined || kinds.includes(USUAL) ? usual.filter(possible) : []), ...named]);
   return [...wanted].flatMap((descriptor) => {
     const { kind, hunted } = descriptor;
-    // A fault that the scenario names is one that its system should bear, also on all members.
+    // The system is expected to survive any fault that its scenario names, even a fault on all members.
     const ofScenario = [
       ...faults.flatMap((fault, at) => (fault.kind === kind ? [ownTemplate(target, 'faults', at)] : [])),
       ...ofNemesis.flatMap((choice) => (choice.kind === kind ? choice.templates : [])),
@@ -113,7 +113,7 @@ function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], maj
   return [...single, ...inServicesOf(5, 'minority'), ...many];
 }
 
-/** How often a fault may be without effect, and never with one, before it is drawn no more. */
+/** A kind of fault, or one of its targets, is dropped when this many such faults began and none was proven. */
 const KIND_PATIENCE = 4;
 const TARGET_PATIENCE = 2;
 

@@ -1,4 +1,4 @@
-// Names the parts of a plan for people.
+// Describes the faults and loads of a plan, for the progress lines and the summary.
 
 import { plural } from '../../../runtime/numbers.ts';
 import { subjectOf } from '../../faults/begin-fault.ts';
@@ -7,7 +7,7 @@ import type { SearchSpace, Plan, Template } from './plan.ts';
 /** Options that the subject of a fault names already. */
 const NAMED = new Set(['kind', 'like', 'target', 'between', 'shape']);
 
-/** Such as 'partition isolate-leader (mode cut, clients)'. */
+/** Returns a text such as 'partition isolate-leader (mode cut, clients)'. */
 export function describeFault({ fault, written }: Template): string {
   const options = Object.entries(written)
     .filter(([name, value]) => !NAMED.has(name) && value !== undefined && value !== false)

@@ -13,7 +13,7 @@ import { type Choice, endOf, type SearchSpace, type Plan, type Template, tenths,
 const RHYTHMS = ['apart', 'in-recovery', 'overlapping'] as const;
 type Rhythm = (typeof RHYTHMS)[number];
 
-/** One try in so many is the scenario as it is written, beginning with the first. */
+/** The first try, and every fourth after it, runs the scenario's own fault schedule. */
 const AS_WRITTEN_EVERY = 4;
 const MAX_KINDS = 3;
 /** Share of the faults that are drawn among those on a leader. The rest may hit one too. */
@@ -89,7 +89,7 @@ function placed(
   if (rhythm === 'apart' || isSolitary(last) || isSolitary(next))
     return { ...next, atMs: endOf(last) + space.recoveryMs + between(0, 1_500, random) };
   if (rhythm === 'overlapping') {
-    // Each of the two has some time alone, in which it can show its effect.
+    // Each of the two faults is the only active one for a while, so that its effect can be proven.
     const atMs = last.atMs + Math.max(space.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
     const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + space.shortestFaultMs) };
     if (atMs < endOf(last) && mayOverlap(last, overlapping, space)) return overlapping;
@@ -97,7 +97,7 @@ function placed(
   return { ...next, atMs: endOf(last) + between(100, 1_500, random) };
 }
 
-/** Nobody has said that a system should bear a harsh or an unknown fault along with another one. */
+/** Whether the fault must not overlap another. A system need not survive that for a harsh or an unknown kind. */
 function isSolitary({ fault }: Template): boolean {
   const { hunted } = faultKind(fault.kind);
   return hunted === undefined || hunted.isHarsh === true;
@@ -106,7 +106,7 @@ function isSolitary({ fault }: Template): boolean {
 function mayOverlap(first: TimedFault, second: TimedFault, { members, majorities }: SearchSpace): boolean {
   const timed = ({ fault, atMs, durationMs }: TimedFault) => ({ ...fault, atMs, durationMs });
   const killsBoth = [first, second].every(({ fault }) => faultKind(fault.kind).needs.includes('processes'));
-  // A fault that only slows traffic cannot show that on a way that is closed.
+  // A fault that only slows traffic cannot be proven while that traffic is blocked.
   const isHidden = faultKind(second.fault.kind).impact === 'slower';
   return (majorities || !killsBoth) && !isHidden && !collide(timed(first), timed(second), members);
 }

@@ -1,4 +1,4 @@
-// The course of a hunt: search, shrink, repeat. It only decides, and `play` runs the tries.
+// The stages of a hunt: search, shrink, repeat. This file only decides what to try, and `play` runs each try.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { ConfigurationError, EXIT } from '../../../runtime/exit-code.ts';
@@ -15,11 +15,11 @@ export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs'
 
 export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'> {
   readonly space: SearchSpace;
-  /** No try of the search begins later, in milliseconds. */
+  /** Time after which the search begins no further try. */
   readonly budgetMs: number;
-  /** The same for shrinking, from its start. */
+  /** Time after which shrinking begins no further try, counted from the start of shrinking. */
   readonly shrinkMs: number;
-  /** Valid runs of the smallest case, from which its rate of failure is told. */
+  /** Number of valid runs of the smallest case, which give its failure rate. */
   readonly repeats: number;
   readonly clock: Clock;
   /** When aborted, no further try begins. */
@@ -34,7 +34,7 @@ export interface Hunted {
   readonly smallest: Plan | undefined;
 }
 
-/** Tries in a row that could not even begin, after which the search is given up. */
+/** The search ends after this many tries in a row whose load could not start. */
 const MAX_BROKEN = 3;
 const MAX_DRAWS = 50;
 
@@ -151,7 +151,7 @@ class Hunter {
       ...announced,
       outcome: outcome.findings.length > 0 ? 'failed' : outcome.doubts.length > 0 ? 'invalid' : 'passed',
       ...outcome,
-      // Whatever the run then says about itself follows from that.
+      // The doubts of an interrupted run are caused by the interruption, so they are replaced.
       ...(this.#options.signal.aborted && outcome.doubts.length > 0 && { doubts: [CUT_SHORT] }),
     };
     this.#tries.push(played);

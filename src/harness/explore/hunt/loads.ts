@@ -14,7 +14,7 @@ const USERS = ['vus', 'startVUs', 'preAllocatedVUs', 'connections'];
 const RATES = ['rate', 'startRate'];
 /** At a lower rate, a short fault meets no operation. */
 const MIN_RATE = 2;
-/** Users for each operation that can wait at once, since a timeout may be noticed late. */
+/** Multiplier for the number of users that an open loop needs, because a timeout may be noticed late. */
 const HEADROOM = 1.5;
 
 export function sizeOf(load: ValidLoad): LoadSize {
@@ -32,7 +32,7 @@ export function isStretchable({ valid, written }: HuntTarget): boolean {
   );
 }
 
-/** How long the scenario lasts. A number of iterations says nothing about that. 0 if nothing does. */
+/** Returns the duration of the scenario's timed loads and faults, or 0 if it has only loads that count iterations. */
 export function spanOf({ valid: { loads, faults, recoveryMs, totalDurationMs } }: HuntTarget): number {
   const timed = Object.values(loads).map((load) => (isCounted(load) ? 0 : load.startTimeMs + load.durationMs));
   return Math.min(totalDurationMs, Math.max(0, ...timed, ...faults.map((fault) => endOf(fault) + recoveryMs)));
@@ -65,7 +65,7 @@ function isCounted(load: ValidLoad): boolean {
 function timesOf(load: ValidLoad, stretch: number, totalMs: number): Options {
   const startMs = Math.round(load.startTimeMs * stretch);
   const start = startMs === load.startTimeMs ? {} : { startTime: durationText(startMs) };
-  // Its iterations might be over before the first fault.
+  // A fixed number of iterations might be over before the first fault.
   if (isCounted(load))
     return {
       ...start,
@@ -106,7 +106,7 @@ function enoughUsers(load: ValidLoad, share: number, operationTimeoutMs: number)
 }
 
 function usersAt(users: number, share: number): number {
-  // Without the slack, 10 x 0.3 would be 4.
+  // The small subtraction keeps a floating-point error from rounding the product up.
   return Math.max(Math.min(1, users), Math.ceil(users * share - 1e-9));
 }
 

@@ -14,9 +14,9 @@ import { type Choice, type SearchSpace, type Plan, tenths, type TimedFault } fro
 export interface SearchSpaceOptions {
   readonly choices: readonly Choice[];
   readonly majorities: boolean;
-  /** Of each try with drawn faults. Default: the scenario's, within `TRY_MS`. */
+  /** Duration of each try with drawn faults. Default: the scenario's, within `TRY_MS`. */
   readonly durationMs?: number | undefined;
-  /** Longest try of the scenario as it is written. 0: there is none. */
+  /** The scenario's own fault schedule is tried only if it takes at most this long. 0 means never. */
   readonly asWrittenUpToMs: number;
 }
 
@@ -27,7 +27,7 @@ const LONGEST_WARMUP_MS = 2_000;
 /** Load before the first fault, which needs something to disturb. */
 const BASELINE_MS = 1_000;
 const RECOVERY_MS = { least: 1_000, most: 5_000 };
-/** A fault that deposes an elected leader is proven by the next one, and elections take time. */
+/** A fault on an elected leader is proven by the election of a new leader, which takes time. */
 const SHORTEST_FAULT_MS = { withElections: 3_000, without: 500 };
 
 export function createSearchSpace(target: HuntTarget, options: SearchSpaceOptions): SearchSpace {
@@ -83,7 +83,7 @@ function ownFaults(target: HuntTarget, totalDurationMs: number, seed: number): T
     .map((fault, id) => ({ ...fault, id }));
 }
 
-/** What a plan changes in the scenario. */
+/** Returns the options that a plan changes in the scenario. */
 export function variantOf(target: HuntTarget, plan: Plan): Omit<Variant<string>, 'basedOn'> {
   const faults = plan.faults.map(({ written, atMs, durationMs, optional }) => ({
     ...written,

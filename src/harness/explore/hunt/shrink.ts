@@ -5,30 +5,33 @@ import { sum } from '../../../runtime/sum.ts';
 import type { SearchSpace, Plan } from './plan.ts';
 import { smallerPlans, type Step } from './smaller.ts';
 
-/** What a run says about the failure that is being shrunk. */
+/** Whether a run showed the failure that is being shrunk. */
 export type Sighting =
   | { readonly outcome: 'same'; readonly atMs: number | undefined }
   | { readonly outcome: 'absent' | 'invalid' };
 
-/** One failure may be luck. A step that only makes failures rarer would be taken too easily. */
+/** Failures needed to accept a gradual step. With one, a step that only makes the failure rarer could pass by luck. */
 const FAILURES_OF_GRADUAL_STEP = 2;
 /** Accepted chance of giving up a step that fails as often as the plans before it. */
 const OVERLOOKED = 0.15;
 const PATIENCE = { least: 2, most: 8 };
-/** An invalid run says nothing. It wears a step out only so that shrinking ends. */
+/** An invalid run counts as this share of a pass. It proves nothing, but shrinking must end. */
 const WEAR_OF_INVALID = 0.5;
 
-/** Decides what to run next. It runs nothing itself. */
+/** Chooses the next plan to run. The caller runs it, and reports the outcome to `saw`. */
 export class Shrinker {
   readonly #space: SearchSpace;
   #smallest: Plan;
   #failedAtMs: number | undefined;
   #steps: readonly Step[] = [];
-  /** By label: runs without the failure. They outlast the plan, which is seldom the reason. */
+  /**
+   * Weighted runs without the failure, by the step's label. The counts are kept when the plan shrinks,
+   * because the earlier plan is seldom the reason why a step passed.
+   */
   readonly #wear = new Map<string, number>();
-  /** By label: runs of the steps from the current plan. */
+  /** Runs of the steps from the current plan, by the step's label. */
   readonly #runs = new Map<string, { failed: number; passed: number }>();
-  /** Of all plans that were taken. One imagined pass keeps the estimate below certainty. */
+  /** Runs of all accepted plans. One assumed pass keeps the estimated failure rate below 100 %. */
   readonly #taken = { failed: 1, passed: 1 };
 
   constructor(space: SearchSpace, failing: Plan, failedAtMs: number | undefined) {
@@ -42,14 +45,14 @@ export class Shrinker {
     return this.#smallest;
   }
 
-  /** Undefined when no step is worth another run. */
+  /** Returns undefined when no step is worth another run. */
   next(): Step | undefined {
     const wear = ({ label }: Step): number => this.#wear.get(label) ?? 0;
     const [freshest] = this.#steps.toSorted((a, b) => wear(a) - wear(b));
     return freshest !== undefined && wear(freshest) < this.#patience ? freshest : undefined;
   }
 
-  /** Takes the outcome of the step that `next` returned. Returns whether it is the smallest now. */
+  /** Takes the outcome of the step that `next` returned. Returns whether its plan is now the smallest. */
   saw({ label, plan, isGradual, worth = 1 }: Step, sighting: Sighting): boolean {
     const runs = this.#runs.get(label) ?? { failed: 0, passed: 0 };
     this.#runs.set(label, runs);
@@ -68,7 +71,7 @@ export class Shrinker {
     return true;
   }
 
-  /** Passes after which a step is given up. The rarer the failure, the more it takes. */
+  /** Number of passes after which a step is dropped. The rarer the failure, the higher the number. */
   get #patience(): number {
     // A step that has both failed and passed shows how rare the failure is, even if it is not taken.
     const all = [this.#taken, ...[...this.#runs.values()].filter((runs) => runs.failed > 0)];

@@ -8,7 +8,7 @@ export interface Step {
   readonly plan: Plan;
   /** Whether it may leave the cause in place, and only make the failure rarer. */
   readonly isGradual: boolean;
-  /** It gets so many times the chances of other steps. Default 1. */
+  /** Multiplier for the number of retries of this step. Default 1. */
   readonly worth?: number;
 }
 
@@ -24,7 +24,7 @@ export function smallerPlans(plan: Plan, space: SearchSpace, failedAtMs: number 
   return [
     ...subsets.filter((step) => !isEmpty(step)),
     ...shorterRuns(plan, space),
-    // Seldom right, so it waits until a run is cheap.
+    // A plan without any fault seldom fails, so it is tried late, when the runs are short.
     ...subsets.filter(isEmpty),
     ...shorterFaults(plan, space),
     ...fewerClients(plan, space),

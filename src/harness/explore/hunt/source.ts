@@ -8,7 +8,10 @@ import type { HuntTarget } from './choices.ts';
 import { variantOf } from './search-space.ts';
 import type { Plan } from './plan.ts';
 
-/** @param file where it will be: it names the hunted scenario from there @param heading sentences */
+/**
+ * @param file the path that the file will have, from which it refers to the hunted scenario
+ * @param heading lines for a comment at the top
+ */
 export function sourceOf(target: HuntTarget, plan: Plan, file: string, heading: readonly string[] = []): string {
   const { name, module } = target.valid;
   const path = relative(dirname(file), known(module, 'a hunted scenario is a module'));
@@ -21,7 +24,7 @@ export function sourceOf(target: HuntTarget, plan: Plan, file: string, heading: 
     ...rest,
   };
   return [
-    // A line break in a system's answer must not end the comment.
+    // A line break in a system's response must not end the comment.
     ...heading.flatMap((sentence) => sentence.split(/[\n\r\u2028\u2029]/)).map((line) => `// ${line}`.trimEnd()),
     ...(heading.length > 0 ? [''] : []),
     "import type { Variant } from '@windtunnel/harness/scenario';",

@@ -1,4 +1,4 @@
-// The progress of a hunt, and its account at the end.
+// Renders the progress lines of a hunt, and its summary.
 
 import { known } from '../../../runtime/assert.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -10,7 +10,7 @@ import type { Hunt, HuntFailure, HuntTry } from '../../result/hunt.ts';
 import type { Announced } from './hunt.ts';
 import { CUT_SHORT } from './outcome.ts';
 
-/** Where a failure was left, as the user can type it. */
+/** The paths of a failure's report and scenario, and the command that repeats it. */
 export interface Left {
   readonly report: string;
   readonly scenario: string;
@@ -37,7 +37,7 @@ export function endingLine({ outcome, findings, doubts, checked }: HuntTry): str
   return `  ${fit(plain(result.split('\n', 1)[0] ?? ''), LONGEST_LINE)}`;
 }
 
-/** Such as 'fails in 4 of 5 runs'. */
+/** Returns a text such as 'failed in 4 of 5 runs'. */
 export function describeRepeats({ repeats: { failed, runs, invalid } }: HuntFailure): string {
   const others = invalid === 0 ? '' : `; ${invalid} more had no finding, but ${invalid === 1 ? 'was' : 'were'} INVALID`;
   return `${runs === 0 ? 'was not repeated' : `failed in ${failed} of ${plural(runs, 'run')}`}${others}`;
@@ -114,7 +114,7 @@ function failureLines(hunt: Hunt, failure: HuntFailure, style: Style, width: num
   ];
 }
 
-/** Only tries that count are in the sums. */
+/** Summarises the search. Invalid tries are left out of the totals. */
 function searchLines({ tries }: Hunt, style: Style, width: number): string[] {
   const search = tries.filter(({ stage }) => stage === 'search');
   const counted = search.filter(({ outcome }) => outcome !== 'invalid');
@@ -137,7 +137,7 @@ function wasCutShort({ doubts }: HuntTry): boolean {
 function doubtLines({ tries, status }: Hunt, width: number): string[] {
   const invalid = tries.filter((each) => each.stage === 'search' && each.outcome === 'invalid' && !wasCutShort(each));
   if (invalid.length === 0 || status === 'broken') return [];
-  // Reasons that differ only in numbers and details are one.
+  // Reasons that differ only in numbers and details are grouped.
   const shape = (reason: string): string => (reason.split(/[:;]/, 1)[0] ?? '').replaceAll(/[\d.,]+\w*/g, '');
   const groups = [
     ...Map.groupBy(

@@ -23,7 +23,7 @@ export interface ObserverCostOptions {
   /** When aborted, the current round does not count. */
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
-  /** For tests. Default: `runRound`. */
+  /** Tests replace this function. Default: `runRound`. */
   readonly run?: typeof runRound;
 }
 

@@ -10,7 +10,7 @@ import { startResumeGuard } from '../../systems/members/process-pause.ts';
 
 export const TURN_MS = 50;
 
-/** In milliseconds since the Unix epoch. */
+/** A period whose ends are in milliseconds since the Unix epoch. */
 export interface Period {
   readonly startMs: number;
   readonly endMs: number;

@@ -1,5 +1,5 @@
 // Counts the instructions of one benchmark. Started under callgrind as `node program.ts JOB`.
-// Loading and compiling are outside the counted stretches, so nothing must be subtracted. While the
+// Loading and compiling are outside the counted stretches, so nothing needs to be subtracted. While the
 // benchmark loads, callgrind is switched off, which is several times faster.
 
 import { closeSync, existsSync, openSync, readSync, writeFileSync } from 'node:fs';

@@ -7,7 +7,7 @@ import { isThenable, type Offer, offers, type Started } from './offers.ts';
 type Work = (...values: unknown[]) => unknown;
 type Arguments = Readonly<Record<string, unknown>>;
 
-/** What `bench` returns from version 1 on. Its methods fill these fields. */
+/** The return value of `bench` since mitata 1. Its methods fill these fields. */
 interface Trial {
   readonly _name: string;
   readonly _args: Readonly<Record<string, readonly unknown[]>>;
@@ -19,7 +19,7 @@ interface Mitata {
   group(...args: unknown[]): unknown;
 }
 
-/** What a generator yields, unless it is a plain function. Numbered fields make the parameters. */
+/** The value that a benchmark's generator yields, unless that is a plain function. Numbered fields make the parameters. */
 interface Yielded {
   readonly bench?: Work;
   readonly manual?: Work;
@@ -61,7 +61,7 @@ export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'gro
   };
 }
 
-/** One offer for each combination of arguments of the benchmarks that have not run yet. */
+/** Returns one offer for each combination of arguments of the benchmarks that have not run yet. */
 export function takeMitataOffers(filter?: RegExp): Offer[] {
   return trials.splice(0).flatMap(({ groups, work, trial: { _name: name, _args: lists, _gc: gc } }) => {
     if (filter?.test(name) === false) return [];

@@ -45,7 +45,7 @@ interface Project {
   createSpec?(file: string, pool: string): Specification;
 }
 
-/** Up to vitest 3, it is a pair. */
+/** Up to vitest 3, a specification is a pair. */
 type Specification = { readonly project?: Project; readonly moduleId?: string; readonly 0?: Project; readonly 1?: string };
 
 interface Thrown {
@@ -71,7 +71,7 @@ const folder = makeTemporaryFolder('vitest');
 const exit = process.exit.bind(process);
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
-/** What vitest takes for a child process. */
+/** Stands in for the child process that vitest expects from `fork`. */
 class Worker extends EventEmitter {
   exitCode: number | null = null;
   readonly connected = true;
