@@ -121,9 +121,10 @@ export function parseInvocation(command: CommandDefinition & Partial<Synopsis>, 
 
 /** Returns all names that the parser accepts: the options, and each alias as an option without a short form. */
 export function withAliases(options: OptionSpecs): OptionSpecs {
-  const aliases = Object.values(options).flatMap(({ aliases: names = [], short: _, ...spec }) =>
-    names.map((name) => [name, spec] as const),
-  );
+  const aliases = Object.values(options).flatMap((option) => {
+    const { aliases: names = [], short: _, ...spec } = option;
+    return names.map((name) => [name, spec] as const);
+  });
   return { ...options, ...Object.fromEntries(aliases) };
 }
 

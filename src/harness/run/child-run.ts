@@ -6,7 +6,7 @@
 // scenario starts could keep a pipe open forever.
 
 import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
-import { open, readFile, rm } from 'node:fs/promises';
+import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { attempt } from '../../runtime/attempt.ts';
@@ -87,11 +87,11 @@ export function startChildRun<Result>(options: ChildRunOptions<Result>): ChildRu
     if (options.onMessage !== undefined) child.on('message', options.onMessage);
     return {
       pid: child.pid,
-      outcome: supervise(program, folder, options).finally(() => rm(folder, { recursive: true, force: true })),
+      outcome: supervise(program, folder, options).finally(() => removeFolder(folder)),
       send: (message) => void (child.connected && child.send(message)),
     };
   } catch (error) {
-    rmSync(folder, { recursive: true, force: true });
+    removeFolder(folder);
     throw error;
   }
 }
@@ -132,7 +132,7 @@ async function supervise<Result>(
   });
   const onExit = (): void => {
     child.kill('SIGKILL');
-    attempt(() => rmSync(folder, { recursive: true, force: true }));
+    removeFolder(folder);
   };
   if (killOnExit) process.once('exit', onExit);
   const end = await ended;
@@ -170,6 +170,11 @@ async function readTail(path: string): Promise<string> {
   } finally {
     await file.close();
   }
+}
+
+/** A failure must not hide the outcome. `windtunnel doctor --clean` removes what is left. */
+function removeFolder(folder: string): void {
+  attempt(() => rmSync(folder, { recursive: true, force: true }));
 }
 
 function lastLinesOf(output: string): string {
