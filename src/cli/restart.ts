@@ -10,14 +10,14 @@ export function allowRestart(): void {
   isAllowed = true;
 }
 
-/** The words that started this process. @throws ConfigurationError if it is another program */
+/** Returns the command line that started this process. @throws ConfigurationError if it is another program */
 export function ownCommand(): string[] {
   if (!isAllowed) throw new ConfigurationError('only the command line can enter namespaces: start bin/windtunnel.js');
   return [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
 }
 
 /** @param variables added to the environment */
-export function restartAs(words: readonly [string, ...string[]], variables: Readonly<Record<string, string>>): never {
+export function restartAs(args: readonly [string, ...string[]], variables: Readonly<Record<string, string>>): never {
   if (process.execve === undefined) throw new ConfigurationError('this Node cannot replace its process: use 22.19 or newer');
-  return process.execve(words[0], [...words], { ...process.env, ...variables });
+  return process.execve(args[0], [...args], { ...process.env, ...variables });
 }

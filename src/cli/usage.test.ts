@@ -73,8 +73,9 @@ describe('help', () => {
 describe('usage errors: exit 1, one line that says what to do', () => {
   test.each([
     [['benhc'], /unknown command 'benhc'; did you mean 'bench'\?/],
-    [['bench', '--profil', 'quick'], /unknown option '--profil'; did you mean '--profile'\?/],
-    [['bench', '--profile', 'slow'], /--profile takes one of quick, full, not 'slow'/],
+    [['bench', '--prest', 'quick'], /unknown option '--prest'; did you mean '--preset'\?/],
+    [['bench', '--preset', 'slow'], /--preset takes one of quick, full, not 'slow'/],
+    [['bench', '--profile', 'slow'], /--preset takes one of quick, full, not 'slow'/],
     [['bench', 'steady'], /bench takes no arguments, not 'steady'/],
     [['bench', '--seed', '-1'], /--seed needs a value; one that begins with '-' is written --seed=-/],
     [['bench', '--seed=-1'], /--seed takes a whole number from 0 to \d+, not '-1'/],
@@ -133,8 +134,8 @@ describe('usage errors: exit 1, one line that says what to do', () => {
     [['history', 'x'], /no result at x/],
     [['history', '--results', '/nonexistent'], /no results in \/nonexistent yet/],
     [['node'], /node needs --id/],
-  ])('windtunnel %j', async (words, message) => {
-    const { code, out, err } = await windtunnelHere(...words);
+  ])('windtunnel %j', async (args, message) => {
+    const { code, out, err } = await windtunnelHere(...args);
     expect(err).toMatch(message);
     expect(err.trim().split('\n')).toHaveLength(1);
     expect(out).toBe('');
@@ -164,8 +165,8 @@ describe('invalid configurations: exit 104, the option named', () => {
       ['container-network', '--target', 'process'],
       /faults\[2\] \(disconnect\) needs nodes in containers \(--target docker\), not process/,
     ],
-  ])('%j', async (words, problem) => {
-    const { code, err } = await windtunnelHere('run', ...words);
+  ])('%j', async (args, problem) => {
+    const { code, err } = await windtunnelHere('run', ...args);
     expect(err).toMatch(problem);
     expect(code).toBe(104);
   });

@@ -15,6 +15,7 @@ import { valgrindVersion } from '../../harness/benchmarks/micro/instructions/cou
 import { tryMechanisms } from '../../harness/systems/namespaces/mechanisms.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { captureEnvironment } from '../../harness/result/environment.ts';
 import { type CommandDefinition, flag } from '../command.ts';
 
@@ -96,14 +97,14 @@ async function examineEngine(): Promise<Finding> {
     const value = String(version);
     if (leftovers.length === 0) return { what, value };
     const kinds = Object.entries(Object.groupBy(leftovers, ({ kind }) => kind));
-    const counts = kinds.map(([kind, some]) => `${some.length} ${kind}${some.length === 1 ? '' : 's'}`).join(', ');
+    const counts = kinds.map(([kind, some]) => plural(some.length, kind)).join(', ');
     return { what, value, warning: `killed runs and failed builds have left ${counts}; windtunnel doctor --clean removes them` };
   } catch (error) {
     return { what, value: `none, so no --target docker (${errorMessage(error)})` };
   }
 }
 
-/** Those of private networks and simulated disks. Without namespaces, the others cannot be tried. */
+/** Tries the kernel features for private networks and simulated disks. All of them depend on namespaces. */
 async function examineMechanisms(): Promise<Finding[]> {
   const { MECHANISMS } = await import('../../harness/scenario/namespace-needs.ts');
   return (await tryMechanisms(MECHANISMS)).map(({ mechanism: { name, remedy }, problem }) =>
@@ -177,7 +178,7 @@ async function examine(): Promise<Finding[]> {
   ];
 }
 
-/** How much the duration of equal work varies: p99 over median of 2,000 spins of about 50 us. */
+/** Measures how much the duration of equal work varies, as p99 / median of 2,000 spins of about 50 us. */
 function spinNoise(): number {
   const durations = Array.from({ length: 2_000 }, () => {
     const start = systemClock.now();

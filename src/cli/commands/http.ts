@@ -4,18 +4,19 @@ import { shownUrl } from '../../runtime/hidden-values.ts';
 import { external } from '../../harness/systems/external/options.ts';
 import { isMethod } from '../../harness/workloads/http/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
-import { type CommandDefinition, flag, type Invocation, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, groupsFirst, type Invocation, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { CURL_OPTIONS, hostsOf, proxyOf, ROUTE_OPTIONS } from '../options/curl-options.ts';
 import { refuseAmbiguousFlags } from '../options/http-ambiguous-flags.ts';
 import { contentOf } from '../options/http-content.ts';
-import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, runRequests } from '../request-scenario.ts';
+import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
 import { asScenarioName } from '../scenario-file.ts';
 
 export const http: CommandDefinition = {
-  options: {
+  options: groupsFirst(REQUEST_GROUPS, {
     ...CURL_OPTIONS,
     'expect-status': {
+      group: 'Request',
       placeholder: 'LIST',
       description: "which answers are successes: '2xx,404'",
       defaultText: '2xx',
@@ -23,7 +24,7 @@ export const http: CommandDefinition = {
     ...ROUTE_OPTIONS,
     ...CONNECTION_OPTIONS,
     ...LOAD_OPTIONS,
-  },
+  }),
   elsewhere: {
     ...LOAD_OPTIONS_ELSEWHERE,
     '-m': '--request for the method, --timeout for the time of one request',
@@ -58,11 +59,11 @@ Examples:
   },
 };
 
-/** @throws UsageError unless there is exactly one */
+/** @throws UsageError unless the command has exactly one URL */
 export function urlIn(invocation: Invocation): string {
-  const words = [...invocation.positionals, ...[text(invocation, 'url') ?? []].flat()];
-  // A pasted command begins with its program.
-  const [url, ...more] = words.length > 1 && /^curl(\.exe)?$/.test(words[0] ?? '') ? words.slice(1) : words;
+  const urls = [...invocation.positionals, ...[text(invocation, 'url') ?? []].flat()];
+  // A pasted command begins with 'curl'.
+  const [url, ...more] = urls.length > 1 && /^curl(\.exe)?$/.test(urls[0] ?? '') ? urls.slice(1) : urls;
   if (url?.startsWith('curl ') === true) throw new UsageError('paste the curl command without quotes around it');
   if (flag(invocation, 'silent') && more.some((word) => /^\d\w*:\d/.test(word)))
     throw new UsageError("-s is --silent, as in curl; for k6's -s, write --stage");
@@ -74,7 +75,7 @@ export function urlIn(invocation: Invocation): string {
 /** @throws UsageError */
 export async function httpRequest(word: string, invocation: Invocation): Promise<Request> {
   refuseAmbiguousFlags(invocation);
-  // For curl, browsers put a backslash before brackets.
+  // A browser's "Copy as cURL" puts a backslash before brackets.
   const url = urlOf(flag(invocation, 'globoff') ? word : word.replaceAll(/\\([[\]{}])/g, '$1'));
   const user = text(invocation, 'user') ?? userIn(url);
   const http2 = flag(invocation, 'http2') || flag(invocation, 'http2-prior-knowledge');
@@ -132,8 +133,8 @@ function methodOf(word: string): string {
 }
 
 function statusesOf(list: string | undefined): HttpWorkload['expectStatus'] {
-  const words = list?.split(',').map((word) => word.trim().toLowerCase());
-  if (words?.some((word) => !/^([1-5]\d\d|[2-5]xx)$/.test(word)) === true)
+  const statuses = list?.split(',').map((word) => word.trim().toLowerCase());
+  if (statuses?.some((word) => !/^([1-5]\d\d|[2-5]xx)$/.test(word)) === true)
     throw new UsageError(`--expect-status takes HTTP statuses such as '2xx,404', not '${list}'`);
-  return words?.map((word) => (word.endsWith('xx') ? (word as '2xx') : Number(word)));
+  return statuses?.map((word) => (word.endsWith('xx') ? (word as '2xx') : Number(word)));
 }

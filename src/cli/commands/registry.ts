@@ -7,7 +7,7 @@ export interface Entry extends Synopsis {
   readonly load: () => Promise<CommandDefinition>;
 }
 
-/** In the order of the help text. */
+/** The commands, in the order of the help text. */
 // prettier-ignore
 export const COMMANDS: readonly Entry[] = [
   listed('bench', '', 'Run the microbenchmarks and the standard scenarios', async () => (await import('./bench.ts')).bench),
@@ -35,8 +35,8 @@ export const COMMANDS: readonly Entry[] = [
   internal('maelstrom-node', '', "Be one node of a Maelstrom test (workload lin-kv), with Windtunnel's Raft", async () => (await import('./maelstrom-node.ts')).maelstromNode),
 ];
 
-function listed(name: string, words: string, summary: string, load: Entry['load']): Entry {
-  return { name, arguments: words, summary, load };
+function listed(name: string, args: string, summary: string, load: Entry['load']): Entry {
+  return { name, arguments: args, summary, load };
 }
 
 function internal(...entry: Parameters<typeof listed>): Entry {

@@ -3,21 +3,25 @@
 import { parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { sum } from '../../runtime/sum.ts';
 import { listScenarios, loadScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
-import { choice, type CommandDefinition, flag, grouped, text, UsageError, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, flag, grouped, groupsFirst, text, UsageError, wholeNumber } from '../command.ts';
 import { packageFolder } from '../folders.ts';
 import { manifestsOf } from '../options/kubernetes-options.ts';
 import { kindList } from '../kind-list.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from '../options/measure-options.ts';
-import { PROFILE_OPTION } from '../options/member-options.ts';
+import { CPU_PROFILE_OPTION } from '../options/member-options.ts';
 import { scenarioList } from '../scenario-list.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../terminal.ts';
 
+/** The everyday flags come first in the help text. */
+const GROUPS = ['Options', 'Load', 'Result', 'Metrics and profiles', 'Traces', 'System'];
+
 export const run: CommandDefinition = {
-  options: {
+  options: groupsFirst(GROUPS, {
     list: {
       short: 'l',
       description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
@@ -53,9 +57,9 @@ export const run: CommandDefinition = {
     generators: GENERATORS_OPTION,
     seed: SEED_OPTION,
     ...AGENT_OPTIONS,
-    profile: PROFILE_OPTION,
+    'cpu-profile': CPU_PROFILE_OPTION,
     ...RECORDING_OPTIONS,
-  },
+  }),
   elsewhere: { '--json': '--reporter json', '--out': '--reporter NAME=FILE, or --requests FILE' },
   notes: `A scenario is a name from --list, or the path of a module; windtunnel init writes one to begin with.
 
@@ -91,7 +95,7 @@ Examples:
     const recording = recordingOf(invocation);
     const loaded = await loadScenarios(invocation.positionals, folder);
     const scenarios = loaded.map((scenario) => withOverrides(scenario, overrides));
-    const loadMs = scenarios.reduce((sum, { totalDurationMs }) => sum + totalDurationMs, 0);
+    const loadMs = sum(scenarios, ({ totalDurationMs }) => totalDurationMs);
     if (flag(invocation, 'dry-run')) {
       process.stdout.write(await manifestsOf(invocation, loadMs));
       return EXIT.passed;
@@ -108,7 +112,7 @@ Examples:
       agents,
       seed,
       scenarios,
-      profiles: flag(invocation, 'profile'),
+      profiles: flag(invocation, 'cpu-profile'),
       ...recording,
     });
   },

@@ -13,7 +13,7 @@ import { DuetError, DuetProcess } from './duet-process.ts';
 import type { DuetAnswer } from './duet-protocol.ts';
 import type { Injection } from './injection.ts';
 import type { GatedIds } from './listed-ids.ts';
-import { textOf } from './manifests.ts';
+import { readOptionalFile } from './manifests.ts';
 import { type FoundBenchmark, hasAmbiguousFormerId, pairBenchmarks, type Renaming } from './pairing.ts';
 
 export interface CommonBenchmark extends GatedIds {
@@ -30,7 +30,7 @@ export interface BenchmarkList {
   readonly added: readonly string[];
   readonly removed: readonly string[];
   readonly broken: readonly BrokenSuite[];
-  /** What looks like a benchmark and is not compared, though it does not fail the gate. */
+  /** Apparent benchmarks that are not compared. They do not fail the gate. */
   readonly skipped: readonly Skipped[];
 }
 
@@ -95,7 +95,10 @@ export async function listBenchmarks(
 }
 
 async function isUnchanged(file: string, projects: Projects): Promise<boolean> {
-  const [before, after] = await Promise.all([textOf(join(projects.base, file)), textOf(join(projects.head, file))]);
+  const [before, after] = await Promise.all([
+    readOptionalFile(join(projects.base, file)),
+    readOptionalFile(join(projects.head, file)),
+  ]);
   return before === after;
 }
 
@@ -209,7 +212,7 @@ export async function prepareBenchmark(
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');
     return { work, counts, side: { ...measured, injected: { injection, units } } };
   };
-  // In parallel if each side has a core. If both fail, BASE's error is thrown.
+  // The sides prepare in parallel if each has a core. If both fail, BASE's error is thrown.
   const [first, second] = await both(begin('base', core), () => begin('head', spareCore ?? core), spareCore !== undefined);
   const size = sizeBeside(first.own, second.own);
   const [base, head] = await both(

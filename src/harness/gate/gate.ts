@@ -10,6 +10,7 @@ import { known } from '../../runtime/assert.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { ContestError, isMemory, type Metric, type Surroundings } from './contest.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
+import { sum } from '../../runtime/sum.ts';
 import { perOperation } from '../result/comparison.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/files.ts';
@@ -51,14 +52,14 @@ import { prepareTrees, type Tree } from './trees.ts';
 /** Assumed time of a benchmark's round. The mean was 830 ms on two cores; some suites are slow. */
 const ROUND_MS = 1_400;
 
-/** Time that a scenario's window takes besides its load: start, warm-up, stop and checks. */
+/** Time that one run of a scenario takes besides its load: start, warm-up, stop and checks. */
 const AROUND_WINDOW_MS = 16_000;
 
 const MIN_BUDGET_MS = 600_000;
 
 /** Milliseconds that suffice for every look. 65 benchmarks needed 21 of their 54 minutes. */
 export function budgetFor(benchmarks: number, scenarios: readonly Pick<ValidScenario, 'totalDurationMs'>[]): number {
-  const windowsMs = scenarios.reduce((sum, { totalDurationMs }) => sum + 2 * (totalDurationMs + AROUND_WINDOW_MS), 0);
+  const windowsMs = sum(scenarios, ({ totalDurationMs }) => 2 * (totalDurationMs + AROUND_WINDOW_MS));
   const { rounds } = known(LOOKS.at(-1), 'there is a last look');
   return Math.max(MIN_BUDGET_MS, (rounds * (benchmarks * ROUND_MS + windowsMs)) / (1 - RERUN_SHARE));
 }
@@ -81,7 +82,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** Shell command that runs in both trees before anything is measured. */
   readonly prepare: string | undefined;
   readonly base: string;
-  /** Undefined gates the working tree. */
+  /** The commit to judge. Undefined means the working tree. */
   readonly head: string | undefined;
   readonly seed: number;
   /** Whether undecided subjects fail the gate even if they cannot be much slower. */
@@ -96,7 +97,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly profile: boolean;
   /** Whether synchronous benchmarks are judged by their instructions instead of their times. */
   readonly instructions?: boolean | undefined;
-  /** Undefined measures everything. */
+  /** The part of the benchmarks and scenarios to measure. Default: all. */
   readonly shard?: Shard | undefined;
   readonly command: readonly string[];
   /** Receives advice on the lists, such as which ids of version 0.1 they use. */

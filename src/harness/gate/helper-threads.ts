@@ -4,20 +4,21 @@
 
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';
+import { sum } from '../../runtime/sum.ts';
 import { processTree, threadsOf } from './cores.ts';
 
 /**
  * Finds the current helpers, except V8's background threads, which normally run on other cores.
- * @returns a function that reads their processor time in milliseconds; 0 outside Linux
+ * @returns a function that reads their CPU time in milliseconds; 0 outside Linux
  */
 export function watchHelperThreads(): () => number {
   const main = `/proc/${process.pid}/task/${process.pid}`;
-  const isHelper = (thread: string) => thread !== main && !textOf(`${thread}/comm`).includes('V8Worker');
+  const isHelper = (thread: string) => thread !== main && !readThreadFile(`${thread}/comm`).includes('V8Worker');
   const helpers = processTree(process.pid).flatMap(threadsOf).filter(isHelper);
-  return () => helpers.reduce((sum, thread) => sum + Number(textOf(`${thread}/schedstat`).split(' ')[0]) / 1e6, 0);
+  return () => sum(helpers, (thread) => Number(readThreadFile(`${thread}/schedstat`).split(' ')[0]) / 1e6);
 }
 
-/** Empty if the thread has ended. */
-function textOf(path: string): string {
+/** Returns '' if the thread has ended. */
+function readThreadFile(path: string): string {
   return attempt(() => readFileSync(path, 'latin1')) ?? '';
 }

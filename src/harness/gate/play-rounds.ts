@@ -13,6 +13,7 @@ import { highMedianOf } from '../../runtime/median.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
+import { sum } from '../../runtime/sum.ts';
 import { GROWN, HUGE, type Judgement, judgeRerun, judgeRounds, MIN_CHANGE, LOOKS } from '../benchmarks/compare/gate-rule.ts';
 import { signedRankTest } from '../benchmarks/compare/signed-rank.ts';
 import {
@@ -51,7 +52,7 @@ export interface Series {
   readonly metric: Metric;
   /** ln(HEAD / BASE) of each round. */
   readonly first: readonly number[];
-  /** The same for rounds that confirm a slowdown; empty if there was none. */
+  /** ln(HEAD / BASE) of the rounds that confirm a slowdown; empty if there was none. */
   readonly rerun: readonly number[];
   /** Values of every round, reruns included, in the metric's unit. */
   readonly base: readonly number[];
@@ -59,9 +60,9 @@ export interface Series {
   readonly seconds: number;
   /** Why the contest left the gate. */
   readonly error: string | undefined;
-  /** Whether it left because a cluster gave a wrong answer. */
+  /** Whether the contest left because the system gave a wrong response. */
   readonly violated: boolean;
-  /** Whether it left because neither side does any work. */
+  /** Whether the contest left because neither side does any work. */
   readonly idle: boolean;
   /** Why the contest has fewer rounds than planned. */
   readonly disturbed: string | undefined;
@@ -243,13 +244,12 @@ class RoundKeeper {
   /** A contest without any round is assumed to take as long as the mean of all rounds. */
   #remainingMs(rounds: number, entries: readonly Entry[], which: RoundKind): number | undefined {
     if (this.#rounds === 0) return undefined;
-    const mean = this.#entries.reduce((sum, { milliseconds }) => sum + milliseconds, 0) / this.#rounds;
-    return entries
-      .filter((each) => this.#isDue(each, which, rounds))
-      .map(
-        ({ milliseconds, played, rounds: had }) => (rounds - had[which].length) * (played === 0 ? mean : milliseconds / played),
-      )
-      .reduce((sum, each) => sum + each, 0);
+    const mean = sum(this.#entries, ({ milliseconds }) => milliseconds) / this.#rounds;
+    const due = entries.filter((each) => this.#isDue(each, which, rounds));
+    return sum(
+      due,
+      ({ milliseconds, played, rounds: had }) => (rounds - had[which].length) * (played === 0 ? mean : milliseconds / played),
+    );
   }
 
   #judged(): Map<string, Judgement> {

@@ -1,7 +1,8 @@
 // Watches the members during a run: what they use, what they send and log, and their profiles.
 
 import { join } from 'node:path';
-import { type Clock, every, sleep } from '../../runtime/clock.ts';
+import { type Clock, every } from '../../runtime/clock.ts';
+import { poll } from '../../runtime/wait.ts';
 import { logPatternsOf } from '../observe/logs/log-patterns.ts';
 import type { Family } from '../observe/metrics/exposition.ts';
 import { type MemberSeries, readMemberSeries } from '../observe/metrics/member-metrics.ts';
@@ -38,14 +39,14 @@ export interface WatchedLoad {
   readonly isWarmingUp: () => boolean;
 }
 
-/** Longer than the interval at which members are told to send. */
+/** Time to wait for the members' last metrics. It exceeds the interval at which they are told to send. */
 const LAST_METRICS_MS = 2_500;
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
 export class RunMembers {
-  /** What could not be seen, and why. */
+  /** Notes that say which data of the members is missing, and why. */
   readonly notes = new Set<string>();
-  /** Undefined without profiles. */
+  /** Returns a member's NODE_OPTIONS for profiling. Undefined if no profiles are taken. */
   readonly nodeOptions: ((member: string) => string) | undefined;
   readonly onSignal: MemberSignals['receive'] = (signal, body, format) => this.#signals.receive(signal, body, format);
   readonly #scenario: ValidScenario;
@@ -102,7 +103,7 @@ export class RunMembers {
     this.#load = load;
     for (const [member, scrape] of this.#pushed) load.metrics.pushed(this.#targetOf(member), scrape);
     if (this.#profiler === undefined) return;
-    const stop = every(this.#options.clock, LOOK_EVERY_MS, () => {
+    const stop = every(this.#options.clock, POLL_INTERVAL_MS, () => {
       if (load.isWarmingUp() || this.#warmWallMs !== undefined) return;
       this.#warmWallMs = this.#options.clock.wallTime();
       const leftMs = () => load.startedWallMs + this.#scenario.totalDurationMs - this.#options.clock.wallTime();
@@ -116,12 +117,12 @@ export class RunMembers {
     if (job !== HARNESS_JOB) this.#resources?.reported(instance, atMs, 'families' in answer ? answer.families : undefined);
   }
 
-  /** What the members use, for Prometheus. */
+  /** Returns the members' resource usage, for Prometheus. */
   families(): Family[] {
     return this.#resources?.families() ?? [];
   }
 
-  /** Call it when the load has ended. */
+  /** Must be called when the load has ended. */
   async end(): Promise<void> {
     const { clock, signal } = this.#options;
     const toWallMs = clock.wallTime();
@@ -130,8 +131,12 @@ export class RunMembers {
     if (this.#profiler !== undefined) this.#profiles = this.#profiler.finish({ fromWallMs, toWallMs });
     if (!askedFor(this.#scenario).metrics) return;
     // A threshold on a counter needs each process's value from after the last request.
-    while (this.#signals.behind(toWallMs).length > 0 && clock.wallTime() < toWallMs + LAST_METRICS_MS && !signal.aborted)
-      await sleep(clock, LOOK_EVERY_MS);
+    const timeoutMs = toWallMs + LAST_METRICS_MS - clock.wallTime();
+    await poll(
+      clock,
+      { intervalMs: POLL_INTERVAL_MS, timeoutMs },
+      () => signal.aborted || this.#signals.behind(toWallMs).length === 0,
+    );
     const answer = { problem: 'one of its processes sent no metrics after the load' };
     for (const member of this.#signals.behind(toWallMs))
       this.#load?.metrics.pushed(this.#targetOf(member), { atMs: clock.wallTime(), answer });
@@ -142,20 +147,20 @@ export class RunMembers {
     return this.#profiles;
   }
 
-  /** What thresholds are judged by. */
+  /** Returns the members' figures, against which thresholds are judged. */
   async figures(metricsPath: string, times: RunTimes): Promise<{ memberSeries: MemberSeries[]; resources: MemberResources[] }> {
     const targets = [...(this.#load?.endpoints ?? []), ...[...this.#pushed.keys()].map((member) => this.#targetOf(member))];
     const memberSeries = await readMemberSeries(metricsPath, targets, this.#scenario.thresholds, times.startedWallMs);
     return { memberSeries, resources: this.#resourcesOf(memberSeries, times) };
   }
 
-  /** For the page of a run that is under way. */
+  /** Returns the data so far, for the live page. */
   soFar(times: RunTimes): Pick<ScenarioResult, 'memberResources'> {
     const memberResources = this.#resourcesOf([], times).map(thinned);
     return memberResources.length > 0 ? { memberResources } : {};
   }
 
-  /** Adds what was seen of the members. The system must have stopped, so that its logs are whole. */
+  /** Adds the members' data to the result. The system must have stopped, so that its logs are whole. */
   async addedTo(result: ScenarioResult, resources: readonly MemberResources[]): Promise<ScenarioResult> {
     await this.#signals.close();
     const times = { startedWallMs: this.#load?.startedWallMs ?? 0, durationMs: result.durationMs };
@@ -189,7 +194,7 @@ export class RunMembers {
     return resourcesOf(this.#resources?.series ?? new Map(), reported, this.#serviceOf, times);
   }
 
-  /** A job of its own, because a member may also be scraped. */
+  /** Pushed metrics get a job name of their own, because the member may also be scraped. */
   #targetOf(member: string): TargetName {
     return { job: `${this.#serviceOf(member)}/otlp`, instance: member };
   }

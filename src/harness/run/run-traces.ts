@@ -7,6 +7,7 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { ConfigurationError } from '../../runtime/exit-code.ts';
 import type { Random } from '../../runtime/random.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { sum } from '../../runtime/sum.ts';
 import { outgoingSpan, type Resource, type ResourceAttributes, resourceOf } from '../../telemetry/readable-span.ts';
 import { generatorResource } from '../../telemetry/resource.ts';
 import type { Span } from '../../telemetry/span.ts';
@@ -60,7 +61,7 @@ export interface RunTracesOptions extends TraceOptions, Pick<CollectionOptions, 
   readonly scenario: ValidScenario;
 }
 
-/** What traces need to know about the run around an operation. */
+/** The facts about the run that tracing needs. */
 export interface TraceSurroundings {
   /** Processes that record spans. */
   readonly sources: readonly SpanSource[];
@@ -133,13 +134,13 @@ export class RunTraces {
   readonly #jaeger: JaegerReader | undefined;
   readonly #dropsBefore: number;
   readonly #roundTrips = new RoundTrips();
-  /** By the number of the generator. */
+  /** The resource of each generator, by the generator's number. */
   readonly #resources: Resource[] = [];
   #surroundings: TraceSurroundings | undefined;
   #sources = new SpanSources([], () => {});
   #schedule: FetchSchedule | undefined;
   #cancel: Cancel = () => {};
-  /** One for each generator. */
+  /** The operation ids of each generator. */
   #ids: readonly OperationIds[] = [];
   #hasForeignSpans = false;
 
@@ -254,7 +255,7 @@ export class RunTraces {
     };
   }
 
-  /** What the user should know about a service's spans that did not come. */
+  /** Returns notes for the user about a service's spans that did not arrive. */
   notesOn({ spansReceived }: ScenarioTraces): string[] {
     const [address] = this.#options.receive ?? [];
     const { origin, problem } = this.#jaeger ?? {};
@@ -349,7 +350,7 @@ export function withLosses(
   counts: readonly TraceCounts[],
   { destination }: TraceOptions,
 ): ScenarioTraces {
-  const lost = counts.reduce((sum, { dropped }) => sum + dropped, 0);
+  const lost = sum(counts, ({ dropped }) => dropped);
   if (lost === 0) return traces;
   const why = counts.find(({ dropped }) => dropped > 0)?.problem ?? 'nobody knows why';
   const where = destination && `; traces go to ${shownDestination(destination)}`;

@@ -24,6 +24,7 @@
 // (`HUGE`), which needs only four rounds, and so does memory (`GROWN`), which hardly varies.
 
 import { known } from '../../../runtime/assert.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import { roundsUntilAgreement } from './agreement.ts';
 import { holm } from './holm.ts';
 import { estimateDifference, type PairedEstimate, signedRankTest } from './signed-rank.ts';
@@ -117,7 +118,7 @@ export function judgeRounds(
   );
 }
 
-/** Judges the rounds that confirm a slowdown. They are under suspicion, so only a look clears them. */
+/** Judges the rounds that confirm a slowdown. Early agreement does not apply: only a look can call them the same. */
 export function judgeRerun(rounds: readonly number[], leastChange = MIN_CHANGE): Judgement {
   return known(judgeLooks(new Map([['', rounds]]), () => leastChange).get(''), 'it is judged');
 }
@@ -205,10 +206,10 @@ function cutShort({ measured }: Judgement, by: CutShort): string | undefined {
   const [least, most] = [known(LOOKS[0], 'there is a first look').rounds, known(LOOKS.at(-1), 'and a last').rounds];
   if (measured >= most) return undefined;
   const of = measured < least ? `of the ${least} that it takes at least` : `of ${most}`;
-  return `cut short by ${by} after ${measured} ${measured === 1 ? 'round' : 'rounds'} ${of}`;
+  return `cut short by ${by} after ${plural(measured, 'round')} ${of}`;
 }
 
-/** ln(ratio) as '+5.2 %'. */
+/** Formats ln(ratio) as a change, such as '+5.2 %'. */
 function percent(logarithm: number): string {
   const change = 100 * Math.expm1(logarithm);
   return `${change < 0 ? '-' : '+'}${Math.abs(change).toFixed(1)} %`;
@@ -219,7 +220,7 @@ function confidenceAt({ share }: Look): number {
   return 1 - 2 * CHANGE_LEVEL * share;
 }
 
-/** The state before the first look, when only a leap can decide. */
+/** Judges the rounds before the first look, when only a `Leap` can decide. */
 function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: number, leaps: readonly Leap[]): State {
   const first = known(LOOKS[0], 'there is a first look');
   const confidence = confidenceAt(first);

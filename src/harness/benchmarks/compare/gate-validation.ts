@@ -1,9 +1,10 @@
-// How often the gate was right in recorded gates with a known ground truth, and how often other
-// methods would have been right on the same data.
+// Computes how often the gate was right in recorded gates with a known ground truth, and how often
+// other methods would have been right on the same data.
 
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type {
   Control,
   Rate,
@@ -38,7 +39,7 @@ export const RULE: Validation['rule'] = {
   agreement: AGREEMENT,
 };
 
-/** Strict, because there are many raw samples. The usual level of benchstat is 5 %. */
+/** Significance level for tests on raw samples. It is strict, because there are many. The usual level of benchstat is 5 %. */
 const RAW_LEVEL = 0.01;
 const BENCHSTAT_LEVEL = 0.05;
 
@@ -127,7 +128,7 @@ function rowOf(name: string, all: readonly Judged[]): ValidationRow {
     isSame,
     benchmarks: all.length,
     words,
-    seconds: all.reduce((sum, { benchmark }) => sum + benchmark.seconds, 0) / all.length,
+    seconds: sum(all, ({ benchmark }) => benchmark.seconds) / all.length,
     controls: {
       'single ratio over 5 %': alarms('single ratio over 5 %'),
       'Mann-Whitney on raw samples': alarms('Mann-Whitney on raw samples'),

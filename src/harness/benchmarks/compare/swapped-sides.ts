@@ -1,4 +1,4 @@
-// How often the gate would call the same code changed, from far more gates than can be measured.
+// Estimates the gate's rate of false alarms, from far more gates than can be measured.
 // Which of two fresh processes is BASE is random, so swapping them gives an equally likely round.
 // The machine gives the sizes of the differences, a coin their signs. The signed-rank test rests on
 // this (R. A. Fisher, "The design of experiments", 1935). Here it covers the whole rule, with its
@@ -6,6 +6,7 @@
 
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { SwappedSides } from '../../result/gate-validation.ts';
 import { conclude, judgeRerun, judgeRounds, LOOKS } from './gate-rule.ts';
 
@@ -36,7 +37,7 @@ export function alarmsWithSwappedSides(
       if (changed.length > 0) alarmedGates++;
     }
   }
-  const benchmarks = gates.reduce((sum, gate) => sum + gate.length, 0);
+  const benchmarks = sum(gates, (gate) => gate.length);
   return { draws, benchmarks: alarms / (benchmarks * draws), gates: alarmedGates / (gates.length * draws) };
 }
 

@@ -2,7 +2,7 @@
 
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { ResultError } from '../../result/error.ts';
-import type { Format, Reading } from './format.ts';
+import type { Format, RunnerReading } from './format.ts';
 
 const NAME = /^Benchmark(?!\p{Ll})(\S*)/u;
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$|^[+-]?Inf$|^NaN$/i;
@@ -30,7 +30,7 @@ export const go: Format = {
     // With -cpu 1,2 the suffix tells benchmarks apart. Otherwise it only describes the machine.
     const isOfMachine = new Set(lines.map(({ name }) => PROCESSORS.exec(name)?.[0])).size === 1;
     const readings = lines.flatMap(({ place, name, values }) =>
-      values.map(([unit, value]): Reading => ({
+      values.map(([unit, value]): RunnerReading => ({
         benchmark: `${place}${(isOfMachine ? name.replace(PROCESSORS, '') : name) || 'Benchmark'}`,
         unit,
         better: directions.get(unit),
@@ -45,7 +45,7 @@ function linesOf(text: string) {
   const lines: Line[] = [];
   const settings = new Map<string, string>();
   const directions = new Map<string, 'lower' | 'higher'>();
-  // What a benchmark prints comes between its name and its numbers.
+  // A benchmark's own output comes between its name and its numbers.
   let begun: string | undefined;
   for (const line of text.split('\n').map((each) => each.trim())) {
     const [, key, setting = ''] = /^(pkg|cpu|commit|commit-time):\s+(.*)/.exec(line) ?? [];

@@ -6,6 +6,7 @@
 import { Bench, type Task } from 'tinybench';
 import { getHeapStatistics } from 'node:v8';
 import type { Clock } from '../../../runtime/clock.ts';
+import { abortable } from '../../../runtime/wait.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 import { batchOf, calibrate, emptySink } from './batch.ts';
 import type { Benchmark } from './benchmark.ts';
@@ -33,20 +34,17 @@ export interface MeasureOptions {
   readonly signal: AbortSignal;
 }
 
-/** A failure is a result with status 'failed'. Undefined when the signal is aborted. */
+/** A failure is a result with status 'failed'. Resolves with undefined if the signal is aborted. */
 export async function measure(id: string, benchmark: Benchmark, options: MeasureOptions): Promise<Microbenchmark | undefined> {
   const { clock, signal, timeLimitMs } = options;
-  // Also stops tinybench's loop, which would otherwise go on beside the next benchmark.
+  // This controller also stops tinybench's loop, which would otherwise go on beside the next benchmark.
   const stop = new AbortController();
   const onAbort = () => stop.abort(signal.reason);
   signal.addEventListener('abort', onAbort, { once: true });
   const cancel = clock.schedule(timeLimitMs, () => stop.abort(new Error(`not finished after ${timeLimitMs} ms`)));
   try {
     if (signal.aborted) return undefined;
-    const stopped = new Promise<never>((_, reject) => {
-      stop.signal.addEventListener('abort', () => reject(stop.signal.reason as Error), { once: true });
-    });
-    return await Promise.race([measureUntil(id, benchmark, options, stop.signal), stopped]);
+    return await abortable(measureUntil(id, benchmark, options, stop.signal), stop.signal);
   } catch (error) {
     return signal.aborted ? undefined : failed(id, error);
   } finally {
@@ -71,7 +69,7 @@ async function measureUntil(
   const doubt = doubtOf(benchmark, nanoseconds.median, clock);
   if (doubt !== undefined) return { id, status: 'idle', error: doubt, samples: samplesMs.length, operationsPerSample };
   const counts = await countTwice(benchmark);
-  // What hooks allocate cannot be told from what the calls do.
+  // The allocations of hooks cannot be separated from those of the calls.
   const heapBytesPerOperation =
     benchmark.timeCalls === undefined ? heapBytes(allocatedBytes, samplesMs.length * operationsPerSample) : undefined;
   return {
@@ -112,7 +110,7 @@ async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number
   return { samplesMs: samplesOf(task), allocatedBytes: allocated.after - allocated.before };
 }
 
-/** In milliseconds. tinybench shows a failure only in the state of the task. */
+/** Returns the samples in milliseconds. tinybench shows a failure only in the state of the task. */
 function samplesOf(task: Task | undefined): readonly number[] {
   const result = task?.result;
   if (result?.state === 'errored') throw result.error;
@@ -121,7 +119,7 @@ function samplesOf(task: Task | undefined): readonly number[] {
   return samples;
 }
 
-/** Undefined if the allocation is too small for the resolution of V8's counter. */
+/** Returns undefined if the allocation is too small for the resolution of V8's counter. */
 function heapBytes(allocatedBytes: number, operations: number): number | undefined {
   // Node counts allocated bytes from version 26 on.
   if (!Number.isFinite(allocatedBytes)) return undefined;

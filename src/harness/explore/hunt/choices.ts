@@ -16,7 +16,7 @@ import { factsOf } from '../../systems/registry.ts';
 import type { Member } from '../../systems/running-system.ts';
 import type { Choice, Template } from './plan.ts';
 
-/** A scenario in both of its forms. */
+/** The hunted scenario, both validated and as the user wrote it. */
 export interface HuntTarget {
   readonly valid: ValidScenario;
   readonly written: Scenario<string, string>;
@@ -33,14 +33,14 @@ export interface Wishes {
 export const USUAL = 'usual';
 
 /** @throws ExpectedError if a kind that was asked for cannot be drawn */
-export function choicesFor(quarry: HuntTarget, { kinds, majorities }: Wishes): Choice[] {
-  const { system, nemesis, faults } = quarry.valid;
+export function choicesFor(target: HuntTarget, { kinds, majorities }: Wishes): Choice[] {
+  const { system, nemesis, faults } = target.valid;
   const { members } = factsOf(system);
   const possible = ({ kind }: { readonly kind: string }): boolean => impossibleOn(system, kind) === undefined;
   const ofNemesis = (nemesis?.mix ?? []).map(({ kind, weight }, at) => ({
     kind,
     weight,
-    templates: [ownTemplate(quarry, 'nemesis.mix', at)],
+    templates: [ownTemplate(target, 'nemesis.mix', at)],
   }));
   if (nemesis !== undefined && kinds === undefined) return ofNemesis.filter(possible);
 
@@ -49,9 +49,9 @@ export function choicesFor(quarry: HuntTarget, { kinds, majorities }: Wishes): C
   const wanted = new Set([...(kinds === undefined || kinds.includes(USUAL) ? usual.filter(possible) : []), ...named]);
   return [...wanted].flatMap((descriptor) => {
     const { kind, hunted } = descriptor;
-    // A fault that the scenario names is one that its system should bear, also on all members.
+    // The system is expected to survive any fault that its scenario names, even a fault on all members.
     const ofScenario = [
-      ...faults.flatMap((fault, at) => (fault.kind === kind ? [ownTemplate(quarry, 'faults', at)] : [])),
+      ...faults.flatMap((fault, at) => (fault.kind === kind ? [ownTemplate(target, 'faults', at)] : [])),
       ...ofNemesis.flatMap((choice) => (choice.kind === kind ? choice.templates : [])),
     ];
     const templates = possible(descriptor) ? [...templatesOf(descriptor, members, majorities), ...ofScenario] : [];
@@ -113,7 +113,7 @@ function targetsOf({ hunted, needs }: FaultKind, members: readonly Member[], maj
   return [...single, ...inServicesOf(5, 'minority'), ...many];
 }
 
-/** How often a fault may be without effect, and never with one, before it is drawn no more. */
+/** A kind of fault, or one of its targets, is dropped when this many such faults began and none was proven. */
 const KIND_PATIENCE = 4;
 const TARGET_PATIENCE = 2;
 

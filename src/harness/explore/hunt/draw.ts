@@ -13,36 +13,36 @@ import { type Choice, endOf, type SearchSpace, type Plan, type Template, tenths,
 const RHYTHMS = ['apart', 'in-recovery', 'overlapping'] as const;
 type Rhythm = (typeof RHYTHMS)[number];
 
-/** One try in so many is the scenario as it is written, beginning with the first. */
+/** The first try, and every fourth after it, runs the scenario's own fault schedule. */
 const AS_WRITTEN_EVERY = 4;
 const MAX_KINDS = 3;
 /** Share of the faults that are drawn among those on a leader. The rest may hit one too. */
 const AT_LEADERS = 0.6;
 
 /** @param attempt gives another plan for the same try, if one turns out to be impossible */
-export function drawPlan(ground: SearchSpace, huntSeed: number, number: number, attempt = 0): Plan {
+export function drawPlan(space: SearchSpace, huntSeed: number, number: number, attempt = 0): Plan {
   const random = new Random(huntSeed).fork(`try ${number}/${attempt}`);
   const seed = random.integer(1, 999_999_999);
-  const sizes = Object.fromEntries(Object.entries(ground.loads).map(([name, { size }]) => [name, size]));
-  if (ground.asWritten && (number % AS_WRITTEN_EVERY === 1 || ground.choices.length === 0))
-    return { seed, sizes, ...ground.asWritten(seed) };
-  return { seed, sizes, durationMs: ground.durationMs, faults: drawFaults(ground, random) };
+  const sizes = Object.fromEntries(Object.entries(space.loads).map(([name, { size }]) => [name, size]));
+  if (space.asWritten && (number % AS_WRITTEN_EVERY === 1 || space.choices.length === 0))
+    return { seed, sizes, ...space.asWritten(seed) };
+  return { seed, sizes, durationMs: space.durationMs, faults: drawFaults(space, random) };
 }
 
-function drawFaults(ground: SearchSpace, random: Random): TimedFault[] {
+function drawFaults(space: SearchSpace, random: Random): TimedFault[] {
   const rhythm = random.pick(RHYTHMS);
-  const mix = someOf(ground.choices, random.integer(rhythm === 'overlapping' ? 2 : 1, MAX_KINDS), random);
-  const untilMs = ground.durationMs - ground.recoveryMs;
+  const mix = someOf(space.choices, random.integer(rhythm === 'overlapping' ? 2 : 1, MAX_KINDS), random);
+  const untilMs = space.durationMs - space.recoveryMs;
   const faults: TimedFault[] = [];
   for (;;) {
     const hasHarm = faults.some(({ fault }) => harmsSyncedData(fault));
     const template = drawTemplate(mix, hasHarm, random);
     if (template === undefined) return faults;
-    const drawn = { ...template, id: faults.length, optional: true, atMs: 0, durationMs: drawDuration(ground, random) };
+    const drawn = { ...template, id: faults.length, optional: true, atMs: 0, durationMs: drawDuration(space, random) };
     // Faults come in pairs, and the system recovers between the pairs.
-    const next = placed(drawn, faults, faults.length % 2 === 1 ? rhythm : 'apart', ground, random);
+    const next = placed(drawn, faults, faults.length % 2 === 1 ? rhythm : 'apart', space, random);
     const durationMs = Math.min(next.durationMs, untilMs - next.atMs);
-    const leastMs = Math.max(0, ...faults.map((fault) => endOf(fault) - next.atMs)) + ground.shortestFaultMs;
+    const leastMs = Math.max(0, ...faults.map((fault) => endOf(fault) - next.atMs)) + space.shortestFaultMs;
     if (durationMs < leastMs) return faults;
     faults.push({ ...next, durationMs });
   }
@@ -81,23 +81,23 @@ function placed(
   next: TimedFault,
   earlier: readonly TimedFault[],
   rhythm: Rhythm,
-  ground: SearchSpace,
+  space: SearchSpace,
   random: Random,
 ): TimedFault {
-  if (earlier.length === 0) return { ...next, atMs: ground.firstFaultMs + between(0, 1_500, random) };
+  if (earlier.length === 0) return { ...next, atMs: space.firstFaultMs + between(0, 1_500, random) };
   const last = known(earlier.at(-1), 'there is an earlier fault');
   if (rhythm === 'apart' || isSolitary(last) || isSolitary(next))
-    return { ...next, atMs: endOf(last) + ground.recoveryMs + between(0, 1_500, random) };
+    return { ...next, atMs: endOf(last) + space.recoveryMs + between(0, 1_500, random) };
   if (rhythm === 'overlapping') {
-    // Each of the two has some time alone, in which it can show its effect.
-    const atMs = last.atMs + Math.max(ground.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
-    const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + ground.shortestFaultMs) };
-    if (atMs < endOf(last) && mayOverlap(last, overlapping, ground)) return overlapping;
+    // Each of the two faults is the only active one for a while, so that its effect can be proven.
+    const atMs = last.atMs + Math.max(space.shortestFaultMs, between(0.3 * last.durationMs, 0.9 * last.durationMs, random));
+    const overlapping = { ...next, atMs, durationMs: Math.max(next.durationMs, endOf(last) - atMs + space.shortestFaultMs) };
+    if (atMs < endOf(last) && mayOverlap(last, overlapping, space)) return overlapping;
   }
   return { ...next, atMs: endOf(last) + between(100, 1_500, random) };
 }
 
-/** Nobody has said that a system should bear a harsh or an unknown fault along with another one. */
+/** Whether the fault must not overlap another. A system need not survive that for a harsh or an unknown kind. */
 function isSolitary({ fault }: Template): boolean {
   const { hunted } = faultKind(fault.kind);
   return hunted === undefined || hunted.isHarsh === true;
@@ -106,7 +106,7 @@ function isSolitary({ fault }: Template): boolean {
 function mayOverlap(first: TimedFault, second: TimedFault, { members, majorities }: SearchSpace): boolean {
   const timed = ({ fault, atMs, durationMs }: TimedFault) => ({ ...fault, atMs, durationMs });
   const killsBoth = [first, second].every(({ fault }) => faultKind(fault.kind).needs.includes('processes'));
-  // A fault that only slows traffic cannot show that on a way that is closed.
+  // A fault that only slows traffic cannot be proven while that traffic is blocked.
   const isHidden = faultKind(second.fault.kind).impact === 'slower';
   return (majorities || !killsBoth) && !isHidden && !collide(timed(first), timed(second), members);
 }

@@ -1,4 +1,4 @@
-// The course of a hunt: search, shrink, repeat. It only decides, and `play` runs the tries.
+// The stages of a hunt: search, shrink, repeat. This file only decides what to try, and `play` runs each try.
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { ConfigurationError, EXIT } from '../../../runtime/exit-code.ts';
@@ -8,18 +8,18 @@ import { drawPlan } from './draw.ts';
 import { CUT_SHORT, type Outcome } from './outcome.ts';
 import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
-import { faultWords, sizeWords } from './words.ts';
+import { describeFault, describeLoadSizes } from './describe-plan.ts';
 
 /** A try before it has run. */
 export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs' | 'loads' | 'planned'>;
 
 export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'> {
-  readonly ground: SearchSpace;
-  /** No try of the search begins later, in milliseconds. */
+  readonly space: SearchSpace;
+  /** Time after which the search begins no further try. */
   readonly budgetMs: number;
-  /** The same for shrinking, from its start. */
+  /** Time after which shrinking begins no further try, counted from the start of shrinking. */
   readonly shrinkMs: number;
-  /** Valid runs of the smallest case, from which its rate of failure is told. */
+  /** Number of valid runs of the smallest case, which give its failure rate. */
   readonly repeats: number;
   readonly clock: Clock;
   /** When aborted, no further try begins. */
@@ -34,7 +34,7 @@ export interface Hunted {
   readonly smallest: Plan | undefined;
 }
 
-/** Tries in a row that could not even begin, after which the search is given up. */
+/** The search ends after this many tries in a row whose load could not start. */
 const MAX_BROKEN = 3;
 const MAX_DRAWS = 50;
 
@@ -87,20 +87,20 @@ class Hunter {
   }
 
   #draw(): Plan {
-    const { ground, seed } = this.#options;
-    const lively = { ...ground, choices: withoutIdle(ground.choices, this.#tries) };
+    const { space, seed } = this.#options;
+    const lively = { ...space, choices: withoutIdle(space.choices, this.#tries) };
     for (let attempt = 0; ; attempt++) {
       const plan = drawPlan(lively, seed, this.#tries.length + 1, attempt);
-      const problem = ground.problem(plan);
+      const problem = space.problem(plan);
       if (problem === undefined) return plan;
       if (attempt === MAX_DRAWS) throw new ConfigurationError(`the hunt cannot vary this scenario: ${problem}`);
     }
   }
 
   async #shrink(plan: Plan, { atMs }: Finding, failure: HuntFailure): Promise<Plan> {
-    const { ground, clock, shrinkMs, signal } = this.#options;
+    const { space, clock, shrinkMs, signal } = this.#options;
     const untilMs = clock.now() + shrinkMs;
-    const shrinker = new Shrinker(ground, plan, atMs);
+    const shrinker = new Shrinker(space, plan, atMs);
     for (let step = shrinker.next(); step !== undefined; step = shrinker.next()) {
       if (signal.aborted || clock.now() >= untilMs) return shrinker.smallest;
       const played = await this.#play(step.plan, 'shrink');
@@ -137,10 +137,10 @@ class Hunter {
       stage,
       seed: plan.seed,
       durationMs: plan.durationMs,
-      loads: sizeWords(plan, this.#options.ground),
+      loads: describeLoadSizes(plan, this.#options.space),
       planned: plan.faults.map((each) => ({
         kind: each.fault.kind,
-        words: faultWords(each),
+        words: describeFault(each),
         atMs: each.atMs,
         durationMs: each.durationMs,
       })),
@@ -151,7 +151,7 @@ class Hunter {
       ...announced,
       outcome: outcome.findings.length > 0 ? 'failed' : outcome.doubts.length > 0 ? 'invalid' : 'passed',
       ...outcome,
-      // Whatever the run then says about itself follows from that.
+      // The doubts of an interrupted run are caused by the interruption, so they are replaced.
       ...(this.#options.signal.aborted && outcome.doubts.length > 0 && { doubts: [CUT_SHORT] }),
     };
     this.#tries.push(played);
@@ -163,12 +163,12 @@ class Hunter {
   }
 
   #soFar(status: Hunt['status']): Hunt {
-    const { scenario, seed, notDrawn, clock, ground } = this.#options;
+    const { scenario, seed, notDrawn, clock, space } = this.#options;
     const lively = withoutIdle(
-      ground.choices,
+      space.choices,
       this.#tries.filter(({ stage }) => stage === 'search'),
     );
-    const idle = ground.choices.filter(({ kind }) => !lively.some((choice) => choice.kind === kind));
+    const idle = space.choices.filter(({ kind }) => !lively.some((choice) => choice.kind === kind));
     return {
       schema: 'windtunnel-hunt',
       schemaVersion: HUNT_VERSION,

@@ -7,7 +7,7 @@ import { isThenable, type Offer, offers, type Started } from './offers.ts';
 type Work = (...values: unknown[]) => unknown;
 type Arguments = Readonly<Record<string, unknown>>;
 
-/** What `bench` returns from version 1 on. Its methods fill these fields. */
+/** The return value of `bench` since mitata 1. Its methods fill these fields. */
 interface Trial {
   readonly _name: string;
   readonly _args: Readonly<Record<string, readonly unknown[]>>;
@@ -15,11 +15,11 @@ interface Trial {
 }
 
 interface Mitata {
-  bench(...words: unknown[]): Trial | undefined;
-  group(...words: unknown[]): unknown;
+  bench(...args: unknown[]): Trial | undefined;
+  group(...args: unknown[]): unknown;
 }
 
-/** What a generator yields, unless it is a plain function. Numbered fields make the parameters. */
+/** The value that a benchmark's generator yields, unless that is a plain function. Numbered fields make the parameters. */
 interface Yielded {
   readonly bench?: Work;
   readonly manual?: Work;
@@ -32,23 +32,23 @@ const trials: { readonly groups: readonly string[]; readonly trial: Trial; reado
 /** The exports that replace those of `real`. */
 export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'group' | 'run' | 'measure', unknown> {
   let groups: readonly string[] = [];
-  const bench = (...words: unknown[]) => {
-    const work = words.find((word) => typeof word === 'function') as Work;
-    const trial = real.bench(...words);
-    if (words.length > 2) throw new Error("the options of bench() in mitata 0 are not supported: use mitata 1's generators");
-    trials.push({ groups, work, trial: trial ?? { _name: typeof words[0] === 'string' ? words[0] : work.name, _args: {} } });
+  const bench = (...args: unknown[]) => {
+    const work = args.find((arg) => typeof arg === 'function') as Work;
+    const trial = real.bench(...args);
+    if (args.length > 2) throw new Error("the options of bench() in mitata 0 are not supported: use mitata 1's generators");
+    trials.push({ groups, work, trial: trial ?? { _name: typeof args[0] === 'string' ? args[0] : work.name, _args: {} } });
     return trial;
   };
   return {
     bench,
     baseline: bench,
-    group(...words: unknown[]) {
+    group(...args: unknown[]) {
       const outer = groups;
-      const [first] = words;
+      const [first] = args;
       const name = typeof first === 'object' && first !== null && 'name' in first ? first.name : first;
       if (typeof name === 'string') groups = [...outer, name];
       const leave = () => void (groups = outer);
-      const ended = real.group(...words);
+      const ended = real.group(...args);
       return isThenable(ended) ? ended.then(leave) : leave();
     },
     async run({ filter }: { readonly filter?: RegExp } = {}) {
@@ -61,7 +61,7 @@ export function offeringMitata(real: Mitata): Record<'bench' | 'baseline' | 'gro
   };
 }
 
-/** One offer for each combination of arguments of the benchmarks that have not run yet. */
+/** Returns one offer for each combination of arguments of the benchmarks that have not run yet. */
 export function takeMitataOffers(filter?: RegExp): Offer[] {
   return trials.splice(0).flatMap(({ groups, work, trial: { _name: name, _args: lists, _gc: gc } }) => {
     if (filter?.test(name) === false) return [];
