@@ -8,7 +8,7 @@ import { type Recording, readRecorded } from '../../harness/benchmarks/formats/r
 import { withCurrentIds } from '../../harness/benchmarks/micro/former-ids.ts';
 import { renderComparisonPage } from '../../harness/report/page/comparison-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';
-import { renderComparisonMarkdown } from '../../harness/report/text/comparison-markdown.ts';
+import { renderComparisonMarkdown } from '../../harness/report/formats/comparison-markdown.ts';
 import { renderComparison } from '../../harness/report/text/comparison-text.ts';
 import { renderSideBySide } from '../../harness/report/text/comparison-side-by-side.ts';
 import type { Comparison } from '../../harness/result/comparison.ts';

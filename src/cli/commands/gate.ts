@@ -15,7 +15,7 @@ import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
-import { renderGateMarkdown } from '../../harness/report/text/gate-markdown.ts';
+import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.ts';
 import { renderGate } from '../../harness/report/text/gate-text.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../canaries.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
-import { renderGateMarkdown } from '../report/text/gate-markdown.ts';
+import { renderGateMarkdown } from '../report/formats/gate-markdown.ts';
 import { renderGate } from '../report/text/gate-text.ts';
 import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../result/gate.ts';
 import { sampleRun } from '../result/testing/sample-run.ts';

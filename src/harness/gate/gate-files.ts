@@ -3,7 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../runtime/assert.ts';
-import { renderGateMarkdown } from '../report/text/gate-markdown.ts';
+import { renderGateMarkdown } from '../report/formats/gate-markdown.ts';
 import { readChecked } from '../result/checked-json.ts';
 import { createResultFolder } from '../result/files.ts';
 import { type Gate, GATE_FILE, gateSchema, storedGateSchema } from '../result/gate.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { growthText } from '../report/text/growth-words.ts';
+import { growthText } from '../report/text/growth-format.ts';
 import type { GateSubject } from '../result/gate.ts';
 import { LatencyHistogram } from '../result/histogram.ts';
 import type { ScenarioResult } from '../result/schema.ts';

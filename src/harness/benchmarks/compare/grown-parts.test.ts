@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { renderComparisonMarkdown } from '../../report/text/comparison-markdown.ts';
+import { renderComparisonMarkdown } from '../../report/formats/comparison-markdown.ts';
 import { renderComparison } from '../../report/text/comparison-text.ts';
 import { comparisonSchema } from '../../result/comparison.ts';
 import { LatencyHistogram } from '../../result/histogram.ts';

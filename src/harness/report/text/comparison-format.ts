@@ -3,7 +3,7 @@
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../result/comparison.ts';
 import type { Trend } from '../../result/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from './blocks/phrase.ts';
-import { growthPhrase } from './growth-words.ts';
+import { growthPhrase } from './growth-format.ts';
 import { formatCount, formatShare, plural } from '../../../runtime/numbers.ts';
 import { trendValueText } from './trend-format.ts';
 

@@ -19,7 +19,7 @@ import {
   treeText,
   wordText,
 } from '../gate-format.ts';
-import { growthPhrase } from '../growth-words.ts';
+import { growthPhrase } from '../growth-format.ts';
 import { plainDeep, rule } from '../text.ts';
 import {
   type Block,

@@ -1,7 +1,7 @@
 // Renders a gate as Markdown, for a comment on a pull request.
 
 import type { Gate } from '../../result/gate.ts';
-import { gateBlocks, isQuiet } from './blocks/gate.ts';
+import { gateBlocks, isQuiet } from '../text/blocks/gate.ts';
 import { COMMENT, renderMarkdown } from './markdown-renderer.ts';
 
 /**

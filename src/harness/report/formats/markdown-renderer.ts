@@ -14,8 +14,8 @@ import {
   type Outcome,
   type Row,
   type Table,
-} from './blocks/block.ts';
-import { type Phrase, phrase, quote, renderPhrase } from './blocks/phrase.ts';
+} from '../text/blocks/block.ts';
+import { type Phrase, phrase, quote, renderPhrase } from '../text/blocks/phrase.ts';
 
 /** The rules of one place where GitHub shows Markdown. */
 export interface Destination {

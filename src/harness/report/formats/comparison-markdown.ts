@@ -1,7 +1,7 @@
 // Renders a comparison as Markdown, for a comment on a pull request.
 
 import type { Comparison } from '../../result/comparison.ts';
-import { comparisonBlocks } from './blocks/comparison.ts';
+import { comparisonBlocks } from '../text/blocks/comparison.ts';
 import { COMMENT, renderMarkdown } from './markdown-renderer.ts';
 
 /** Ends in a newline. Numbers that did not change are folded away. */
