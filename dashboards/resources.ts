@@ -67,7 +67,7 @@ export const resources = board({
         graph({
           title: 'Event loop delay',
           description:
-            'How late the event loop was between two scrapes, at the 99th percentile and at most. A limit of processor time shows here first.',
+            'How late the event loop was between two scrapes, at the 99th percentile and at most. A limit of CPU time shows here first.',
           unit: 's',
           queries: [
             lines(

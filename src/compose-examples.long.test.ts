@@ -66,7 +66,7 @@ test.skipIf(missing !== undefined)(
     writeFileSync(join(copyOfExample(), "it's $more.yaml"), extra);
     mkdirSync(join(folder.path, 'load'));
     const words = ['init', 'load/shop.scenario.ts', '--compose', 'shop/compose.yaml', '--compose', "shop/it's $more.yaml"];
-    const written = await windtunnel(...words, '--profile', 'mail');
+    const written = await windtunnel(...words, '--compose-profile', 'mail');
     expect(written).toEqual({ code: 0, output: expect.stringMatching(/for api, db, mailer\n.*asks api for \/healthz/) });
     const source = readFileSync(join(folder.path, 'load/shop.scenario.ts'), 'utf8');
     expect(await windtunnel(...words)).toEqual({ code: 1, output: expect.stringContaining('nothing is overwritten') });

@@ -17,17 +17,17 @@ import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseInvocation } from './cli/command.ts';
 import { publicCommands } from './cli/main.ts';
-import { anchorsOf, type Block, blocksOf, commandsIn, linksOf, PAGES, ROOT, textOf } from './cli/testing/pages.ts';
+import { anchorsOf, type Block, blocksOf, commandsIn, linksOf, PAGES, ROOT, readRepositoryFile } from './cli/testing/pages.ts';
 import { windtunnelHere } from './cli/testing/windtunnel.ts';
 import { listScenarios, loadScenarios } from './harness/scenario/discover.ts';
 import { known } from './runtime/assert.ts';
 import { SPANS } from './telemetry/catalogue.ts';
 
-const SOURCES = globSync('src/**/*.ts', { cwd: ROOT }).filter((file) => /^ *(\/\*)?\* @example/m.test(textOf(file)));
+const SOURCES = globSync('src/**/*.ts', { cwd: ROOT }).filter((file) => /^ *(\/\*)?\* @example/m.test(readRepositoryFile(file)));
 const BLOCKS = [...PAGES, ...SOURCES].flatMap(blocksOf);
 const TYPESCRIPT = BLOCKS.filter(({ language }) => language === 'ts');
 const MODULES = TYPESCRIPT.filter(({ marks }) => !marks.includes('fragment'));
-const { exports } = JSON.parse(textOf('package.json')) as { exports: Record<string, { source?: string }> };
+const { exports } = JSON.parse(readRepositoryFile('package.json')) as { exports: Record<string, { source?: string }> };
 const ENTRIES = Object.values(exports).flatMap(({ source }) => (source === undefined ? [] : join(ROOT, source)));
 
 /** A project with a folder for each page. */
@@ -127,7 +127,7 @@ describe('examples', () => {
   });
 
   test.each(SOURCES)('of %s are fenced, so that they are compiled', (file) => {
-    expect(textOf(file).match(/\* @example.*\n(?! *\* ```ts\n).*/g)).toBeNull();
+    expect(readRepositoryFile(file).match(/\* @example.*\n(?! *\* ```ts\n).*/g)).toBeNull();
   });
 
   test.each(MODULES.filter(({ text }) => text.includes('export default defineScenario(')))(
@@ -156,7 +156,12 @@ const commands = new Map((await publicCommands()).map((command) => [command.name
 
 describe('commands', () => {
   const lines = [...PAGES, ...globSync('docs/**/*.yml', { cwd: ROOT })].flatMap((file) =>
-    commandsIn(textOf(file)).map(([name = '', ...words]) => ({ file, name, words, line: [name, ...words].join(' ') })),
+    commandsIn(readRepositoryFile(file)).map(([name = '', ...words]) => ({
+      file,
+      name,
+      words,
+      line: [name, ...words].join(' '),
+    })),
   );
 
   test.each(lines.filter(({ name }) => !/^(help|--help|--version)$/.test(name)))('$file: $line', async ({ name, words }) => {
@@ -203,7 +208,7 @@ test('no page, workflow or message gives a command that asks a registry for Wind
     'examples/*/*.ts',
   ];
   const lines = [...PAGES, ...globSync(patterns, { cwd: ROOT })].flatMap((file) =>
-    textOf(file)
+    readRepositoryFile(file)
       .split('\n')
       .filter((line) => FETCHES.some((pattern) => pattern.test(line)))
       .map((line) => `${file}: ${line}`),
@@ -212,12 +217,12 @@ test('no page, workflow or message gives a command that asks a registry for Wind
 });
 
 describe('the page of the containers', () => {
-  const page = textOf('docs/reference-cluster/containers.md');
+  const page = readRepositoryFile('docs/reference-cluster/containers.md');
   const toLookAt = page.split('\n## What to look at\n')[1]?.split(/^#/m)[0] ?? '';
 
   test('has every dashboard in its table, and nothing else', () => {
     const titles = globSync('dashboards/grafana/dashboards/*', { cwd: ROOT }).map((file) =>
-      (JSON.parse(textOf(file)) as { title: string }).title.replace('Windtunnel / ', ''),
+      (JSON.parse(readRepositoryFile(file)) as { title: string }).title.replace('Windtunnel / ', ''),
     );
     const [, ...rows] = [...toLookAt.matchAll(/^\| ([A-Z][^|]+) \|/gm)].map(([, name]) => name);
     expect(titles.length).toBe(7);

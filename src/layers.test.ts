@@ -141,6 +141,18 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
+  test('programs are started by runtime/program.ts', () => {
+    expect(
+      sourceFiles.filter((file) => file.startsWith('src/') && sources.get(file)?.includes("from 'node:child_process'")).sort(),
+    ).toEqual([
+      // Replaces `fork` for vitest.
+      'src/harness/benchmarks/micro/runners/vitest-server.ts',
+      // Streams an archive to a reader that may be slow.
+      'src/harness/systems/docker/engine-files.ts',
+      'src/runtime/program.ts',
+    ]);
+  });
+
   test('no folder that only collects leftovers, and no barrel file', () => {
     expect(
       files.filter((file) => /\/(utils|common|helpers)\/|\/(types|index|util|utils)\.ts$/.test(file) && file.startsWith('src/')),

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ROOT, textOf } from './cli/testing/pages.ts';
+import { ROOT, readRepositoryFile } from './cli/testing/pages.ts';
 import { readRun } from './harness/result/files.ts';
 
-const readme = textOf('README.md');
+const readme = readRepositoryFile('README.md');
 
 test('the figures of the README are those of results/baseline', async () => {
   const baseline = await readRun(join(ROOT, 'results', 'baseline'));
@@ -22,6 +22,6 @@ test('the figures of the README are those of results/baseline', async () => {
 });
 
 test.each(['autocannon', 'wrk', 'vegeta'])('the README compares with %s as docs/performance.md does', (peer) => {
-  const [, ratio] = new RegExp(`\\| ${peer} \\|[^|]+\\| x([\\d.]+) `).exec(textOf('docs/performance.md')) ?? [];
+  const [, ratio] = new RegExp(`\\| ${peer} \\|[^|]+\\| x([\\d.]+) `).exec(readRepositoryFile('docs/performance.md')) ?? [];
   expect(readme).toMatch(new RegExp(`${ratio} times as many [a-z ]*as ${peer}`));
 });

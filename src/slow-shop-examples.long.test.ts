@@ -61,7 +61,7 @@ for (const [shop, cases] of Object.entries(CASES)) {
   describe.skipIf(missing !== undefined)(`the shop in ${shop}`, () => {
     test.for(cases)('%s', { timeout: 240_000 }, async ([cause, kind, sentence]) => {
       const folder = mkdtempSync(join(results, 'run-'));
-      const flags = ['--results', folder, ...(cause === 'cpu' ? ['--profile'] : [])];
+      const flags = ['--results', folder, ...(cause === 'cpu' ? ['--cpu-profile'] : [])];
       const command = start(['run', join(SHOP, `${shop}.scenario.ts`), ...flags], { env: { CAUSE: cause } });
       const { code } = await command.ended;
       // A busy machine may make a run invalid (96), and planted failures miss a threshold (99).

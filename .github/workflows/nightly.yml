@@ -34,7 +34,7 @@ jobs:
           gh api "$url" > "$RUNNER_TEMP/history.zip"
           unzip -q -n "$RUNNER_TEMP/history.zip" -d results
       - if: ${{ !cancelled() }}
-        run: npm run --silent windtunnel -- bench --profile full
+        run: npm run --silent windtunnel -- bench --preset full
       # What the standard scenarios do not have; in a folder of its own, because the series is of them.
       - if: always()
         run: npm run --silent windtunnel -- run transactions http-saturation --results other-scenarios

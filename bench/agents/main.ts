@@ -88,7 +88,7 @@ interface Step {
   /** Event loop utilization of the run, and of the busiest agent process. */
   readonly busy: number;
   readonly agentsBusy: number;
-  /** Processor time of the run's process for a million operations. */
+  /** CPU time of the run's process for a million operations. */
   readonly cpuSeconds: number;
   /** Memory that the statistics of all counted operations keep in use. */
   readonly keptBytes: number;

@@ -1,4 +1,4 @@
-// Measures `windtunnel check` on long histories of `lock` and `log`: processor time and peak memory
+// Measures `windtunnel check` on long histories of `lock` and `log`: CPU time and peak memory
 // of the whole command. Run it with `node bench/checkers/measure.ts [OPERATIONS]`.
 
 import { spawnSync } from 'node:child_process';
@@ -48,7 +48,7 @@ try {
     });
     if (status !== 0) throw new Error(`a correct ${model} did not pass: ${stdout}${stderr}`);
     const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.trim().split('\n').at(-1) ?? '') as NodeJS.ResourceUsage;
-    const figures = `${((userCPUTime + systemCPUTime) / 1e6).toFixed(1)} s of processor time, ${Math.round((maxRSS * 1_024) / 1e6)} MB at most`;
+    const figures = `${((userCPUTime + systemCPUTime) / 1e6).toFixed(1)} s of CPU time, ${Math.round((maxRSS * 1_024) / 1e6)} MB at most`;
     process.stdout.write(
       `${model}: ${figures}, for a file of ${Math.round(statSync(path).size / 1e6)} MB\n${stdout.replace(`${path}: `, '  ')}`,
     );

@@ -1,4 +1,4 @@
-// What it costs to watch five members, in processor time of the harness. Each member is a Node
+// What it costs to watch five members, in CPU time of the harness. Each member is a Node
 // process. Run `node bench/members/main.ts [SECONDS]`.
 
 import { spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-// The processor time that programs have used, as Linux counts it.
+// The CPU time that programs have used, as Linux counts it.
 
 import { readFileSync } from 'node:fs';
 import { membersOfFamily } from '../../src/harness/systems/members/process-family.ts';

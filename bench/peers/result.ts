@@ -17,7 +17,7 @@ const measurement = z.strictObject({
     .number()
     .min(0)
     .optional()
-    .describe('Processor time for one operation, microseconds: of the generator, or of all nodes of a store'),
+    .describe('CPU time for one operation, microseconds: of the generator, or of all nodes of a store'),
   cores: z
     .strictObject({ nodes: z.number(), generator: z.number(), nodeThread: z.number(), generatorThread: z.number() })
     .optional()
@@ -109,7 +109,7 @@ function generatorLines(each: Contest): string[] {
     problems(rounds),
   ]);
   return lines(
-    [[loadOf(each), 'requests/s', 'processor time', 'p50', 'p99', 'p50 from schedule', 'p99 from schedule', ''], ...rows],
+    [[loadOf(each), 'requests/s', 'CPU time', 'p50', 'p99', 'p50 from schedule', 'p99 from schedule', ''], ...rows],
     'lrrrrrrl',
   );
 }
@@ -167,7 +167,7 @@ function storeLines(contests: readonly Contest[]): string[] {
       problems(rounds),
     ]),
   );
-  return lines([['', '', 'operations/s', 'p50', 'p99', 'processor time of the nodes, each', ''], ...rows], 'llrrrrl');
+  return lines([['', '', 'operations/s', 'p50', 'p99', 'CPU time of the nodes, each', ''], ...rows], 'llrrrrl');
 }
 
 function lines(rows: readonly (readonly string[])[], align: string): string[] {

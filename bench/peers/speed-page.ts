@@ -65,7 +65,7 @@ function generatorsPart({ contests }: PeersResult): string {
       problems(rounds),
     ]);
   });
-  return `${markdown([['load', 'generator', 'requests/s', 'ours / this', 'processor time', 'p50', 'p99', 'p99 from the schedule', 'rounds'], ...rows])}\n`;
+  return `${markdown([['load', 'generator', 'requests/s', 'ours / this', 'CPU time', 'p50', 'p99', 'p99 from the schedule', 'rounds'], ...rows])}\n`;
 }
 
 function storesPart({ contests: stores, machine, versions }: PeersResult): string {
@@ -76,13 +76,13 @@ Both have three nodes, sync each write before they acknowledge it, and serve lin
 
 ${markdown(besideEtcd(stores))}
 
-The clients differ. Ours puts waiting requests into one message, while etcd gets one call of grpc-js for each, which takes cores from its nodes. So compare the processor time of the nodes as well. With many clients, some wait in the busy generator, and p50 leaves out that wait.
+The clients differ. Ours puts waiting requests into one message, while etcd gets one call of grpc-js for each, which takes cores from its nodes. So compare the CPU time of the nodes as well. With many clients, some wait in the busy generator, and p50 leaves out that wait.
 
-${markdown([['load', 'processor time of the nodes: ours / etcd', 'ratio of the rates, round by round'], ...stores.flatMap(detailsOf)])}
+${markdown([['load', 'CPU time of the nodes: ours / etcd', 'ratio of the rates, round by round'], ...stores.flatMap(detailsOf)])}
 
 ### How the cost grows
 
-![Operations per second and processor time per operation, by clients, size of the values and nodes](performance.svg)
+![Operations per second and CPU time per operation, by clients, size of the values and nodes](performance.svg)
 
 More clients make an operation cheaper, because they share messages, syncs and transactions. Every node stores every write, so a write costs more with each node. Only one node runs a read.
 

@@ -6,7 +6,7 @@ const PANEL = { width: 240, height: 180, left: 70, top: 75, across: 310, down: 2
 
 const FIGURES = [
   { figure: 'perSecond', title: 'Operations per second' },
-  { figure: 'processorUs', title: 'Processor time of all nodes per operation, µs' },
+  { figure: 'processorUs', title: 'CPU time of all nodes per operation, µs' },
 ] as const;
 
 const SERIES = ['windtunnel', 'etcd'].flatMap((peer) =>

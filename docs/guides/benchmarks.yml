@@ -26,4 +26,4 @@ jobs:
           node-version: 24
       - uses: OWNER/windtunnel/.github/actions/gate@COMMIT
         with:
-          arguments: --profile --budget 40m
+          arguments: --cpu-profile --budget 40m

@@ -19,7 +19,7 @@ export const postgres: Service = {
 export function customers(cause: string): Scenario['loads'][string] {
   let order = 0;
   const workload = { kind: 'http', url: '/orders/1', request: () => ({ path: `/orders/${1 + (order++ % 100)}` }) } as const;
-  // Customers who wait for their answers cannot bury a service that has no processor time left.
+  // Customers who wait for their answers cannot bury a service that has no CPU time left.
   if (cause === 'cpu') return { executor: 'constant-vus', vus: 3, duration: '6s', gracefulStop: '20s', workload };
   const rate = cause === 'n-plus-one' ? 5 : 20;
   return { executor: 'constant-arrival-rate', rate, duration: '6s', gracefulStop: '20s', preAllocatedVUs: 120, workload };

@@ -40,7 +40,7 @@ const mistakes = {
 let lastInvoice = Promise.resolve();
 const kept = [];
 
-/** Computes for 60 ms of processor time. */
+/** Computes for 60 ms of CPU time. */
 function rankRecommendations() {
   let score = 1;
   for (const from = process.cpuUsage(); process.cpuUsage(from).user < 60_000;)

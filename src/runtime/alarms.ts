@@ -22,7 +22,7 @@ export function timersOf(clock: Clock): SetAlarm {
   };
 }
 
-/** Alarms that are due closer together than this fire together, which saves processor time. */
+/** Alarms that are due closer together than this fire together, which saves CPU time. */
 const SHORTEST_WAIT_MS = 0.1;
 
 interface Alarm {

@@ -9,7 +9,7 @@ export const PAGES: readonly string[] = globSync(['*.md', 'docs/**/*.md', 'examp
   cwd: ROOT,
 }).sort();
 
-export const textOf = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
+export const readRepositoryFile = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 
 export interface Block {
   /** The page or source file, and the line of the opening fence: 'README.md:12'. */
@@ -27,7 +27,7 @@ const FENCED = /^( *)```(.*)\n([^]*?)^\1```$/gm;
 
 /** Fenced blocks of a page, or of the doc comments of a source file. */
 export function blocksOf(file: string): Block[] {
-  const page = file.endsWith('.md') ? textOf(file) : textOf(file).replaceAll(/^ *\*(?: |$)/gm, '');
+  const page = file.endsWith('.md') ? readRepositoryFile(file) : readRepositoryFile(file).replaceAll(/^ *\*(?: |$)/gm, '');
   return [...page.matchAll(FENCED)].map(({ 2: info = '', 3: text = '', index }) => {
     const [language = '', ...marks] = info.split(' ');
     const name = marks.find((mark) => mark.startsWith('file='))?.slice('file='.length);
@@ -35,7 +35,7 @@ export function blocksOf(file: string): Block[] {
   });
 }
 
-const proseOf = (file: string): string => textOf(file).replaceAll(FENCED, '');
+const proseOf = (file: string): string => readRepositoryFile(file).replaceAll(FENCED, '');
 
 /** Relative links, with their anchors. */
 export function linksOf(file: string): string[] {

@@ -38,7 +38,7 @@ interface ScenarioText {
 }
 
 /**
- * A load that leaves processor time to other tests, which a closed loop does not.
+ * A load that leaves CPU time to other tests, which a closed loop does not.
  * @param users few keep the history easy to check; arrivals that find none are dropped
  */
 export function light(duration: string, workload: object, users = 4): object {

@@ -10,8 +10,6 @@ export function evidence(holds: boolean, seen: string, missing: string): Evidenc
   return { holds, text: holds ? seen : missing };
 }
 
-export { plural as count } from '../../runtime/numbers.ts';
-
 /** Something that was seen, and that the proof does not depend on. */
 export function remark(text: string): Evidence {
   return { holds: true, text };

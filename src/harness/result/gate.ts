@@ -91,7 +91,7 @@ const subject = z.strictObject({
   rerun: ratios.optional().describe('The fresh rounds that confirm a slowdown. Absent when there was none to confirm'),
   callsPerSample: z.int().min(1).optional(),
   seconds: z.number().min(0).describe('How long it was measured'),
-  grown: z.array(grownFunction).optional().describe('Functions that take more time in HEAD. Only with --profile'),
+  grown: z.array(grownFunction).optional().describe('Functions that take more time in HEAD. Only with --cpu-profile'),
   growth: z.array(growth).optional().describe('Of a slower scenario: the parts that grew, by one further round with traces'),
   acceptance: acceptanceSchema.optional().describe('What in results/accepted.json it is accepted by'),
 });

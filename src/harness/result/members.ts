@@ -118,7 +118,7 @@ export const memberFields = {
     .array(logPattern)
     .optional()
     .describe('Errors and warnings that members logged during the load. Those with `around` come first; absent without any'),
-  profiles: z.array(memberProfile).optional().describe('CPU profiles; only with --profile'),
+  profiles: z.array(memberProfile).optional().describe('CPU profiles; only with --cpu-profile'),
 };
 
 /** Whether a metric of `memberMetrics` is one of a language's runtime, and not of the service. */

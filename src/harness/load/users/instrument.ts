@@ -10,12 +10,12 @@ import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 /** Sampling period of the event loop's delay. Node's histogram includes it, so it is subtracted. */
 const DELAY_RESOLUTION_MS = 10;
 
-/** Event loop delay in ms, and processor time in us, of the thread that generates load. */
+/** Event loop delay in ms, and CPU time in us, of the thread that generates load. */
 export interface InstrumentSources {
   readonly delays: EventLoopDelays;
   /** Delays since the last sample. Kept separately: Node's histograms cannot be subtracted. */
   readonly recentDelays: EventLoopDelays;
-  /** Processor time of this thread. The process may use more, because it has workers. */
+  /** CPU time of this thread. The process may use more, because it has workers. */
   cpuMicros(): number;
   /** Share of time since `since` in which the event loop was busy, and the next `since`. */
   utilization(since?: EventLoopUtilization): readonly [share: number, now: EventLoopUtilization];

@@ -78,7 +78,7 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
       sentence: `what ${named(service)} does for ${took} in ${named(name)}, outside all spans`,
       wouldTell: isIdle
         ? 'It used little CPU, so it waits: for a timer, a lock, a file, or a client without instrumentation. Spans around its steps would tell.'
-        : 'A CPU profile (--profile) or spans around its steps would tell.',
+        : 'A CPU profile (--cpu-profile) or spans around its steps would tell.',
     };
   const stoodStill = totalMs(silentSteps(steps, left)) > totalMs(steps) / 2;
   return {
@@ -88,7 +88,7 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
         : `why answers of ${named(service)} take ${took} to arrive`,
     wouldTell:
       kind === 'queue' && stoodStill
-        ? `It stood still meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. Its runtime metrics and a CPU profile (--profile) would tell why.`
+        ? `It stood still meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. Its runtime metrics and a CPU profile (--cpu-profile) would tell why.`
         : 'Spans of what lies between would tell: a proxy, a backlog or the network.',
   };
 }

@@ -90,7 +90,7 @@ export function addPprof(bytes: Buffer, tree: CallTree): void {
   const profile = Profile.decode(gunzipSync(bytes, { maxOutputLength: LARGEST_BYTES }));
   const text = (place: number | bigint) => profile.stringTable.strings[Number(place)] ?? '';
   const column = profile.sampleType.findIndex(({ unit }) => text(unit) === 'nanoseconds');
-  if (column === -1) throw new Error('the profile has no processor times');
+  if (column === -1) throw new Error('the profile has no CPU times');
   const functions = new Map(
     profile.function.map(({ id, name, filename, startLine }): [number, ProfiledFunction] => [
       Number(id),

@@ -69,7 +69,7 @@ export class Profiler {
       })),
     );
     if (all.every(({ taken }) => taken === undefined))
-      onNote('nothing was profiled: --profile takes Node processes that the run starts, and Go programs that serve pprof');
+      onNote('nothing was profiled: --cpu-profile takes Node processes that the run starts, and Go programs that serve pprof');
     return all.flatMap(({ member, taken }) => {
       if (taken === undefined) return [];
       const { runtime, tree, files, durationMs, problem } = taken;

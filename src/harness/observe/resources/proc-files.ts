@@ -102,7 +102,7 @@ export function threadTimesOf(pid: number, thread: number): ThreadTimes | undefi
   return waited === undefined ? undefined : { seconds: Number(ran) / 1e9, waitSeconds: Number(waited) / 1e9 };
 }
 
-/** Processor time of the whole machine, with what its hypervisor gave to others. */
+/** CPU time of the whole machine, with what its hypervisor gave to others. */
 export function machineTimes(): { readonly cores: number; readonly busySeconds: number } | undefined {
   const lines = read('/proc/stat')?.match(/^cpu.*/gm);
   if (!lines) return undefined;

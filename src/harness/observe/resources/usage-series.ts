@@ -12,7 +12,7 @@ export interface Interval {
   readonly figures: Figures;
 }
 
-/** The kernel counts processor time in steps of 10 ms, so a shorter interval says little. */
+/** The kernel counts CPU time in steps of 10 ms, so a shorter interval says little. */
 const SHORTEST_MS = 500;
 
 const LEVELS = ['memoryBytes', 'processes', 'threads', 'openFiles'] as const;

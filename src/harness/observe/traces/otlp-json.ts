@@ -5,7 +5,6 @@ import { known } from '../../../runtime/assert.ts';
 import { type OutgoingSpan, readableSpan, resourceOf } from '../../../telemetry/readable-span.ts';
 import type { ReceivedSpan } from './received-span.ts';
 
-
 /** Returns one line without a newline: TracesData with a resource for every process. */
 export function encodeJson(spans: readonly ReceivedSpan[]): string {
   return Buffer.from(JsonTraceSerializer.serializeRequest(outgoingSpans(spans).map(readableSpan)) ?? []).toString('utf8');

@@ -217,11 +217,11 @@ describe('what to run next', () => {
     const good = sampleRun();
     good.microbenchmarks = [];
     expect(commands(good)).toEqual([
-      'npm run bench -- --profile full',
+      'npm run bench -- --preset full',
       'npx --no-install windtunnel run leader-crash --seed 4712',
     ]);
     expect(commands(sampleRun())).toEqual(['npx --no-install windtunnel micro pool/acquire-release']);
-    expect(commands({ ...good, status: 'interrupted' })).toEqual(['npx --no-install windtunnel bench --profile quick']);
+    expect(commands({ ...good, status: 'interrupted' })).toEqual(['npx --no-install windtunnel bench --preset quick']);
     expect(commands(troubledRun())[0]).toBe('npx --no-install windtunnel run leader-crash --seed 4712');
     expect(commands({ ...good, scenarios: [], microbenchmarks: sampleRun().microbenchmarks.slice(0, 1) })).toContain(
       'npx --no-install windtunnel bench',

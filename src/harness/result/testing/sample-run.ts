@@ -21,7 +21,7 @@ function buildRun(): Run {
     status: 'complete',
     startedAt: '2026-11-22T16:02:59.000Z',
     finishedAt: '2026-11-22T16:04:31.250Z',
-    command: ['bench', '--profile', 'quick'],
+    command: ['bench', '--preset', 'quick'],
     profile: 'quick',
     environment: {
       cpuModel: 'AMD EPYC 7763 64-Core Processor',

@@ -4,7 +4,7 @@ import type { ExecutorContext, User } from './executor.ts';
 
 /**
  * Pause after a request is refused immediately. A system that is down refuses without delay, and
- * the users would take the processor time that it needs to recover.
+ * the users would take the CPU time that it needs to recover.
  */
 export const REFUSED_PAUSE_MS = 10;
 const REFUSED_WITHIN_MS = 1;

@@ -5,7 +5,6 @@
 // handed to the server instead: Node goes on reading a socket that it has sent to a child until the
 // child confirms, and discards the data.
 
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -72,18 +71,16 @@ function grant(client: Socket, server: Server): void {
 
 function startServer(key: string, path: string, { root }: Wanted, first: Socket, servers: Set<Server>): void {
   // Detached, so that Ctrl-C does not end it before the project's global teardown has run.
-  const { child } = startProgram([process.execPath, PROGRAM, key, path], {
+  const program = startProgram([process.execPath, PROGRAM, key, path], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     detached: true,
   });
-  // The program's own `ended` waits for 'close', which Node does not emit after `disconnect()`.
-  const ended = once(child, 'exit')
-    .catch(() => {})
-    .then(() => {
-      servers.delete(server);
-      first.destroy();
-    });
+  const { child } = program;
+  const ended = program.ended.then(() => {
+    servers.delete(server);
+    first.destroy();
+  });
   const server: Server = { key, path, child, ended, isIdle: false };
   // The project's configuration and global set-up may send messages too.
   child.on('message', (message) => {
