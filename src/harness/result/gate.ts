@@ -12,7 +12,6 @@ export const GATE_FILE = 'gate.json';
 
 /** Verdicts, with those that need attention first. */
 export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed', 'same'] as const;
-export type GateWordShown = (typeof GATE_WORDS)[number];
 
 /** The first is always shown, the others if they changed. */
 const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions'] as const;

@@ -11,7 +11,6 @@ const attempt = z.strictObject({
   base: counts,
   head: counts,
 });
-export type CountingTry = z.infer<typeof attempt>;
 
 export const instructionsValidationSchema = z.strictObject({
   schema: z.literal('windtunnel-instructions-validation'),
