@@ -49,7 +49,7 @@ function withinLimit(readings: readonly DirectionReading[], bytesPerSecond: numb
   const fastest = rates.reduce((most, rate) => (rate.perSecond > most.perSecond ? rate : most));
   const seen = `${formatCount(fastest.perSecond)} bytes/s at most (${fastest.name})`;
   const limit = `${bytesPerSecond.toLocaleString('en')} allowed`;
-  // One piece may have been on its way when the counting began.
+  // Allows for one chunk that was already in transit when the counting began.
   const tolerance = 1.05;
   return evidence(fastest.perSecond <= bytesPerSecond * tolerance, `${seen} of ${limit}`, `${seen}, more than the ${limit}`);
 }

@@ -1,5 +1,5 @@
-// A member that ends by itself, or does not start again, is a finding about the system. Only where
-// the harness or the machine may be the cause is the run INVALID instead.
+// A member that exits by itself, or fails to restart, is a finding about the system. The run is INVALID instead only if the
+// harness or the machine may be the cause.
 
 import { formatDuration } from '../../runtime/duration.ts';
 import type { Casualty, FaultWindow } from '../result/schema.ts';
@@ -8,7 +8,7 @@ import type { SystemEvent } from '../systems/running-system.ts';
 type Exit = SystemEvent & { readonly type: 'exited' };
 type Cause = Pick<FaultWindow, 'kind' | 'nodes' | 'startMs' | 'endMs'> & {
   readonly excuses?: readonly Casualty['what'][];
-  /** Whether it starts its members when it ends. */
+  /** Whether the fault restarts its members when it ends. */
   readonly restarts?: boolean;
 };
 
@@ -50,7 +50,10 @@ function isDownfall(event: SystemEvent, isAfterFault: boolean): event is Exit {
   return event.failedStart === undefined ? !event.expected : !PORT_TAKEN.test(event.outputTail ?? '');
 }
 
-/** @param earlier the faults that had begun, in order @param wipedMs when its data was last deleted */
+/**
+ * @param earlier the faults that had begun, in order
+ * @param wipedMs when the member's data was last deleted
+ */
 function casualtyOf(exit: Exit, atMs: number, earlier: readonly Cause[], wipedMs = -1): Casualty | undefined {
   const { member, failedStart, outputTail } = exit;
   const what = failedStart === undefined ? 'ended' : 'not-started';
@@ -72,7 +75,7 @@ function nearestFault(earlier: readonly Cause[], member: string, atMs: number): 
   return inForce.findLast(({ nodes }) => nodes.includes(member)) ?? inForce.at(-1) ?? byEnd.at(-1);
 }
 
-/** A sound member may wait for peers that another fault keeps from it. */
+/** Whether another fault overlapped `cause`. A healthy member may then have waited for peers that it could not reach. */
 function mayHaveWaited(cause: Cause | undefined, earlier: readonly Cause[]): boolean {
   return cause !== undefined && earlier.some((other) => other !== cause && other.endMs > cause.startMs);
 }

@@ -10,7 +10,7 @@ interface Skew {
   readonly drift: number;
 }
 
-/** A member's clocks compared with the harness's, at the time of its answer. */
+/** A member's clocks compared with the harness's, at the time of the member's response. */
 interface Compared {
   readonly aheadMs: number;
   readonly monotonicMs: number;

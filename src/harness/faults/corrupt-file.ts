@@ -8,7 +8,7 @@ import { toEach } from './each-member.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
-/** A proof names this many files that the pattern did not match. */
+/** Maximum number of files that the proof lists if the pattern matches none. */
 const MAX_FILES = 8;
 
 export const corruptFile = defineFault({

@@ -19,7 +19,7 @@ export const crash = defineFault({
       (member) => processes.restart(member),
     );
     const comeback = new Comeback(processes);
-    // The lists may still grow while the members come back.
+    // These lists may still grow while the members restart.
     const seen = members.map((member) => processes.seenOfEnd?.(member) ?? []);
     return {
       end: () => comeback.start(members),

@@ -17,7 +17,7 @@ export interface Damage {
 const BLOCK_BYTES = 4_096;
 const READ_BYTES = 256 * BLOCK_BYTES;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
-/** A sentence names this many offsets. */
+/** Maximum number of offsets that a description of the damage lists. */
 const MAX_OFFSETS = 5;
 
 /**
@@ -35,13 +35,13 @@ export async function damageFiles(
   for (const path of random.shuffle(matching)) {
     if (done.length === wanted.count) break;
     await using file = await open(join(folder, path), constants.O_RDWR | constants.O_NOFOLLOW);
-    // Another name of the file may lie outside.
+    // Skips hard-linked files, because another link may be outside the folder.
     if ((await file.stat()).nlink > 1) continue;
     const blocks = await blocksWithData(file);
     if (blocks.length === 0) continue;
     const what =
       wanted.damage === 'flip' ? await flip(file, blocks, wanted.bytes, random) : await cut(file, blocks, wanted.bytes);
-    // A later power failure must not repair it.
+    // Syncs, so that a later power failure does not undo the damage.
     await file.sync();
     done.push(`${path} ${what}`);
   }

@@ -1,4 +1,4 @@
-// What the faults of a simulated disk share.
+// Helpers for the faults that act on a simulated disk.
 
 import type { z } from 'zod';
 import { sleep } from '../../runtime/clock.ts';
@@ -46,7 +46,7 @@ export async function disturbDisks(
   };
 }
 
-/** Explains why a fault had no effect. @param otherwise for a member that does use its disk */
+/** Explains why a fault had no effect. @param otherwise the explanation for a member that does use its disk */
 export function idleDisk(member: string, disturbed: DisturbedDisks, otherwise: string): string {
   return disturbed.wasEverWritten(member) ? otherwise : keepsDataElsewhere(member);
 }
@@ -62,10 +62,10 @@ interface Refusal {
   missing(member: string): string;
 }
 
-/** A program that was refused in the last moment needs some time to end. */
+/** Time that a program gets to exit after a disk error at the very end of the fault. */
 const TIME_TO_END_MS = 500;
 
-/** Lets disks answer with errors. Members that end meanwhile are started again afterwards. */
+/** Makes disks return errors. Members that exit during the fault are restarted afterwards. */
 export async function beginRefusal(
   disks: SimulatedDisks,
   { members, system: { processes }, clock }: Pick<FaultContext<unknown, 'processes'>, 'members' | 'system' | 'clock'>,
@@ -74,7 +74,7 @@ export async function beginRefusal(
   const ended = new Map<string, string>();
   for (const member of members)
     void processes.ended(member).then((how) => {
-      // Otherwise another fault has ended it, and will start it.
+      // A member that was killed or shut down cleanly was stopped by another fault, which will restart it.
       if (how !== 'SIGKILL' && !how.startsWith('in good order')) ended.set(member, how);
     });
   const disturbed = await disturbDisks(disks, members, refusal.faults);

@@ -10,7 +10,7 @@ export function evidence(holds: boolean, seen: string, missing: string): Evidenc
   return { holds, text: holds ? seen : missing };
 }
 
-/** Something that was seen, and that the proof does not depend on. */
+/** Returns an observation that the proof does not depend on. */
 export function remark(text: string): Evidence {
   return { holds: true, text };
 }

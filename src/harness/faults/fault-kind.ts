@@ -24,20 +24,20 @@ export type Befalls =
   | 'links';
 
 type Needs = readonly (Part | keyof typeof OLD_NEEDS)[];
-/** The parts in a list that is written out. A list of unknown length promises none. */
+/** The parts named in a literal `needs` list. A list of unknown length guarantees none. */
 type Needed<N extends Needs> = number extends N['length'] ? never : N[number] & Part;
 
 export interface FaultContext<Options = Readonly<Record<string, unknown>>, Has extends Part = never> extends Omit<
   FaultSurroundings,
   'system' | 'interrupted'
 > {
-  /** The parts of the system. Those that the fault `needs` are there. */
+  /** The parts of the system. All parts listed in the fault's `needs` are defined. */
   readonly system: With<Has> & OldNames;
-  /** With defaults, and with durations in milliseconds. */
+  /** The fault's options, with defaults applied and durations in milliseconds. */
   readonly options: Options;
   /** Names of the members that the fault acts on. */
   readonly members: readonly string[];
-  /** Returns host:port of a member itself, where no fault is in the way. `port` names a further one. */
+  /** Returns a member's direct host:port, which bypasses network faults. `port` selects one of its named ports. */
   readonly address: (member: string, port?: string) => string;
   /** The traffic that a link fault affects, with both directions of each pair. */
   readonly directions: readonly Direction[];
@@ -61,9 +61,9 @@ export interface Hunted {
    * no `befalls`, and leaves out sets that do not fit the system. Default: no options.
    */
   options?(everybody: readonly Member[]): readonly Readonly<Record<string, unknown>>[];
-  /** How often it is drawn, relative to other kinds. Default 1. */
+  /** How often the hunt chooses this kind, relative to other kinds. Default 1. */
   readonly weight?: number;
-  /** Whether a sound system may break under it. Only --faults then draws it. Default false. */
+  /** Whether the fault may break a correct system. If so, the hunt uses it only when --faults names it. Default false. */
   readonly isHarsh?: boolean;
 }
 
@@ -73,20 +73,20 @@ export interface FaultDefinition<
   B extends Befalls | undefined,
   N extends Needs = Needs,
 > {
-  /** Such as 'slow-disk'. */
+  /** Name of the kind, such as 'slow-disk'. */
   readonly kind: Kind;
   /** One line that says what happens. */
   readonly summary: string;
-  /** A few words on the evidence. */
+  /** A few words that describe the evidence. */
   readonly provenBy: string;
   readonly befalls?: B;
-  /** A zod schema for each option of its own. Default: none. */
+  /** A zod schema for each option of this kind. Default: none. */
   readonly options?: Shape;
   /** Parts that the system must offer, such as ['processes']. Default: none. */
   readonly needs?: N;
   /**
-   * What the members can still do. `out`: nothing, so no other fault can act on them. `disturbed`:
-   * work, and show other kinds of faults. `slower`: show any other kind. Default 'disturbed'.
+   * State of the members during the fault. `out`: down, so no other fault can act on them. `disturbed`: working, so faults of
+   * other kinds can act on them. `slower`: only slowed, so any other kind can still be proven. Default 'disturbed'.
    */
   readonly impact?: 'out' | 'disturbed' | 'slower';
   /** Default of the option `links`. Default 'peers'. */
@@ -98,11 +98,10 @@ export interface FaultDefinition<
   /** Selectors that `begin` uses. Default: `target`, or both sides of `between`. */
   selectors?(options: z.output<z.ZodObject<Shape>>): readonly string[];
   /**
-   * What a member may do after this fault without failing the run: end by itself, or not start
-   * again. Default: neither.
+   * Returns what a member may do after this fault without failing the run: exit by itself, or fail to restart. Default: neither.
    */
   excuses?(options: z.output<z.ZodObject<Shape>>): readonly Casualty['what'][];
-  /** How `windtunnel hunt` draws it. Default: only if the scenario's nemesis names it. */
+  /** How `windtunnel hunt` uses this kind. Default: only if the scenario's nemesis names it. */
   readonly hunted?: Hunted;
   /** Says why the fault cannot begin at this moment. A nemesis then skips it. */
   obstacle?(options: z.output<z.ZodObject<Shape>>, surroundings: FaultSurroundings): string | undefined;
@@ -130,7 +129,7 @@ export interface FaultKind<
  * export const flush = defineFault({
  *   kind: 'flush-cache',
  *   summary: 'the cache is emptied',
- *   provenBy: 'the status of the answer',
+ *   provenBy: 'the status of the response',
  *   async begin({ address }) {
  *     const { ok, status } = await fetch(`http://${address('api')}/cache`, { method: 'DELETE' });
  *     return { proof: () => [{ holds: ok, text: `it answered ${status}` }] };
@@ -195,8 +194,8 @@ export interface Times {
   /** Time until the fault is undone. */
   readonly duration: Duration;
   /**
-   * Whether it is skipped if it cannot begin at its time: nobody leads, another fault holds its
-   * member, or a member has not come back. Default false: such a run is INVALID.
+   * Whether to skip the fault if it cannot begin on time: there is no leader, another fault is active on its member, or a member
+   * is still down. Default false: such a run is INVALID.
    */
   readonly optional?: boolean;
 }

@@ -44,7 +44,7 @@ export const fullDisk = defineFault({
         // The member's exit is watched first, because the disk may be written at once.
         void processes.ended(member).then((how) => endings.set(member, how));
         await disks.inject(member, { inject: 'full-disk' }).catch((error: unknown) => {
-          // The member may end before it answers.
+          // The member may exit before it responds.
           if (!endings.has(member)) throw error;
         });
       },

@@ -5,10 +5,10 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import type { ProcessControl } from '../systems/parts.ts';
 import { LaunchError } from '../systems/running-system.ts';
 
-/** A scenario's teardown may still need the member. */
+/** Time to wait for a restart after Ctrl-C. It is not 0, because a scenario's teardown may still need the member. */
 const PATIENCE_MS = 5_000;
 
-/** The member still starts, but nobody waits for it. */
+/** The member is still starting, but the run no longer waits for it. */
 export class AbandonedStartError extends LaunchError {}
 
 /** Returns a part whose `restart` rejects with AbandonedStartError soon after `interrupted`. */

@@ -10,7 +10,7 @@ export const join = defineFault({
   provenBy: 'that it did not run before, became ready, and the step succeeded',
   needs: ['membership'],
   options: {
-    /** The member, or a service for the first of its members that does not run. */
+    /** The member to add. A service name means the first of its members that is not running. */
     target: memberSelector<string>(),
   },
   selectors: () => [],

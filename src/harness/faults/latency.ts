@@ -27,7 +27,7 @@ export const latency = defineNetworkFault({
   options: {
     /** Time that is added in each direction, > 0. */
     delay: duration({ zero: 'refused' }),
-    /** Most random time that is added to `delay`, uniformly distributed. Default 0. */
+    /** Maximum random time that is added to `delay`, uniformly distributed. Default 0. */
     jitter: duration({ zero: 'allowed' }).default(0),
   },
   onPackets: { mechanisms: () => [PACKET_DELAY] },
@@ -36,7 +36,7 @@ export const latency = defineNetworkFault({
     const joined = directions.filter((direction) => system.network.joins?.(direction) ?? true);
     const before = await fastest(system.network, joined, PROBE_PATIENCE_MS);
     const disturbance = await disturb(system.network, withRule(directions, { delayMs, jitterMs }));
-    // Probes run during the fault, because messages that are on their way at its end stay late.
+    // Probes run during the fault, because messages that are in transit when it ends are still delayed.
     const probing = fastest(system.network, joined, PROBE_PATIENCE_MS + (delayMs + jitterMs) * (PROBES + 1));
     probing.catch(() => {});
     let during: readonly (number | undefined)[] = [];
@@ -95,7 +95,7 @@ function delayedChunks(readings: readonly DirectionReading[]): Evidence {
   return evidence(delayed > 0, `${plural(delayed, 'chunk')} of the system's own came later`, 'nothing of the system was delayed');
 }
 
-/** Returns the fastest of a few messages for each direction. The slower ones are noise. */
+/** Returns the shortest time of a few probes for each direction. The slower probes are noise. */
 function fastest(network: NetworkControl, directions: readonly Direction[], timeoutMs: number): Promise<(number | undefined)[]> {
   return Promise.all(
     directions.map(async (direction) => {
@@ -109,7 +109,7 @@ function slower(direction: Direction, delayMs: number, before: number | undefine
   const name = directionKey(direction);
   if (before === undefined || during === undefined) return { holds: false, text: `${name}: the probe did not arrive` };
   return {
-    // A link that was as slow before shows no effect.
+    // The delay is not proven if the link was already this slow before the fault.
     holds: during >= delayMs && before < delayMs,
     text: `${name} took ${formatDuration(before)} before and ${formatDuration(during)} during it`,
   };

@@ -44,15 +44,14 @@ export function leadersBefore(surroundings: FaultSurroundings): Leaders {
 }
 
 /**
- * Call it before a fault begins. The result takes the members that the fault hit, and returns all
- * members of the services whose leader it may have taken: it hit the leader, or left it no majority.
- * `everybody` also has the members that may still join.
+ * Call this before a fault begins. The returned function takes the members that the fault hit. It returns all members of each
+ * service whose leader was hit or lost its majority. `everybody` includes the members that may still join.
  */
 export function successorsBefore(present: FaultSurroundings, { everybody } = present): (hit: readonly string[]) => string[] {
   const led = ledServices(present);
   return (hit) =>
     led
-      // A fault that names no members may have hit anybody.
+      // A fault that names no members may have hit any member.
       .filter(
         ({ leader, members }) => hit.length === 0 || hit.includes(leader) || !reachesMajority(leader, members, without(hit)),
       )
@@ -67,7 +66,7 @@ function ledServices({ system, everybody }: FaultSurroundings) {
   });
 }
 
-/** A stopped member reaches nobody, and nobody reaches it. */
+/** Treats the stopped members in `out` as cut off in both directions. */
 export function without(out: readonly string[]): IsCut {
   return (from, to) => out.includes(from) || out.includes(to);
 }

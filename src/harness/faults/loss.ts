@@ -9,7 +9,7 @@ import { without } from './leaders.ts';
 import { applyInMembers, defineAlias, defineNetworkFault } from './network-fault.ts';
 import { isOnPackets, lostPackets } from './packet-evidence.ts';
 
-/** Links act as TCP does: a lost packet comes late, and so does everything after it. */
+/** Links imitate TCP: a lost packet arrives late, and so does everything after it. */
 export const loss = defineNetworkFault({
   kind: 'loss',
   summary: 'packets are lost and sent again: they come late, and what follows them waits',

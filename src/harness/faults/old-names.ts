@@ -1,4 +1,4 @@
-// Faults that users wrote for earlier releases know a system by these names.
+// Old names of parts in `needs`. Faults that users wrote for earlier releases still use them.
 
 import type { ClockInjection, ClockState, DisconnectControl, DiskInjection, DiskState } from '../systems/parts.ts';
 import { type DataControl, type Part, PARTS, type Parts, type PauseControl, type ProcessControl } from '../systems/parts.ts';
@@ -21,7 +21,7 @@ export function partNamed(need: Part | keyof typeof OLD_NEEDS): Part {
 
 type State = ClockState & DiskState;
 
-/** Each of these is in a part now: `system.processes.crash`, `system.network`, `system.roles`. */
+/** Old properties of `system`. Each has moved to a part, such as `system.processes.crash`, `system.network` or `system.roles`. */
 export interface OldNames extends ProcessControl, PauseControl, Required<DataControl> {
   readonly nodes: readonly { readonly id: string; readonly directHttpEndpoint?: string }[];
   readonly elects?: boolean;
@@ -74,7 +74,7 @@ export function withOldNames(system: FaultSurroundings['system']): Parts & OldNa
     waitForRejoin: async (member, timeoutMs) => need('data').waitForRejoin?.(member, timeoutMs),
     async inject(member, injection) {
       const what = injection.inject === 'none' ? injection.of : injection.inject;
-      // Earlier releases injected only into our own nodes, which report clock and disk together.
+      // Earlier releases injected faults only into reference nodes, which report clock and disk together.
       return (need(what === 'clock-skew' ? 'clocks' : 'disks') as Pick<OldNames, 'inject'>).inject(member, injection);
     },
   };

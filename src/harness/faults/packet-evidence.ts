@@ -6,7 +6,7 @@ import { CLIENT, type PacketCounters } from '../systems/links/rule.ts';
 import { type DirectionReading, rise, totalBefore } from './disturbance.ts';
 import { type Evidence, evidence } from './evidence.ts';
 
-/** A proof names this many directions, and counts the rest if those are several. */
+/** Number of directions that a proof lists. If several more remain, it only counts them. */
 const MAX_NAMED = 4;
 /** Largest share of packets that a delay may lose. Beyond it, the fault is packet loss and is not proven. */
 const MAX_OVERFLOW = 0.01;

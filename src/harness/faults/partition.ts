@@ -17,7 +17,7 @@ export const partition = defineNetworkFault({
   summary: 'links are taken away `between` two sides, or in one of the shapes of Jepsen, and given back',
   provenBy: 'traffic before, not one byte or packet during it, and no socket that goes around it',
   options: {
-    /** Two sides to part, instead of `shape`: members, services or 'load': ['api-1', 'postgres']. */
+    /** The two sides to separate, instead of `shape`. Each is a member, a service or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),
     /**
      * Divides the members of one service, as in Jepsen. `halves`: at random, with a bare majority

@@ -3,7 +3,7 @@ import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
 
-/** The member neither hears nor answers, and does not notice that time has passed. */
+/** A paused member receives and sends nothing, and does not notice that time has passed. */
 export const pause = defineFault({
   kind: 'pause',
   summary: 'SIGSTOP, then SIGCONT: the process stands still, its connections stay open',

@@ -10,7 +10,7 @@ import { type Evidence, evidence, remark } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { bothWays } from './traffic.ts';
 
-/** A proof names this many files of each member, those with the largest loss. */
+/** Maximum number of files that a proof lists for each member. The files that lost most come first. */
 const MAX_FILES = 5;
 
 export const powerFailure = defineFault({
@@ -37,7 +37,7 @@ export const powerFailure = defineFault({
       await Promise.allSettled(members.map((member) => system.processes.restart(member)));
       throw error;
     });
-    // A member that was already down belongs to another fault, which will start it.
+    // A member that was already down was stopped by another fault, which will restart it.
     const killed = losses.flatMap(({ member, how }) => (how === undefined ? [] : [member]));
     const comeback = new Comeback(system.processes);
     return {

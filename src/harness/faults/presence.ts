@@ -6,7 +6,7 @@ import { selectorProblems } from './selector.ts';
 import type { FaultSurroundings } from './surroundings.ts';
 import { LOAD } from './traffic.ts';
 
-/** Leaves spare members out of `everybody`, and those that have left. */
+/** Removes spare members, and members that have left, from `everybody`. */
 export function withPresentMembers(surroundings: FaultSurroundings): FaultSurroundings {
   const absent = absentIds(surroundings);
   return { ...surroundings, everybody: surroundings.everybody.filter(({ id }) => !absent.includes(id)) };
@@ -22,7 +22,7 @@ export function obstacleTo(fault: UntimedFault, surroundings: FaultSurroundings)
   const selectors = [fault.target ?? [], fault.between ?? []].flat().filter((selector) => selector !== LOAD);
   const named = selectors.find((selector) => absent.includes(selector));
   if (named !== undefined) return `${named} has not joined, or has left`;
-  // Validation counted every member. Those that are left may be too few for a shape or a role.
+  // Validation counted all members. The members that are present now may be too few for a shape or a role.
   const ofSelectors =
     kind.befalls === undefined ? [] : selectors.flatMap((each) => selectorProblems('its target', each, present.everybody));
   const [problem] = [...ofSelectors, ...(kind.problems?.(fault.kind, fault, present.everybody) ?? [])];

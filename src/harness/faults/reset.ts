@@ -11,7 +11,7 @@ export const reset = defineNetworkFault({
   provenBy: 'how many connections were reset, by the links or the kernel',
   befalls: 'links',
   options: {
-    /** Time between resets. Default: only one, when the fault begins. */
+    /** Time between resets. Default: a single reset, when the fault begins. */
     every: duration({ zero: 'refused' }).optional(),
   },
   onPackets: { mechanisms: () => [SOCKET_RESETS] },

@@ -36,7 +36,7 @@ export const restart = defineFault({
   },
 });
 
-/** Some programs close everything and then end by the signal. Their launcher says so. */
+/** Some programs shut down cleanly and then exit by the signal. Their launcher reports that as 'in good order'. */
 function isOrderly(how: string | undefined): boolean {
   return how === 'exit code 0' || how?.startsWith('in good order') === true;
 }

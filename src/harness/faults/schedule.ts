@@ -14,7 +14,7 @@ import { deletesData, excludeEachOther, isBearable, isOnMembers } from './togeth
 
 export interface PlannedFault {
   readonly fault: ValidFault;
-  /** Faults of the nemesis may be skipped. Those that the scenario names must happen, unless `optional`. */
+  /** Source of the fault. Nemesis faults may be skipped. Scenario faults must happen, unless they are `optional`. */
   readonly by: 'scenario' | 'nemesis';
 }
 
@@ -22,7 +22,7 @@ export interface FaultScheduleOptions {
   readonly faults: readonly PlannedFault[];
   /** Returns the reason if the system cannot have a fault. */
   readonly impossible: (fault: ValidFault) => string | undefined;
-  /** Returns the members that are down although no fault holds them down. Default: none. */
+  /** Returns the members that are down although no active fault stopped them. Default: none. */
   readonly fallen?: () => readonly string[];
   /** Each fault has random numbers of its own, so that a skipped one changes nothing for others. */
   readonly surroundings: Omit<FaultSurroundings, 'signal'>;
@@ -118,7 +118,10 @@ function victimsOf(fault: ValidFault, surroundings: FaultSurroundings): readonly
   return attempt(() => chooseMembers(target, withPresentMembers(surroundings))) ?? [];
 }
 
-/** A nemesis draws one fault after another. Optional faults may overlap, but not on one member. */
+/**
+ * Returns a reason to skip a fault that conflicts with an active one. Nemesis faults never overlap. Optional faults may overlap,
+ * but not on the same member.
+ */
 function inTheWay(
   { fault, by }: PlannedFault,
   victims: readonly string[],
@@ -146,7 +149,7 @@ function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen
 }
 
 const FORCES = { slower: 0, disturbed: 1, out: 2 };
-/** Rules on the network are in force much sooner, unless the machine is overloaded. */
+/** Network rules take effect much sooner than this, unless the machine is overloaded. */
 const SLOW_BEGINNING_MS = 1_000;
 
 async function runFault(fault: ValidFault, surroundings: FaultSurroundings, options: FaultScheduleOptions): Promise<FaultRecord> {

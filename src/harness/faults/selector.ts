@@ -18,7 +18,7 @@ interface Parsed {
   readonly pool: readonly Member[] | undefined;
 }
 
-/** Returns undefined if the selector names nobody. */
+/** Returns undefined if the selector matches no member. */
 function parse(selector: string, everybody: readonly Member[]): Parsed | undefined {
   const named = everybody.filter(({ id }) => id === selector);
   const pool = named.length > 0 ? named : everybody.filter(({ service }) => service === selector);
@@ -53,7 +53,7 @@ function withRoles(service: string, everybody: readonly Member[]): boolean {
 }
 
 export interface Allowed {
-  /** Whether it must mean a single member. Default false. */
+  /** Whether the selector must match exactly one member. Default false. */
   readonly one?: boolean;
   /** Other values that the option may have. */
   readonly also?: readonly string[];
@@ -136,9 +136,8 @@ export interface Choice {
 }
 
 /**
- * Returns the current members for a selector, at least one. 'majority' is the leader and the fewest
- * others that can stop commits, 'minority' the most that the others can do without. Throws
- * AssertionError if there are none.
+ * Returns the current members for a selector, at least one. 'majority' is the leader plus enough others for a bare majority.
+ * 'minority' is the largest group whose loss still leaves a majority. Throws AssertionError if there are none.
  */
 export function chooseMembers(selector: string, { system, everybody, random }: Choice): string[] {
   const parsed = known(parse(selector, everybody), `no such member: ${selector}`);

@@ -5,7 +5,7 @@ import { forAll, toEach } from './each-member.ts';
 import { evidence } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 
-/** Mimics garbage collection pauses. The process answers in between, so it is not presumed dead. */
+/** Mimics garbage collection pauses. The process responds between pauses, so its peers do not consider it dead. */
 export const stutter = defineFault({
   kind: 'stutter',
   summary: 'the process stands still for `pause` and goes on for `run`, again and again, as on an overcommitted machine',
@@ -25,7 +25,7 @@ export const stutter = defineFault({
     const running = new Set<string>();
     /** Returns early when the fault ends. */
     const wait = (ms: number) => sleep(clock, ms, over.signal).catch(() => {});
-    /** Begins with a paused process, and leaves it running. */
+    /** Alternates between pausing and resuming. Expects a paused process, and leaves it running. */
     const alternate = async (member: string) => {
       for (;;) {
         try {

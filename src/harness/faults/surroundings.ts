@@ -3,7 +3,7 @@ import type { Random } from '../../runtime/random.ts';
 import type { Parts } from '../systems/parts.ts';
 import type { Member, RunningMember, RunningSystem } from '../systems/running-system.ts';
 
-/** What the run sees during a fault. */
+/** Observations that the run makes during a fault. */
 interface FaultWitness {
   operationsSucceeded(): number;
   /** The highest term in which a member said that it leads, or 0. */
@@ -18,10 +18,10 @@ export interface FaultSurroundings {
   readonly everybody: readonly Member[];
   readonly witness: FaultWitness;
   readonly clock: Clock;
-  /** Seeded. Each fault has a stream of its own. */
+  /** Seeded random numbers. Each fault has its own stream. */
   readonly random: Random;
   /** Aborted when the run is to end. Anything that takes long should stop then. */
   readonly signal: AbortSignal;
-  /** Aborted by Ctrl-C. Only for a system that the run removes, because others must be restored. */
+  /** Aborted by Ctrl-C. Set only for a system that the run removes afterwards, because any other system must be restored. */
   readonly interrupted?: AbortSignal | undefined;
 }

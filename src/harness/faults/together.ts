@@ -6,22 +6,22 @@ import { mayMeet } from './selector.ts';
 import { slowDisk } from './slow-disk.ts';
 import type { Member } from '../systems/running-system.ts';
 
-/** Whether `fault` can prove itself while `lasting` only slows the system down. */
+/** Whether `lasting` only slows the system down, so that `fault` can still be proven at the same time. */
 export function isBearable(lasting: UntimedFault, fault: UntimedFault): boolean {
   return (faultKind(lasting.kind).impact === 'slower' && lasting.kind !== fault.kind) || isSlowDiskUnder(lasting, fault);
 }
 
-/** A simulated disk stays slow across a power failure, which then meets more unsynced data. */
+/** A simulated disk stays slow during a power failure, which then loses more unsynced data. */
 function isSlowDiskUnder(lasting: UntimedFault, fault: UntimedFault): boolean {
   return lasting.kind === slowDisk.kind && fault.kind === powerFailure.kind;
 }
 
-/** A system survives only one such fault at a time, until the member has all its data again. */
+/** Whether a fault deletes a member's data. A system survives only one such fault until the member has caught up. */
 export function deletesData({ kind }: UntimedFault): boolean {
   return faultKind(kind).needs.includes('data');
 }
 
-/** Whether a member may lose even what it had synced. No system survives that again and again. */
+/** Whether a fault may destroy even synced data. No system survives that repeatedly. */
 export function harmsSyncedData(fault: UntimedFault): boolean {
   return deletesData(fault) || fault.kind === corruptFile.kind;
 }

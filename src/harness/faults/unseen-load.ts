@@ -1,12 +1,12 @@
-// Behind one address, the run cannot see which member gets a request. A fault that no request
-// noticed may then have met a member that had none.
+// If a service has one address, the run cannot see which member gets a request. When no request fails during a fault, the
+// affected member may simply have received none.
 
 import type { FaultWindow } from '../result/schema.ts';
 import type { SystemFacts } from '../systems/system-kind.ts';
 
 const ADVICE = "A connection stays with one pod: use more at a time, or new ones (the header 'connection: close')";
 
-/** Adds the doubt to the proof, if nothing failed and the victims' service has other members. */
+/** Adds a warning to the proof if no request failed and the affected service has other members. */
 export function withUnseenLoad(fault: FaultWindow, facts: Pick<SystemFacts, 'members' | 'hidesRouting'>): FaultWindow {
   const { nodes, proof, errors = 0, unavailableMs = 0 } = fault;
   if (facts.hidesRouting !== true || errors > 0 || unavailableMs > 0) return fault;

@@ -4,7 +4,7 @@ import { type Evidence, evidence, remark } from './evidence.ts';
 import { defineFault } from './fault-kind.ts';
 import { without } from './leaders.ts';
 
-/** All others must answer, and the whole log must be sent. */
+/** Time limit for catching up. It is long because all other members must respond, and the whole log must be sent. */
 const REJOIN_TIMEOUT_MS = 30_000;
 
 export const wipe = defineFault({
