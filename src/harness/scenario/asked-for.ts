@@ -1,5 +1,5 @@
-// Decides what a run may ask of a system besides its scheduled requests. Only the scenario says so:
-// a probe would itself be a request that nobody scheduled.
+// Decides which requests a run may send besides the scheduled ones. The decision uses only the scenario, because probing the
+// system would itself be an unscheduled request.
 
 import { keepsData, type ValidScenario } from './valid-scenario.ts';
 import { factsOf } from '../systems/registry.ts';

@@ -10,7 +10,7 @@ const OF_WORKLOAD = { timeout: 60, pause: 10 };
 const OF_FAULT = { at: 120, duration: 60 };
 const OF_NEMESIS = { every: 60, lasts: 60, from: 120, until: 600 };
 
-/** Returns a sentence for each such option of a scenario as the user wrote it. */
+/** Returns a warning for each duration that was probably meant as seconds. Takes the scenario before validation. */
 export function bareNumberWarnings(scenario: unknown): string[] {
   const { loads, faults, nemesis } = fieldsOf(scenario);
   return [

@@ -107,7 +107,7 @@ function timeProblems(fault: ValidFault, path: string, scenario: ScenarioData): 
   return problems;
 }
 
-/** Returns the problems of a fault that do not concern its times. `systemProblems` reports faults that the system cannot have. */
+/** Returns the problems of a fault other than its timing. `systemProblems` reports faults that the system cannot have. */
 function untimedProblems(fault: UntimedFault, path: string, { system }: ScenarioData): string[] {
   if (impossibleOn(system, fault.kind) !== undefined) return [];
   const { members, network } = factsOf(system);

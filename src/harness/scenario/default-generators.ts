@@ -10,7 +10,7 @@ const MAX_DEFAULT_GENERATORS = 8;
 
 /**
  * Default thread count: at most half of the cores, because the service may need the others. Loads
- * on our own tables have one thread, because their operations depend on the count, and a seed must
+ * on the harness's own tables have one thread, because their operations depend on the count, and a seed must
  * reproduce them on any machine. `cores` is this machine's core count, >= 1.
  */
 export function defaultGenerators(loads: readonly ValidLoad[], cores: number): number {

@@ -77,7 +77,7 @@ export async function acceptScenario(
   module?: string,
   basedOn?: string,
 ): Promise<ValidScenario> {
-  // First, because they explain errors such as a fault that begins within the warm-up.
+  // Warnings come before validation, because they explain errors such as a fault that begins within the warm-up.
   for (const warning of bareNumberWarnings(exported)) process.stderr.write(`windtunnel: ${origin}: ${warning}\n`);
   const scenario = validateScenario(exported, origin, module, basedOn);
   const { advice } = modernised(exported);
@@ -156,7 +156,7 @@ export async function scenarioIn(module: string): Promise<Scenario> {
   return (await importScenario(module, module)).exported as Scenario;
 }
 
-/** Applies a variant to its scenario. @param variants files that led here */
+/** Imports a scenario module. A variant is applied to its base scenario. @param variants the variant files that led here */
 async function importScenario(
   path: string,
   origin: string,

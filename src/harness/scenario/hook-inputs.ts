@@ -1,6 +1,6 @@
 import type { FlowContext } from '../workloads/function/inputs.ts';
 
-/** What `setup` gets. Its requests are not measured. */
+/** The argument of `setup`. Requests made with it are not measured. */
 export interface SetupContext extends Pick<FlowContext, 'http' | 'grpc' | 'address' | 'endpoints' | 'httpEndpoints'> {
   /** Aborted when `setupTimeout` is over. */
   readonly signal: FlowContext['signal'];

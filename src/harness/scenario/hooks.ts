@@ -15,7 +15,7 @@ import { writtenScenario } from './discover.ts';
 import type { SetupContext } from './hook-inputs.ts';
 import type { ValidScenario } from './valid-scenario.ts';
 
-/** Every generator gets a copy, in one message. */
+/** Size limit for the result of `setup`, because every generator gets a copy in one message. */
 const MAX_RESULT_BYTES = 16 * 2 ** 20;
 
 export type HookName = 'setup' | 'teardown';
@@ -26,7 +26,10 @@ export interface HookOutcome {
   readonly problem?: string;
 }
 
-/** Never rejects. Its requests are not measured. @param setup what `setup` returned, for `teardown` */
+/**
+ * Runs `setup` or `teardown`, without measuring its requests. Never rejects.
+ * @param setup the result of `setup`, for `teardown`
+ */
 export async function runHook(
   name: HookName,
   scenario: ValidScenario,
@@ -76,7 +79,10 @@ export async function runHook(
   }
 }
 
-/** Catches stray errors until the drivers close. A load with functions counts those after the hook. Otherwise they end the run. */
+/**
+ * Catches unhandled errors of hooks until the drivers close. After the hook has ended, a load with functions counts such errors.
+ * Without such a load, they end the run.
+ */
 function catchErrorsOfHooks(): Closable {
   const rethrow = (error: unknown) => {
     throw error;

@@ -9,7 +9,7 @@ export type { Stage };
 interface LoadBase {
   /** Start of this load, from the start of the scenario. Default 0. */
   readonly startTime?: Duration;
-  /** Time that running operations have after the end of the load. Default '5s'. */
+  /** Time that running operations get to finish after the load ends. Default '5s'. */
   readonly gracefulStop?: Duration;
   /** Files of CSV, JSON or JSON Lines, by name. The workload's functions get a row of each in `data`. */
   readonly data?: Readonly<Record<string, DataFile>>;
@@ -50,7 +50,7 @@ export interface StepsOptions {
 export function steps({ from, to, by, duration }: StepsOptions): Stage[] {
   if (!(from > 0 && by > 0 && to >= from && Number.isFinite(to)))
     throw new RangeError(`steps go up from a rate > 0 by a rate > 0, not from ${from} to ${to} by ${by}`);
-  // The slack is for binary fractions: 0.1 + 2 x 0.1 is 0.30000000000000004.
+  // The tolerance is for floating-point error: 0.1 + 2 x 0.1 is 0.30000000000000004.
   const count = Math.floor((to - from) / by + 1e-9) + 1;
   return Array.from({ length: count }, (_, at) => from + at * by).flatMap((target) => [
     { target, duration: 0 },

@@ -1,4 +1,4 @@
-// Which scenarios run in namespaces of their own, and what the machine must offer for them.
+// Decides which scenarios run in their own namespaces, and which kernel features they need.
 
 import { packetMechanismsOf } from '../faults/on-packets.ts';
 import { FUSE } from '../systems/disk/mechanism.ts';
@@ -11,10 +11,10 @@ import { needsSimulatedDisks, type ScenarioData } from './valid-scenario.ts';
 
 type Needy = Pick<ScenarioData, 'system' | 'faults' | 'nemesis'>;
 
-/** All that `doctor` tries. */
+/** All kernel features that `doctor` tests. */
 export const MECHANISMS: readonly Mechanism[] = [NAMESPACES, BRIDGE_AND_VETH, REWRITING, ...PACKET_MECHANISMS, FUSE];
 
-/** Empty if the scenario runs outside. */
+/** Returns the namespace features that a scenario needs. Empty if it runs without namespaces. */
 export function namespaceNeeds(scenario: Needy): Need[] {
   return [...new Set(mechanismsOf(scenario).map(({ need }) => need))];
 }
@@ -24,7 +24,7 @@ export async function checkMachineFor(scenario: Needy & { readonly name: string 
   if (namespaceNeeds(scenario).length > 0) await requireMechanisms(`the scenario ${scenario.name}`, mechanismsOf(scenario));
 }
 
-/** What is tried before the scenario starts. Their needs decide which namespaces it gets. */
+/** Returns the kernel features to test before the scenario starts. They decide which namespaces it gets. */
 export function mechanismsOf({ system, faults, nemesis }: Needy): Mechanism[] {
   const ofDisks = needsSimulatedDisks({ system, faults, nemesis }) ? [FUSE] : [];
   if (factsOf(system).network !== 'private') return ofDisks;

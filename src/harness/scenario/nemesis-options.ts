@@ -18,7 +18,7 @@ export interface Nemesis<Kind extends string = never> {
   readonly mix: readonly FaultTemplate<Kind>[];
   /** Time between the beginnings of faults, and from `from` to the first. At least '1s'. */
   readonly every: DurationRange;
-  /** Duration of each fault, shorter than `every`, so that the system is whole before the next. */
+  /** Duration of each fault, shorter than `every`, so that the system is restored before the next fault. */
   readonly lasts: DurationRange;
   /** A fixed seed gives every run the same schedule. Default: the seed of the run. */
   readonly seed?: number;

@@ -6,7 +6,7 @@ type Options = Readonly<Record<string, unknown>>;
 
 export interface Modern {
   readonly scenario: unknown;
-  /** What to write instead of the old options, if there are any. */
+  /** Advice on what to write instead of the old options. Absent if the scenario uses none. */
   readonly advice?: string;
 }
 

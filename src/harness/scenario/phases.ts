@@ -38,7 +38,7 @@ export function phasesOf(lengths: PhaseLengths, faults: readonly FaultInterval[]
   return segments.map((segment, at) => ({ ...segment, endMs: segments[at + 1]?.startMs ?? untilMs }));
 }
 
-/** The phase in which an operation was due, or `fault` if one began and may have slowed it. */
+/** Returns the phase in which an operation was due, or `fault` if a fault began before the operation ended. */
 export function phaseOfOperation(phaseAt: (ms: number) => PhaseName, dueMs: number, endedMs: number): PhaseName {
   const due = phaseAt(dueMs);
   if (due === 'warmup' || due === 'fault') return due;
@@ -86,7 +86,7 @@ export class PhaseTracker {
     return (this.#segments[this.#indexAt(ms)] as Segment).phase;
   }
 
-  /** Returns the stretch of a phase in which something began, or that of the first fault that began before it ended. */
+  /** Returns the phase segment that contains `beganMs`. If a fault began by `endedMs`, returns the first such fault's segment. */
   periodOf(beganMs: number, endedMs: number): Segment {
     const first = this.#indexAt(beganMs);
     for (let at = first; (this.#segments[at]?.startMs ?? Infinity) <= endedMs; at++) {

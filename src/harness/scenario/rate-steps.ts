@@ -8,7 +8,7 @@ export interface RateStep {
   readonly endMs: number;
 }
 
-/** Returns a load's stretches of constant rate after the warm-up. Equal neighbours are one step. */
+/** Returns a load's periods of constant rate after the warm-up. Adjacent periods with the same rate are one step. */
 export function rateStepsOf(load: ValidRampingArrivalRate, { warmupMs }: Pick<ScenarioData, 'warmupMs'>): RateStep[] {
   const steps: RateStep[] = [];
   let [startMs, target] = [load.startTimeMs, load.startRate];

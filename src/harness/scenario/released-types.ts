@@ -35,11 +35,11 @@ export type HttpWorkload = Calling<FullHttpWorkload, 'request', RequestContext>;
 /** A workload of the kind 'grpc'. `WorkloadOf<'grpc'>` has the types of its whole context. */
 export type GrpcWorkload = Calling<FullGrpcWorkload, 'request', RequestContext>;
 
-/** What the functions of a service know about one of its members. */
+/** The member that a service's functions receive. */
 export type Member = Released<FullMember, 'endpoints' | 'onStop'>;
-/** The same for a member that is a process. */
+/** The member that the functions of a `processes` service receive. */
 export type ProcessMember = Released<FullProcessMember, 'endpoints' | 'host' | 'onStop'>;
-/** The same for a member of a compose file's service. */
+/** The member that the functions of a `compose` service receive. */
 export type ComposeMember = Released<FullComposeMember, 'onStop'>;
 
 /** A program of `processes`. */

@@ -1,11 +1,11 @@
-// The metrics of thresholds that say what members use.
+// Threshold metrics for the resource usage of members.
 
 import type { MemberFigure } from '../result/members.ts';
 
 const OUTSIDE = "/proc, the Docker engine, or the member's process_* metrics";
 const RUNTIME = "the metrics of the member's runtime, which it must serve or send";
 
-/** `from` names where a figure comes from, for when it is missing. */
+/** `from` names the source of a figure. Messages use it when the figure is missing. */
 export const RESOURCE_METRICS = {
   cpu: { figure: 'cpu', from: OUTSIDE },
   memory: { figure: 'memoryBytes', from: OUTSIDE },

@@ -1,6 +1,6 @@
 // The API for scenario modules. Each module default-exports the result of `defineScenario`.
 
-// These declarations and zod's name types of Node, which a user's tsconfig.json may not load.
+// These declarations and zod's refer to Node's types, which a user's tsconfig.json may not load.
 /// <reference types="node" preserve="true" />
 
 import type { Duration } from '../../runtime/duration.ts';
@@ -17,7 +17,7 @@ import type { TargetSpec } from './old-types.ts';
 export { defineExecutor, type LoadData } from '../workloads/executors/executor-kind.ts';
 export type { Executor, ExecutorContext, User } from '../workloads/executors/executor.ts';
 export { defineFault } from '../faults/fault-kind.ts';
-// For the options of users' own kinds.
+// Schema helpers for the options of user-defined kinds.
 export { duration, fraction, integer, oneOf, positive, text, trueOrFalse } from '../result/options/options.ts';
 export type { Evidence } from '../faults/evidence.ts';
 export type { BegunFault, FaultContext, FaultDefinition } from '../faults/fault-kind.ts';
@@ -44,7 +44,7 @@ export { reference, type ReferenceOptions, type ContainerOptions } from '../syst
 export type { System } from '../systems/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';
-// By name, so that they replace the types of the same names below.
+// Exported by name, so that they override the types with the same names below.
 export type {
   ComposeMember,
   ComposeService,
@@ -165,15 +165,15 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly checks?: Readonly<Record<string, Check>>;
 }
 
-/** A fault with the options of one in the other scenario, at other times. */
+/** A fault that copies its options from a fault of the base scenario, with new times. */
 interface FaultLike extends Times {
-  /** Such as 'faults[0]' or 'nemesis.mix[2]'. */
+  /** Path of the fault in the base scenario, such as 'faults[0]' or 'nemesis.mix[2]'. */
   readonly like: string;
 }
 
 /**
- * The default export of a module that varies another scenario. An option replaces the one there.
- * `faults` and `nemesis` are replaced together, and so are `thresholds` and `saturation`.
+ * The default export of a module that varies another scenario. Each option replaces that of the base scenario. `faults` and
+ * `nemesis` are replaced together, and so are `thresholds` and `saturation`.
  */
 export interface Variant<Kind extends string = never> extends Partial<
   Omit<Scenario, 'system' | 'target' | 'cluster' | 'loads' | 'faults' | 'nemesis'>

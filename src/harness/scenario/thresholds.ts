@@ -10,7 +10,7 @@ import { PHASE_NAMES } from './phases.ts';
 import type { PhaseName } from './phases.ts';
 import { isResourceMetric } from './resource-metrics.ts';
 
-/** The text is not a valid threshold for its metric. The message has the text. */
+/** A threshold is invalid, or does not fit its metric. The message quotes the threshold. */
 export class ThresholdError extends ConfigurationError {
   override readonly name = 'ThresholdError';
   readonly code = 'invalid-threshold';
@@ -73,46 +73,46 @@ const OF_FAULTS = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['fault'] 
 const OF_REQUESTS = { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load'] } as const;
 
 const OF_RESOURCES = { aggregations: ['max', 'min', 'avg', 'med'], tags: ['member', 'phase'] } as const;
-/** What can leak. `rate` is its growth per second. */
+/** Shape of the metrics for resources that can leak. `rate` is the growth per second. */
 const OF_HOLDINGS = { aggregations: ['max', 'min', 'avg', 'med', 'rate'], tags: ['member', 'phase'] } as const;
 
 /** Aggregations and tags of each metric. */
 export const METRICS = {
-  /** Milliseconds from the due time to the answer. Successes only, unless `outcome` is given. */
+  /** Milliseconds from the due time to the response. Successes only, unless `outcome` is given. */
   response_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load', 'outcome'] },
-  /** Milliseconds from sending to the answer. Successes only, unless `outcome` is given. */
+  /** Milliseconds from sending to the response. Successes only, unless `outcome` is given. */
   service_time: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['phase', 'operation', 'load', 'outcome'] },
   /** Operations that ended: their number, and their rate per second while their load ran. */
   operations: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome'] },
   /** Operations that failed: their number, and their share of those that ended (0 to 1). */
   operations_failed: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load'] },
-  /** Like `service_time`, but a flow counts with each request of its `http` and `grpc`. */
+  /** Like `service_time`, but each `http` or `grpc` request of a flow counts separately. */
   request_time: OF_REQUESTS,
-  /** Like `operations`, but a flow counts with each request. */
+  /** Like `operations`, but each request of a flow counts separately. */
   requests: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome'] },
-  /** Like `operations_failed`, but a flow counts with each request, also if it caught the error. */
+  /** Like `operations_failed`, but each request of a flow counts separately, even if the flow caught the error. */
   requests_failed: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load'] },
-  /** Milliseconds from sending a request to the first byte of its answer. Successes only. */
+  /** Milliseconds from sending a request to the first byte of its response. Successes only. */
   first_byte: OF_REQUESTS,
-  /** Milliseconds from a request to the first event of its streamed answer. */
+  /** Milliseconds from a request to the first event of its streamed response. */
   first_event: OF_REQUESTS,
-  /** Milliseconds between two events of a streamed answer. */
+  /** Milliseconds between two events of a streamed response. */
   event_gap: OF_REQUESTS,
-  /** Events a second within one streamed answer, from its first event to its last. */
+  /** Events per second within one streamed response, from its first event to its last. */
   event_rate: OF_REQUESTS,
-  /** Events of all streamed answers: their number, and their rate per second. */
+  /** Events of all streamed responses: their number, and their rate per second. */
   events: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load'] },
   /** Named checks of flows: the share that passed (0 to 1), and how many were made. */
   checks: { aggregations: ['rate', 'count'], tags: ['name', 'phase', 'load'] },
-  /** A counter of a flow, by `name`: its sum, and that per second. */
+  /** A counter of a flow, by `name`: its sum, and its sum per second. */
   counter: { aggregations: ['count', 'rate'], tags: ['name', 'phase', 'load'] },
-  /** A rate of a flow, by `name`: the share of true values (0 to 1), and the number of all. */
+  /** A rate of a flow, by `name`: the share of true values (0 to 1), and the number of values. */
   rate: { aggregations: ['rate', 'count'], tags: ['name', 'phase', 'load'] },
   /** A trend of a flow, by `name`, in the unit of its values. */
   trend: { aggregations: ['p', 'avg', 'min', 'max', 'med'], tags: ['name', 'phase', 'load'] },
   /** Arrivals without a free virtual user: their number, and their rate per second. */
   dropped_iterations: { aggregations: ['count', 'rate'], tags: ['phase', 'load'] },
-  /** The highest rate per second that held, with `saturation`. It has no aggregation: `>=500`. */
+  /** The highest sustained rate per second. Requires `saturation`. It has no aggregation: `>=500`. */
   knee: { aggregations: ['value'], tags: [] },
   /** Operations that ended in an error: their number, and their share of all that ended. */
   errors: { aggregations: ['count', 'rate'], tags: ['phase', 'operation', 'load', 'outcome', 'code'] },
@@ -170,9 +170,9 @@ export interface MetricSelector {
 }
 
 export interface Threshold {
-  /** As written, such as `response_time{phase:recovery}`. */
+  /** The metric as the user wrote it, such as `response_time{phase:recovery}`. */
   readonly metric: string;
-  /** As written, such as `p(99)<500`. */
+  /** The expression as the user wrote it, such as `p(99)<500`. */
   readonly threshold: string;
   readonly selector: MetricSelector;
   readonly expression: ThresholdExpression;
@@ -215,7 +215,7 @@ function parseTags(body: string, metric: string, name: MetricName): ThresholdTag
   for (const part of body.split(',')) {
     const colon = part.indexOf(':');
     const [written, value] = [part.slice(0, colon).trim(), part.slice(colon + 1).trim()];
-    // Times are those of successes anyway.
+    // This k6 tag can be ignored, because time metrics cover only successes by default.
     if (written === 'expected_response' && value === 'true' && isTime(name)) continue;
     const ours = name === 'metric' || isOneOf(written, allowed) ? undefined : K6_TAGS.get(written);
     const tag = ours !== undefined && allowed.includes(ours) ? ours : written;

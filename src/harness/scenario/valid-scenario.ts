@@ -19,7 +19,7 @@ export function folderOf(module: string | undefined): string {
   return module === undefined ? process.cwd() : dirname(module);
 }
 
-/** Whether it has functions. They are not data, so their callers load the scenario's module. */
+/** Whether a workload has functions. Functions cannot be serialized, so their callers load the scenario's module. */
 export function hasFunctions(workload: ValidWorkload): boolean {
   return workloadKind(workload.kind).hasFunctions(workload);
 }
@@ -48,10 +48,10 @@ export function secretOptions({ loads }: Pick<ScenarioData, 'loads'>): string[] 
   return Object.values(loads).flatMap(({ workload }) => workloadKind(workload.kind).secretOptions);
 }
 
-/** Only its executor knows the other options. */
+/** A validated load. Only its executor knows the options that are not listed here. */
 export interface ValidLoad extends AnyLoad {
   readonly workload: ValidWorkload;
-  /** The options `data` and `files`. Absent without both. */
+  /** The options `data` and `files`. Absent if neither is given. */
   readonly inputs?: ValidLoadFiles;
   /** Number of iterations for which `data` has rows, if they run out. Only generators know it. */
   readonly rows?: number;
@@ -102,19 +102,19 @@ export interface ScenarioData {
   readonly description: string;
   /** The file of the scenario. Undefined for one that was made in this process. */
   readonly module: string | undefined;
-  /** If `module` is a variant, the file that has the system. Its paths begin there. */
+  /** The base scenario's file, if `module` is a variant. The system's paths are relative to it. */
   readonly basedOn?: string | undefined;
   readonly system: SystemData;
   readonly generators: number;
   readonly operationTimeoutMs: number;
   readonly warmupMs: number;
-  /** The default warm-up became 0 for a counted load. A launched system still warms up. */
+  /** Set if the default warm-up was reduced to 0 for a load with a number of iterations. A launched system still warms up. */
   readonly skipsWarmupPhase?: true;
   /** Maximum time to wait for response times to stop falling. */
   readonly warmupLimitMs: number;
   readonly recoveryMs: number;
   readonly loads: Readonly<Record<string, ValidLoad>>;
-  /** Which of its functions the module has, and the time limit of each. Absent without either. */
+  /** Which hooks the module defines, and the time limit of each. Absent if it defines neither. */
   readonly hooks?: { readonly setup: boolean; readonly teardown: boolean; readonly timeoutMs: number };
   readonly clients?: ValidClients | undefined;
   readonly faults: readonly ValidFault[];

@@ -7,7 +7,7 @@ import type { ScenarioData } from './valid-scenario.ts';
 const ONE = /process\.env(?:\.(\w+)|\[\s*['"](\w+)['"]\s*\])/g;
 const SEVERAL = /\{([^{}]*)\}\s*=\s*process\.env\b/g;
 
-/** Those that a scenario's file reads, and that of the scenario on which it is based. */
+/** Returns the environment variables that a scenario's file, or its base scenario's file, reads. */
 export function variablesOf({ module, basedOn }: Pick<ScenarioData, 'module' | 'basedOn'>): string[] {
   return [...new Set([basedOn, module].flatMap((file) => (file === undefined ? [] : variablesReadBy(file, process.env))))];
 }

@@ -56,7 +56,7 @@ export function varied(base: Scenario<string, string>, variant: Variant<string>,
   } as unknown as Scenario;
 }
 
-/** A scenario's faults as they are written, without times and weights, by their paths. */
+/** Returns a scenario's faults by option path, as the user wrote them but without times and weights. */
 export function faultsIn({ faults = [], nemesis }: Scenario<string, string>): Map<string, Options> {
   const bare = (fault: Fault<string> | FaultTemplate<string>): Options =>
     Object.fromEntries(Object.entries(fault).filter(([option]) => !['at', 'duration', 'optional', 'weight'].includes(option)));

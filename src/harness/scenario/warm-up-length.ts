@@ -1,4 +1,4 @@
-// Keeps the warm-up from swallowing a load, whose times would then not be measured.
+// Limits the warm-up, so that it does not cover a whole load and leave no times to measure.
 
 import { executorOf } from '../workloads/executors/registry.ts';
 import { usesUpRows } from '../workloads/users/options.ts';
